@@ -3,7 +3,7 @@ import { statusOf } from "../shared/http.ts";
 import { queryOptions } from "@tanstack/react-query";
 import { marathon } from "./client.ts";
 import type { App } from "./app.ts";
-import { askDeployments } from "./deployments.ts";
+import { fetchDeployments } from "./deployments.ts";
 import type { Draft } from "./form-fields.ts";
 import { isLive } from "./live.ts";
 import { podAsApp } from "./pods.ts";
@@ -30,7 +30,7 @@ export const apps = queryOptions({
       marathon.pods.statuses({ signal }),
     ]);
     if (pods.length === 0) return own;
-    const underWay = await askDeployments(signal);
+    const underWay = await fetchDeployments(signal);
     return [...own, ...pods.map((pod) => podAsApp(pod, underWay))];
   },
   refetchInterval: whileBroken,

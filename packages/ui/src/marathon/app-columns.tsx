@@ -10,7 +10,10 @@ import { toneOfState } from "./app-state.ts";
 import { RowMenu } from "./row-menu.tsx";
 import { messages } from "./messages.ts";
 
-/** Columns of the list of applications. @param toggle opens or closes a group of the tree */
+/**
+ * The columns of the app list.
+ * @param toggle expands or collapses a group in the tree view
+ */
 export function appColumns(toggle: (group: string) => void): CellColumn<AppRow>[] {
   return [
     { key: "id", title: messages.application, value: (row) => row.id, cell: (row) => <Name row={row} toggle={toggle} /> },

@@ -3,12 +3,12 @@ import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { appQuery, podQuery } from "./api.ts";
 import type { App } from "./app.ts";
-import { destruction, instancesBefore, restart, scaling } from "./change.ts";
+import { destruction, previousInstanceCount, restart, scaling } from "./change.ts";
 import { ChangeDialog } from "./change-dialog.tsx";
 import { AppRollbackDialog } from "./rollouts/rollback-dialogs.tsx";
 import { messages } from "./messages.ts";
 
-/** What a menu of an app can ask for; each says what it will do before it does it. */
+/** The dialogs that the app menu can open. Each one shows a plan before it applies the change. */
 export type AppDialog = "scale" | "suspend" | "resume" | "restart" | "rollBack" | "destroy";
 
 interface Props {
@@ -49,11 +49,11 @@ export function AppDialogs({
   }
 }
 
-/** To as many as it had before. */
+/** Scales a suspended app back to its previous instance count. */
 function Resume({ app, close }: Props): ReactNode {
   const { data } = useQuery({
     queryKey: ["apps", app.id, "before"],
-    queryFn: () => instancesBefore(app),
+    queryFn: () => previousInstanceCount(app),
     staleTime: "static",
     gcTime: 0,
   });
@@ -88,7 +88,7 @@ function Destroy({ app, close, onDestroyed }: Props & { onDestroyed: (() => void
   const queries = useQueryClient();
   const done = (): void => {
     onDestroyed?.();
-    // Asking for it again would only be answered 404.
+    // Refetching the deleted app would only return 404.
     queries.removeQueries(appQuery(app.id));
     queries.removeQueries(podQuery(app.id));
   };

@@ -3,7 +3,7 @@ import { EventList } from "./event-list.tsx";
 import { useEvents } from "./live.ts";
 import { messages } from "./messages.ts";
 
-/** What happened to one app, as far as Marathon remembers. */
+/** The events of one app that Marathon still retains. */
 export function AppEvents({ appId }: { appId: string }): ReactNode {
   const events = useEvents().filter(({ appIds }) => appIds.includes(appId));
   return (

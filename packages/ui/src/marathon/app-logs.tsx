@@ -10,7 +10,10 @@ import type { App } from "./app.ts";
 import { type Source, mostInstances, readNews, sourcesOf } from "./follow-instances.ts";
 import { messages } from "./messages.ts";
 
-/** What all instances print, in one list that goes on as they do. @param isWhole a page of its own, with more room and more buttons */
+/**
+ * The merged output of all instances, updated live.
+ * @param isWhole whether the log fills the page, which gives it more space and more buttons
+ */
 export function AppLogs({ app, isWhole = false }: { app: App; isWhole?: boolean }): ReactNode {
   const read = useInstanceLogs(app);
   const latest = read ?? noText;
@@ -55,13 +58,16 @@ export function AppLogs({ app, isWhole = false }: { app: App; isWhole?: boolean 
 }
 
 const pollMs = 1000;
-/** A browser has six connections to a server, and the rest of the page needs some. */
-const atOnce = 2;
-/** From before the page was opened, shared by all files. */
-const oldLines = 200;
-const fewestOld = 5;
+/** Browsers allow six connections per server, and the rest of the page needs some of them. */
+const maxConcurrentReads = 2;
+/** The number of existing lines to load when the page opens, divided among all files. */
+const initialLines = 200;
+const minInitialLines = 5;
 
-/** Reads on once a second while somebody looks. @returns undefined until the first answers */
+/**
+ * Polls the logs once a second while the browser tab is visible.
+ * @returns undefined until the first responses arrive
+ */
 function useInstanceLogs(app: App): LogText | undefined {
   const frameworkId = useQuery(info).data?.frameworkId;
   const ids = (app.tasks ?? []).map(({ id }) => id).join(" ");
@@ -75,26 +81,26 @@ function useInstanceLogs(app: App): LogText | undefined {
   useEffect(() => {
     if (frameworkId === undefined || ids === "") return undefined;
     const abort = new AbortController();
-    // An instance that was there before goes on where it was.
+    // Known instances keep their read position.
     const sources = sourcesOf(tasks.current ?? [], frameworkId).map((source) => known.current.get(source.path) ?? source);
     known.current = new Map(sources.map((source) => [source.path, source]));
     let timer: ReturnType<typeof setTimeout> | undefined;
-    const mostOld = Math.max(fewestOld, Math.floor(oldLines / sources.length));
+    const maxInitialLines = Math.max(minInitialLines, Math.floor(initialLines / sources.length));
     const readOne = async (source: Source, time: string): Promise<void> => {
-      const text = await readNews(source, time, mostOld, abort.signal);
+      const text = await readNews(source, time, maxInitialLines, abort.signal);
       if (text === "") return;
       latest.current = appendText(latest.current, text);
       setLog(latest.current);
     };
     const poll = async (): Promise<void> => {
       const time = new Date().toLocaleTimeString(locale, { hour12: false });
-      // A file that is gone, or can't be read now, is silent.
+      // Read errors are ignored: a deleted or temporarily unreadable file adds no lines.
       const waiting = document.hidden ? [] : [...sources];
       const readNext = async (): Promise<void> => {
         for (let next = waiting.shift(); next && !abort.signal.aborted; next = waiting.shift())
           await readOne(next, time).catch(() => {});
       };
-      await Promise.all(Array.from({ length: atOnce }, readNext));
+      await Promise.all(Array.from({ length: maxConcurrentReads }, readNext));
       if (abort.signal.aborted) return;
       setLog(latest.current);
       timer = setTimeout(() => void poll(), pollMs);
@@ -108,7 +114,7 @@ function useInstanceLogs(app: App): LogText | undefined {
   return log;
 }
 
-/** What is shown, as a file: the whole files of an instance are in its sandbox. */
+/** Downloads the displayed lines as a file. The complete log files are in each instance's sandbox. */
 function save(log: LogText, name: string): void {
   const text = log.blocks.flatMap(({ lines }) => lines.map(lineText)).join("\n");
   const url = URL.createObjectURL(new Blob([text, "\n"], { type: "text/plain" }));

@@ -9,7 +9,7 @@ import { messages } from "./messages.ts";
 interface Props {
   readonly app: App;
   readonly choose: (dialog: AppDialog) => void;
-  /** The button that it hangs on. */
+  /** The button that the menu is anchored to. */
   readonly target: ReactNode;
   readonly setOpen: (isOpen: boolean) => void;
 }

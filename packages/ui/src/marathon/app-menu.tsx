@@ -11,7 +11,7 @@ interface Props {
   readonly choose: (dialog: AppDialog) => void;
 }
 
-/** What can be done with an app. The menu itself is fetched and made when it is wanted: a list has dozens of them. */
+/** The action menu of an app. The dropdown is loaded and rendered on demand, because a list has dozens of these menus. */
 export const AppMenu = withStill<Props>(
   ({ app, choose }) => {
     const [isOpen, setOpen] = useState(false);

@@ -24,7 +24,7 @@ const AppLogs = lazy(async () => ({ default: (await import("./app-logs.tsx")).Ap
 const EditApp = lazy(async () => ({ default: (await import("./edit-app.tsx")).EditApp }));
 const route = getRouteApi("/apps/$appId");
 
-/** Why is it not running, and what does it say? One application, or one pod. */
+/** The page of one app or pod, with its status, diagnosis and logs. */
 export function AppPage(): ReactNode {
   const { appId } = route.useParams();
   const { data: app, error, dataUpdatedAt } = useApp(appId);
@@ -33,7 +33,7 @@ export function AppPage(): ReactNode {
   return (
     <>
       <Head appId={appId} app={app} queued={queued} atMs={dataUpdatedAt} />
-      <Problem error={error} what={app ? messages.oldData : messages.noAnswerFromMarathon} />
+      <Problem error={error} what={app ? messages.staleData : messages.noResponseFromMarathon} />
       {app && (
         <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
           <Part app={app} queued={queued} />
@@ -45,7 +45,7 @@ export function AppPage(): ReactNode {
 
 interface HeadProps {
   readonly appId: string;
-  /** undefined until Marathon has answered. */
+  /** Undefined until Marathon responds. */
   readonly app: App | undefined;
   readonly queued: QueueItem | undefined;
   readonly atMs: number;
@@ -96,7 +96,7 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
   );
 }
 
-/** The groups above an app, each with a list of what is in it. */
+/** Breadcrumbs for the app's parent groups. Each links to the list of the apps in that group. */
 function Crumbs({ appId }: { appId: string }): ReactNode {
   const groups = appId.split("/").slice(1, -1);
   return (

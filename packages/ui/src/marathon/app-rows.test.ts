@@ -25,7 +25,7 @@ const rows = appRows(
 );
 const ids = (found: readonly { id: string }[]): string[] => found.map(({ id }) => id);
 
-test("an app is found by its id, a label, its image and its hosts", () => {
+test("finds an app by its id, label, image or host", () => {
   const hosts = hostsByApp([
     { id: "1", appId: "/cron", host: "node-a", state: "TASK_RUNNING" },
     { id: "2", appId: "/cron", host: "node-b", state: "TASK_RUNNING" },
@@ -37,7 +37,7 @@ test("an app is found by its id, a label, its image and its hosts", () => {
   expect(ids(searchRows(rows, " ", hosts))).toHaveLength(3);
 });
 
-test("the tree has groups with the sums and the gravest state of what is below them", () => {
+test("shows each group in the tree with the totals and the most severe state of its apps", () => {
   const tree = treeRows(rows, new Set());
   expect(tree.map(({ id, depth, name }) => [depth, id, name])).toEqual([
     [0, "/shop/", "shop/"],
@@ -50,7 +50,7 @@ test("the tree has groups with the sums and the gravest state of what is below t
   expect(ids(treeRows(rows, new Set(["/shop/"])))).toEqual(["/shop/", "/cron"]);
 });
 
-test("only states that there are have a chip", () => {
+test("shows a chip only for states that at least one app is in", () => {
   expect(stateCounts(rows)).toEqual([
     { state: "running", count: 1 },
     { state: "unhealthy", count: 1 },

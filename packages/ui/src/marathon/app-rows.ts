@@ -3,24 +3,24 @@ import type { QueueItem } from "./api.ts";
 import type { App, Instance } from "./app.ts";
 import { type AppState, appState, appStates, changedMs, instanceRuns } from "./app-state.ts";
 
-/** A line of the list of applications: an app, or in the tree a group with all that is below it. */
+/** A row of the app list: an app or, in the tree view, a group that summarizes all its descendants. */
 export interface AppRow {
   readonly id: string;
-  /** What stands before the name, as in `/shop/`; in the tree nothing. */
+  /** The group path shown before the name, such as `/shop/`. Empty in the tree view. */
   readonly prefix: string;
   readonly name: string;
-  /** Groups above it in the tree. */
+  /** The number of ancestor groups in the tree view. */
   readonly depth: number;
-  /** Absent of a group. */
+  /** Absent for a group. */
   readonly app?: App;
-  /** Apps in the group. */
+  /** The number of apps in the group. */
   readonly size: number;
   readonly isOpen?: boolean;
   readonly state: AppState;
   readonly runs: readonly Run[];
   readonly running: number;
   readonly wanted: number;
-  /** What running and starting instances have, not what they use. */
+  /** The resources allocated to running and starting instances, not their actual usage. */
   readonly cpus: number;
   readonly memMiB: number;
   readonly changedMs: number;
@@ -50,7 +50,7 @@ export function appRows(apps: readonly App[], queue: readonly QueueItem[], nowMs
   });
 }
 
-/** Apps whose id, image, a label (`team=shop`) or a host of an instance contains the text. */
+/** Returns the apps whose id, image, labels (`team=shop`) or instance hosts contain the text. */
 export function searchRows(rows: readonly AppRow[], text: string, hosts: ReadonlyMap<string, string>): AppRow[] {
   const wanted = text.trim().toLowerCase();
   if (wanted === "") return [...rows];
@@ -64,7 +64,7 @@ export function searchRows(rows: readonly AppRow[], text: string, hosts: Readonl
   );
 }
 
-/** By app the hosts of its instances, as one text to search. */
+/** Maps each app to the hosts of its instances, joined into one searchable string. */
 export function hostsByApp(instances: readonly Instance[]): Map<string, string> {
   const hosts = new Map<string, Set<string>>();
   for (const { appId, host } of instances) {
@@ -76,10 +76,18 @@ export function hostsByApp(instances: readonly Instance[]): Map<string, string> 
   return new Map([...hosts].map(([appId, names]) => [appId, [...names].join(" ")]));
 }
 
-/** What deserves a look comes before what does not: a group has the gravest state of its apps. */
-const gravest: readonly AppState[] = ["unhealthy", "unreachable", "delayed", "waiting", "deploying", "running", "suspended"];
+/** States from most to least severe. A group shows the most severe state of its apps. */
+const statesBySeverity: readonly AppState[] = [
+  "unhealthy",
+  "unreachable",
+  "delayed",
+  "waiting",
+  "deploying",
+  "running",
+  "suspended",
+];
 
-/** The apps below their groups, in the order of their ids; those of closed groups are left out. */
+/** Lists the apps under their groups, sorted by id. Apps in collapsed groups are omitted. */
 export function treeRows(rows: readonly AppRow[], closed: ReadonlySet<string>): AppRow[] {
   const found: AppRow[] = [];
   const add = (group: string, depth: number, members: readonly AppRow[]): void => {
@@ -115,7 +123,7 @@ function groupRow(id: string, inside: readonly AppRow[]): AppRow {
     name: id,
     depth: 0,
     size: inside.length,
-    state: gravest.find((state) => inside.some((row) => row.state === state)) ?? "running",
+    state: statesBySeverity.find((state) => inside.some((row) => row.state === state)) ?? "running",
     runs: tones.map((tone) => ({
       tone,
       count: sum(({ runs }) => runs.reduce((total, run) => total + (run.tone === tone ? run.count : 0), 0)),
@@ -128,7 +136,7 @@ function groupRow(id: string, inside: readonly AppRow[]): AppRow {
   };
 }
 
-/** How many apps are in each state; states without one are left out. */
+/** Counts the apps in each state, omitting states that have no apps. */
 export function stateCounts(rows: readonly AppRow[]): { readonly state: AppState; readonly count: number }[] {
   return appStates
     .map((state) => ({ state, count: rows.filter((row) => row.state === state).length }))

@@ -43,7 +43,7 @@ test.each<[string, Partial<App>, Partial<QueueItem> | undefined, AppState]>([
   expect(appState({ ...app, ...change }, item && { ...queued, ...item }, nowMs)).toBe(state);
 });
 
-test("every instance that is wanted has a needle", () => {
+test("shows a needle for every desired instance", () => {
   const runs = instanceRuns({ ...app, instances: 8, tasksRunning: 4, tasksUnhealthy: 1, tasksStaged: 1 }, "waiting");
   expect(runs).toEqual([
     { tone: "ok", count: 3 },

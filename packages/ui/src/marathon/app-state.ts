@@ -3,7 +3,7 @@ import type { Tone } from "../shared/state-word.tsx";
 import type { QueueItem } from "./api.ts";
 import type { App } from "./app.ts";
 
-/** In the order in which the chips stand. */
+/** The app states, in the display order of the filter chips. */
 export const appStates = ["running", "deploying", "waiting", "delayed", "unhealthy", "unreachable", "suspended"] as const;
 export type AppState = (typeof appStates)[number];
 
@@ -11,16 +11,16 @@ export const toneOfState: Readonly<Record<AppState, Tone>> = {
   running: "ok",
   deploying: "busy",
   waiting: "wait",
-  delayed: "bad", // Its tasks have ended, each time sooner than they should.
+  delayed: "bad", // Its tasks keep exiting too early.
   unhealthy: "bad",
   unreachable: "bad",
   suspended: "idle",
 };
 
-/** An offer comes within a second where there is room; a new app that has none after this long waits for one. */
-const soonMs = 10_000;
+/** If there is capacity, an offer arrives within a second. A new app that has no offer after this long is shown as waiting. */
+const offerTimeoutMs = 10_000;
 
-/** What of an app is most worth knowing, in Marathon's words; the first that applies. */
+/** Returns the most important state that applies to the app, in Marathon's terminology. */
 export function appState(app: App, queued: QueueItem | undefined, nowMs: number): AppState {
   if (queued && queued.delay.timeLeftSeconds > 0) return "delayed";
   if (app.tasksUnhealthy > 0) return "unhealthy";
@@ -28,7 +28,7 @@ export function appState(app: App, queued: QueueItem | undefined, nowMs: number)
   if (app.deployments.length > 0) return "deploying";
   if (app.instances === 0 && app.tasksRunning + app.tasksStaged === 0) return app.onEveryAgent ? "waiting" : "suspended";
   if (missing(app) === 0 || queued) return "running";
-  // Nobody looks for an offer for what is missing: it may still run on agents that can't be reached, or is just ending.
+  // The missing instances are not queued for launch: they may still run on unreachable agents, or they are stopping.
   return countUnreachable(app) > 0 ? "unreachable" : "deploying";
 }
 
@@ -38,14 +38,14 @@ function countUnreachable({ tasks = [], tasksUnreachable }: App): number {
 
 function isWaiting({ deployments }: App, { since, processedOffersSummary }: QueueItem, nowMs: number): boolean {
   const isRefused = (processedOffersSummary?.unusedOffersCount ?? 0) > 0;
-  return deployments.length === 0 || isRefused || (since !== undefined && nowMs - Date.parse(since) > soonMs);
+  return deployments.length === 0 || isRefused || (since !== undefined && nowMs - Date.parse(since) > offerTimeoutMs);
 }
 
 function missing({ instances, tasksRunning, tasksStaged }: App): number {
   return Math.max(0, instances - tasksRunning - tasksStaged);
 }
 
-/** The app's instances as runs of needles: those that run, are in trouble, start, and are missing. */
+/** Groups the app's instances into runs of needles: running, unhealthy, starting and missing. */
 export function instanceRuns(app: App, state: AppState): Run[] {
   return [
     { tone: "ok", count: Math.max(0, app.tasksRunning - app.tasksUnhealthy) },
@@ -55,7 +55,7 @@ export function instanceRuns(app: App, state: AppState): Run[] {
   ];
 }
 
-/** When somebody last changed or scaled it, in milliseconds since the epoch; 0 when that is not known. */
+/** Returns when the app was last changed or scaled, in milliseconds since the epoch, or 0 if unknown. */
 export function changedMs({ versionInfo }: Pick<App, "versionInfo">): number {
   return Math.max(0, Date.parse(versionInfo?.lastScalingAt ?? "") || 0, Date.parse(versionInfo?.lastConfigChangeAt ?? "") || 0);
 }

@@ -3,7 +3,7 @@ import type * as api from "@mesolite/api";
 /** The URL that the `apps` query requests. The page prefetches it. */
 export const appsPath = "../v2/apps?embed=unreachable";
 
-/** The fields of an app that the pages show. A pod is converted to the same form, and has only the required ones for certain. */
+/** The app fields that the UI shows. A pod is converted to the same shape, but only the required fields are guaranteed. */
 export interface App
   extends
     Definition,
@@ -11,7 +11,7 @@ export interface App
     Record<"tasksStaged" | "tasksRunning" | "tasksHealthy" | "tasksUnhealthy", number> {
   readonly deployments: readonly Pick<api.Deployment, "id">[];
   readonly tasks?: readonly Instance[];
-  /** Present if this stands for a pod. */
+  /** Present if this object represents a pod. */
   readonly pod?: api.PodStatus;
 }
 

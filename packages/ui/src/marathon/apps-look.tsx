@@ -8,7 +8,7 @@ import { type AppRow, stateCounts } from "./app-rows.ts";
 import type { AppState } from "./app-state.ts";
 import { messages } from "./messages.ts";
 
-/** What the list is narrowed to and how it is shown: it stands in the address. */
+/** The filters and view mode of the list, which are stored in the URL. */
 export interface AppsSearch {
   readonly q?: string | undefined;
   readonly state?: AppState | undefined;
@@ -20,19 +20,19 @@ interface Props {
   readonly change: (next: AppsSearch) => void;
   readonly typed: string;
   readonly type: (text: string) => void;
-  /** What the search has found, in all states; undefined until Marathon has answered. */
+  /** The search results before the state filter is applied. Undefined until Marathon responds. */
   readonly found: readonly AppRow[] | undefined;
-  /** There is an app, found or not. */
+  /** Whether any app exists, regardless of the search. */
   readonly isAny: boolean;
   readonly error: Error | null;
-  /** When Marathon said what is shown. */
+  /** When the displayed data was received from Marathon. */
   readonly atMs: number;
   /** The table. */
   readonly children: ReactNode;
 }
 
-/** What the page of all applications looks like. */
-export function AppsLook({ search, change, typed, type, found, isAny, error, atMs, children }: Props): ReactNode {
+/** The layout of the app list page. */
+export function AppsLayout({ search, change, typed, type, found, isAny, error, atMs, children }: Props): ReactNode {
   const isTree = search.view === "tree";
   return (
     <>
@@ -51,7 +51,7 @@ export function AppsLook({ search, change, typed, type, found, isAny, error, atM
           {messages.create}
         </PlainLink>
       </div>
-      <Problem error={error} what={found ? messages.oldData : messages.noAnswerFromMarathon} />
+      <Problem error={error} what={found ? messages.staleData : messages.noResponseFromMarathon} />
       {found && isAny && <StateChips rows={found} value={search.state} choose={(state) => change({ state })} />}
       {found && (
         <Aged isOld={error !== null} sinceMs={atMs}>
@@ -70,7 +70,7 @@ interface ChipsProps {
 
 function StateChips({ rows, value, choose }: ChipsProps): ReactNode {
   const counts = stateCounts(rows);
-  // What was chosen stays there to be taken back, also when there is none any more.
+  // Keep the selected chip even if no app is in that state any more, so that the user can deselect it.
   const all =
     value === undefined || counts.some(({ state }) => state === value) ? counts : [...counts, { state: value, count: 0 }];
   return (
@@ -86,7 +86,7 @@ function StateChips({ rows, value, choose }: ChipsProps): ReactNode {
   );
 }
 
-/** Stands in the place of the table while there is nothing to list. */
+/** Replaces the table while there are no apps. */
 export function FirstApp(): ReactNode {
   return (
     <>

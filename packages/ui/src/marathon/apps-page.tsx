@@ -7,12 +7,12 @@ import { useTyped } from "../shared/use-typed.ts";
 import { apps, queue, tasks } from "./api.ts";
 import { appColumns } from "./app-columns.tsx";
 import { type AppRow, appRows, hostsByApp, searchRows, treeRows } from "./app-rows.ts";
-import { AppsLook, type AppsSearch, FirstApp } from "./apps-look.tsx";
+import { AppsLayout, type AppsSearch, FirstApp } from "./apps-look.tsx";
 import { messages } from "./messages.ts";
 
 const route = getRouteApi("/");
 
-/** Is everything running? All applications, what each does, and the way to one. */
+/** Lists all apps with their states and links to their pages. */
 export function AppsPage(): ReactNode {
   const search = route.useSearch();
   const navigate = route.useNavigate();
@@ -20,7 +20,7 @@ export function AppsPage(): ReactNode {
   const rows = useRows();
   const router = useRouter();
   const change = (next: AppsSearch): void => {
-    // Who has followed a link meanwhile, to a page that is still being loaded, is not called back.
+    // If the user has followed a link to a page that is still loading, do not navigate back to the list.
     if (router.latestLocation.pathname !== "/") return;
     void navigate({ search: ((now: object) => ({ ...now, ...next })) as never, replace: true });
   };
@@ -29,7 +29,7 @@ export function AppsPage(): ReactNode {
   const chosen = search.state ? found.filter(({ state }) => state === search.state) : found;
   useKeys([{ keys: "c", what: messages.create, run: () => void navigate({ to: "/create" }) }]);
   return (
-    <AppsLook
+    <AppsLayout
       search={search}
       change={change}
       typed={typed}
@@ -40,7 +40,7 @@ export function AppsPage(): ReactNode {
       atMs={dataUpdatedAt}
     >
       <AppTable rows={chosen} isTree={search.view === "tree"} isEmpty={rows.length === 0} />
-    </AppsLook>
+    </AppsLayout>
   );
 }
 
@@ -50,7 +50,7 @@ function useRows(): readonly AppRow[] {
   return useMemo(() => appRows(data ?? [], queued ?? [], dataUpdatedAt), [data, queued, dataUpdatedAt]);
 }
 
-/** The hosts of 100,000 instances are asked for only once somebody searches. */
+/** The task list can hold 100,000 instances, so their hosts are only fetched when the user searches. */
 function useSearched(rows: readonly AppRow[], typed: string): readonly AppRow[] {
   const text = useDeferredValue(typed);
   const { data } = useQuery({ ...tasks, enabled: text !== "" });

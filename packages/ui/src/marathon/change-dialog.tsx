@@ -13,7 +13,7 @@ interface Props {
   readonly title: string;
   readonly confirm: string;
   readonly isDanger?: boolean;
-  /** undefined while what was typed makes none. */
+  /** Undefined while the input does not amount to a change. */
   readonly change: Change | undefined;
   /** Shown above the steps of the plan. */
   readonly summary?: (plan: Plan) => ReactNode;
@@ -22,7 +22,7 @@ interface Props {
   readonly children?: ReactNode;
 }
 
-/** A change in a dialog: Marathon says what it would do, and one button does it. */
+/** A dialog that shows Marathon's plan for a change, with a button to apply it. */
 export function ChangeDialog({ title, confirm, isDanger = false, change, summary, close, done, children }: Props): ReactNode {
   const { data: plan, error } = usePlan(change);
   // Only the plan names the data that a deletion destroys and the apps that a rollback changes.

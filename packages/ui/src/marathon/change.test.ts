@@ -4,14 +4,14 @@ import { appRollback, needsForce, rollBack, scaling, send } from "./change.ts";
 
 const locked: Plan = { steps: [], deployments: [{ id: "d" }], apps: [] };
 
-test("a change stops the deployment that is in its way; a roll back is never forced, which would only stop it", () => {
+test("forces a change past a conflicting deployment, but never forces a rollback, which would only cancel the deployment", () => {
   expect(needsForce(scaling({ id: "/web" }, 2), locked)).toBe(true);
   expect(needsForce(scaling({ id: "/web" }, 2), { ...locked, deployments: [] })).toBe(false);
   expect(needsForce(rollBack("d"), locked)).toBe(false);
   expect(needsForce(appRollback({ id: "/web" }), locked)).toBe(false);
 });
 
-test("a whole definition takes the place of the old one", async () => {
+test("replaces the old definition when a complete definition is sent", async () => {
   onTestFinished(() => void vi.unstubAllGlobals());
   const fetched = vi.fn(async () => new Response("{}"));
   vi.stubGlobal("fetch", fetched);

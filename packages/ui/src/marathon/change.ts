@@ -4,36 +4,36 @@ import { askVersion, askVersions, pathOf } from "./api.ts";
 import type { App, Definition, Instance } from "./app.ts";
 import { marathon } from "./client.ts";
 
-/** A request that changes something. It can be asked what it would do before it does it. */
+/** A request that modifies state. It can be sent as a dry run first to get a plan. */
 export interface Change {
   readonly method: "POST" | "PUT" | "DELETE";
-  /** Below /v2, as in `apps//shop/web`. */
+  /** The path relative to /v2, such as `apps//shop/web`. */
   readonly path: string;
   readonly query?: Readonly<Record<string, string>>;
   readonly body?: unknown;
-  /** The body is all of a definition, and what it leaves out goes; else only what it names changes. */
+  /** Whether the body is a complete definition, so that omitted fields are reset. Otherwise only the given fields change. */
   readonly isWhole?: boolean;
-  /** Forced, it would be another request. */
+  /** Set if the request must not be forced, because `force` would change its meaning. */
   readonly isUnforced?: boolean;
   /** The change takes this app out of its deployment, which continues with its other apps. */
   readonly rollsBackApp?: string;
 }
 
-/** A pod is always sent whole. */
+/** Scales an app or a pod. For a pod, the complete definition has to be sent. */
 export function scaling(app: Pick<App, "id" | "pod">, instances: number): Change {
   const body = app.pod ? { ...app.pod.spec, scaling: { kind: "fixed", instances } } : { instances };
   return { method: "PUT", path: pathOf(app), body };
 }
 export const restart = (app: Pick<App, "id" | "pod">): Change => ({ method: "POST", path: `${pathOf(app)}/restart` });
 export const destruction = (app: Pick<App, "id" | "pod">): Change => ({ method: "DELETE", path: pathOf(app) });
-/** Instead of what there is now: all that the definition says. */
+/** Replaces the current definition with `body`. */
 export const replacement = (app: Pick<App, "id" | "pod">, body: unknown): Change => ({
   method: "PUT",
   path: pathOf(app),
   body,
   isWhole: !app.pod,
 });
-/** Forced, it would only stop the deployment, and leave everything half done. */
+/** Never forced: with `force`, Marathon would only cancel the deployment and leave it half applied. */
 export const rollBack = (deploymentId: string): Change => ({
   method: "DELETE",
   path: `deployments/${encodeURIComponent(deploymentId)}`,
@@ -50,11 +50,11 @@ export const appRollback = (app: Pick<App, "id" | "pod">, version?: string): Cha
   rollsBackApp: app.id,
 });
 
-/** Lets the remaining instances of one app follow its canaries. */
+/** Promotes the canaries of one app, so that its remaining instances are updated. */
 export const promote = (deploymentId: string, appId: string): Promise<unknown> =>
   marathon.deployments.promote(deploymentId, { app: appId });
 
-/** Asked anew whenever something happens in the cluster. */
+/** The plan is refetched whenever an event arrives from the cluster. */
 export const planOf = (change: Change) =>
   queryOptions({
     queryKey: ["plan", change],
@@ -62,36 +62,36 @@ export const planOf = (change: Change) =>
     staleTime: 1000,
   });
 
-/** Whether a deployment that is in the way must be stopped for it. */
+/** Whether the change has to cancel a conflicting deployment. */
 export function needsForce(change: Change, plan: Plan | undefined): boolean {
   return !change.isUnforced && (plan?.deployments.length ?? 0) > 0;
 }
 
-/** Whether two plans change the same; where it runs and what waits may differ. */
+/** Whether two plans make the same changes. Their placement and waiting instances may differ. */
 export function isSameChange(a: Plan, b: Plan): boolean {
   const changes = ({ apps }: Plan): string =>
     JSON.stringify(apps.map(({ id, change, differences }) => [id, change, differences]));
   return changes(a) === changes(b);
 }
 
-/** @param how `force` stops deployments that hold the same apps; without it they are a reason to refuse */
+/** @param how `force` cancels deployments that lock the same apps; without it, they cause the request to be rejected */
 export async function send({ method, path, query: own, body, isWhole }: Change, how?: "dryRun" | "force"): Promise<unknown> {
   const query = { ...own, ...(how && { [how]: true }), ...(isWhole && { partialUpdate: false }) };
   return (await marathon.write(method, `/v2/${path}`, { query, body })).body;
 }
 
-/** Ends one instance; another takes its place. Of a pod all containers end. */
+/** Kills one instance, which Marathon then replaces. For a pod, all containers of the instance are killed. */
 export const killInstance = (app: Pick<App, "id" | "pod">, { id, container }: Instance): Promise<unknown> =>
   container
     ? marathon.pods.killInstance(app.id, container.instanceId)
     : marathon.write("DELETE", `/v2/${pathOf(app)}/tasks/${id}`);
 
-/** So many of the newest versions are looked at; each is a question of its own. */
-const mostVersions = 10;
+/** The maximum number of recent versions to inspect. Each one takes a separate request. */
+const maxVersions = 10;
 
-/** How many instances a suspended app had when it last had any; 1 where its versions don't tell. */
-export async function instancesBefore(app: App): Promise<number> {
-  for (const { version } of (await askVersions(app)).slice(0, mostVersions)) {
+/** Returns the last non-zero instance count of a suspended app, or 1 if its recent versions have none. */
+export async function previousInstanceCount(app: App): Promise<number> {
+  for (const { version } of (await askVersions(app)).slice(0, maxVersions)) {
     const { instances, scaling: scale } = (await askVersion(app, version)) as Partial<Definition & PodDefinition>;
     const count = scale?.instances ?? instances ?? 0;
     if (count > 0) return count;
@@ -99,5 +99,5 @@ export async function instancesBefore(app: App): Promise<number> {
   return 1;
 }
 
-/** Launches an app whose tasks ended without waiting any longer. */
+/** Resets the launch backoff of an app whose tasks exited, so that it launches immediately. */
 export const resetDelay = (id: string): Promise<unknown> => marathon.queue.resetDelay(id);

@@ -13,10 +13,10 @@ test.each([
     { details: [{ path: "/cpus", errors: ["is too small"] }] },
   ],
   ["other refusals are told as they are", '{"message": "Too late"}', { status: 409 }, { problems: ["Too late"] }],
-])("%s, and nothing is changed", async (_name, body, init, told) => {
+])("%s, and changes nothing", async (_name, body, init, expected) => {
   onTestFinished(() => void vi.unstubAllGlobals());
   const fetched = vi.fn(async () => new Response(body, init));
   vi.stubGlobal("fetch", fetched);
-  expect(await checkDefinition({ method: "POST", path: "apps", body: {} })).toEqual({ ...nothing, ...told });
+  expect(await checkDefinition({ method: "POST", path: "apps", body: {} })).toEqual({ ...nothing, ...expected });
   expect(fetched).toHaveBeenCalledWith("../v2/apps?force=true&dryRun=true", expect.anything());
 });

@@ -5,16 +5,19 @@ import { marathon } from "./client.ts";
 import type { Change } from "./change.ts";
 import { messages } from "./messages.ts";
 
-/** What Marathon would say of a definition. */
+/** The result of validating a definition with Marathon. */
 export interface Check {
   readonly details: readonly Violation[];
-  /** What is wrong with it as a whole. */
+  /** Errors that are not tied to a field. */
   readonly problems: readonly string[];
-  /** What it would take, but not as it was meant. */
+  /** Warnings about input that Marathon accepts but that may not work as intended. */
   readonly remarks: readonly string[];
 }
 
-/** Asks Marathon, which changes nothing. @throws ClientError when it does not answer, or fails */
+/**
+ * Validates a definition with a dry run.
+ * @throws ClientError if Marathon does not respond or returns a server error
+ */
 export async function checkDefinition({ method, path, body, isWhole }: Change): Promise<Check> {
   const query = { dryRun: true, partialUpdate: isWhole ? false : undefined };
   try {
@@ -24,7 +27,7 @@ export async function checkDefinition({ method, path, body, isWhole }: Change): 
     if (!(error instanceof ClientError) || error.status < 400 || error.status >= 500) throw error;
     const details = error.violations.map(({ path: at, errors }) => ({
       path: at,
-      errors: errors.map((told) => messages.schemaErrors[told] ?? told),
+      errors: errors.map((reason) => messages.schemaErrors[reason] ?? reason),
     }));
     return { details, problems: details.length > 0 ? [] : [errorText(error)], remarks: [] };
   }

@@ -1,5 +1,5 @@
 import { MarathonClient } from "@mesolite/client";
 import { clientOptions } from "../shared/http.ts";
 
-/** Marathon serves these pages at `/ui/`. */
+/** Marathon serves the web UI at `/ui/`. */
 export const marathon = new MarathonClient(clientOptions(".."));

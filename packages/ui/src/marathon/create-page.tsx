@@ -9,7 +9,7 @@ import { messages } from "./messages.ts";
 const emptyApp = { id: "/", cmd: "", cpus: 0.1, mem: 64, instances: 1 };
 const route = getRouteApi("/create");
 
-/** A new application or pod, from a form or from its JSON. */
+/** Creates an app or a pod from a form or from JSON. */
 export function CreatePage(): ReactNode {
   const { tab = "app" } = route.useSearch();
   const isPod = tab === "pod";

@@ -2,7 +2,7 @@ import { useNavigate } from "@tanstack/react-router";
 import { type ReactNode, useId, useState } from "react";
 import { Button } from "../shared/button.tsx";
 import type { Change } from "./change.ts";
-import { keepDraft, keepTyped, keptTyped } from "./draft.ts";
+import { saveDraft, saveEditorInput, loadEditorInput } from "./draft.ts";
 import { type Draft, type Form, type FormField, type FormPart, appForm, errorsByField, fieldsOf } from "./form-fields.ts";
 import { useCheck } from "./use-check.ts";
 import { messages } from "./messages.ts";
@@ -10,24 +10,27 @@ import { messages } from "./messages.ts";
 interface Props {
   readonly heading?: string;
   readonly first: Draft;
-  /** What the plan is called; the id that was typed, of a new app. */
+  /** The title of the plan. For a new app, it defaults to the id that the user entered. */
   readonly title?: string;
   readonly isNew: boolean;
   readonly changeOf: (body: Draft) => Change;
   readonly hint: string;
-  /** Those of an app, unless told otherwise. */
+  /** Defaults to the app form. */
   readonly form?: Form;
 }
 
-/** A definition as a form and as its JSON, which is the truth: what is typed in one is in the other at once. */
+/**
+ * Edits a definition as a form and as JSON. The JSON is the source of truth, and edits in either view appear in the other
+ * immediately.
+ */
 export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint, form = appForm }: Props): ReactNode {
-  const [kept] = useState(() => keptTyped(changeOf(first)));
-  const [base, setBase] = useState(() => kept?.base ?? textOf(first));
-  const [text, setText] = useState(kept?.text ?? base);
+  const [saved] = useState(() => loadEditorInput(changeOf(first)));
+  const [base, setBase] = useState(() => saved?.base ?? textOf(first));
+  const [text, setText] = useState(saved?.text ?? base);
   const [last, setLast] = useState<Draft>(first);
   const now = textOf(first);
   if (now !== base && text === base) {
-    // Somebody else changed it, and nothing was typed here yet.
+    // Another client changed the definition and there are no local edits, so adopt the new one.
     setBase(now);
     setText(now);
     setLast(first);
@@ -41,7 +44,7 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
   const navigate = useNavigate();
   const type = (typed: string): void => {
     setText(typed);
-    keepTyped(changeOf(first), { base, text: typed });
+    saveEditorInput(changeOf(first), { base, text: typed });
     const next = parse(typed);
     if (next.ok) setLast(next.value);
   };
@@ -50,11 +53,11 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
     setBase(now);
     setText(now);
     setLast(first);
-    keepTyped(changeOf(first), { base: now, text: now });
+    saveEditorInput(changeOf(first), { base: now, text: now });
   };
   const plan = (): void => {
     if (!parsed.ok) return;
-    keepDraft({ title: title ?? String(parsed.value["id"]), change: changeOf(parsed.value), isTyped: true });
+    saveDraft({ title: title ?? String(parsed.value["id"]), change: changeOf(parsed.value), isTyped: true });
     void navigate({ to: "/plan" });
   };
   const fieldProps = { app, change, errors: errors.fields, isDisabled: !parsed.ok };
@@ -97,7 +100,7 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
             value={text}
             onChange={({ currentTarget }) => type(currentTarget.value)}
           />
-          <Remarks
+          <ValidationMessages
             errors={parsed.ok ? [...errors.others, ...check.problems] : [parsed.error]}
             remarks={now === base ? check.remarks : [messages.changedMeanwhile, ...check.remarks]}
           />
@@ -107,7 +110,7 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
   );
 }
 
-function Remarks({ errors, remarks }: { errors: readonly string[]; remarks: readonly string[] }): ReactNode {
+function ValidationMessages({ errors, remarks }: { errors: readonly string[]; remarks: readonly string[] }): ReactNode {
   return (
     <div role="status">
       {errors.map((error) => (
@@ -115,9 +118,9 @@ function Remarks({ errors, remarks }: { errors: readonly string[]; remarks: read
           {error}
         </p>
       ))}
-      {remarks.map((remark) => (
-        <p key={remark} className="wait">
-          {remark}
+      {remarks.map((warning) => (
+        <p key={warning} className="wait">
+          {warning}
         </p>
       ))}
     </div>
@@ -177,7 +180,7 @@ interface FieldProps {
   readonly change: (typed: string) => void;
 }
 
-/** What is being typed stays as it was typed, until its place in the JSON is changed from elsewhere. */
+/** A form field that keeps the user's input verbatim until its value in the JSON is changed elsewhere. */
 function Field({ field, value, error, isDisabled, change }: FieldProps): ReactNode {
   const id = useId();
   const [typed, setTyped] = useState({ text: value, value });

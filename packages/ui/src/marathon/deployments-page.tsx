@@ -21,7 +21,7 @@ import { useApp } from "./use-app.ts";
 import { MissingVolumeLink } from "./volumes/missing-volume-link.tsx";
 import { messages } from "./messages.ts";
 
-/** What is changing now? Each deployment with its steps, and the way back. */
+/** Lists the deployments in progress, with their steps and a rollback button. */
 export function DeploymentsPage(): ReactNode {
   const { data, error, dataUpdatedAt } = useQuery(polledDeployments);
   return (
@@ -29,7 +29,7 @@ export function DeploymentsPage(): ReactNode {
       <div className="bar">
         <h1>{messages.deployments}</h1>
       </div>
-      <Problem error={error} what={data ? messages.oldData : messages.noAnswerFromMarathon} />
+      <Problem error={error} what={data ? messages.staleData : messages.noResponseFromMarathon} />
       {data && (
         <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
           {data.length === 0 && (
@@ -46,8 +46,8 @@ export function DeploymentsPage(): ReactNode {
   );
 }
 
-/** A change of a large group has thousands of steps: those before and after the present one are told by their number. */
-const mostActions = 8;
+/** A change to a large group has thousands of actions, so only this many current actions and upcoming steps are listed. */
+const maxActions = 8;
 
 function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
   const { id, version, affectedApps, steps, currentStep, totalSteps, currentActions, pausedApps = [] } = deployment;
@@ -87,7 +87,7 @@ function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
             <span className="muted">{actionsText(actions)}</span>
           </li>
         ))}
-        {current.slice(0, mostActions).map((action) => (
+        {current.slice(0, maxActions).map((action) => (
           <li key={`${action.action} ${action.app}`}>
             {paused.has(action.app) ? (
               <StateWord tone="wait">{rolloutMessages.paused}</StateWord>
@@ -99,10 +99,8 @@ function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
             </CurrentAction>
           </li>
         ))}
-        {currentActions.length > mostActions && (
-          <li className="muted">{messages.moreApps(currentActions.length - mostActions)}</li>
-        )}
-        {steps.slice(currentStep, currentStep + mostActions).map(({ actions }, i) => (
+        {currentActions.length > maxActions && <li className="muted">{messages.moreApps(currentActions.length - maxActions)}</li>}
+        {steps.slice(currentStep, currentStep + maxActions).map(({ actions }, i) => (
           <li key={i}>
             <StateWord tone="idle">{messages.after}</StateWord>
             <span className="muted">{actionsText(actions)}</span>
@@ -120,7 +118,7 @@ function actionsText(actions: Deployment["currentActions"]): string {
   return [...named, ...(actions.length > 3 ? [messages.moreApps(actions.length - 3)] : [])].join(", ");
 }
 
-/** What it waits for, in the words of the app's own page. */
+/** A current action and what it is waiting for, with the same wording as on the app's page. */
 function CurrentAction({
   action,
   app: appId,
@@ -156,7 +154,7 @@ function CurrentAction({
   );
 }
 
-/** It leaves everything as it is at this moment: neither the old nor the new. */
+/** Cancelling leaves the apps as they are at that moment, partly on the old version and partly on the new one. */
 function StopDialog({ deployment, title, close }: { deployment: Deployment; title: string; close: () => void }): ReactNode {
   const stop = useAction(() => send(stopping(deployment.id), "force"), close);
   return (

@@ -16,8 +16,8 @@ export interface Deployment extends Omit<api.Deployment, "affectedPods" | "steps
 
 const pollMs = 5000;
 
-/** Pods stand among the apps. */
-export async function askDeployments(signal: AbortSignal): Promise<Deployment[]> {
+/** Fetches the deployments and lists their pods among the apps. */
+export async function fetchDeployments(signal: AbortSignal): Promise<Deployment[]> {
   const found = await marathon.deployments.list({ embed: ["waitsFor"], signal });
   const named = ({ action, app, pod }: api.DeploymentAction): Action => ({ action, app: app ?? pod ?? "" });
   return found.map(({ affectedApps, affectedPods, steps, currentActions, ...rest }) => ({
@@ -30,7 +30,7 @@ export async function askDeployments(signal: AbortSignal): Promise<Deployment[]>
 
 export const deployments = queryOptions({
   queryKey: ["deployments"],
-  queryFn: ({ signal }) => askDeployments(signal),
+  queryFn: ({ signal }) => fetchDeployments(signal),
   refetchInterval: () => (isLive() ? false : pollMs),
 });
 

@@ -5,7 +5,7 @@ import { messages } from "./messages.ts";
 
 const classOf: Readonly<Record<DiffLine["sign"], string>> = { "+": "add", "-": "del", " ": "" };
 
-/** What of a definition changes, in the colours of every diff. */
+/** Shows the changes to a definition in the usual diff colours. */
 export function Diff({ differences }: { differences: readonly Difference[] }): ReactNode {
   if (differences.length === 0) return <p className="muted">{messages.noDifference}</p>;
   return (

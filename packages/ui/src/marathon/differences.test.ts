@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { diffLines, differencesOf } from "./differences.ts";
 
-test("fields are compared one by one, lists of values and those that grow as a whole, and what Marathon writes itself not at all", () => {
+test("compares objects field by field, compares lists of values and resized lists as a whole, and ignores fields that Marathon sets", () => {
   const before = {
     id: "/x",
     mem: 4096,
@@ -31,7 +31,7 @@ test("fields are compared one by one, lists of values and those that grow as a w
   ]);
 });
 
-test("a difference is a line out and a line in, and a long value several", () => {
+test("renders a difference as a removed and an added line, and a long value as several lines", () => {
   expect(diffLines([{ path: "/mem", before: 1, after: 2 }])).toEqual([
     { sign: "-", text: '"mem": 1' },
     { sign: "+", text: '"mem": 2' },

@@ -1,9 +1,9 @@
 import type { Difference } from "@mesolite/api";
 
-/** What Marathon writes into a definition by itself. */
+/** The fields that Marathon itself sets in a definition. */
 const ownFields = new Set(["version", "versionInfo"]);
 
-/** What is different between two definitions, field by field, with paths as Marathon writes them (`/container/docker/image`, `/containers(0)/image`). */
+/** Compares two definitions field by field. Paths use Marathon's notation (`/container/docker/image`, `/containers(0)/image`). */
 export function differencesOf(before: unknown, after: unknown, path = ""): Difference[] {
   if (Object.is(before, after)) return [];
   if (isListOfObjects(before) && isListOfObjects(after) && before.length === after.length)
@@ -31,7 +31,7 @@ export interface DiffLine {
   readonly text: string;
 }
 
-/** As lines to read: `- "mem": 4096`, `+ "mem": 3584`. */
+/** Formats differences as diff lines: `- "mem": 4096`, `+ "mem": 3584`. */
 export function diffLines(differences: readonly Difference[]): DiffLine[] {
   return differences.flatMap(({ path, before, after }) => [
     ...(before === undefined ? [] : linesOf("-", path, before)),

@@ -1,48 +1,48 @@
 import type { Change } from "./change.ts";
 
-/** A change that somebody prepares and has not made yet. */
+/** A change that the user has prepared but not yet applied. */
 export interface Draft {
-  /** The app, or whatever it is about. */
+  /** The id of the app or other object that the change applies to. */
   readonly title: string;
   readonly change: Change;
-  /** It comes from an editor, which keeps what was typed until it is made. */
+  /** Whether the draft comes from an editor, whose input is saved until the change is applied. */
   readonly isTyped?: boolean;
 }
 
 const key = "mesolite-draft";
 
-/** Kept in the tab: the plan's page may be loaded anew, and one can go back to the form. */
-export function keepDraft(draft: Draft): void {
+/** Saves the draft in session storage, so that the user can reload the plan page or go back to the form. */
+export function saveDraft(draft: Draft): void {
   sessionStorage.setItem(key, JSON.stringify(draft));
 }
 
-export function keptDraft(): Draft | undefined {
+export function loadDraft(): Draft | undefined {
   const text = sessionStorage.getItem(key);
   return text === null ? undefined : (JSON.parse(text) as Draft);
 }
 
-/** It has been made. */
+/** Discards the draft and its editor input after the change has been applied. */
 export function dropDraft(): void {
-  const draft = keptDraft();
-  if (draft?.isTyped) sessionStorage.removeItem(typedKey(draft.change));
+  const draft = loadDraft();
+  if (draft?.isTyped) sessionStorage.removeItem(editorInputKey(draft.change));
   sessionStorage.removeItem(key);
 }
 
-/** What somebody has typed into an editor, and what stood there before. */
-export interface Typed {
+/** The current text of an editor, and the text it started from. */
+export interface EditorInput {
   readonly base: string;
   readonly text: string;
 }
 
-const typedKey = ({ method, path }: Change): string => `mesolite-typed ${method} ${path}`;
+const editorInputKey = ({ method, path }: Change): string => `mesolite-typed ${method} ${path}`;
 
-/** Kept in the tab, too: one can look something up on another page, and go on. */
-export function keepTyped(change: Change, typed: Typed): void {
-  if (typed.text === typed.base) sessionStorage.removeItem(typedKey(change));
-  else sessionStorage.setItem(typedKey(change), JSON.stringify(typed));
+/** Saves the editor input in session storage, so that the user can visit another page and then continue editing. */
+export function saveEditorInput(change: Change, typed: EditorInput): void {
+  if (typed.text === typed.base) sessionStorage.removeItem(editorInputKey(change));
+  else sessionStorage.setItem(editorInputKey(change), JSON.stringify(typed));
 }
 
-export function keptTyped(change: Change): Typed | undefined {
-  const text = sessionStorage.getItem(typedKey(change));
-  return text === null ? undefined : (JSON.parse(text) as Typed);
+export function loadEditorInput(change: Change): EditorInput | undefined {
+  const text = sessionStorage.getItem(editorInputKey(change));
+  return text === null ? undefined : (JSON.parse(text) as EditorInput);
 }

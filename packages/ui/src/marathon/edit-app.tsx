@@ -8,12 +8,12 @@ import { type Draft, appForm } from "./form-fields.ts";
 import { podForm } from "./pod-fields.ts";
 import { messages } from "./messages.ts";
 
-/** The definition of an app that is there, to read and to change. */
+/** Shows and edits the definition of an existing app. */
 export function EditApp({ app }: { app: App }): ReactNode {
   const { data } = useQuery({
     ...versionOf(app, app.version ?? ""),
     enabled: app.version !== undefined,
-    placeholderData: (before) => before, // What somebody types outlives a change by others.
+    placeholderData: (before) => before, // Keeps the user's input when another client changes the app.
   });
   if (!data) return null;
   return (
@@ -28,7 +28,7 @@ export function EditApp({ app }: { app: App }): ReactNode {
   );
 }
 
-/** Without what Marathon writes into it. */
+/** Removes the fields that Marathon sets. */
 function writable({ version: _version, versionInfo: _info, ...definition }: Draft): Draft {
   return definition;
 }

@@ -10,7 +10,7 @@ import { messages } from "./messages.ts";
 
 const time = new Intl.DateTimeFormat(locale, { hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23" });
 
-/** What happened, the newest first. */
+/** Lists events, newest first. */
 export function EventList({ events, isOfOneApp }: { events: readonly MarathonEvent[]; isOfOneApp: boolean }): ReactNode {
   const columns = useMemo(() => columnsOf(isOfOneApp), [isOfOneApp]);
   return (

@@ -11,7 +11,7 @@ export function eventKind({ type }: Pick<MarathonEvent, "type">): EventKind {
   return type === "status_update_event" || type.includes("instance") ? "instances" : "changes";
 }
 
-/** An event as a sentence; of one that has none its type. */
+/** Describes an event in a sentence. Falls back to the event type if there is no text for it. */
 export function eventText({ type, body }: Pick<MarathonEvent, "type" | "body">): string {
   const text = (name: string): string => String(body[name] ?? "");
   if (type === "status_update_event") {

@@ -9,7 +9,7 @@ import type { QueueItem } from "./api.ts";
 import { appColumns } from "./app-columns.tsx";
 import { appRows } from "./app-rows.ts";
 import type { App } from "./app.ts";
-import { AppsLook, FirstApp } from "./apps-look.tsx";
+import { AppsLayout, FirstApp } from "./apps-look.tsx";
 import { messages } from "./messages.ts";
 import { podAsApp } from "./pods.ts";
 
@@ -49,7 +49,7 @@ function FirstScreen({ apps, queue, heightPx, scheme }: Props): ReactNode {
       isMoreShown={false}
       showMore={later}
     >
-      <AppsLook search={{}} change={later} typed="" type={later} found={rows} isAny={rows.length > 0} error={null} atMs={atMs}>
+      <AppsLayout search={{}} change={later} typed="" type={later} found={rows} isAny={rows.length > 0} error={null} atMs={atMs}>
         {rows.length === 0 ? (
           <div className="card empty">
             <FirstApp />
@@ -57,7 +57,7 @@ function FirstScreen({ apps, queue, heightPx, scheme }: Props): ReactNode {
         ) : (
           <FirstRows rows={rows} most={Math.ceil(heightPx / rowHeightPx)} />
         )}
-      </AppsLook>
+      </AppsLayout>
     </FrameLook>
   );
 }

@@ -7,7 +7,7 @@ import { Problem } from "../shared/problem.tsx";
 import { apps } from "./api.ts";
 import { isSameChange, needsForce, planOf, send } from "./change.ts";
 import { Diff } from "./diff.tsx";
-import { type Draft, dropDraft, keptDraft } from "./draft.ts";
+import { type Draft, dropDraft, loadDraft } from "./draft.ts";
 import { messages } from "./messages.ts";
 import { Placement } from "./placement.tsx";
 import { PlanSteps } from "./plan-steps.tsx";
@@ -17,7 +17,7 @@ import { PlannedVolumes } from "./volumes/planned-volumes.tsx";
 
 /** What will happen? A prepared change, before the one button that makes it. */
 export function PlanPage(): ReactNode {
-  const [draft] = useState(keptDraft);
+  const [draft] = useState(loadDraft);
   if (draft) return <Prepared draft={draft} />;
   return (
     <>

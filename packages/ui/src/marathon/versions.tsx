@@ -9,7 +9,7 @@ import type { App } from "./app.ts";
 import { appRollback } from "./change.ts";
 import { Diff } from "./diff.tsx";
 import { differencesOf } from "./differences.ts";
-import { keepDraft } from "./draft.ts";
+import { saveDraft } from "./draft.ts";
 import { defaultVersion } from "./rollouts/default-version.ts";
 import { rolloutMessages } from "./rollouts/messages.ts";
 import { messages } from "./messages.ts";
@@ -59,7 +59,7 @@ function Comparison({ app, target: { version, health } }: { app: App; target: St
   const { data: then } = useQuery(versionOf(app, version));
   const navigate = useNavigate();
   const rollBack = (): void => {
-    keepDraft({ title: app.id, change: appRollback(app, version) });
+    saveDraft({ title: app.id, change: appRollback(app, version) });
     void navigate({ to: "/plan" });
   };
   return (

@@ -11,13 +11,13 @@ import type { App } from "../app.ts";
 import { resetDelay, scaling } from "../change.ts";
 import { CauseDetails } from "./cause-details.tsx";
 import { failureAdviceText } from "./text.ts";
-import { keepDraft } from "../draft.ts";
+import { saveDraft } from "../draft.ts";
 import { type ChangeAdvice, explanation, isUnfinished, mainCauses, masterNote, obstacles } from "../explanation.ts";
 import { Funnel } from "../funnel-bars.tsx";
 import { messages } from "../messages.ts";
 import { useAction } from "../use-action.ts";
 
-/** Why the app is not as it is wanted: undefined when it is, "asked" until the answer is there. */
+/** Explains why the app is not in its desired state. Returns undefined if it is, and "asked" while the request is pending. */
 export function useWhy(app: App, queued: QueueItem | undefined): Explanation | "asked" | undefined {
   const isWanted = isUnfinished(app, queued);
   const { data, isPending } = useQuery(explanation(app.id, isWanted));
@@ -32,7 +32,10 @@ interface Props {
   readonly queued: QueueItem | undefined;
 }
 
-/** The loudest thing on the page of what does not run: the rules, the one that leaves nobody, and the smallest change that helps. */
+/**
+ * The main panel for an app that is not running. It shows the placement rules, the rule that excludes the last agents, and the
+ * smallest change that helps.
+ */
 export function WhyPanel({ app, why, queued }: Props): ReactNode {
   const missing = Math.max(0, app.instances - app.tasksRunning);
   return (
@@ -61,7 +64,7 @@ function Reasons({ app, why, queued }: Props & { readonly why: Explanation }): R
   );
 }
 
-/** The delay ends by itself: this is for who has just mended the cause. */
+/** The backoff expires on its own. This button lets an operator who has just fixed the cause skip the wait. */
 function LaunchNow({ app }: { app: App }): ReactNode {
   const reset = useAction(() => resetDelay(app.id));
   return (
@@ -76,14 +79,14 @@ function Fix({ app, advice }: { app: App; advice: ChangeAdvice }): ReactNode {
   const navigate = useNavigate();
   const plan = (): void => {
     const { patch } = advice;
-    // Of a pod nothing but the number of instances is advised.
+    // For a pod, the advice only ever changes the instance count.
     const change = app.pod
       ? scaling(app, patch.instances ?? app.instances)
       : { method: "PUT" as const, path: `apps/${app.id}`, body: patch };
-    keepDraft({ title: app.id, change });
+    saveDraft({ title: app.id, change });
     void navigate({ to: "/plan" });
   };
-  // Fewer instances need no place that they don't have.
+  // Scaling down needs no new placement, so no host is shown.
   const isFewer = changes.some(({ kind }) => kind === "instances");
   return (
     <div className="fix">
@@ -111,19 +114,19 @@ function changeText(change: AdvisedChange): string {
       return `${messages.fields[change.field]} ${show(change.from)} → ${show(change.to)}`;
     }
     case "instances":
-      return messages.mendInstances(change.from, change.to);
+      return messages.changeInstances(change.from, change.to);
     case "constraint":
-      return messages.mendConstraint(change.from, change.to);
+      return messages.changeConstraint(change.from, change.to);
     case "role":
-      return messages.mendRole(change.to);
+      return messages.changeRole(change.to);
     case "label":
-      return messages.mendLabel(change.text);
+      return messages.changeLabel(change.text);
     default:
       return change satisfies never;
   }
 }
 
-/** More agents do not help a reader. */
+/** Listing more agents would not help the user. */
 const maxRows = 4;
 
 function Obstacles({ why }: { why: Explanation }): ReactNode {

@@ -33,7 +33,7 @@ export function JobPage(): ReactNode {
     <>
       <Crumbs />
       <Head jobId={jobId} job={job} />
-      <Problem error={error} what={job ? messages.oldData : messages.noAnswerFromMarathon} />
+      <Problem error={error} what={job ? messages.staleData : messages.noResponseFromMarathon} />
       {job && (
         <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
           <Tabs label={jobId} tabs={tabs} value={tab} />

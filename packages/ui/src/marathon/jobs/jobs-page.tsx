@@ -25,7 +25,7 @@ export function JobsPage(): ReactNode {
           {messages.createJob}
         </Link>
       </div>
-      <Problem error={error} what={data ? messages.oldData : messages.noAnswerFromMarathon} />
+      <Problem error={error} what={data ? messages.staleData : messages.noResponseFromMarathon} />
       {data && (
         <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
           <DataTable

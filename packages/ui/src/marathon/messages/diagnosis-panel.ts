@@ -25,15 +25,15 @@ export const diagnosisPanelMessages = catalogue({
     listSeparator: "; ",
     planIt: "Preview this change",
     launchNow: "Launch now",
-    mendConstraint: (from: string | undefined, to: string | undefined) =>
+    changeConstraint: (from: string | undefined, to: string | undefined) =>
       to === undefined
         ? `without the constraint ${from}`
         : from === undefined
           ? `constraint ${to}`
           : `constraint ${from} → ${to}`,
-    mendInstances: (from: number, to: number) => `${to} instances instead of ${from}: there is no capacity for more.`,
-    mendRole: (role: string) => `resources of role ${role}`,
-    mendLabel: (label: string) => `label ${label}`,
+    changeInstances: (from: number, to: number) => `${to} instances instead of ${from}: there is no capacity for more.`,
+    changeRole: (role: string) => `resources of role ${role}`,
+    changeLabel: (label: string) => `label ${label}`,
   },
   zh: {
     why: "诊断",
@@ -59,10 +59,10 @@ export const diagnosisPanelMessages = catalogue({
     listSeparator: "；",
     planIt: "查看计划",
     launchNow: "立即启动",
-    mendConstraint: (from, to) =>
+    changeConstraint: (from, to) =>
       to === undefined ? `去掉约束 ${from}` : from === undefined ? `约束 ${to}` : `约束 ${from} → ${to}`,
-    mendInstances: (from, to) => `${to} 个实例，而不是 ${from} 个：集群容量只够运行这么多。`,
-    mendRole: (role) => `使用角色 ${role} 的资源`,
-    mendLabel: (label) => `标签 ${label}`,
+    changeInstances: (from, to) => `${to} 个实例，而不是 ${from} 个：集群容量只够运行这么多。`,
+    changeRole: (role) => `使用角色 ${role} 的资源`,
+    changeLabel: (label) => `标签 ${label}`,
   },
 });

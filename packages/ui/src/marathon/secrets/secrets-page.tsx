@@ -33,7 +33,7 @@ export function SecretsPage(): ReactNode {
           {messages.setOne}
         </Link>
       </div>
-      <Problem error={error} what={data ? messages.oldData : messages.noAnswerFromMarathon} />
+      <Problem error={error} what={data ? messages.staleData : messages.noResponseFromMarathon} />
       {data && (
         <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
           <DataTable
