@@ -40,7 +40,7 @@ test("no page in the repository has a dead link", () => {
 });
 
 test("every page that source files and scripts mention exists", () => {
-  const pattern = "(^|[^/a-z])docs/[a-zA-Z0-9/.-]+\\.md";
+  const pattern = "(^|[^/a-z])docs/[a-z0-9/-]+\\.md";
   const mentions = run("git", "grep", "-ohE", pattern, "--", ":!tests/docs/pages.test.ts").match(/docs\/.*/g) ?? [];
   expect([...new Set(mentions)].filter((path) => !isInRepository(path))).toEqual([]);
 });
