@@ -1,5 +1,5 @@
 import type { AgentConfig } from "@mesolite/agent";
-import type { Acls, Credential, Locks } from "@mesolite/http-api";
+import type { Acls, Credential, AuthConfig } from "@mesolite/http-api";
 import type { DiskWatchOptions, LaunchingOptions, LinkFlags, LinkRules } from "@mesolite/containers";
 import type { Logger } from "@mesolite/runtime";
 import type { CoordinationOptions } from "@mesolite/service";
@@ -40,7 +40,7 @@ export interface AgentOptions {
   /** The authorization rules. If absent, every request is allowed. */
   readonly acls?: Acls | undefined;
   /** The HTTP authentication settings. If absent, no realm requires authentication. */
-  readonly locks?: Locks | undefined;
+  readonly locks?: AuthConfig | undefined;
   /** If absent, executors get no authentication tokens. */
   readonly executorTokens?: ExecutorTokens | undefined;
   /** Paths for which the agent returns 403. */

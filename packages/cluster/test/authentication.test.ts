@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { operatorToken } from "@mesolite/http-api";
-import { askUrl } from "@mesolite/net";
+import { fetchText } from "@mesolite/net";
 import { createLogger } from "@mesolite/runtime";
 import type { Daemon } from "@mesolite/service";
 import { FakeZooKeeper } from "@mesolite/zookeeper/testing";
@@ -107,7 +107,7 @@ test("the web UI and API clients of a standby master reach the leader with their
   const ofPage = (login: string) => fetch(url, { headers: { Referer: `${second.url}/`, Authorization: `Basic ${btoa(login)}` } });
   await vi.waitFor(async () => expect(await (await ofPage("ann:s3cret")).json()).toMatchObject({ cluster: "ours" }));
   expect((await ofPage("ann:wrong")).status).toBe(401);
-  const response = await askUrl(url.replace("://", "://ann:s3cret@"), { trustsRedirects: true });
+  const response = await fetchText(url.replace("://", "://ann:s3cret@"), { trustsRedirects: true });
   expect(JSON.parse(response.text)).toMatchObject({ cluster: "ours" });
 });
 

@@ -3,7 +3,7 @@ import { execFile, execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { type Daemon, LeaderProxy } from "@mesolite/service";
 import { FakeZooKeeper } from "@mesolite/zookeeper/testing";
-import { askUrl, listenHttp } from "@mesolite/net";
+import { fetchText, listenHttp } from "@mesolite/net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { freePorts } from "../../../tests/support/scratch.ts";
 import { useClusterTls } from "../../net/src/tls/tls.ts";
@@ -36,7 +36,9 @@ test("the web UI and API clients of a standby master reach the leader over TLS",
   onTestFinished(() => second.stop());
   expect(second.url).toMatch(/^https:/);
   // API clients follow the redirect, whose URL has no scheme.
-  await vi.waitFor(async () => expect(JSON.parse((await askUrl(`${second.url}/state`)).text)).toMatchObject({ cluster: "ours" }));
+  await vi.waitFor(async () =>
+    expect(JSON.parse((await fetchText(`${second.url}/state`)).text)).toMatchObject({ cluster: "ours" }),
+  );
   const page = await get(`${second.url}/state`, { Referer: `${second.url}/` });
   expect(JSON.parse(page)).toMatchObject({ cluster: "ours" });
 });
@@ -88,7 +90,7 @@ test.each([
   expect(leader.url).toBe(`https://127.0.0.2:${port}`);
   const standby = await marathonAt("127.0.0.3", port, lab, zk, ...ofStandby);
   await vi.waitFor(async () => {
-    const answer = await askUrl(`${standby.url}/v2/info`);
+    const answer = await fetchText(`${standby.url}/v2/info`);
     expect({ status: answer.status, text: answer.text }).toEqual({ status, text: expect.stringMatching(text) });
   });
 });
@@ -101,9 +103,9 @@ test("a standby of Marathon sends HTTPS requests to the leader's HTTPS port, alt
   const leader = await marathonAt("127.0.0.2", leaderPort, lab, zk, "--http_port", "0");
   const standby = await marathonAt("127.0.0.3", standbyPort, lab, zk, "--http_port", "0");
   const secure = `https://127.0.0.3:${standbyPort}`;
-  await vi.waitFor(async () => expect((await askUrl(`${secure}/v2/info`)).text).toContain('"elected":true'));
+  await vi.waitFor(async () => expect((await fetchText(`${secure}/v2/info`)).text).toContain('"elected":true'));
   const redirectOf = async (url: string): Promise<unknown> =>
-    (await askUrl(`${url}/v2/events`, { maxRedirects: 0 })).headers.location;
+    (await fetchText(`${url}/v2/events`, { maxRedirects: 0 })).headers.location;
   expect(await redirectOf(secure)).toBe(`https://127.0.0.2:${leaderPort}/v2/events`);
   expect(await redirectOf(standby.url)).toBe(`${leader.url}/v2/events`);
 });
@@ -116,8 +118,8 @@ test("a standby of Marathon rejects HTTPS requests if the leader has no HTTPS po
   onTestFinished(() => leader.stop());
   const [port = 0] = await freePorts(1);
   const standby = await marathonAt("127.0.0.3", port, lab, zk, "--http_port", "0");
-  await vi.waitFor(async () => expect((await askUrl(`${standby.url}/v2/info`)).status).toBe(200));
-  expect(await askUrl(`https://127.0.0.3:${port}/v2/info`)).toMatchObject({
+  await vi.waitFor(async () => expect((await fetchText(`${standby.url}/v2/info`)).status).toBe(200));
+  expect(await fetchText(`https://127.0.0.3:${port}/v2/info`)).toMatchObject({
     status: 502,
     text: expect.stringContaining("has no HTTPS port"),
   });

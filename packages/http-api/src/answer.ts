@@ -55,7 +55,7 @@ export const recordType = "application/recordio";
 export const leaderPidHeader = "Mesolite-Leader";
 
 /** A Mesolite extension on lists that may be filtered: the permissions that the caller lacks for at least some of the entries. */
-export const lackedRightsHeader = "Mesolite-Lacked-Rights";
+export const missingPermissionsHeader = "Mesolite-Lacked-Rights";
 
 const plainText = "text/plain; charset=utf-8";
 

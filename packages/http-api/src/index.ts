@@ -15,11 +15,11 @@ export {
 export * from "./auth/credentials.ts";
 export * from "./auth/decide.ts";
 export * from "./auth/executor-token.ts";
-export * from "./auth/guess-limit.ts";
+export * from "./auth/login-throttle.ts";
 export type { UncheckedToken } from "./auth/json-web-token.ts";
 export * from "./auth/operator-token.ts";
 export * from "./auth/parse-acls.ts";
-export * from "./auth/seen-resources.ts";
+export * from "./auth/visible-resources.ts";
 export * from "./auth/users.ts";
 export * from "./auth/viewer.ts";
 export * from "./chunks.ts";

@@ -1,4 +1,4 @@
-import type { Credential, Credentials, Locks } from "@mesolite/http-api";
+import type { Credential, Credentials, AuthConfig } from "@mesolite/http-api";
 import type { MarathonConfig } from "@mesolite/marathon";
 import type { IdentityFiles } from "@mesolite/net";
 import type { Logger } from "@mesolite/runtime";
@@ -42,7 +42,7 @@ export interface MarathonOptions {
   readonly masterCredential?: Credential | undefined;
   /** Every request must bring the name and password of one of these, or a token. */
   readonly credentials?:
-    | { readonly principals: Credentials; readonly principalOf?: Locks["principalOf"]; readonly realm: string }
+    | { readonly principals: Credentials; readonly principalOf?: AuthConfig["principalOf"]; readonly realm: string }
     | undefined;
   /** Closes and opens secrets; absent: there is no key, and none can be set. */
   readonly secrets?: SecretBox | undefined;

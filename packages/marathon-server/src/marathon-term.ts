@@ -10,7 +10,7 @@ import {
   type ProbeEffect,
   withSecretValues,
 } from "@mesolite/marathon";
-import { askUrl, createSchedulerClient, groupLocator, masterLocator, type SchedulerClient, staticFiles } from "@mesolite/net";
+import { fetchText, createSchedulerClient, groupLocator, masterLocator, type SchedulerClient, staticFiles } from "@mesolite/net";
 import { type CoreRunner, nodeEnv, readTextFile, runCore } from "@mesolite/runtime";
 import {
   asMarathonError,
@@ -246,7 +246,7 @@ async function agentAddress(
 ): Promise<string | undefined> {
   if (masterUrl === undefined) return undefined;
   const url = `${masterUrl}/slaves?slave_id=${encodeURIComponent(agentId)}`;
-  const { status, text } = await askUrl(url, { deadlineMs: 5_000, authorization });
+  const { status, text } = await fetchText(url, { deadlineMs: 5_000, authorization });
   if (status !== 200) throw new Error(`the master responded with ${status} ${text.slice(0, 200)}`.trim());
   const { slaves } = JSON.parse(text) as { slaves: readonly { pid: string }[] };
   return slaves[0]?.pid.split("@")[1];

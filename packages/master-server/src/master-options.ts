@@ -1,4 +1,4 @@
-import type { Credentials, Locks } from "@mesolite/http-api";
+import type { Credentials, AuthConfig } from "@mesolite/http-api";
 import type { MasterFlags } from "@mesolite/master";
 import type { Logger } from "@mesolite/runtime";
 import type { CoordinationOptions } from "@mesolite/service";
@@ -33,7 +33,7 @@ export interface MasterOptions {
   /** The path of a file of agent hostnames. If absent or "*", all agents are offered. */
   readonly whitelist?: string | undefined;
   /** The HTTP authentication settings. If absent, no realm requires authentication. */
-  readonly locks?: Locks | undefined;
+  readonly locks?: AuthConfig | undefined;
   /** The path of the audit log, which records changes and denied requests. */
   readonly auditLog?: string | undefined;
   /** Paths for which the master returns 403. */

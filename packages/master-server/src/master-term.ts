@@ -10,7 +10,7 @@ import {
 import { AuthenticationServer, type Credentials, viewersOf } from "@mesolite/http-api";
 import type { LibprocessMessage, LibprocessNode } from "@mesolite/net";
 import {
-  boundsWithin,
+  recordingLimits,
   type CoreRunner,
   type Log,
   mesosVersion,
@@ -173,7 +173,7 @@ function record(
 ): RecordedCore<MasterEvent, MasterEffect> | undefined {
   if (dir === undefined) return undefined;
   const name = recordingName(nodeEnv().now(), masterInfo.id);
-  const bounds = boundsWithin(totalBytes);
+  const bounds = recordingLimits(totalBytes);
   try {
     const recorded = recordCore<MasterEvent, MasterEffect, Master>({
       core,

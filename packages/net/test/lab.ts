@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import type { FileLog } from "../src/tls/from-files.ts";
-import { type KeyPair, makeAuthority, makeCertificate } from "../src/tls/make-certificates.ts";
+import { type KeyPair, makeCa, makeCertificate } from "../src/tls/make-certificates.ts";
 import { type Tls, tlsFrom } from "../src/tls/tls.ts";
 
 const dayMs = 86_400_000;
@@ -24,7 +24,7 @@ export function openLab(): Lab {
   const folder = mkdtempSync(join(tmpdir(), "mesolite-tls-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const [from, until] = [new Date(Date.now() - 10 * dayMs), new Date(Date.now() + 10 * dayMs)];
-  const authority = makeAuthority({ name: "the lab's", from, until, keyType: "ec" });
+  const authority = makeCa({ name: "the lab's", from, until, keyType: "ec" });
   let made = 0;
   const write = (name: string, text: string | Uint8Array): string => {
     writeFileSync(join(folder, name), text, { mode: 0o600 });

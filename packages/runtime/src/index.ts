@@ -16,7 +16,7 @@ export * from "./flags/parse-stout-flags.ts";
 export * from "./create-logger.ts";
 export { packState, unpackState } from "./record/pack-state.ts";
 export type { TakeSnapshot } from "./record/snapshot-schedule.ts";
-export { boundsWithin } from "./record/recording-writer.ts";
+export { recordingLimits } from "./record/recording-writer.ts";
 export { snapshotName } from "./record/recording-files.ts";
 export { writeSnapshot } from "./record/write-snapshot.ts";
 export { type Replay, replayCore, type ReplayOptions } from "./record/replay-core.ts";

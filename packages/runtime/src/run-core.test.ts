@@ -43,7 +43,7 @@ interface Rig {
 
 interface RigOptions {
   readonly commit?: (puts: readonly Put[]) => Promise<void>;
-  readonly inboxBound?: number;
+  readonly maxInboxSize?: number;
   readonly mayAct?: () => boolean;
   readonly isUrgent?: (event: Event) => boolean;
 }
@@ -64,7 +64,7 @@ function rig(options: RigOptions = {}): Rig {
     log,
     onFatal: (error) => void fatal.push(error),
     onFull: (why) => void full.push(why),
-    inboxBound: options.inboxBound,
+    maxInboxSize: options.maxInboxSize,
     mayAct: options.mayAct,
     isUrgent: options.isUrgent,
   });
@@ -212,7 +212,7 @@ test("an invariant violation is logged as an error even after leadership is lost
 });
 
 test("a full inbox sheds ordinary events but never facts", async () => {
-  const { runner, done } = rig({ inboxBound: 2 });
+  const { runner, done } = rig({ maxInboxSize: 2 });
   const taken = [1, 2, 3].map((n) => runner.dispatch({ kind: "save", n }));
   runner.dispatchFact({ kind: "save", n: 4 });
   await runner.idle();

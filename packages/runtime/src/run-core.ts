@@ -33,7 +33,7 @@ export interface RunCoreOptions<Event, Effect extends { readonly kind: string }>
    */
   readonly onFull?: (why: string | undefined) => void;
   /** The maximum number of queued events. Default 100,000, which is about ten messages from each of 10,000 agents. */
-  readonly inboxBound?: number;
+  readonly maxInboxSize?: number;
   /**
    * Called before each batch's effects. If it returns false (the lease was lost), the effects are dropped and the runner stops.
    */
@@ -99,7 +99,7 @@ export function runCore<Event, Effect extends { readonly kind: string }>(
 
 class Runner<Event, Effect extends { readonly kind: string }> implements CoreRunner<Event> {
   readonly #options: RunCoreOptions<Event, Effect>;
-  readonly #inboxBound: number;
+  readonly #maxInboxSize: number;
   readonly #epochMs: number;
   readonly #timers = new TimerHeap<Event>();
   readonly #cancelCommit = new AbortController();
@@ -121,7 +121,7 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
 
   constructor(options: RunCoreOptions<Event, Effect>) {
     this.#options = options;
-    this.#inboxBound = options.inboxBound ?? 100_000;
+    this.#maxInboxSize = options.maxInboxSize ?? 100_000;
     this.#epochMs = options.env.now() - options.env.monotonicMs();
   }
 
@@ -139,7 +139,7 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
   }
 
   dispatch(event: Event): boolean {
-    if (this.#state !== "running" || this.#waiting >= this.#inboxBound) {
+    if (this.#state !== "running" || this.#waiting >= this.#maxInboxSize) {
       this.#shed++;
       return false;
     }

@@ -2,7 +2,7 @@
 // daemon stops or a later step of its start fails.
 import type { RequestListener } from "node:http";
 import { type Store, StoreError } from "@mesolite/coordination";
-import type { Locks } from "@mesolite/http-api";
+import type { AuthConfig } from "@mesolite/http-api";
 import {
   type LibprocessMessage,
   type LibprocessNode,
@@ -139,7 +139,7 @@ export class ServerContext {
   };
 
   /** @param locks the realms that require authentication, or undefined if none does */
-  authenticator(locks: Locks | undefined): HttpAuthenticator {
+  authenticator(locks: AuthConfig | undefined): HttpAuthenticator {
     return new HttpAuthenticator(locks, this.#options.log, this.audit);
   }
 

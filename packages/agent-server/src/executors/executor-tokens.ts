@@ -1,6 +1,13 @@
 import { createHmac, createSecretKey } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { type ExecutorIdentity, executorToken, type Locks, readExecutorToken, type Realm, refusalsOf } from "@mesolite/http-api";
+import {
+  type ExecutorIdentity,
+  executorToken,
+  type AuthConfig,
+  readExecutorToken,
+  type Realm,
+  challengesOf,
+} from "@mesolite/http-api";
 import type { Log } from "@mesolite/runtime";
 import { canOthersRead, worldReadableWarning, StartError } from "@mesolite/service";
 import type { AgentServerFlags } from "../flags.ts";
@@ -12,7 +19,7 @@ const minKeyBytes = 32;
 export interface ExecutorTokens {
   /** Returns the same token for the same executor every time, so running executors still authenticate after an agent restart. */
   readonly tokenOf: (executor: ExecutorIdentity) => string;
-  readonly read: NonNullable<Locks["tokens"]>["read"];
+  readonly read: NonNullable<AuthConfig["tokens"]>["read"];
 }
 
 /**
@@ -51,9 +58,9 @@ const executorRealms: readonly Realm[] = ["executor", "resource-provider"];
 /** Adds `--authenticate_http_executors` to the existing authentication settings. */
 export function withExecutorAuthentication(
   flags: AgentServerFlags,
-  locks: Locks | undefined,
+  locks: AuthConfig | undefined,
   tokens: ExecutorTokens | undefined,
-): Locks | undefined {
+): AuthConfig | undefined {
   if (!flags.authenticate_http_executors) return locks;
   if (!tokens)
     throw new StartError(
@@ -66,6 +73,6 @@ export function withExecutorAuthentication(
     secrets: locks?.secrets ?? new Map(),
     tokens: { realms: new Set([...executorRealms, ...(allowsOperatorApi ? (["readwrite"] as const) : [])]), read: tokens.read },
     principalOf: locks?.principalOf,
-    refusal: locks?.refusal ?? refusalsOf("agent"),
+    refusal: locks?.refusal ?? challengesOf("agent"),
   };
 }

@@ -29,7 +29,7 @@ import {
   originGuard,
   taken,
   textAnswer,
-  untilAnswered,
+  responseSignal,
 } from "@mesolite/net";
 import { mediaTypes, viewersOf } from "@mesolite/http-api";
 import {
@@ -218,7 +218,7 @@ async function perform(
     case "files":
       throw new HttpError(405, "Method Not Allowed", { Allow: "GET" }); // GET requests are served by separate routes.
     case "listFiles":
-      return answerListFiles(files, result, agentApi.Response, untilAnswered(request.response));
+      return answerListFiles(files, result, agentApi.Response, responseSignal(request.response));
     case "readFile": {
       const slice = await readFile(files, result.path, result.offset, result.length);
       return slice ? inFormat(result.format, agentApi.Response, { type: "READ_FILE", read_file: slice }) : { status: 404 };

@@ -1,6 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { leaderPidHeader } from "@mesolite/http-api";
-import { askUrl, masterLocator } from "@mesolite/net";
+import { fetchText, masterLocator } from "@mesolite/net";
 import { readTextFile } from "@mesolite/runtime";
 
 const timeoutMs = 2_000;
@@ -43,7 +43,7 @@ export async function detectMaster(master: string): Promise<DetectedMaster> {
 
 async function fetchMasterInfo(url: string): Promise<MasterInfo & { readonly pid: string }> {
   const json = JSON.stringify({ type: "GET_MASTER" });
-  const { status, text } = await askUrl(`${url}/api/v1`, { json, deadlineMs: timeoutMs, maxBytes: maxResponseBytes });
+  const { status, text } = await fetchText(`${url}/api/v1`, { json, deadlineMs: timeoutMs, maxBytes: maxResponseBytes });
   if (status === 401) return fetchLeaderViaRedirect(url);
   if (status !== 200) throw new UnexpectedResponse(`responded with ${status} ${text.slice(0, 100)}`.trim());
   const info = masterInfoIn(text);
@@ -56,7 +56,7 @@ async function fetchMasterInfo(url: string): Promise<MasterInfo & { readonly pid
  * PID in that response, so the PID is then derived from the address.
  */
 async function fetchLeaderViaRedirect(url: string): Promise<MasterInfo & { readonly pid: string }> {
-  const { status, headers } = await askUrl(`${url}/redirect`, {
+  const { status, headers } = await fetchText(`${url}/redirect`, {
     deadlineMs: timeoutMs,
     maxBytes: maxResponseBytes,
     maxRedirects: 0,

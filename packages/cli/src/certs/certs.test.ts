@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, createServer } from "node:tls";
-import { makeAuthority } from "@mesolite/net/make-certificates";
+import { makeCa } from "@mesolite/net/make-certificates";
 import { expect, onTestFinished, test } from "vitest";
 import { writeCertificates } from "./certs.ts";
 
@@ -62,7 +62,7 @@ test.each(["a new CA", "the EC CA of an earlier release"])(
   async (kind) => {
     const dir = emptyFolder();
     if (kind !== "a new CA") {
-      const old = makeAuthority({ name: "old", from: new Date(0), until: new Date(Date.now() + 86_400_000), keyType: "ec" });
+      const old = makeCa({ name: "old", from: new Date(0), until: new Date(Date.now() + 86_400_000), keyType: "ec" });
       writeFileSync(join(dir, "ca.pem"), old.certificate);
       writeFileSync(join(dir, "ca.key"), old.key);
     }

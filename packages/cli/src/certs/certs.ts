@@ -3,7 +3,7 @@ import { isIP } from "node:net";
 import { hostname, networkInterfaces } from "node:os";
 import { join, resolve } from "node:path";
 import { type ServiceName, serviceNamed, services } from "@mesolite/cluster/services";
-import { type KeyPair, makeAuthority, makeCertificate } from "@mesolite/net/make-certificates";
+import { type KeyPair, makeCa, makeCertificate } from "@mesolite/net/make-certificates";
 import { makeDirectory } from "@mesolite/runtime";
 import { CommandError } from "../report.ts";
 
@@ -74,7 +74,7 @@ function authorityIn(folder: string, from: Date, until: Date): { readonly author
   const strange = ["ca.pem", "ca.key", ...owners.map((owner) => `${owner}.pem`)].find((name) => existsSync(join(folder, name)));
   if (strange !== undefined)
     throw new CommandError(`${folder} contains ${strange}, which this command did not create. Use an empty directory`);
-  const authority = makeAuthority({ name: `Mesolite lab of ${hostname()}`, from, until });
+  const authority = makeCa({ name: `Mesolite lab of ${hostname()}`, from, until });
   write(certificate, authority.certificate);
   write(key, authority.key);
   return { authority, isNew: true };

@@ -1,5 +1,5 @@
 import { oneLine } from "@mesolite/base";
-import { shownUrl } from "@mesolite/net";
+import { displayUrl } from "@mesolite/net";
 import { CommandError } from "../report.ts";
 import type { Addresses } from "./addresses.ts";
 import { attempt, masterAt } from "./request.ts";
@@ -25,7 +25,7 @@ export async function clusterTasks(addresses: Addresses): Promise<ClusterTasks> 
   const problem =
     outcome.kind === "failed"
       ? outcome.message
-      : `${shownUrl(addresses.master)} is not a Mesos master. Set the address with --master http://HOST:PORT`;
+      : `${displayUrl(addresses.master)} is not a Mesos master. Set the address with --master http://HOST:PORT`;
   const marathon = await marathonTasks(addresses);
   if (marathon === undefined) throw new CommandError(problem);
   return { tasks: marathon.tasks, problem };
@@ -33,5 +33,5 @@ export async function clusterTasks(addresses: Addresses): Promise<ClusterTasks> 
 
 function hiddenText(lacked: readonly string[], master: string): string {
   const rights = oneLine(lacked.join(" and "), 100);
-  return `Some tasks may be hidden: at ${shownUrl(master)} you are not authorized for ${rights} on all objects`;
+  return `Some tasks may be hidden: at ${displayUrl(master)} you are not authorized for ${rights} on all objects`;
 }

@@ -1,4 +1,4 @@
-import { askUrl, shownUrl } from "@mesolite/net";
+import { fetchText, displayUrl } from "@mesolite/net";
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { agentSilenceMs, askAgents } from "../cluster/query-agents.ts";
@@ -43,7 +43,7 @@ async function examine({ master, marathon }: Addresses): Promise<readonly Checke
   const { risks = [], unchecked = [] } = await checkZooKeeper("master", flags?.["zk"]);
   const findings = { risks: [...(await checkDowngrade(master)), ...risks], unchecked };
   return [
-    { kind: "master", name: `master ${shownUrl(master)}`, flags, isReadable: isReadable(master), ...findings },
+    { kind: "master", name: `master ${displayUrl(master)}`, flags, isReadable: isReadable(master), ...findings },
     ...(await marathonsOf(marathon)),
     ...(await agentsOf(master)),
   ];
@@ -52,12 +52,12 @@ async function examine({ master, marathon }: Addresses): Promise<readonly Checke
 /** Asked as a stranger: it tells nobody whether it has --http_credentials. Where there is none, there is nothing to lock. */
 async function marathonsOf(marathon: string): Promise<readonly Checked[]> {
   const url = `${marathon.replace(/^(https?:\/\/)[^/@]*@/, "$1")}/v2/info`;
-  const { status } = await askUrl(url, { silenceMs: agentSilenceMs }).catch(() => ({ status: 0 }));
+  const { status } = await fetchText(url, { silenceMs: agentSilenceMs }).catch(() => ({ status: 0 }));
   if (status === 0) return [];
   const flags: Record<string, string> = status === 401 ? { http_credentials: "set" } : {};
   const { risks = [], unchecked = [] } = await checkMarathonConfig(marathon);
   const findings = { risks: [...(await checkDowngrade(marathon)), ...risks], unchecked };
-  return [{ kind: "marathon", name: `marathon ${shownUrl(marathon)}`, flags, isReadable: isReadable(marathon), ...findings }];
+  return [{ kind: "marathon", name: `marathon ${displayUrl(marathon)}`, flags, isReadable: isReadable(marathon), ...findings }];
 }
 
 /** Checks the HTTP port and the ZooKeeper nodes that Marathon reports in its configuration. */

@@ -1,4 +1,4 @@
-import { askUrl } from "@mesolite/net";
+import { fetchText } from "@mesolite/net";
 import { agentSilenceMs } from "../cluster/query-agents.ts";
 import type { Risk } from "./unauthenticated-access.ts";
 
@@ -6,7 +6,7 @@ import type { Risk } from "./unauthenticated-access.ts";
 export async function checkDowngrade(url: string): Promise<readonly Risk[]> {
   const { protocol, hostname, port } = new URL(url);
   if (protocol !== "https:") return [];
-  const { status } = await askUrl(`http://${hostname}:${port || 443}/health`, { silenceMs: agentSilenceMs }).catch(() => ({
+  const { status } = await fetchText(`http://${hostname}:${port || 443}/health`, { silenceMs: agentSilenceMs }).catch(() => ({
     status: 400,
   }));
   if (status === 400) return [];
@@ -19,7 +19,7 @@ export async function checkDowngrade(url: string): Promise<readonly Risk[]> {
  */
 export async function checkHttpPort(url: string, httpPort: number): Promise<readonly Risk[]> {
   const plain = `http://${new URL(url).hostname}:${httpPort}`;
-  const response = await askUrl(`${plain}/ping`, { silenceMs: agentSilenceMs }).catch(() => undefined);
+  const response = await fetchText(`${plain}/ping`, { silenceMs: agentSilenceMs }).catch(() => undefined);
   const isMarathon =
     /^pong|Marathon/.test(response?.text ?? "") || /Mesosphere/.test(response?.headers["www-authenticate"] ?? "");
   return isMarathon ? [{ risk: `use ${plain} in plain text, which exposes passwords`, remedy: "--disable_http" }] : [];

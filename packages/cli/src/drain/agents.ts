@@ -1,5 +1,5 @@
 import { type AgentSummary as Agent, ClientError, type Json } from "@mesolite/client";
-import { shownUrl } from "@mesolite/net";
+import { displayUrl } from "@mesolite/net";
 import type { master } from "@mesolite/wire";
 import { accessErrorText, masterAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
@@ -23,8 +23,8 @@ export async function findAgent(url: string, name: string): Promise<Agent> {
   };
   if (found.length > 1)
     throw new CommandError(`${found.length} agents match ${name}. Specify one by its ID or HOST:PORT:\n${list(found)}`);
-  if (agents.length === 0) throw new CommandError(`No agent is registered at ${shownUrl(url)}`);
-  throw new CommandError(`Agent ${name} not found at ${shownUrl(url)}. Registered agents:\n${list(agents)}`);
+  if (agents.length === 0) throw new CommandError(`No agent is registered at ${displayUrl(url)}`);
+  throw new CommandError(`Agent ${name} not found at ${displayUrl(url)}. Registered agents:\n${list(agents)}`);
 }
 
 /** An agent as it is now; undefined while it is out of reach, or gone. */
@@ -35,7 +35,7 @@ export async function lookAt(url: string, id: string): Promise<Agent | undefined
 async function agentsOf(url: string, id?: string): Promise<readonly Agent[]> {
   const answer = await optional(masterAt(url).agents({ id }));
   if (answer === undefined)
-    throw new CommandError(`${shownUrl(url)} is not a Mesos master. Set the address with --master http://HOST:PORT`);
+    throw new CommandError(`${displayUrl(url)} is not a Mesos master. Set the address with --master http://HOST:PORT`);
   return [...answer.slaves, ...(answer.recovered_slaves ?? [])];
 }
 

@@ -1,6 +1,6 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { principalOfToken } from "@mesolite/http-api";
-import { type LeaderWatch, masterLocator, shownUrl } from "@mesolite/net";
+import { type LeaderWatch, masterLocator, displayUrl } from "@mesolite/net";
 import { validateRole } from "@mesolite/resources";
 import type { ContentKind, FrameworkOptions, MasterLocator, UnplacedTask } from "@mesolite/sdk";
 import type { FrameworkInfo_Capability_Type } from "@mesolite/wire";
@@ -54,7 +54,7 @@ export function executeOptions(flags: ExecuteFlags, sources: OptionSources): Res
   const locator = masterLocator(address, { readFile, ...(masters ? { watchOf: () => masters } : {}) });
   if (!locator.ok) return err(`--master: ${locator.error}`);
   return ok({
-    master: shownUrl(address),
+    master: displayUrl(address),
     credential: token !== undefined || principal === undefined || secret === undefined ? undefined : { principal, secret },
     token,
     locator: locator.value,

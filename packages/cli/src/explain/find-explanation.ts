@@ -1,5 +1,5 @@
 import type { Explanation, OfferExplanation } from "@mesolite/api";
-import { shownUrl as shown } from "@mesolite/net";
+import { displayUrl as shown } from "@mesolite/net";
 import type { Addresses } from "../cluster/addresses.ts";
 import { aloneContainers } from "../cluster/standalone-containers.ts";
 import { attempt, marathonAt, masterAt, optional } from "../cluster/request.ts";

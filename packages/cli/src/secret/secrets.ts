@@ -1,5 +1,5 @@
 import type { SecretInput } from "@mesolite/api";
-import { shownUrl } from "@mesolite/net";
+import { displayUrl } from "@mesolite/net";
 import { problemText } from "../cluster/error-text.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { marathonAt, required } from "../cluster/request.ts";
@@ -25,7 +25,7 @@ export async function setSecret(name: string, file: string | undefined, addresse
   const { apps } = body;
   await print(`Secret ${name} ${status === 201 ? "created" : "updated"}\n`);
   if (status === 201 || apps.length === 0) return;
-  const restarts = apps.map((id) => `  curl -X POST ${shownUrl(addresses.marathon)}/v2/apps${id}/restart\n`).join("");
+  const restarts = apps.map((id) => `  curl -X POST ${displayUrl(addresses.marathon)}/v2/apps${id}/restart\n`).join("");
   await print(
     `Running tasks keep the old value, and new tasks get the new one. To update all tasks of an app, restart it:\n${restarts}`,
   );

@@ -1,4 +1,4 @@
-import { shownUrl } from "@mesolite/net";
+import { displayUrl } from "@mesolite/net";
 import { attempt, masterAt } from "../cluster/request.ts";
 import { tasksOf } from "../cluster/master-tasks.ts";
 import { type LogFile, logFile } from "../logs/log-file.ts";
@@ -20,7 +20,7 @@ export async function sandboxFile(program: string, { master, framework, task, fi
   const url = await leadingMasterUrl(master, { program, timeoutMs: 5_000 });
   const outcome = await attempt(masterAt(url).call({ type: "GET_STATE" }));
   if (outcome.kind !== "found")
-    throw new CommandError(outcome.kind === "failed" ? outcome.message : `${shownUrl(url)} is not a Mesos master`);
+    throw new CommandError(outcome.kind === "failed" ? outcome.message : `${displayUrl(url)} is not a Mesos master`);
   const found = tasksOf(outcome.value.response).find(({ id, frameworkId }) => id === task && frameworkId === framework);
   if (!found) throw new CommandError(`Task ${task} of framework ${framework} not found. Run "mesolite ps -a" to list all tasks`);
   const opened = logFile(found, file, { master: url });

@@ -1,4 +1,4 @@
-import { shownUrl } from "@mesolite/net";
+import { displayUrl } from "@mesolite/net";
 import { agentAt, attempt, masterAt } from "../cluster/request.ts";
 import { agentUrl } from "../cluster/credentials.ts";
 import { CommandError } from "../report.ts";
@@ -55,7 +55,7 @@ export async function taskUsages(
   const url = await leadingMasterUrl(master, look);
   const outcome = await attempt(masterAt(url, timeoutMs).connection.get<WireState>("/master/state"));
   if (outcome.kind !== "found")
-    throw new CommandError(outcome.kind === "failed" ? outcome.message : `${shownUrl(url)} is not a Mesos master`);
+    throw new CommandError(outcome.kind === "failed" ? outcome.message : `${displayUrl(url)} is not a Mesos master`);
   const { frameworks, slaves } = outcome.value;
   const all = frameworks.flatMap((framework) => framework.tasks.map((task) => ({ framework, task })));
   const busy = slaves.flatMap((agent) => {
@@ -85,7 +85,7 @@ async function measuredBy(
 ): Promise<ReadonlyMap<string, Statistics>> {
   const outcome = await attempt(agentAt(url, timeoutMs).connection.get<readonly Measured[]>("/monitor/statistics"));
   if (outcome.kind !== "found") {
-    tell(`The agent at ${shownUrl(url)} did not report resource usage`);
+    tell(`The agent at ${displayUrl(url)} did not report resource usage`);
     return new Map();
   }
   return new Map(outcome.value.map((one) => [`${one.framework_id} ${one.executor_id}`, one.statistics]));

@@ -2,9 +2,9 @@ import { err, ok, type Result } from "@mesolite/base";
 import { encodeBase64, encodeUtf8 } from "@mesolite/wire";
 import { expect, test } from "vitest";
 import type { Realm } from "../table.ts";
-import { admit, refusalsOf, secretsOf } from "./admission.ts";
+import { admit, challengesOf, secretsOf } from "./admission.ts";
 
-const locks = {
+const config = {
   realms: new Set<Realm>(["readonly", "scheduler"]),
   secrets: secretsOf(
     new Map([
@@ -38,7 +38,7 @@ test.each<[Realm, string | undefined, object]>([
   ["readwrite", basic("ann:wrong"), open],
   ["none", basic("ann:wrong"), open],
 ])("%s with %j", (realm, authorization, expected) => {
-  expect(admit(locks, realm, authorization)).toEqual(expected);
+  expect(admit(config, realm, authorization)).toEqual(expected);
 });
 
 test.each([
@@ -46,7 +46,7 @@ test.each([
   ["master", "scheduler", 'Basic realm="mesos-master-scheduler"'],
   ["agent", "readwrite", 'Basic realm="mesos-agent-readwrite"'],
 ] as const)("the 401 response of the %s for realm %s names the realm", (program, realm, asked) => {
-  expect(refusalsOf(program)(realm)).toMatchObject({ status: 401, headers: { "WWW-Authenticate": asked } });
+  expect(challengesOf(program)(realm)).toMatchObject({ status: 401, headers: { "WWW-Authenticate": asked } });
 });
 
 test("accepts executor tokens only in the configured realms, and only tokens in the executor realm", () => {
@@ -54,7 +54,12 @@ test("accepts executor tokens only in the configured realms, and only tokens in 
   const read = (token: string) =>
     token === "t" ? { ok: true as const, value: executor } : { ok: false as const, error: "has expired" };
   const tokens = { realms: new Set<Realm>(["executor", "readwrite"]), read };
-  const all = { ...locks, refusal: refusalsOf("agent"), realms: new Set<Realm>(["readonly", "executor", "readwrite"]), tokens };
+  const all = {
+    ...config,
+    refusal: challengesOf("agent"),
+    realms: new Set<Realm>(["readonly", "executor", "readwrite"]),
+    tokens,
+  };
   const ann = basic("ann:pa:ss");
   expect(admit(all, "executor", "Bearer t")).toEqual({ kind: "admitted", executor });
   expect(admit(all, "readwrite", "bearer  t")).toEqual({ kind: "admitted", executor });
@@ -69,12 +74,12 @@ test("accepts executor tokens only in the configured realms, and only tokens in 
 });
 
 test("explains what is required when the token is missing or invalid", () => {
-  expect(refusalsOf("agent")("executor")).toMatchObject({
+  expect(challengesOf("agent")("executor")).toMatchObject({
     status: 401,
     headers: { "WWW-Authenticate": 'Bearer realm="mesos-agent-executor"' },
     body: expect.stringContaining("MESOS_EXECUTOR_AUTHENTICATION_TOKEN"),
   });
-  expect(refusalsOf("agent")("readwrite", { kind: "refused", problem: "has expired" })).toMatchObject({
+  expect(challengesOf("agent")("readwrite", { kind: "refused", problem: "has expired" })).toMatchObject({
     headers: {
       "WWW-Authenticate":
         'Bearer realm="mesos-agent-readwrite", error="invalid_token", error_description="The token has expired"',
@@ -94,8 +99,8 @@ test("an operator token grants the same access as the password, can replace it, 
   const taken = (token: string, value: string, right: string): Result<string> =>
     token === right ? ok(value) : err("has expired");
   const all = {
-    ...locks,
-    refusal: refusalsOf("agent", true),
+    ...config,
+    refusal: challengesOf("agent", true),
     realms: new Set<Realm>(["readonly", "readwrite", "executor"]),
     principalOf: (token: string) => taken(token, "ann", anns),
     tokens: {
@@ -125,7 +130,7 @@ test("an operator token grants the same access as the password, can replace it, 
 });
 
 test("explains why a token was rejected, and makes a browser prompt again", () => {
-  const refusal = refusalsOf("master", true);
+  const refusal = challengesOf("master", true);
   expect(refusal("readonly").body).toMatch(
     /^This master requires authentication: send a principal and secret, .*, or a token, as in `Authorization: Bearer TOKEN`\n$/,
   );

@@ -10,18 +10,18 @@ import { areExecutorClaims, type ExecutorIdentity } from "./executor-token.ts";
 import { parseToken } from "./json-web-token.ts";
 
 /** The realms of a daemon that require authentication, and the credentials that it accepts. */
-export interface Locks {
+export interface AuthConfig {
   readonly realms: ReadonlySet<Realm>;
   readonly secrets: Secrets;
   /** If absent, executor tokens are not accepted. */
-  readonly tokens?: TokenLock | undefined;
+  readonly tokens?: ExecutorTokenConfig | undefined;
   /** Returns the principal of an operator token: see `readOperatorToken`. If absent, only passwords are accepted. */
   readonly principalOf?: ((token: string) => Result<string>) | undefined;
   /** Builds the 401 response for a rejected request: see `challenge`. */
   readonly refusal: (realm: Realm, refused?: Refused) => HttpReply;
 }
 
-export interface TokenLock {
+export interface ExecutorTokenConfig {
   /** The realms that accept executor tokens. */
   readonly realms: ReadonlySet<Realm>;
   /** Returns the executor that a token identifies, or the reason it is invalid: see `readExecutorToken`. */
@@ -57,11 +57,11 @@ const rejected: Admission = { kind: "refused" };
 const executorRealms: ReadonlySet<Realm> = new Set(["executor", "resource-provider"]);
 
 /** As in Apache Mesos, a realm that does not require authentication ignores credentials, even wrong ones. */
-export function admit(locks: Locks, realm: Realm, authorization: string | undefined): Admission {
-  if (!locks.realms.has(realm)) return anonymous;
+export function admit(config: AuthConfig, realm: Realm, authorization: string | undefined): Admission {
+  if (!config.realms.has(realm)) return anonymous;
   const token = /^Bearer +(\S+) *$/i.exec(authorization ?? "")?.[1];
-  if (token === undefined) return executorRealms.has(realm) ? rejected : logIn(locks, authorization);
-  const { tokens, principalOf } = locks;
+  if (token === undefined) return executorRealms.has(realm) ? rejected : logIn(config, authorization);
+  const { tokens, principalOf } = config;
   const readOperator = executorRealms.has(realm) ? undefined : principalOf;
   if (tokens?.realms.has(realm) && (readOperator === undefined || isExecutorToken(token)))
     return admitExecutor(tokens.read(token));
@@ -89,7 +89,7 @@ function admitPrincipal(found: Result<string>, named?: string): Admission {
 const looksLikeToken = /^eyJ[\w-]*\.[\w-]+\.[\w-]*$/;
 
 /** Checks basic authentication. Browsers and old clients support nothing else, so the password may also be a token. */
-function logIn({ secrets, principalOf }: Locks, authorization: string | undefined): Admission {
+function logIn({ secrets, principalOf }: AuthConfig, authorization: string | undefined): Admission {
   const login = parseBasicLogin(authorization);
   if (login === undefined) return rejected;
   const { principal, secret } = login;
@@ -108,8 +108,8 @@ const dummySecret = encodeUtf8("the secret of nobody");
  * Builds the 401 responses of the master or agent, with Apache Mesos's realm names.
  * @param takesTokens whether operator tokens are accepted
  */
-export function refusalsOf(program: "master" | "agent", takesTokens = false): Locks["refusal"] {
-  const message = `This ${program} requires authentication: send a principal and secret, as in \`curl -u PRINCIPAL:SECRET\`${takesTokens ? orToken : ""}\n`;
+export function challengesOf(program: "master" | "agent", takesTokens = false): AuthConfig["refusal"] {
+  const message = `This ${program} requires authentication: send a principal and secret, as in \`curl -u PRINCIPAL:SECRET\`${takesTokens ? tokenHint : ""}\n`;
   return (realm, refused) => {
     const name = `mesos-${program}-${realm}`;
     const isForExecutors = executorRealms.has(realm) || (!takesTokens && refused?.problem !== undefined);
@@ -118,7 +118,7 @@ export function refusalsOf(program: "master" | "agent", takesTokens = false): Lo
 }
 
 /** Appended to the 401 message when operator tokens are accepted. */
-export const orToken = ", or a token, as in `Authorization: Bearer TOKEN`";
+export const tokenHint = ", or a token, as in `Authorization: Bearer TOKEN`";
 
 /** Uses the same header as Apache Mesos, because executor clients may inspect it. */
 function executorChallenge(realm: string, problem: string | undefined): HttpReply {

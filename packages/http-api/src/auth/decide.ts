@@ -37,7 +37,7 @@ export interface AppPolicy {
 }
 
 /** An authorization request. */
-export interface AclQuestion {
+export interface AclRequest {
   /** The authenticated or claimed principal. If absent, only rules for ANY and NONE match. */
   readonly principal?: string | undefined;
   readonly action: AclAction;
@@ -52,7 +52,7 @@ export interface AclDecision {
 }
 
 /** The first rule that matches both the principal and the object decides. NONE matches everything and denies it. */
-export function decide({ rules, permissive }: Acls, { principal, action, object }: AclQuestion): AclDecision {
+export function decide({ rules, permissive }: Acls, { principal, action, object }: AclRequest): AclDecision {
   const { kind } = aclActions[action];
   const named = kind === "whole" ? undefined : object;
   for (const [rule, { principals, objects }] of (rules[action] ?? []).entries())
@@ -85,12 +85,12 @@ export function allowsSome({ rules, permissive }: Acls, principal: string | unde
 }
 
 /** Returns the error message for the caller if the rules deny the request, otherwise undefined. */
-export function refusalText(acls: Acls, question: AclQuestion): string | undefined {
-  return decide(acls, question).isAllowed ? undefined : refusalSentence(question);
+export function refusalText(acls: Acls, request: AclRequest): string | undefined {
+  return decide(acls, request).isAllowed ? undefined : denialMessage(request);
 }
 
 /** The error message for a denied request, which names the missing permission. */
-export function refusalSentence({ principal, action, object }: AclQuestion): string {
+export function denialMessage({ principal, action, object }: AclRequest): string {
   const who = principal === undefined ? "An unauthenticated client" : `Principal '${principal}'`;
   return `${who} is not authorized for ${object === undefined ? action : `${action} of '${object}'`}`;
 }

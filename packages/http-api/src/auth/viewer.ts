@@ -1,5 +1,5 @@
 import { type AclAction, aclActionNames } from "./acl-actions.ts";
-import { type Acls, allowsAll, allowsSome, decide, refusalSentence, refusalText } from "./decide.ts";
+import { type Acls, allowsAll, allowsSome, decide, denialMessage, refusalText } from "./decide.ts";
 
 /** The cache size limit per action. A limit is needed because frameworks choose their own users and roles. */
 const maxCached = 10_000;
@@ -52,7 +52,7 @@ export class Viewer {
 
   /** Like {@link refusal}, for cases where the object is unknown. */
   refusalOfAll(action: AclAction): string | undefined {
-    return this.mayAlways(action) ? undefined : refusalSentence({ principal: this.#principal, action });
+    return this.mayAlways(action) ? undefined : denialMessage({ principal: this.#principal, action });
   }
 }
 

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { type Answer, type Handler, HttpError, type HttpRequest, readAway, sendFile, type taken } from "@mesolite/net";
+import { type Answer, type Handler, HttpError, type HttpRequest, drainBody, sendFile, type taken } from "@mesolite/net";
 import { decodePath } from "@mesolite/service";
 import { ArtifactProblem, type ArtifactStore, mostArtifactBytes, pathProblem, tooLarge } from "./artifact-store.ts";
 import { uploadedFile } from "./uploaded-file.ts";
@@ -67,7 +67,7 @@ export function artifactDoors({ store, refuse, url }: ArtifactParts): Readonly<R
         return await save(store, request, body);
       } catch (error) {
         await body.return(undefined).catch(() => undefined);
-        await readAway(request.raw);
+        await drainBody(request.raw);
         throw refusalOf(error as NodeJS.ErrnoException);
       } finally {
         uploads--;

@@ -1,14 +1,14 @@
-import { challenge, type Locks, orToken, type Realm, secretsOf } from "@mesolite/http-api";
+import { challenge, type AuthConfig, tokenHint, type Realm, secretsOf } from "@mesolite/http-api";
 import type { MarathonOptions } from "../marathon-options.ts";
 
 /** Marathon has one lock for everything. */
 export const wholeApi: Realm = "readwrite";
 
 /** What --http_credentials, --http_credentials_file and --http_token_keys lock. */
-export function marathonLocks(credentials: MarathonOptions["credentials"]): Locks | undefined {
+export function marathonLocks(credentials: MarathonOptions["credentials"]): AuthConfig | undefined {
   if (credentials === undefined) return undefined;
   const { principals, principalOf, realm } = credentials;
-  const sentence = `Marathon requires a user name and password, as in \`curl -u NAME:PASSWORD\`${principalOf ? orToken : ""}\n`;
+  const sentence = `Marathon requires a user name and password, as in \`curl -u NAME:PASSWORD\`${principalOf ? tokenHint : ""}\n`;
   return {
     realms: new Set([wholeApi]),
     secrets: secretsOf(principals),

@@ -1,5 +1,5 @@
 import type { MasterProblem } from "@mesolite/api";
-import { askUrl, clusterUrl } from "@mesolite/net";
+import { fetchText, clusterUrl } from "@mesolite/net";
 import type { Answer, DryRun, MarathonState, Prospects, WithoutProblem } from "@mesolite/marathon";
 import { Offer } from "@mesolite/wire";
 import { inSlices } from "../in-slices.ts";
@@ -73,7 +73,7 @@ async function prospectsOf(door: Door, frameworkId: string, role: string, pages:
 }
 
 async function pageOf({ url, authorization }: Door, query: URLSearchParams): Promise<Page> {
-  const asked = askUrl(`${url}?${query}`, { deadlineMs: timeoutMs, authorization }).catch((error: unknown) => {
+  const asked = fetchText(`${url}?${query}`, { deadlineMs: timeoutMs, authorization }).catch((error: unknown) => {
     throw new MasterRequestError({ code: "requestFailed", url, error: error instanceof Error ? error.message : String(error) });
   });
   const { status, text } = await asked;

@@ -1,5 +1,5 @@
 import { eventJson, jobEventTypes, type PublishedEvent } from "@mesolite/marathon";
-import { askUrl, shownUrl } from "@mesolite/net";
+import { fetchText, displayUrl } from "@mesolite/net";
 
 export interface WebhooksOptions {
   /** By `--http_endpoints`. */
@@ -71,7 +71,7 @@ export class Webhooks {
   async #problemWith(url: string, json: string): Promise<string | undefined> {
     const { slowMs } = this.#options;
     try {
-      const { status } = await askUrl(url, { json, deadlineMs: slowMs, silenceMs: slowMs, maxBytes: 65_536 });
+      const { status } = await fetchText(url, { json, deadlineMs: slowMs, silenceMs: slowMs, maxBytes: 65_536 });
       return status < 400 ? undefined : `the server responded with ${status}`;
     } catch (error) {
       return (error as Error).message;
@@ -81,7 +81,7 @@ export class Webhooks {
   #giveRest(url: string, target: Target, problem: string): void {
     if (this.#isClosed || this.#targets.get(url) !== target) return;
     const restMs = Math.min(2 ** ++target.failures * 1000, longestRestMs);
-    if (target.failures === 1) this.#options.log(`Failed to post events to ${shownUrl(url)}: ${problem}. Retrying`);
+    if (target.failures === 1) this.#options.log(`Failed to post events to ${displayUrl(url)}: ${problem}. Retrying`);
     target.rest = setTimeout(() => void this.#post(url, target), restMs).unref();
   }
 

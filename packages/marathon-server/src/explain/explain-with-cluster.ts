@@ -1,6 +1,6 @@
 import type { AgentStatus, OfferExplanation } from "@mesolite/api";
 import type { Answer, ClusterFacts, FactQuery, PendingExplanation } from "@mesolite/marathon";
-import { askUrl, clusterUrl } from "@mesolite/net";
+import { fetchText, clusterUrl } from "@mesolite/net";
 import { readStderrTail } from "./stderr-tail.ts";
 
 export interface Cluster {
@@ -44,7 +44,7 @@ async function fetchOffers(
   ]);
   const url = `${clusterUrl(masterUrl)}/explain`;
   try {
-    const { status, text } = await askUrl(`${url}?${query}`, { deadlineMs: timeoutMs, authorization });
+    const { status, text } = await fetchText(`${url}?${query}`, { deadlineMs: timeoutMs, authorization });
     if (status !== 200) return { code: "badStatus", url, status, body: text.slice(0, 200) };
     const { frameworks, room, atMs } = JSON.parse(text) as OfferExplanation;
     const offers = frameworks[0]?.roles[0];
@@ -63,7 +63,7 @@ async function fetchAgentStatus(
   const query = new URLSearchParams({ framework_id: frameworkId, role, agent_id: agentId });
   try {
     const url = `${clusterUrl(masterUrl)}/explain?${query}`;
-    const { status, text, headers } = await askUrl(url, { deadlineMs: timeoutMs, authorization });
+    const { status, text, headers } = await fetchText(url, { deadlineMs: timeoutMs, authorization });
     if (status === 404) return lostAgentStatus(headers["mesolite-error-code"], agentId, text);
     const offers = status === 200 ? (JSON.parse(text) as OfferExplanation).frameworks[0]?.roles[0]?.agents[0] : undefined;
     return offers && { kind: "registered", offers };

@@ -1,7 +1,7 @@
 import type { Stderr } from "@mesolite/api";
 import { oneLine } from "@mesolite/base";
 import { sandboxOfTask, type WithoutProblem } from "@mesolite/marathon";
-import { askUrl, clusterUrl } from "@mesolite/net";
+import { fetchText, clusterUrl } from "@mesolite/net";
 
 const maxLines = 5;
 const maxLineChars = 300;
@@ -26,7 +26,7 @@ export async function readStderrTail(
     if (address === undefined) return { code: "agentGone" };
     const read = async (offset: number, length: number): Promise<{ offset: number; data: string } | undefined> => {
       const query = new URLSearchParams({ path, offset: String(offset), length: String(length) });
-      const answer = await askUrl(`${clusterUrl(address)}/files/read?${query}`, {
+      const answer = await fetchText(`${clusterUrl(address)}/files/read?${query}`, {
         deadlineMs: timeoutMs,
         maxBytes: maxAnswerBytes,
         authorization,

@@ -1,6 +1,6 @@
 import { agentFilesProxy, UnknownAgentError } from "@mesolite/service";
 import { forbiddenFile, type MarathonState, seesStatistics, type Visitor } from "@mesolite/marathon";
-import { askUrl, type Handler, HttpError, type HttpRequest, jsonAnswer } from "@mesolite/net";
+import { fetchText, type Handler, HttpError, type HttpRequest, jsonAnswer } from "@mesolite/net";
 import { errorAnswer } from "./error-answer.ts";
 
 export interface AgentDoorParts {
@@ -27,7 +27,7 @@ export function agentDoors({ state, visitor, agentAddress, own }: AgentDoorParts
       const address = await agentAddress(request.params["agentId"] ?? "");
       if (address === undefined) throw new UnknownAgentError(request.params["agentId"] ?? "");
       const { authorization } = own ?? request.headers;
-      const { status, text } = await askUrl(`http://${address}/monitor/statistics`, { authorization });
+      const { status, text } = await fetchText(`http://${address}/monitor/statistics`, { authorization });
       if (status !== 200) throw new HttpError(502, `The agent at ${address} responded with ${status}: ${text.slice(0, 200)}`);
       const sees = seesStatistics(state(), visitor(request));
       const all = JSON.parse(text) as readonly { readonly framework_id: string; readonly executor_id: string }[];

@@ -3,7 +3,7 @@
  * is its HTTP port if it has one. A request that arrived over HTTPS must not go there, so the standby asks the leader for its HTTPS port.
  */
 import type { RequestListener } from "node:http";
-import { askUrl, TlsProblem } from "@mesolite/net";
+import { fetchText, TlsProblem } from "@mesolite/net";
 
 const queryPath = "/ping?https_port";
 const portHeader = "mesolite-https-port";
@@ -48,7 +48,7 @@ export function leaderUrls({ httpPort, https }: OwnPorts): (leader: string, isEn
  */
 async function queryHttpsUrl(leader: string, assumedPort: number | undefined): Promise<string> {
   const options = { method: "OPTIONS", maxRedirects: 0, maxBytes: 65_536, deadlineMs: queryTimeoutMs } as const;
-  const reported = (await askUrl(`http://${leader}${queryPath}`, options)).headers[portHeader];
+  const reported = (await fetchText(`http://${leader}${queryPath}`, options)).headers[portHeader];
   if (reported === "none")
     throw new TlsProblem(
       `${leader} has no HTTPS port, and HTTPS requests are not forwarded in plain text. Start it with --ssl_keystore_path`,

@@ -11,7 +11,7 @@ import {
   viewOf,
   type Visitor,
 } from "@mesolite/marathon";
-import { type Answer, createHttpApp, type Handler, type HttpRequest, originGuard, rejectForeignPage, taken } from "@mesolite/net";
+import { type Answer, createHttpApp, type Handler, type HttpRequest, originGuard, rejectCrossOrigin, taken } from "@mesolite/net";
 import { decodePath, type HttpAuthenticator, type PendingReplies } from "@mesolite/service";
 import { agentDoors } from "./agent-routes.ts";
 import { artifactDoors } from "../artifacts/artifact-routes.ts";
@@ -201,7 +201,7 @@ function guardOf(
   visitors: Visitors,
 ): (request: IncomingMessage) => Answer | undefined {
   const { guardOrigin, allowOrigins } = options;
-  const byOrigin = guardOrigin ? originGuard(guardOrigin) : rejectForeignPage;
+  const byOrigin = guardOrigin ? originGuard(guardOrigin) : rejectCrossOrigin;
   // Browsers send no password with the question whether they may ask.
   const preflight = (request: IncomingMessage): Answer | undefined =>
     allowOrigins.length > 0 && request.method === "OPTIONS" ? { status: 200 } : undefined;

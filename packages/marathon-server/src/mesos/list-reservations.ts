@@ -1,5 +1,5 @@
 import { agentOfOffer, type AgentReservations, holderOf, type Sliced } from "@mesolite/marathon";
-import { askUrl } from "@mesolite/net";
+import { fetchText } from "@mesolite/net";
 import { toPostRefinement } from "@mesolite/resources";
 import { type Attribute, DomainInfo, Resource } from "@mesolite/wire";
 import { inSlices } from "../in-slices.ts";
@@ -24,7 +24,7 @@ export async function listReservations(
   masterUrl: string,
   authorization: string | undefined,
 ): Promise<readonly AgentReservations[]> {
-  const { status, text } = await askUrl(`${masterUrl}/slaves?view=reservations`, { deadlineMs: timeoutMs, authorization });
+  const { status, text } = await fetchText(`${masterUrl}/slaves?view=reservations`, { deadlineMs: timeoutMs, authorization });
   if (status !== 200) throw new Error(`the master responded with ${status} ${text.slice(0, 200)}`.trim());
   return inSlices(decodeAgents((JSON.parse(text) as { readonly slaves: readonly ListedAgent[] }).slaves));
 }

@@ -1,5 +1,5 @@
 /** Who may see and change which apps and groups, by their ids: the rules of `--acls`. */
-import { type AclAction, refusalSentence, refusalText, Viewer } from "@mesolite/http-api";
+import { type AclAction, denialMessage, refusalText, Viewer } from "@mesolite/http-api";
 import type { Forbidden } from "../refusal.ts";
 import { isRunSpecId } from "../runspec/job/run-spec.ts";
 import { ancestorsOf, parentId } from "../runspec/path-id.ts";
@@ -33,7 +33,7 @@ export function forbiddenToViewAll(state: Ruled, visitor: Visitor): Forbidden | 
   const named = (state.config.acls?.rules.view_apps ?? []).flatMap(({ objects }) => (typeof objects === "string" ? [] : objects));
   const sees = viewOf(state, visitor);
   if (["/%", ...named].every((id) => id === "/" || sees(id))) return undefined;
-  return { kind: "forbidden", message: refusalSentence({ principal: visitor.principal, action: "view_apps", object: "/%" }) };
+  return { kind: "forbidden", message: denialMessage({ principal: visitor.principal, action: "view_apps", object: "/%" }) };
 }
 
 /** A root with what somebody may see. A group around that is there, too. */

@@ -21,10 +21,10 @@ import {
   openEventStream,
   HttpError,
   originGuard,
-  rejectForeignPage,
+  rejectCrossOrigin,
   taken,
   textAnswer,
-  untilAnswered,
+  responseSignal,
 } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import {
@@ -126,7 +126,7 @@ export const pageRoutes: readonly PageRoute[] = [
  */
 export function masterHttp(parts: MasterHttpParts): RequestListener {
   const guard = guards(
-    parts.guardOrigin ? originGuard(parts.guardOrigin) : rejectForeignPage,
+    parts.guardOrigin ? originGuard(parts.guardOrigin) : rejectCrossOrigin,
     firewall(parts.disabledEndpoints, routes),
   );
   const onBug = (error: unknown, path: string): void => parts.log.error(`The handler for ${path} failed`, { error });
@@ -191,7 +191,7 @@ function perform(
     case "files":
       throw new HttpError(405, "Method Not Allowed", { Allow: "GET" }); // GET requests are served by separate routes.
     case "listFiles":
-      return answerListFiles(parts.files, result, master.Response, untilAnswered(request.response));
+      return answerListFiles(parts.files, result, master.Response, responseSignal(request.response));
     case "readFile":
       return readFileResponse(parts, result);
   }

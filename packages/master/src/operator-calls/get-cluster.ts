@@ -1,4 +1,4 @@
-import { type HttpReply, lackedRightsHeader } from "@mesolite/http-api";
+import { type HttpReply, missingPermissionsHeader } from "@mesolite/http-api";
 import { AgentInfo, master, Task } from "@mesolite/wire";
 import { agentInfoText, agentMessage, agentText, visibleAgent, visibleAgentInfo } from "../snapshots/agent-message.ts";
 import { type ClusterSnapshot, type FrameworkSnapshot, snapshotCluster } from "../snapshots/cluster-snapshot.ts";
@@ -26,7 +26,7 @@ export function getCluster(request: ReadRequest<ClusterCall>): HttpReply {
 function missingPermissionsHeaders({ type, context: { viewer } }: ReadRequest<ClusterCall>): Readonly<Record<string, string>> {
   if (viewer.seesAll || (type !== "GET_STATE" && type !== "GET_TASKS")) return {};
   const missing = (["view_frameworks", "view_tasks"] as const).filter((permission) => !viewer.mayAlways(permission));
-  return missing.length === 0 ? {} : { [lackedRightsHeader]: missing.join(", ") };
+  return missing.length === 0 ? {} : { [missingPermissionsHeader]: missing.join(", ") };
 }
 
 const parts: Readonly<Record<Exclude<ClusterCall, "GET_STATE">, (cluster: ClusterSnapshot) => Listing>> = {

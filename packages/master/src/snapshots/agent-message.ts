@@ -1,4 +1,4 @@
-import { seenResources, type Viewer } from "@mesolite/http-api";
+import { visibleResources, type Viewer } from "@mesolite/http-api";
 import { toEndpoint } from "@mesolite/resources";
 import { AgentInfo, type AgentInfo_Capability, master } from "@mesolite/wire";
 import { drainInfo } from "../state/agent.ts";
@@ -32,15 +32,15 @@ export function visibleAgent(viewer: Viewer, agent: Agent): Agent {
   return {
     ...agent,
     agent_info: visibleAgentInfo(viewer, agent.agent_info),
-    total_resources: seenResources(viewer, agent.total_resources),
-    allocated_resources: seenResources(viewer, agent.allocated_resources),
-    offered_resources: seenResources(viewer, agent.offered_resources),
+    total_resources: visibleResources(viewer, agent.total_resources),
+    allocated_resources: visibleResources(viewer, agent.allocated_resources),
+    offered_resources: visibleResources(viewer, agent.offered_resources),
   };
 }
 
 /** Applies the same filter to an `AgentInfo`. */
 export function visibleAgentInfo(viewer: Viewer, info: AgentInfo): AgentInfo {
-  return viewer.seesAll ? info : { ...info, resources: seenResources(viewer, info.resources) };
+  return viewer.seesAll ? info : { ...info, resources: visibleResources(viewer, info.resources) };
 }
 
 /**

@@ -273,7 +273,7 @@ test.each<readonly [string, Behaviour]>([
   const { ends } = connect(
     port,
     { recoveryTimeoutMs: 500 },
-    { answerTimeoutMs: 200, onDisconnected: (reason) => reasons.push(reason) },
+    { responseTimeoutMs: 200, onDisconnected: (reason) => reasons.push(reason) },
   );
   await vi.waitFor(() => expect(ends).toHaveLength(1));
   for (const reason of [...reasons, ...ends]) expect(reason).toMatch(/^.{10,1300}$/s);

@@ -21,7 +21,7 @@ export interface ExecutorClientOptions {
   /** Returns a uniform random number in [0, 1) for retry jitter. */
   readonly random?: (() => number) | undefined;
   /** The timeout for the agent's response to a call. Default 15,000. */
-  readonly answerTimeoutMs?: number | undefined;
+  readonly responseTimeoutMs?: number | undefined;
 }
 
 export interface ExecutorClient {
@@ -118,11 +118,11 @@ class Client implements ExecutorClient {
   }
 
   #attempt(): void {
-    const { settings, contentKind = "protobuf", answerTimeoutMs } = this.#options;
+    const { settings, contentKind = "protobuf", responseTimeoutMs } = this.#options;
     const { path, socketPath, token } = settings;
     const headers = token === undefined ? undefined : { Authorization: `Bearer ${token}` };
     const api = { path, calls: executor.Call, maxRedirects: 0, headers, socketPath };
-    const connection = new ApiConnection(api, settings.agentUrl, contentKind, answerTimeoutMs);
+    const connection = new ApiConnection(api, settings.agentUrl, contentKind, responseTimeoutMs);
     this.#connection = connection;
     const call = this.#call({ type: "SUBSCRIBE", subscribe: this.#unacknowledged.toSubscribe() });
     void connection.subscribe(call).then((outcome) => {

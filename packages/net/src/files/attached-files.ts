@@ -29,7 +29,7 @@ export interface AttachedFiles {
 }
 
 /** The target of a virtual path: `rest` below the real path `root`. */
-export interface FilesPlace {
+export interface FileLocation {
   readonly root: string;
   readonly rest: string;
   /** Other real paths that symbolic links may point into. Listings show such links as their targets. */
@@ -43,7 +43,7 @@ export interface FilesPlace {
  * @param lookedUp lists the paths that `lookUp` would resolve, for `entries`
  */
 export function attachedFiles(
-  lookUp?: (virtualPath: string) => FilesPlace | undefined,
+  lookUp?: (virtualPath: string) => FileLocation | undefined,
   lookedUp: () => ReadonlyMap<string, string> = () => new Map(),
   limits?: ListingLimits,
 ): AttachedFiles {
@@ -52,7 +52,7 @@ export function attachedFiles(
   const open = async (virtualPath: string): Promise<OpenedFile | undefined> => {
     if (virtualPath.split("/").includes("..") || virtualPath.includes("\0")) return undefined;
     const path = normal(virtualPath);
-    const found: FilesPlace | undefined = longestPrefix(attached, path) ?? lookUp?.(path);
+    const found: FileLocation | undefined = longestPrefix(attached, path) ?? lookUp?.(path);
     const opened = found && (await openInside(bytesOfText(found.root), bytesOfText(found.rest)));
     if (opened && found.isHidden?.(opened.realPath.slice(opened.root.length + 1))) {
       await opened.handle.close();

@@ -4,7 +4,7 @@ import { arrayParts, chunked, type HttpBody, jsonOrJsonp } from "@mesolite/http-
 import { type Answer, taken } from "../http/answer.ts";
 import { attachment } from "../http/attachment.ts";
 import { HttpError, type HttpApp, type HttpRequest } from "../http/http-app.ts";
-import { untilAnswered } from "../http/incoming-request.ts";
+import { responseSignal } from "../http/incoming-request.ts";
 import { sendFile } from "../http/send-file.ts";
 import { closeWhenStalled } from "../http/stalled-client.ts";
 import type { AttachedFiles } from "./attached-files.ts";
@@ -40,7 +40,7 @@ export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles
   add("browse", async (request) => {
     const path = pathOf(request);
     const page = pageOf(request);
-    const listing = await files.list(path, page, untilAnswered(request.response));
+    const listing = await files.list(path, page, responseSignal(request.response));
     if (!listing) throw notFound();
     const { total, entries } = listing;
     const directory = listing.isFile ? posix.dirname(path) : path;

@@ -20,7 +20,7 @@ const decompressors: Readonly<Record<string, (bytes: Buffer, options: { maxOutpu
 export async function collectBody(request: IncomingMessage, maxBytes: number): Promise<Uint8Array> {
   const declared = Number(request.headers["content-length"] ?? 0);
   if (declared > maxBytes) {
-    await readAway(request);
+    await drainBody(request);
     throw tooLarge(maxBytes);
   }
   const body = await collect(request, maxBytes);
@@ -53,7 +53,7 @@ function collect(request: IncomingMessage, maxBytes: number): Promise<Buffer> {
       chunks.length = 0;
       if (refused) return;
       refused = true;
-      void readAway(request).then(() => reject(tooLarge(maxBytes)));
+      void drainBody(request).then(() => reject(tooLarge(maxBytes)));
     });
     request.on("end", () => {
       ended = true;
@@ -72,7 +72,7 @@ const drainTimeoutMs = 2_000;
  * Drains a rejected body before the response is sent. Closing the connection while the client is still sending would reset it,
  * and the client would see the reset instead of the response. That still happens if the client sends for longer than the timeout.
  */
-export function readAway(request: IncomingMessage): Promise<void> {
+export function drainBody(request: IncomingMessage): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(resolve, drainTimeoutMs);
     const done = (): void => {

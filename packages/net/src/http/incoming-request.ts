@@ -36,7 +36,7 @@ export function useLastHeaderLines({ headers, rawHeaders }: IncomingMessage): vo
 /**
  * Returns a signal that is aborted when the response has been sent or the client has disconnected, so that work for it can stop.
  */
-export function untilAnswered(response: ServerResponse): AbortSignal {
+export function responseSignal(response: ServerResponse): AbortSignal {
   const controller = new AbortController();
   if (response.destroyed || response.closed) controller.abort();
   else response.once("close", () => controller.abort());

@@ -3,7 +3,7 @@ import { createServer as createHttpServer } from "node:http";
 import { createServer, type Server, type Socket } from "node:net";
 import type { AddressInfo } from "node:net";
 import { afterEach, expect, test } from "vitest";
-import { askUrl } from "./open-url.ts";
+import { fetchText } from "./open-url.ts";
 
 const servers: Server[] = [];
 const sockets = new Set<Socket>();
@@ -30,7 +30,7 @@ const head = "HTTP/1.1 200 OK\r\n";
 test("returns the whole response, even after a redirect with an endless body", async () => {
   const last = await serve((socket) => socket.end(`${head}Content-Length: 2\r\n\r\n{}`));
   const first = await serve((socket) => socket.write(`HTTP/1.1 307 Moved\r\nLocation: ${last}\r\n\r\nand`));
-  expect(await askUrl(first)).toMatchObject({ status: 200, text: "{}" });
+  expect(await fetchText(first)).toMatchObject({ status: 200, text: "{}" });
 });
 
 test.each([
@@ -40,7 +40,7 @@ test.each([
   const server = createHttpServer((request, response) => response.end(request.headers.authorization)).listen(0, "127.0.0.1");
   servers.push(server);
   await once(server, "listening");
-  const { text } = await askUrl(`http://${login}@127.0.0.1:${(server.address() as AddressInfo).port}/`);
+  const { text } = await fetchText(`http://${login}@127.0.0.1:${(server.address() as AddressInfo).port}/`);
   expect(text).toBe(header);
 });
 
@@ -63,7 +63,7 @@ test.each<[string, (socket: Socket) => void, RegExp]>([
   ["redirects in a loop", (socket) => void socket.end(`HTTP/1.1 302 Found\r\nLocation: /x\r\n\r\n`), /too many redirects/],
 ])("reports an error if the server %s", async (_, answer, message) => {
   const url = await serve(answer);
-  await expect(askUrl(url, { deadlineMs: 200, maxBytes: 1_000_000 })).rejects.toThrow(message);
+  await expect(fetchText(url, { deadlineMs: 200, maxBytes: 1_000_000 })).rejects.toThrow(message);
 });
 
 test("sends credentials only to the original host, unless redirects are trusted", async () => {
@@ -73,7 +73,7 @@ test("sends credentials only to the original host, unless redirects are trusted"
   server?.on("connection", (socket: Socket) => socket.once("data", (data) => seen.push(String(data))));
   const first = await serve((socket) => socket.end(`HTTP/1.1 307 Moved\r\nLocation: ${last}\r\nContent-Length: 0\r\n\r\n`));
   const url = first.replace("://", "://ann:s%40@");
-  await askUrl(url);
-  await askUrl(url, { trustsRedirects: true });
+  await fetchText(url);
+  await fetchText(url, { trustsRedirects: true });
   expect(seen.map((request) => /Authorization: (.*)\r/.exec(request)?.[1])).toEqual([undefined, `Basic ${btoa("ann:s@")}`]);
 });

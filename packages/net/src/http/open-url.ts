@@ -34,7 +34,7 @@ const defaultMaxBytes = 400_000_000;
  * Requests a URL and returns the whole response as text.
  * @throws if the server is unreachable, times out or sends too much
  */
-export async function askUrl(
+export async function fetchText(
   url: string,
   { deadlineMs, maxBytes = defaultMaxBytes, ...options }: FetchTextOptions = {},
 ): Promise<{ readonly status: number; readonly text: string; readonly headers: IncomingHttpHeaders }> {
@@ -78,7 +78,7 @@ export async function openUrl(url: string, options: OpenUrlOptions = {}): Promis
     response.on("error", () => {}).destroy(); // The redirect's body could be endless.
     at = new URL(headers.location, at);
   }
-  throw new Error(`too many redirects from ${shownUrl(url)}`);
+  throw new Error(`too many redirects from ${displayUrl(url)}`);
 }
 
 async function send(
@@ -116,6 +116,6 @@ export function loginOf({ username, password }: URL): { readonly Authorization?:
 }
 
 /** Removes the credentials from a URL for display. */
-export function shownUrl(url: string): string {
+export function displayUrl(url: string): string {
   return url.replace(/^([a-z]+:\/\/)[^/@]*@/, "$1");
 }

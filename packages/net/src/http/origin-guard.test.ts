@@ -1,9 +1,9 @@
 import type { IncomingMessage } from "node:http";
 import { expect, test } from "vitest";
-import { rejectForeignPage } from "./origin-guard.ts";
+import { rejectCrossOrigin } from "./origin-guard.ts";
 
 const isRejected = (method: string, headers: Record<string, string>): boolean =>
-  rejectForeignPage({ method, headers: { host: "master:5050", ...headers } } as unknown as IncomingMessage) !== undefined;
+  rejectCrossOrigin({ method, headers: { host: "master:5050", ...headers } } as unknown as IncomingMessage) !== undefined;
 
 test("rejects cross-origin writes, and allows same-origin pages and non-browser clients", () => {
   expect(isRejected("POST", { origin: "http://elsewhere" })).toBe(true);

@@ -58,7 +58,7 @@ function isOwnPage({ headers }: IncomingMessage): boolean {
  * CSRF protection: rejects state-changing requests from pages of other origins. Comparing `Origin` with `Host` is not enough,
  * because behind a proxy they differ for the web UI too.
  */
-export function rejectForeignPage(request: IncomingMessage): Answer | undefined {
+export function rejectCrossOrigin(request: IncomingMessage): Answer | undefined {
   const { method, headers } = request;
   const { origin, host } = headers;
   if (origin === undefined || method === "GET" || method === "HEAD" || method === "OPTIONS") return undefined;

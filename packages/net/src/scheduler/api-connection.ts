@@ -50,7 +50,7 @@ export interface StreamApi<Call> {
 export class ApiConnection<Call> {
   readonly #api: StreamApi<Call>;
   readonly #kind: ContentKind;
-  readonly #answerTimeoutMs: number;
+  readonly #responseTimeoutMs: number;
   #url: string;
   #stream: Pool;
   #calls: Pool;
@@ -58,13 +58,13 @@ export class ApiConnection<Call> {
   #supportsBatches = false;
   #batcher: CallBatcher<Call, CallOutcome> | undefined;
 
-  constructor(api: StreamApi<Call>, url: string, kind: ContentKind, answerTimeoutMs = defaultResponseTimeoutMs) {
+  constructor(api: StreamApi<Call>, url: string, kind: ContentKind, responseTimeoutMs = defaultResponseTimeoutMs) {
     this.#api = api;
     this.#kind = kind;
-    this.#answerTimeoutMs = answerTimeoutMs;
+    this.#responseTimeoutMs = responseTimeoutMs;
     this.#url = url;
     this.#stream = this.#pool(0);
-    this.#calls = this.#pool(this.#answerTimeoutMs);
+    this.#calls = this.#pool(this.#responseTimeoutMs);
   }
 
   get url(): string {
@@ -85,7 +85,7 @@ export class ApiConnection<Call> {
         return { kind: "subscribed", streamId: headerOf(response, "mesos-stream-id"), body: response.body };
       }
       const location = response.statusCode === 307 ? leaderUrl(this.#url, headerOf(response, "location")) : undefined;
-      if (location === undefined || redirects === this.#api.maxRedirects) return readRefusal(response, this.#answerTimeoutMs);
+      if (location === undefined || redirects === this.#api.maxRedirects) return readRefusal(response, this.#responseTimeoutMs);
       discard(response);
       this.#moveTo(location);
     }
@@ -110,7 +110,10 @@ export class ApiConnection<Call> {
     return new Promise((resolve) => {
       try {
         const request = this.#request(calls, streamId === undefined ? {} : { "Mesos-Stream-Id": streamId });
-        this.#calls.dispatch({ ...request, idempotent, blocking: !idempotent }, responseHandler(this.#answerTimeoutMs, resolve));
+        this.#calls.dispatch(
+          { ...request, idempotent, blocking: !idempotent },
+          responseHandler(this.#responseTimeoutMs, resolve),
+        );
       } catch (error) {
         resolve(failed(error));
       }
@@ -130,7 +133,7 @@ export class ApiConnection<Call> {
     this.close();
     this.#url = url;
     this.#stream = this.#pool(0);
-    this.#calls = this.#pool(this.#answerTimeoutMs);
+    this.#calls = this.#pool(this.#responseTimeoutMs);
   }
 
   #request(calls: readonly Call[], headers: Record<string, string>): Dispatcher.RequestOptions {
@@ -156,7 +159,7 @@ export class ApiConnection<Call> {
     return new Pool(this.#url, {
       connections: 1,
       pipelining: maxPipelinedCalls,
-      headersTimeout: this.#answerTimeoutMs,
+      headersTimeout: this.#responseTimeoutMs,
       bodyTimeout,
       connect: (to, done) => connect(to, (...[error, socket]) => (socket ? done(null, joinWrites(socket)) : done(error, null))),
     });

@@ -21,7 +21,7 @@ async function attemptsAt(behaviour: Behaviour): Promise<string[]> {
     onDisconnected: (reason) => void reasons.push(reason),
     minBackoffMs: 5,
     maxBackoffMs: 5,
-    answerTimeoutMs: 200,
+    responseTimeoutMs: 200,
     heartbeatsMissed: 0.02, // A fraction of the 15 s heartbeat interval.
   });
   clients.push(client);

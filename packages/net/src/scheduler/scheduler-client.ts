@@ -26,7 +26,7 @@ export interface SchedulerClientOptions {
   readonly minBackoffMs?: number;
   readonly maxBackoffMs?: number;
   /** The timeout for the master's response to a call. Default 15,000. */
-  readonly answerTimeoutMs?: number;
+  readonly responseTimeoutMs?: number;
 }
 
 export interface Subscription {
@@ -167,7 +167,7 @@ class Client implements SchedulerClient {
       { ...schedulerApi, headers: this.#login() },
       url,
       this.#options.contentKind ?? "protobuf",
-      this.#options.answerTimeoutMs,
+      this.#options.responseTimeoutMs,
     );
     this.#connection = connection;
     void connection.subscribe(this.#subscribeCall(this.#subscription)).then((outcome) => {

@@ -3,13 +3,13 @@ import { copyFileSync, readFileSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
 import { onTestFinished, expect, test, vi } from "vitest";
 import { openLab, tlsOf } from "../../test/lab.ts";
-import { askUrl } from "../http/open-url.ts";
+import { fetchText } from "../http/open-url.ts";
 import { listenHttp } from "../http/listen-http.ts";
 import { openLibprocessNode } from "../libprocess/libprocess-node.ts";
 import { connectTo } from "./connect-to.ts";
 import { openAcceptor } from "./acceptor.ts";
 import { Tls, tlsFrom, useClusterTls } from "./tls.ts";
-import { makeAuthority } from "./make-certificates.ts";
+import { makeCa } from "./make-certificates.ts";
 
 const here = ["127.0.0.1", "localhost"];
 const downgrade = { LIBPROCESS_SSL_SUPPORT_DOWNGRADE: "true" };
@@ -95,7 +95,7 @@ test("an idle link stays up, and breaks when the peer closes", async () => {
 test("a client reports verification errors and sends nothing", async () => {
   const lab = openLab();
   const time = { from: new Date(Date.now() - 1e9), until: new Date(Date.now() + 1e9) };
-  const otherCa = makeAuthority({ name: "another CA", ...time });
+  const otherCa = makeCa({ name: "another CA", ...time });
   const plain = await node(tlsFrom({}));
   const cases: [string, Tls | undefined, RegExp][] = [
     [
@@ -116,7 +116,7 @@ test("a client reports verification errors and sends nothing", async () => {
   useTls(tlsFrom({ MESOLITE_CA_FILE: lab.write("ca.pem", lab.authority.certificate) }));
   for (const [, tls, message] of cases) {
     const { address } = tls ? (await node(tls)).node : plain.node;
-    await expect(askUrl(`https://${address}/`)).rejects.toThrow(message);
+    await expect(fetchText(`https://${address}/`)).rejects.toThrow(message);
   }
 });
 
@@ -124,7 +124,7 @@ test("a server that requires client certificates accepts clients that have one, 
   const lab = openLab();
   const { node: server, messages } = await node(tlsOf(lab.env(here), { LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: "1" }));
   useTls(tlsOf(lab.env(here)));
-  expect((await askUrl(`https://${server.address}/y`)).text).toBe("asked /y");
+  expect((await fetchText(`https://${server.address}/y`)).text).toBe("asked /y");
   const [known, unknown] = [await node(tlsOf(lab.env(here))), await node(tlsFrom({ LIBPROCESS_SSL_ENABLED: "1" }))].map(
     ({ node: one, notes }) => ({ one, notes }),
   );
@@ -143,7 +143,7 @@ test("reloads certificates when their files change", async () => {
   onTestFinished(() => listening.close(0));
   useTls(tlsOf(next));
   const ask = (): Promise<string> =>
-    askUrl(`https://127.0.0.1:${listening.port}`).then(
+    fetchText(`https://127.0.0.1:${listening.port}`).then(
       ({ text }) => text,
       (error: Error) => error.message,
     );
@@ -224,7 +224,7 @@ test("a keystore also serves as a trust store, as in Java", async () => {
   ] as const) {
     const file = { option: "--ssl_keystore_path", path };
     useTls(new Tls(settings, undefined, { certificate: file, key: file, password, isTrusted }));
-    const asked = askUrl(`https://${server.address}/`).then(
+    const asked = fetchText(`https://${server.address}/`).then(
       ({ status }) => status,
       (error: Error) => error.message,
     );
@@ -236,7 +236,7 @@ test("a client without verification accepts any certificate, as Apache Mesos doe
   const lab = openLab();
   const { node: server } = await node(tlsOf(lab.env(["elsewhere"], { days: -1 })));
   useTls(tlsOf(lab.env(here), lenient));
-  expect((await askUrl(`https://${server.address}/`)).status).toBe(200);
+  expect((await fetchText(`https://${server.address}/`)).status).toBe(200);
 });
 
 test("a cancelled connection leaves no socket open", async () => {

@@ -64,7 +64,7 @@ const ecdsaWithSha256 = "1.2.840.10045.4.3.2";
 const sha256WithRsa = "1.2.840.113549.1.1.11";
 
 /** Creates a CA that can sign certificates but not intermediate CAs. */
-export function makeAuthority(options: CertificateOptions): KeyPair {
+export function makeCa(options: CertificateOptions): KeyPair {
   const usage = KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign;
   return make(options, undefined, [
     extension(id_ce_basicConstraints, new BasicConstraints({ cA: true, pathLenConstraint: 0 }), true),

@@ -1,11 +1,11 @@
 import { X509Certificate } from "node:crypto";
 import type { DetailedPeerCertificate } from "node:tls";
 import { expect, test } from "vitest";
-import { makeAuthority, makeCertificate } from "./make-certificates.ts";
+import { makeCa, makeCertificate } from "./make-certificates.ts";
 import { peerProblem } from "./peer-problem.ts";
 
 const time = { from: new Date(0), until: new Date(1e12) };
-const authority = makeAuthority({ name: "ca", ...time });
+const authority = makeCa({ name: "ca", ...time });
 const legacyObject = (hosts: readonly string[]) =>
   new X509Certificate(makeCertificate(authority, { name: "cn.example", hosts, ...time }).certificate).toLegacyObject();
 

@@ -1,7 +1,7 @@
 import type { Core, Recordable } from "@mesolite/base";
 import type { Log } from "../log.ts";
 import { hashPieces } from "./hash-pieces.ts";
-import { boundsWithin, type RecordingBounds, RecordingWriter } from "./recording-writer.ts";
+import { recordingLimits, type RecordingLimits, RecordingWriter } from "./recording-writer.ts";
 import type { TakeSnapshot } from "./snapshot-schedule.ts";
 
 export interface RecordCoreOptions<C extends object> {
@@ -14,7 +14,7 @@ export interface RecordCoreOptions<C extends object> {
   readonly name: string;
   readonly takeSnapshot: TakeSnapshot;
   readonly log: Log;
-  readonly bounds?: RecordingBounds;
+  readonly bounds?: RecordingLimits;
 }
 
 export interface RecordedCore<Event, Effect> {
@@ -44,7 +44,7 @@ export function recordCore<Event, Effect, C extends Core<Event, Effect>>(
     dir,
     name,
     head: { core: recordable.kind, version },
-    bounds: bounds ?? boundsWithin(),
+    bounds: bounds ?? recordingLimits(),
     takeSnapshot,
     log,
   });

@@ -8,7 +8,7 @@ import { segmentName } from "./recording-files.ts";
 import { formatLine, isEventLine, type RecordingLine, type SegmentHead } from "./recording-line.ts";
 import { SnapshotSchedule, type TakeSnapshot } from "./snapshot-schedule.ts";
 
-export interface RecordingBounds {
+export interface RecordingLimits {
   /** A new segment is started when the current one reaches this size. */
   readonly segmentBytes: number;
   /**
@@ -26,7 +26,7 @@ const maxSegmentBytes = 16 * 2 ** 20;
  * Keeps segments small relative to the total, so that deleting the oldest leaves most of the data.
  * @param totalBytes defaults to 1 GiB
  */
-export function boundsWithin(totalBytes: number = 2 ** 30): RecordingBounds {
+export function recordingLimits(totalBytes: number = 2 ** 30): RecordingLimits {
   return { totalBytes, segmentBytes: Math.min(maxSegmentBytes, totalBytes / 16), waitingChars: 64 * 2 ** 20 };
 }
 
@@ -39,7 +39,7 @@ export interface RecordingWriterOptions {
   readonly dir: string;
   readonly name: string;
   readonly head: Pick<SegmentHead, "core" | "version">;
-  readonly bounds: RecordingBounds;
+  readonly bounds: RecordingLimits;
   readonly takeSnapshot: TakeSnapshot;
   readonly log: Log;
 }

@@ -1,12 +1,12 @@
 import type { IncomingMessage } from "node:http";
 import { err, ok } from "@mesolite/base";
-import { type Locks, type Realm, refusalsOf, secretsOf } from "@mesolite/http-api";
+import { type AuthConfig, type Realm, challengesOf, secretsOf } from "@mesolite/http-api";
 import { silentLog } from "@mesolite/runtime";
 import { expect, test } from "vitest";
 import { HttpAuthenticator } from "./http-authenticator.ts";
 
-const locks: Locks = {
-  refusal: refusalsOf("agent"),
+const locks: AuthConfig = {
+  refusal: challengesOf("agent"),
   realms: new Set<Realm>(["readonly"]),
   secrets: secretsOf(
     new Map([
@@ -53,7 +53,7 @@ test("accepts a token while its owner's password is being guessed, and does not 
   const lines: string[] = [];
   const principalOf = (token: string) => (token === "good" ? ok("ann") : err("has expired"));
   const log = { ...silentLog, warn: (line: string) => void lines.push(line) };
-  const authenticator = new HttpAuthenticator({ ...locks, principalOf, refusal: refusalsOf("agent", true) }, log);
+  const authenticator = new HttpAuthenticator({ ...locks, principalOf, refusal: challengesOf("agent", true) }, log);
   const authenticateWith = (authorization: string) =>
     authenticator.enter({ ...requestWith(), headers: { authorization } } as IncomingMessage, "readonly");
   const statuses = Array.from({ length: 12 }, () => authenticator.enter(requestWith("ann:guess"), "readonly").refusal?.status);

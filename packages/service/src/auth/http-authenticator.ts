@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { oneLine } from "@mesolite/base";
-import { admit, type ExecutorIdentity, GuessLimit, type Locks, type Realm, type Refused } from "@mesolite/http-api";
+import { admit, type ExecutorIdentity, LoginThrottle, type AuthConfig, type Realm, type Refused } from "@mesolite/http-api";
 import { type Answer, clientAddress, textAnswer } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import type { AuditLog } from "../audit/audit-log.ts";
@@ -23,14 +23,14 @@ const anonymous: Entry = {};
 
 /** Authenticates requests to the realms of a daemon. */
 export class HttpAuthenticator {
-  readonly #locks: Locks | undefined;
-  readonly #guesses = new GuessLimit();
+  readonly #locks: AuthConfig | undefined;
+  readonly #guesses = new LoginThrottle();
   readonly #log: ThrottledLog;
   readonly #audit: AuditLog | undefined;
   readonly #nowMs: () => number;
 
   /** @param locks the authentication settings. If absent, no realm requires authentication */
-  constructor(locks: Locks | undefined, log: Log, audit?: AuditLog, nowMs = () => performance.now()) {
+  constructor(locks: AuthConfig | undefined, log: Log, audit?: AuditLog, nowMs = () => performance.now()) {
     this.#locks = locks;
     this.#audit = audit;
     this.#log = new ThrottledLog((line) => log.warn(line));
@@ -62,7 +62,7 @@ export class HttpAuthenticator {
     return { principal };
   }
 
-  #refuse(request: IncomingMessage, refused: Refused, locks: Locks, realm: Realm): Answer {
+  #refuse(request: IncomingMessage, refused: Refused, locks: AuthConfig, realm: Realm): Answer {
     const { named, problem } = refused;
     const address = clientAddress(request);
     if (problem !== undefined) {

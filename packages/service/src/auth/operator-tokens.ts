@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { Result } from "@mesolite/base";
-import { type KnownSigners, type Locks, readOperatorToken } from "@mesolite/http-api";
+import { type KnownSigners, type AuthConfig, readOperatorToken } from "@mesolite/http-api";
 import { FromFiles, isPublic, parseTokenKeys } from "@mesolite/net";
 import type { FlagValues, Log } from "@mesolite/runtime";
 import type { tokenFlags } from "../flags/common-flags.ts";
@@ -19,7 +19,7 @@ export function operatorTokens(
   flags: FlagValues<typeof tokenFlags>,
   log: Log,
   exitStatus?: number,
-): Locks["principalOf"] {
+): AuthConfig["principalOf"] {
   const path = flags[flag]?.replace(/^file:\/\//, "");
   if (path === undefined) return undefined;
   const flagError = (problem: string): Error => new StartError(`${program}: --${flag}=${path}: ${problem}`, exitStatus);

@@ -1,4 +1,4 @@
-import { type Credentials, type Locks, type Realm, refusalsOf, secretsOf } from "@mesolite/http-api";
+import { type Credentials, type AuthConfig, type Realm, challengesOf, secretsOf } from "@mesolite/http-api";
 import type { Log } from "@mesolite/runtime";
 import { missingCredentials } from "./credentials-flag.ts";
 import { StartError } from "../lifecycle/daemon.ts";
@@ -49,9 +49,9 @@ export function authConfigFromFlags(
   program: keyof typeof programs,
   flags: HttpAuthFlags,
   credentials: Credentials | undefined,
-  principalOf: Locks["principalOf"],
+  principalOf: AuthConfig["principalOf"],
   log: Log,
-): Locks | undefined {
+): AuthConfig | undefined {
   const { source, known, locks } = programs[program];
   const enabled = locks.filter(({ flag }) => flags[flag]);
   const [first] = enabled;
@@ -73,6 +73,6 @@ export function authConfigFromFlags(
     realms: new Set(enabled.map(({ realm }) => realm)),
     secrets: secretsOf(credentials ?? new Map()),
     principalOf,
-    refusal: refusalsOf(program, principalOf !== undefined),
+    refusal: challengesOf(program, principalOf !== undefined),
   };
 }

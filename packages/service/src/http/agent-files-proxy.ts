@@ -1,5 +1,5 @@
 import { pipeline } from "node:stream";
-import { clusterUrl, type Handler, HttpError, type HttpRequest, taken, undiciConnection, untilAnswered } from "@mesolite/net";
+import { clusterUrl, type Handler, HttpError, type HttpRequest, taken, undiciConnection, responseSignal } from "@mesolite/net";
 import type { Dispatcher } from "undici";
 
 /** The agent endpoints that may be proxied: files and container statistics. */
@@ -57,7 +57,7 @@ export function agentFilesProxy(
     const address = await orBadGateway(`Failed to look up the address of agent ${agentId}`, async () => addressOf(agentId));
     if (address === undefined) throw new UnknownAgentError(agentId);
     const url = `${clusterUrl(address)}/${endpoint}?${incoming.query}`;
-    const signal = untilAnswered(incoming.response);
+    const signal = responseSignal(incoming.response);
     const { authorization } = own ?? incoming.headers;
     const upstream = await orBadGateway(`The agent at ${address} did not respond`, () =>
       requestFromAgent(url, incoming, authorization, timeouts, signal),

@@ -11,7 +11,7 @@ import {
   methodNotAllowed,
   notImplemented,
   recordType,
-  seenResources,
+  visibleResources,
   seesOperation,
   textReply,
   type Viewer,
@@ -186,7 +186,7 @@ const smallReads: Readonly<Record<SmallRead, (context: ApiContext) => Omit<agent
   GET_RESOURCE_PROVIDERS: () => ({ get_resource_providers: {} }),
   GET_AGENT: ({ state: { info, drain }, viewer }) => ({
     get_agent: {
-      agent_info: { ...info, resources: seenResources(viewer, info.resources), checkpoint: undefined },
+      agent_info: { ...info, resources: visibleResources(viewer, info.resources), checkpoint: undefined },
       drain_config: drain?.config,
       estimated_drain_start_time: drain && { nanoseconds: drain.startedAtMs * 1e6 },
     },

@@ -4,7 +4,7 @@ import {
   quote,
   quoteAll,
   resourcesJson,
-  seenResources,
+  visibleResources,
   seesEverything,
   type Viewer,
 } from "@mesolite/http-api";
@@ -84,7 +84,7 @@ function heldBy(shown: ShownExecutor): readonly Resource[] {
 function resourceMembers(total: readonly Resource[], used: readonly Resource[], viewer: Viewer): string {
   const whole = (resources: readonly Resource[]): string => `[${toEndpoint(resources).map(ResourceCodec.toJsonText).join(",")}]`;
   const byRole = (resources: readonly Resource[], write: (held: readonly Resource[]) => string): string =>
-    `{${[...reservationsByRole(seenResources(viewer, resources))].map(([role, held]) => `${quote(role)}:${write(held)}`).join(",")}}`;
+    `{${[...reservationsByRole(visibleResources(viewer, resources))].map(([role, held]) => `${quote(role)}:${write(held)}`).join(",")}}`;
   const sums = (resources: readonly Resource[]): string => resourcesJson(resources);
   return (
     `,"resources":${sums(total)},"reserved_resources":${byRole(total, sums)},"unreserved_resources":${sums(total.filter(isUnreserved))}` +

@@ -1,4 +1,4 @@
-import { quote, quoteAll, resourcesJson, seenResources, seesEverything, seesResource, type Viewer } from "@mesolite/http-api";
+import { quote, quoteAll, resourcesJson, visibleResources, seesEverything, seesResource, type Viewer } from "@mesolite/http-api";
 import { isUnreserved, reservationsByRole, type Resource, toEndpoint, formatRanges, formatSet } from "@mesolite/resources";
 import { type AgentInfo, type Attribute, DomainInfo, DrainInfo, jsonDouble, Resource as ResourceCodec } from "@mesolite/wire";
 import { advertisedInfo } from "../../state/agent-markers.ts";
@@ -27,7 +27,7 @@ function writeAgentMembers(agent: AgentRecord, viewer: Viewer): string {
   if (agent.reregisteredAtMs !== undefined) json += `,"reregistered_time":${seconds(agent.reregisteredAtMs)}`;
   json += `,"resources":${resourcesJson(agent.total)},"used_resources":${resourcesJson(agent.used)}`;
   json += `,"offered_resources":${resourcesJson(agent.offered)}`;
-  const reserved = [...reservationsByRole(seenResources(viewer, agent.total))].map(
+  const reserved = [...reservationsByRole(visibleResources(viewer, agent.total))].map(
     ([role, held]) => `${quote(role)}:${resourcesJson(held)}`,
   );
   json += `,"reserved_resources":{${reserved.join(",")}}`;
@@ -70,7 +70,7 @@ export function agentReservationMembers(agent: AgentRecord, viewer: Viewer): str
 }
 
 function reservedInFull(agent: AgentRecord, viewer: Viewer): string {
-  const reserved = [...reservationsByRole(seenResources(viewer, agent.total))].map(
+  const reserved = [...reservationsByRole(visibleResources(viewer, agent.total))].map(
     ([role, held]) => `${quote(role)}:${wholeResources(held)}`,
   );
   return `"reserved_resources_full":{${reserved.join(",")}}`;
@@ -81,7 +81,7 @@ export function agentFullMembers(agent: AgentRecord, viewer: Viewer): string {
   return (
     reservedInFull(agent, viewer) +
     `,"unreserved_resources_full":${wholeResources(agent.total.filter(isUnreserved))}` +
-    `,"used_resources_full":${wholeResources(seenResources(viewer, agent.used))},"offered_resources_full":${wholeResources(seenResources(viewer, agent.offered))}`
+    `,"used_resources_full":${wholeResources(visibleResources(viewer, agent.used))},"offered_resources_full":${wholeResources(visibleResources(viewer, agent.offered))}`
   );
 }
 

@@ -22,7 +22,7 @@ interface Failures {
  * Throttles password guessing per address and name, so that other clients can still log in, including those at the same address
  * with a different name.
  */
-export class GuessLimit {
+export class LoginThrottle {
   private readonly rows = new Map<string, Failures>();
 
   /** Whether no failures are on record. */

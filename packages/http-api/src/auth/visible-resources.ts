@@ -9,7 +9,7 @@ export function seesResource(viewer: Viewer, { reservations = [], role, allocati
   return roles.every((name) => name === undefined || viewer.may("view_roles", name));
 }
 
-export function seenResources(viewer: Viewer, resources: readonly Resource[] = []): readonly Resource[] {
+export function visibleResources(viewer: Viewer, resources: readonly Resource[] = []): readonly Resource[] {
   return viewer.seesAll ? resources : resources.filter((resource) => seesResource(viewer, resource));
 }
 

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { GuessLimit } from "./guess-limit.ts";
+import { LoginThrottle } from "./login-throttle.ts";
 
-function guess(limit: GuessLimit, times: number, address = "10.0.0.1", name = "ann", nowMs = 0): boolean[] {
+function guess(limit: LoginThrottle, times: number, address = "10.0.0.1", name = "ann", nowMs = 0): boolean[] {
   return Array.from({ length: times }, () => limit.guessedWrong(address, name, nowMs));
 }
 
 test("ten consecutive wrong passwords start a lockout that grows with each further failure", () => {
-  const limit = new GuessLimit();
+  const limit = new LoginThrottle();
   expect(guess(limit, 9)).not.toContain(true);
   expect(limit.pauseMs("10.0.0.1", "ann", 0)).toBe(0);
   expect(guess(limit, 1)).toEqual([true]);
@@ -19,14 +19,14 @@ test("ten consecutive wrong passwords start a lockout that grows with each furth
 });
 
 test("does not affect other addresses or other names", () => {
-  const limit = new GuessLimit();
+  const limit = new LoginThrottle();
   guess(limit, 20);
   expect(limit.pauseMs("10.0.0.2", "ann", 0)).toBe(0);
   expect(limit.pauseMs("10.0.0.1", "marathon", 0)).toBe(0);
 });
 
 test("resets the failure count after a correct password or after a timeout", () => {
-  const limit = new GuessLimit();
+  const limit = new LoginThrottle();
   guess(limit, 9);
   limit.guessedRight("10.0.0.1", "ann");
   expect(guess(limit, 9)).not.toContain(true);
@@ -35,7 +35,7 @@ test("resets the failure count after a correct password or after a timeout", () 
 });
 
 test("tracks at most ten thousand entries, however many names are tried", () => {
-  const limit = new GuessLimit();
+  const limit = new LoginThrottle();
   guess(limit, 10);
   for (let i = 0; i < 9_999; i++) limit.guessedWrong("10.0.0.1", `name${i}`, 0);
   expect(limit.pauseMs("10.0.0.1", "ann", 0)).toBe(1_000);
