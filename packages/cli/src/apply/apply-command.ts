@@ -6,7 +6,6 @@ import { report } from "../report.ts";
 import { apply } from "./apply.ts";
 import { addForceOption, addWaitOptions, type WaitOptions } from "./wait-options.ts";
 
-/** Adds `apply`. */
 export function addApplyCommand(program: Command): void {
   const command = program
     .command("apply")

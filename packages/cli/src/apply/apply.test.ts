@@ -15,17 +15,20 @@ type Answer = readonly [status: number, body: unknown, headers?: Record<string, 
 
 const probe = "PUT /v2/groups?dryRun=true";
 
-/** Marathon's part, by method and path; it can't make plans, unless `answers` say so. @returns its address, and what it was sent */
+/**
+ * Starts a mock Marathon with responses keyed by method and path. It has no dry runs unless `given` adds them.
+ * @returns its address and the requests it received
+ */
 async function marathon(given: Readonly<Record<string, () => Answer>>) {
   const answers: typeof given = { [probe]: () => [200, { steps: [] }], ...given };
-  const asked: string[] = [];
+  const requests: string[] = [];
   const url = await serve((request, response) => {
     const question = `${request.method} ${request.url}`;
-    asked.push(question);
+    requests.push(question);
     const [status, body, headers] = answers[question]?.() ?? [404, { message: "unknown" }];
     request.resume().on("end", () => response.writeHead(status, headers).end(JSON.stringify(body)));
   });
-  return { url, asked };
+  return { url, asked: requests };
 }
 
 function file(text: string | Uint8Array): string {
@@ -50,9 +53,9 @@ const task = { state: "TASK_RUNNING", host: "node-a", ports: [31_000, 31_001] };
 test.each([
   ["the deployment", "d"],
   ["another one of the same app", "e"],
-])("waits until %s is over, and says where the app runs and which field was misspelt", async (_what, id) => {
+])("waits until %s finishes, then prints where the app runs and which field was misspelled", async (_what, id) => {
   let left = 1;
-  const { url, asked } = await marathon({
+  const { url, asked: requests } = await marathon({
     [put]: () => [200, { deploymentId: "d" }, { Warning: '299 - "unknown field /memory is ignored: did you mean mem?"' }],
     "GET /v2/deployments?embed=waitsFor": () => [
       200,
@@ -72,7 +75,7 @@ test.each([
   await apply([file(web)], { ...options, marathon: url });
   expect(told()).toBe("/web runs at node-a:31000,31001\n");
   expect(warned()).toContain("did you mean mem?");
-  expect(asked).toEqual([
+  expect(requests).toEqual([
     probe,
     put,
     "GET /v2/deployments?embed=waitsFor",
@@ -82,7 +85,7 @@ test.each([
   ]);
 });
 
-test("a pod is sent to its own place, and runs where its instances do", async () => {
+test("sends a pod to the pods endpoint and prints where its instances run", async () => {
   const endpoints = [{ name: "http", allocatedHostPort: 31_000 }];
   const instance = { status: "STABLE", agentHostname: "node-a", containers: [{ endpoints }, { endpoints: [] }] };
   let left = 1;
@@ -99,7 +102,7 @@ test("a pod is sent to its own place, and runs where its instances do", async ()
   expect(told()).toBe("/web runs at node-a:31000\n");
 });
 
-test("a deployment that somebody gave up is no success", async () => {
+test("fails if another client cancels the deployment", async () => {
   const { url } = await marathon({
     [put]: () => [200, { deploymentId: "d" }],
     "GET /v2/deployments?embed=waitsFor": () => [200, []],
@@ -111,7 +114,7 @@ test("a deployment that somebody gave up is no success", async () => {
   );
 });
 
-test("instances that still run an earlier definition are no success", async () => {
+test("fails if instances still run an earlier definition", async () => {
   const tasks = [
     { ...task, version: "v1" },
     { ...task, version: "v2" },
@@ -128,9 +131,9 @@ test("instances that still run an earlier definition are no success", async () =
   expect(printed()).toContain("/web: 1 instance runs another version");
 });
 
-test("of several files all mistakes are told, and nothing is sent", async () => {
+test("reports the errors of all files and sends nothing", async () => {
   const dry = (id: string) => `PUT /v2/apps/${id}?partialUpdate=false&dryRun=true`;
-  const { url, asked } = await marathon({
+  const { url, asked: requests } = await marathon({
     [probe]: () => [200, { apps: [], steps: [] }],
     [dry("web")]: () => [200, { apps: [], steps: [], deployments: [] }],
     [dry("a")]: () => [422, { message: "first" }],
@@ -141,18 +144,18 @@ test("of several files all mistakes are told, and nothing is sent", async () => 
   await expect(apply(files, { ...options, marathon: url })).rejects.toThrow(
     /app\.json: first\n.*app\.json: second\nNone of the files were applied\.$/,
   );
-  expect([told(), asked.filter((question) => !question.includes("dryRun"))]).toEqual(["", []]);
+  expect([told(), requests.filter((question) => !question.includes("dryRun"))]).toEqual(["", []]);
 });
 
-test("it waits as long as it was told to, and the deployment goes on", async () => {
-  const { url, asked } = await marathon({
+test("times out without cancelling the deployment", async () => {
+  const { url, asked: requests } = await marathon({
     [put]: () => [200, { deploymentId: "d" }],
     "GET /v2/deployments?embed=waitsFor": () => [200, [{ id: "d", affectedApps: ["/web"], currentActions: [] }]],
   });
   await expect(apply([file(web)], { ...options, marathon: url, timeout: 600 })).rejects.toThrow(
     /^Timed out after 0\.6 s\. The deployment continues\. Run "mesolite explain \/web"/,
   );
-  expect(asked.filter((question) => question.startsWith("DELETE"))).toEqual([]);
+  expect(requests.filter((question) => question.startsWith("DELETE"))).toEqual([]);
 });
 
 test.each<[string, string, string, Answer, RegExp]>([
@@ -185,14 +188,14 @@ test.each<[string, string, string, Answer, RegExp]>([
   ],
   ["another deployment is in the way", web, put, [409, { message: "App is locked" }], /--force to replace it/],
   ["Marathon wants credentials", web, put, [401, {}], /--marathon http:\/\/NAME:PASSWORD@HOST:PORT/],
-])("%s", async (_what, text, question, answer, sentence) => {
+])("%s", async (_what, text, question, answer, message) => {
   const { url } = await marathon({ [question]: () => answer });
-  await expect(apply([file(text)], { ...options, marathon: url })).rejects.toThrow(sentence);
+  await expect(apply([file(text)], { ...options, marathon: url })).rejects.toThrow(message);
 });
 
-test("of several files nothing is sent when another deployment holds the apps of one", async () => {
+test("sends none of the files if another deployment locks the apps of one", async () => {
   const plan = { steps: [], deployments: [], apps: [] };
-  const { url, asked } = await marathon({
+  const { url, asked: requests } = await marathon({
     [probe]: () => [200, plan],
     [`${put}&dryRun=true`]: () => [200, plan],
     "PUT /v2/apps/db?partialUpdate=false&dryRun=true": () => [200, { ...plan, deployments: [{ id: "d" }] }],
@@ -201,28 +204,28 @@ test("of several files nothing is sent when another deployment holds the apps of
   await expect(apply(files, { ...options, marathon: url })).rejects.toThrow(
     /another deployment is changing these apps.*\nNone of the files were applied/,
   );
-  expect(asked.every((question) => question.endsWith("dryRun=true"))).toBe(true);
+  expect(requests.every((question) => question.endsWith("dryRun=true"))).toBe(true);
 });
 
-test("a file that Windows wrote is read, and one in an older encoding is not sent with other letters", async () => {
+test("reads a UTF-16 file from Windows, and rejects a legacy encoding instead of corrupting it", async () => {
   const json = '{"id":"/web","env":{"PASSWORD":"clé"}}';
-  const { url, asked } = await marathon({ [put]: () => [200, { deploymentId: "d" }] });
+  const { url, asked: requests } = await marathon({ [put]: () => [200, { deploymentId: "d" }] });
   output("stdout");
   await apply([file(Buffer.from(`\uFEFF${json}`, "utf16le"))], { ...options, wait: false, marathon: url });
-  expect(asked).toEqual([probe, put]);
+  expect(requests).toEqual([probe, put]);
   const old = apply([file(Buffer.from(json, "latin1"))], { ...options, marathon: url });
   await expect(old).rejects.toThrow(/Cannot read .*app\.json: line 1, column 35: invalid UTF-8 character/);
-  expect(asked).toEqual([probe, put]);
+  expect(requests).toEqual([probe, put]);
 });
 
-test("a file that isn't there, and a Marathon that isn't, are named", async () => {
+test("names a missing file and an unreachable Marathon", async () => {
   const url = "http://127.0.0.1:1"; // Nothing listens there.
   const gone = { ...options, marathon: url };
   await expect(apply(["/nowhere.json"], gone)).rejects.toThrow("Cannot read /nowhere.json: ENOENT");
   await expect(apply([file(web)], gone)).rejects.toThrow(`No response from ${url}. Set the address`);
 });
 
-test("a deployment that was taken back is no success, although as much runs as before", async () => {
+test("fails if the deployment was rolled back, even if the instance count is unchanged", async () => {
   const unchanged = { steps: [], deployments: [], apps: [] };
   const differs = {
     ...unchanged,
@@ -244,19 +247,19 @@ test("a deployment that was taken back is no success, although as much runs as b
   await expect(applied).rejects.toThrow(/app\.json is not the deployed definition: the deployment did not finish within 60 s$/);
 });
 
-test("shows what all files would change before any of them is sent; one that is refused then keeps the others back", async () => {
+test("shows the changes of all files before sending any, and sends none if one is rejected", async () => {
   const created = { id: "/web", change: "create", differences: [], restarts: false, start: 1, stop: 0, keep: 0 };
   const forecast = { steps: [], deployments: [], apps: [created] };
   const plans = {
     [probe]: () => [200, { ...forecast, apps: [] }] as const,
     [`${put}&dryRun=true`]: () => [200, forecast] as const,
   };
-  const { url, asked } = await marathon({ ...plans, [put]: () => [200, { deploymentId: "d" }] });
+  const { url, asked: requests } = await marathon({ ...plans, [put]: () => [200, { deploymentId: "d" }] });
   const told = output("stdout");
   await apply([file(web)], { ...options, wait: false, marathon: url });
   expect(told()).toMatch(/^\/web: new, 1 instance started\n\n.*deployment d started\n$/s);
   await expect(apply([file(web), file('{"id":"/bad"}')], { ...options, marathon: url })).rejects.toThrow("unknown");
-  expect(asked.filter((question) => question === put)).toHaveLength(1);
+  expect(requests.filter((question) => question === put)).toHaveLength(1);
 });
 
 test.each([
@@ -264,14 +267,14 @@ test.each([
   ["Apache Marathon gets no dry run", 404, false],
 ])("for a caller who may not change the root group, %s", async (_, status, isPlanned) => {
   output("stdout");
-  const { url, asked } = await marathon({
+  const { url, asked: requests } = await marathon({
     [probe]: () => [403, { message: "not authorized" }],
     "GET /v2/openapi.json": () => [status, { paths: {} }],
     [`${put}&dryRun=true`]: () => [200, { steps: [], deployments: [], apps: [] }],
     [put]: () => [200, { deploymentId: "d" }],
   });
   await apply([file(web)], { ...options, wait: false, marathon: url });
-  expect(asked.slice(2)).toEqual(isPlanned ? [`${put}&dryRun=true`, put] : [put]);
+  expect(requests.slice(2)).toEqual(isPlanned ? [`${put}&dryRun=true`, put] : [put]);
 });
 
 test("a change of a group's settings is shown by apply and diff", async () => {

@@ -17,16 +17,16 @@ import { failureOf } from "./deployments.ts";
 /** A definition that Marathon has accepted. */
 interface Started {
   readonly definition: Definition;
-  /** Absent if it changed nothing as part of a combined request. */
+  /** Undefined if the definition was part of a combined request and changed nothing. */
   readonly deploymentId: string | undefined;
 }
 
 type Accepted = DeploymentResult | ApplyResult | Job;
 
 /**
- * Prints what the definitions change, sends them to Marathon, and waits until their apps run. If one definition is invalid, none is sent.
- * That needs dry runs, which Apache Marathon does not have.
- * @throws CommandError if a definition is rejected, or if an app does not run in the end
+ * Prints what the definitions change, sends them to Marathon, and waits until their apps run. If one definition is invalid, none
+ * is sent. This check needs dry runs, which Apache Marathon does not support.
+ * @throws CommandError if a definition is rejected, or if an app is not running after its deployment
  */
 export async function apply(files: readonly string[], options: WaitOptions & Addresses): Promise<void> {
   const { wait, force, marathon } = options;
@@ -50,7 +50,7 @@ export async function apply(files: readonly string[], options: WaitOptions & Add
   const missing: string[] = [];
   for (const [request, parts] of started) {
     missing.push(...(await follow(parts, options)));
-    if (wait && isPlanned) await requireLasting(request, parts, marathon);
+    if (wait && isPlanned) await requireNotReverted(request, parts, marathon);
   }
   if (missing.length > 0) {
     const apps = missing.length === 1 ? missing[0] : `${missing.length} apps`;
@@ -60,7 +60,10 @@ export async function apply(files: readonly string[], options: WaitOptions & Add
   }
 }
 
-/** Waits for each deployment once, however many definitions share it. @returns the apps that do not run as wanted */
+/**
+ * Waits for each deployment once, even if several definitions share it.
+ * @returns the apps that are not running as defined
+ */
 async function follow(
   parts: readonly Started[],
   { wait, timeout, marathon }: WaitOptions & Addresses,
@@ -86,7 +89,7 @@ function savedText({ id, schedules, dependencies }: Job): string {
 }
 
 /** Fails if a deployment missed its deadline or was rolled back, so that the definitions are no longer the current ones. */
-async function requireLasting(request: Definition, parts: readonly Started[], marathon: string): Promise<void> {
+async function requireNotReverted(request: Definition, parts: readonly Started[], marathon: string): Promise<void> {
   const { apps } = await forecastOf(request, marathon, { isQuiet: true });
   const reverted = parts.filter(({ definition: { route } }) => apps.some(({ id }) => parts.length === 1 || route?.isOurs(id)));
   if (reverted.length === 0) return;

@@ -1,4 +1,4 @@
-/** Finds what `JSON.parse` accepts but changes silently: repeated keys, and numbers that a double cannot hold. */
+/** Detects input that `JSON.parse` accepts but silently changes: duplicate keys, and numbers that a double cannot hold. */
 import { CommandError } from "../report.ts";
 
 /** An error at a position in a definition file. */
@@ -6,7 +6,7 @@ export function errorAt(file: string, text: string, offset: number, message: str
   return new CommandError(`${file}, line ${text.slice(0, offset).split("\n").length}: ${message}`);
 }
 
-/** A string, with the colon that makes it a key; a number; or a brace. */
+/** Matches a string (with the colon if it is a key), a number or a brace. */
 const token = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|(-?\d[\d.eE+-]*)|[{}]/g;
 
 /**

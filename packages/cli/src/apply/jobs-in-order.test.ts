@@ -10,12 +10,12 @@ function job(id: string, ...dependencies: readonly string[]): Definition {
 }
 const app: Definition = { file: "app.json", text: '{"id":"/web"}', route: routeOf({ id: "/web" }) };
 
-test("jobs come after those that they wait for, all else where it stands", () => {
+test("orders jobs after their dependencies and keeps the order of all other definitions", () => {
   const order = jobsInOrder([job("a", "c"), app, job("b"), job("c", "b"), job("x", "y"), job("y", "x")]);
   expect(order.map(({ file }) => file)).toEqual(["b.json", "c.json", "a.json", "app.json", "y.json", "x.json"]);
 });
 
-test("a job that neither the files nor Marathon have is missed", async () => {
+test("reports a dependency that exists neither in the files nor in Marathon", async () => {
   const url = await serve((request, response) => {
     response.writeHead(request.url === "/v1/jobs/there" ? 200 : 404).end("{}");
   });
@@ -24,7 +24,7 @@ test("a job that neither the files nor Marathon have is missed", async () => {
   ]);
 });
 
-test("a cycle is reported before any job is sent, also one through a stored job", async () => {
+test("reports a cycle before any job is sent, including a cycle through a stored job", async () => {
   const url = await serve((_request, response) => response.end('{"id":"stored","dependencies":[{"id":"a"}]}'));
   expect(await jobProblems([job("a", "stored"), job("b", "a")], url)).toEqual(["a.json: the dependencies of job a form a cycle"]);
 });

@@ -1,14 +1,14 @@
 import { marathonAt, optional } from "../cluster/request.ts";
 import type { Definition } from "./read-definitions.ts";
 
-/** What is read of a job's definition. */
+/** The fields of a job definition that this module reads. */
 interface Job {
   readonly id?: string;
   /** Not validated yet. */
   readonly dependencies?: unknown;
 }
 
-/** Undefined for what is no job. */
+/** Returns undefined if the definition is not a job. */
 function jobOf({ route, text }: Definition): Job | undefined {
   return route?.isJob ? (JSON.parse(text) as Job) : undefined;
 }
@@ -19,14 +19,17 @@ function dependenciesOf({ dependencies }: Job): readonly string[] {
   return items.flatMap((item) => (typeof item?.id === "string" && /^\w[\w.-]*$/.test(item.id) ? item.id : []));
 }
 
-/** Each job after those that it waits for: Marathon refuses one that names a job which is not there. All else keeps its order. */
+/**
+ * Orders each job after its dependencies, because Marathon rejects a job that depends on an unknown job. All other definitions
+ * keep their order.
+ */
 export function jobsInOrder(definitions: readonly Definition[]): readonly Definition[] {
   const byId = new Map(definitions.flatMap((one) => [[jobOf(one)?.id, one] as const]));
   const ordered = new Set<Definition>();
-  const begun = new Set<Definition>();
+  const visited = new Set<Definition>();
   const add = (definition: Definition): void => {
-    if (begun.has(definition)) return; // Also in a cycle, which `jobProblems` reports.
-    begun.add(definition);
+    if (visited.has(definition)) return; // This also stops at a cycle, which `jobProblems` reports.
+    visited.add(definition);
     for (const id of dependenciesOf(jobOf(definition) ?? {})) {
       const before = byId.get(id);
       if (before) add(before);

@@ -14,7 +14,7 @@ function folder(files: Readonly<Record<string, string>>): string {
   return path;
 }
 
-test("a folder stands for the definitions in and below it, by name", async () => {
+test("reads a directory recursively, sorted by name", async () => {
   const files = { "b.json": '{"id":"b"}', "a/z.yml": "id: z", "a/notes.txt": "x", ".git/c.json": "{}", "c.YAML": "id: c" };
   const path = folder(files);
   const found = await readDefinitions([path]);
@@ -25,7 +25,7 @@ test("a folder stands for the definitions in and below it, by name", async () =>
   ]);
 });
 
-test("YAML, several documents in a file too, goes where the same in JSON goes", async () => {
+test("routes YAML like the equivalent JSON, including files with several documents", async () => {
   const text = "# two\n---\nid: /web\ncmd: sleep 1\nenv: { A: 'yes' }\n---\nid: /shop\napps:\n  - id: a\n---\n";
   const path = join(folder({ "x.yaml": text.replaceAll("\n", "\r\n") }), "x.yaml");
   expect(await readDefinitions([path])).toMatchObject([
@@ -38,7 +38,7 @@ test("YAML, several documents in a file too, goes where the same in JSON goes", 
   ]);
 });
 
-/** Each stands for ten of the one before. */
+/** Each anchor expands to ten copies of the previous one. */
 const laughs = Array.from({ length: 9 }, (_, i) => `a${i + 1}: &a${i + 1} [${Array(10).fill(`*a${i}`).join(",")}]`).join("\n");
 
 test.each([
@@ -48,11 +48,11 @@ test.each([
   ["a sentence", { "x.yaml": "start the web" }, /x\.yaml: expected a definition, got "start the web"$/],
   ["only a remark", { "x.yaml": "# later" }, /x\.yaml contains no definitions$/],
   ["aliases of aliases", { "x.yaml": `a0: &a0 [x]\n${laughs}` }, /x\.yaml, line \d+: aliases expand to more than/],
-])("%s is refused with a sentence", async (_what, files, sentence) => {
-  await expect(readDefinitions(files === undefined ? [] : [folder(files)])).rejects.toThrow(sentence);
+])("rejects %s with an error message", async (_what, files, errorMessage) => {
+  await expect(readDefinitions(files === undefined ? [] : [folder(files)])).rejects.toThrow(errorMessage);
 });
 
-test("a list of jobs is as many jobs; an id of an app's kind is none of a job", async () => {
+test("splits a list of jobs, and rejects a job whose ID has the format of an app ID", async () => {
   const path = folder({ "jobs.yaml": "- id: a\n  run: { cmd: x }\n- id: b\n  run: { cmd: y }\n" });
   expect((await readDefinitions([path])).map(({ route }) => route?.path)).toEqual([
     "/v0/scheduled-jobs/a?mayCreate=true",
@@ -167,7 +167,7 @@ test.each([
   await expect(readDefinitions([path])).rejects.toThrow(`${path}: ${message}`);
 });
 
-test("a list that has more than apps is split into its definitions", async () => {
+test("splits a list into its definitions unless it contains only apps", async () => {
   const path = join(folder({ "x.yaml": "- id: a\n- {id: p, containers: []}\n- {id: j, run: {}}\n" }), "x.yaml");
   expect((await readDefinitions([path])).map(({ file, route }) => [file.slice(path.length), route?.path])).toEqual([
     [", app 1", "/v2/apps/a?partialUpdate=false"],

@@ -1,4 +1,4 @@
-/** What people hand to `apply`, `plan` and `diff`: files, folders of them, and the standard input, in JSON or YAML. */
+/** Reads the JSON or YAML input of `apply`, `plan` and `diff` from files, directories and standard input. */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { readTextFile } from "@mesolite/runtime";
@@ -6,21 +6,21 @@ import { CommandError } from "../report.ts";
 import { checkJson } from "./check-json.ts";
 import { kindOf, type Route, routeOf } from "./route-of.ts";
 
-/** An app, a group or a list of apps. */
+/** An app, a pod, a group, a job or a list of apps. */
 export interface Definition {
-  /** Where it stands, for people. */
+  /** The source of the definition, as shown in messages. */
   readonly file: string;
-  /** In JSON. */
+  /** The definition as JSON. */
   readonly text: string;
-  /** Undefined for what has no id, or is no JSON: Marathon knows best what is wrong with it. */
+  /** Undefined if the text has no ID or is not valid JSON. Marathon then reports the error. */
   readonly route: Route | undefined;
 }
 
-/** How the commands that take definitions describe their argument. */
+/** Help text for the file argument of commands that take definitions. */
 export const filesHelp =
   "JSON or YAML files that define apps, pods, groups or jobs, or directories of such files; - reads standard input";
 
-/** @throws CommandError when there are none, or one can't be read: then nothing has been sent yet */
+/** @throws CommandError if there are no definitions or one cannot be read. Nothing has been sent at that point. */
 export async function readDefinitions(names: readonly string[]): Promise<readonly Definition[]> {
   if (names.length === 0)
     throw new CommandError("Specify a file or directory that defines apps, pods, groups or jobs, or - to read standard input.");
@@ -29,32 +29,32 @@ export async function readDefinitions(names: readonly string[]): Promise<readonl
   return definitions;
 }
 
-const endings = /\.(json|ya?ml)$/i;
+const extensions = /\.(json|ya?ml)$/i;
 
-/** A folder stands for all definitions in and below it, by name; hidden ones are somebody else's. */
+/** Expands a directory to the definition files in it, recursively and sorted by name. Hidden entries are skipped. */
 function filesOf(name: string): readonly string[] {
-  if (name === "-" || !isFolder(name)) return [name];
-  const found = (folder: string): string[] =>
-    readdirSync(folder, { withFileTypes: true })
+  if (name === "-" || !isDirectoryPath(name)) return [name];
+  const found = (directory: string): string[] =>
+    readdirSync(directory, { withFileTypes: true })
       .filter((entry) => !entry.name.startsWith("."))
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
       .flatMap((entry) => {
-        const path = join(folder, entry.name);
+        const path = join(directory, entry.name);
         if (entry.isDirectory()) return found(path);
-        return endings.test(entry.name) && !isFolder(path) ? [path] : [];
+        return extensions.test(entry.name) && !isDirectoryPath(path) ? [path] : [];
       });
   const files = found(name);
   if (files.length === 0) throw new CommandError(`${name} contains no .json, .yaml or .yml files`);
   return files;
 }
 
-function isFolder(path: string): boolean {
+function isDirectoryPath(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
 async function definitionsIn(file: string): Promise<readonly Definition[]> {
   const text = textOf(file);
-  // Everything that Marathon takes in JSON begins so, and hardly any YAML does.
+  // JSON that Marathon accepts starts with a bracket or a brace, and YAML rarely does.
   if (text.trim() === "") throw new CommandError(`${file} is empty`);
   if (/^\s*[[{]/.test(text)) {
     const value = parsed(text);
@@ -88,7 +88,7 @@ function definitionOf(file: string, value: object, text = JSON.stringify(value))
   const [kind, route] = [kindOf(value), routeOf(value)];
   // Without a route the definition is sent as an app, and Marathon's errors would be about the wrong kind.
   if (!route && kind !== "app") throw new CommandError(`${file}: a ${kind} needs an "id" that is a string`);
-  // An app's id has slashes, a job's dots.
+  // App IDs are separated by slashes, job IDs by dots.
   const { id } = value as { readonly id: string };
   if (kind === "job" && id.includes("/")) throw new CommandError(`${file}: ${id} is not a valid job ID; use ${dotted(id)}`);
   return { file, text, route };
@@ -106,7 +106,7 @@ function textOf(file: string): string {
   }
 }
 
-/** Undefined for what is no JSON: Marathon says on which line. */
+/** Returns undefined for invalid JSON. Marathon then reports the line of the error. */
 function parsed(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -115,9 +115,9 @@ function parsed(text: string): unknown {
   }
 }
 
-/** @throws CommandError for what is no YAML, and for text that is nothing else either */
+/** @throws CommandError if the text is not valid YAML or contains no definitions */
 async function documentsIn(file: string, text: string): Promise<readonly object[]> {
-  const { readYaml } = await import("./read-yaml.ts"); // Most files are JSON, and every command would wait for it.
+  const { readYaml } = await import("./read-yaml.ts"); // Loaded on demand, because most files are JSON.
   const values: object[] = [];
   for (const value of readYaml(file, text)) {
     if (value === null || value === undefined) continue;

@@ -1,6 +1,6 @@
 /**
- * Converts YAML 1.2 with merge keys to JSON values. Whatever has no exact counterpart in JSON is an error with its line. The library's own
- * conversion is not used: it drops or coerces such values, and its errors have no position.
+ * Converts YAML 1.2 with merge keys to JSON values. A value without an exact JSON equivalent is an error that names its line. The
+ * library's own conversion is not used: it drops or coerces such values, and its errors have no position.
  */
 import { type Alias, isAlias, isMap, isScalar, parseAllDocuments, type ParsedNode, type Scalar, type YAMLMap } from "yaml";
 import type { CommandError } from "../report.ts";
@@ -10,7 +10,9 @@ const standardPrefix = "tag:yaml.org,2002:";
 const mergeTag = `${standardPrefix}merge`;
 const jsonTags = new Set(["!", ...["str", "int", "float", "bool", "null", "map", "seq"].map((name) => standardPrefix + name)]);
 
-/** Characters that the aliases of a document may stand for. A few nested aliases could otherwise fill all memory. */
+/**
+ * Maximum number of characters that the aliases of a document may expand to. A few nested aliases could otherwise exhaust memory.
+ */
 const maxAliasedLength = 64_000_000;
 
 type Fail = (offset: number, message: string) => CommandError;
@@ -25,7 +27,7 @@ export function readYaml(file: string, text: string): readonly unknown[] {
     const { errors, warnings, directives, contents } = document;
     if (directives.yaml.version !== "1.2")
       throw fail(text.search(/^%YAML\s+1\.1/m), "only YAML 1.2 is supported; remove the %YAML directive");
-    // Warnings are second to the conversion, which has better messages for unknown tags.
+    // Convert before reporting warnings, because the conversion has better messages for unknown tags.
     const value = errors.length === 0 ? new Conversion(fail).convert(contents) : undefined;
     const [problem] = [...errors, ...warnings];
     if (problem) throw fail(problem.pos[0], `invalid YAML: ${problem.message}`);
@@ -36,7 +38,7 @@ export function readYaml(file: string, text: string): readonly unknown[] {
 /** Converts the nodes of one document, in the order of the text. */
 class Conversion {
   readonly #fail: Fail;
-  /** `length`: of its text, with the aliases in it expanded. */
+  /** `length` is the length of the anchored text with its aliases expanded. */
   readonly #anchors = new Map<string, { readonly value: unknown; readonly length: number }>();
   #aliasedLength = 0;
 
@@ -49,7 +51,7 @@ class Conversion {
     if (isAlias(node)) return this.#aliased(node);
     const { anchor, range } = node;
     this.#checkTag(node);
-    if (anchor !== undefined) this.#anchors.delete(anchor); // Inside the node, its name must not refer to an earlier one.
+    if (anchor !== undefined) this.#anchors.delete(anchor); // An alias inside the node must not resolve to an earlier anchor of the same name.
     const aliasedBefore = this.#aliasedLength;
     const value = isScalar(node)
       ? this.#scalar(node)
@@ -105,12 +107,12 @@ class Conversion {
         own.set(name, this.convert(value));
       }
     }
-    // Later entries replace earlier ones: the first merged mapping wins over the others, and the own keys over all.
+    // Later entries replace earlier ones, so the mapping's own keys take precedence, followed by the merged mappings in order.
     return Object.fromEntries([...(merged ?? []).toReversed().flatMap((source) => Object.entries(source)), ...own]);
   }
 
   #key(node: ParsedNode): string {
-    // A key such as 8080 or 1.10 is taken as it is written.
+    // A key such as 8080 or 1.10 keeps its source text.
     const isLiteral = isScalar(node) && node.value !== null && node.tag === undefined && node.anchor === undefined;
     const key = isLiteral ? node.source : this.convert(node);
     if (typeof key !== "string") throw this.#fail(node.range[0], "a key must be a string; quote it");

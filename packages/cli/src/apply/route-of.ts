@@ -1,10 +1,10 @@
-/** Where a definition goes: a PUT makes what is not there and replaces what is. */
+/** The request that applies a definition. A PUT creates the resource or replaces the existing one. */
 export interface Route {
   readonly path: string;
-  /** PUT if absent. */
+  /** Defaults to PUT. */
   readonly method?: "POST";
   readonly isJob?: true;
-  /** Whether an app is one of the definition's. */
+  /** Whether the app belongs to this definition. */
   isOurs(appId: string): boolean;
 }
 
@@ -17,7 +17,10 @@ interface Definition {
   readonly containers?: unknown;
 }
 
-/** Decides by the fields that only one kind has. A field of the wrong type also counts, unless the definition has an app's fields. */
+/**
+ * Detects the kind from the fields that are unique to it. A field of the wrong type also counts, unless the definition has app
+ * fields.
+ */
 export function kindOf(definition: object): "app" | "pod" | "group" | "job" {
   const { apps, pods, groups, run, containers } = definition as Definition;
   const mayBeApp = ["cmd", "args", "container"].some((field) => field in definition);
@@ -26,7 +29,7 @@ export function kindOf(definition: object): "app" | "pod" | "group" | "job" {
   return apps !== undefined || pods !== undefined || groups !== undefined ? "group" : "app";
 }
 
-/** @returns undefined for what has no id: Marathon knows best what is wrong with it */
+/** @returns undefined if the definition has no ID. Marathon then reports the error. */
 export function routeOf(definition: unknown): Route | undefined {
   const replace = "?partialUpdate=false";
   if (Array.isArray(definition)) {
@@ -42,7 +45,7 @@ export function routeOf(definition: unknown): Route | undefined {
     return { path: `/v0/scheduled-jobs/${encoded(String(id))}?mayCreate=true`, isJob: true, isOurs: () => false };
   if (kind === "pod") return { path: `/v2/pods${encoded(own)}`, isOurs: (podId) => podId === own };
   if (kind === "app") return { path: `/v2/apps${encoded(own)}${replace}`, isOurs: (appId) => appId === own };
-  // Marathon takes an id without a slash for one below the path.
+  // Marathon resolves an ID without a leading slash relative to the request path.
   const path = own === "/" || !String(id).startsWith("/") ? "" : encoded(own);
   return { path: `/v2/groups${path}`, isOurs: (id) => id === own || id.startsWith(own === "/" ? own : `${own}/`) };
 }
@@ -51,7 +54,10 @@ function absolute(id: unknown): string | undefined {
   return typeof id === "string" && id !== "" ? `/${id.replace(/^\/+|\/+$/g, "")}` : undefined;
 }
 
-/** Escapes all but the slashes, so that an id with `?` or `#` is rejected and not cut short. The copy replaces lone surrogates. */
+/**
+ * Escapes everything except slashes, so that an ID with `?` or `#` is rejected instead of truncated. The round trip through a
+ * Buffer replaces lone surrogates.
+ */
 function encoded(id: string): string {
   return encodeURIComponent(Buffer.from(id).toString()).replaceAll("%2F", "/");
 }

@@ -4,9 +4,9 @@ import { writeErr } from "../terminal/print.ts";
 
 interface Sending {
   readonly force?: boolean | undefined;
-  /** Changes nothing: the answer says what would happen. */
+  /** Changes nothing. The response describes what would happen. */
   readonly dryRun?: boolean;
-  /** It has been sent so before, and its warnings were told. */
+  /** The definition was already sent as a dry run, which printed its warnings. */
   readonly isPlanned?: boolean;
 }
 
@@ -20,6 +20,6 @@ export async function send({ file, text, route }: Definition, marathon: string, 
   );
   const { body, deploymentId, warnings } = await change(file, request);
   if (!how.isPlanned) for (const warning of warnings) writeErr(`${file}: ${warning}\n`);
-  // For a pod, the body is its definition, and only a header has the deployment.
+  // For a pod, the body is the definition, and the deployment ID is only in a header.
   return deploymentId === undefined ? body : { ...body, deploymentId };
 }

@@ -16,13 +16,13 @@ interface App extends Pick<api.App, "id" | "instances" | "onEveryAgent"> {
 }
 
 const pollMs = 500;
-/** Who has waited for so long wants to know what for, and again after as long. */
-const patienceMs = 10_000;
+/** Interval between progress messages that explain what a deployment is waiting for. */
+const progressIntervalMs = 10_000;
 
 /**
- * Waits until a deployment is over, and prints where its apps run.
- * @returns those that don't, or not whole
- * @throws CommandError when it has taken longer than `limitMs`
+ * Waits until a deployment finishes, and prints where its apps run.
+ * @returns the apps that are not fully running as defined
+ * @throws CommandError if the deployment takes longer than `limitMs`
  */
 export async function waitForApps(
   marathon: string,
@@ -31,10 +31,10 @@ export async function waitForApps(
   limitMs = Infinity,
 ): Promise<readonly string[]> {
   const untilMs = performance.now() + limitMs;
-  const told = new Map<string, string>();
-  let askedMs = performance.now();
+  const reported = new Map<string, string>();
+  let reportedAtMs = performance.now();
   for (;;) {
-    // Where nothing was to be changed, another deployment may still be at work on the same apps.
+    // Even if this request changed nothing, another deployment may still be in progress for the same apps.
     const deployments = (await listDeployments(marathon)).filter(
       (one) => one.id === deploymentId || affectedBy(one).some(isOurs),
     );
@@ -44,16 +44,16 @@ export async function waitForApps(
       return [];
     }
     if (!own) break;
-    const isLate = performance.now() > untilMs;
-    if (isLate || performance.now() - askedMs > patienceMs) {
+    const isTimedOut = performance.now() > untilMs;
+    if (isTimedOut || performance.now() - reportedAtMs > progressIntervalMs) {
       for (const app of unfinishedIn(own)) {
         const { about, text } = await reasonOf(marathon, app);
-        if (told.get(app) !== about) writeErr(`${text}\n`);
-        told.set(app, about);
+        if (reported.get(app) !== about) writeErr(`${text}\n`);
+        reported.set(app, about);
       }
-      askedMs = performance.now();
+      reportedAtMs = performance.now();
     }
-    if (isLate) throw new CommandError(lateText(own, limitMs));
+    if (isTimedOut) throw new CommandError(timeoutText(own, limitMs));
     await sleep(pollMs);
   }
   const client = marathonAt(marathon);
@@ -63,17 +63,17 @@ export async function waitForApps(
   const failed: string[] = [];
   for (const app of apps) {
     await print(`${placesOf(app)}\n`);
-    const outdated = isWhole(app) ? await outdatedText(marathon, app) : undefined;
+    const outdated = isFullyRunning(app) ? await outdatedText(marathon, app) : undefined;
     if (outdated !== undefined) await print(`${app.id}: ${outdated}\n`);
-    if (!isWhole(app)) await print(`${(await reasonOf(marathon, app.id)).text}\n`);
-    if (outdated !== undefined || (!isWhole(app) && !(app.onEveryAgent && runningOf(app).length > 0))) failed.push(app.id);
+    if (!isFullyRunning(app)) await print(`${(await reasonOf(marathon, app.id)).text}\n`);
+    if (outdated !== undefined || (!isFullyRunning(app) && !(app.onEveryAgent && runningOf(app).length > 0))) failed.push(app.id);
   }
   return failed;
 }
 
 /** Returns Marathon's description of instances that do not run the current definition, if there are any. */
 async function outdatedText(marathon: string, app: App): Promise<string | undefined> {
-  // Scaling also changes the version, so only Marathon can tell whether an older one has another definition.
+  // Scaling also changes the version, so only Marathon knows whether an older version has a different definition.
   if (!app.isPod && runningOf(app).every(({ version }) => version === app.version)) return undefined;
   const explanation = await bestEffort(marathonAt(marathon).apps.explain(app.id));
   return explanation?.causes?.find(({ kind }) => kind === "outdated")?.text;
@@ -83,7 +83,7 @@ function isManuallyPaused({ isPaused, promotesItself }: api.Deployment): boolean
   return isPaused === true && !promotesItself;
 }
 
-function lateText(deployment: api.Deployment, limitMs: number): string {
+function timeoutText(deployment: api.Deployment, limitMs: number): string {
   const [app = ""] = [
     ...unfinishedIn(deployment).filter((id) => !deployment.pausedApps?.includes(id)),
     ...affectedBy(deployment),
@@ -91,7 +91,7 @@ function lateText(deployment: api.Deployment, limitMs: number): string {
   return `Timed out after ${spanText(limitMs)}. The deployment continues. Run "mesolite explain ${app}" to see what it is waiting for, or "mesolite rollback ${app}" to roll back that app.`;
 }
 
-function isWhole(app: App): boolean {
+function isFullyRunning(app: App): boolean {
   return runningOf(app).length >= app.instances;
 }
 
@@ -99,7 +99,10 @@ function canariesRun(app: string): string {
   return `the canaries are running. Run "mesolite promote ${app}" to replace the remaining instances, or "mesolite rollback ${app}" to roll back`;
 }
 
-/** Why an app is not as it is wanted, in the words of `explain`; `about` stays the same while they only count seconds. */
+/**
+ * Returns the reason from `explain` why an app is not running as defined. `about` identifies the reason, and stays the same if
+ * only a duration in the text changes.
+ */
 async function reasonOf(marathon: string, app: string): Promise<{ readonly about: string; readonly text: string }> {
   const explained = await optional(marathonAt(marathon).apps.explain(app));
   const cause = explained?.causes.find(({ kind }) => kind !== "nothingToLaunch");
@@ -112,7 +115,7 @@ async function reasonOf(marathon: string, app: string): Promise<{ readonly about
   return { about: `${running} ${cause.kind} ${"taskId" in cause ? cause.taskId : ""}`, text: text.join("\n") };
 }
 
-/** An instance of a pod is where one task of an app would be, with the ports of all its containers. */
+/** Treats each pod instance as one task that has the ports of all its containers. */
 function asApp({ id, spec, instances }: api.PodStatus): App {
   const tasks = instances.map(({ status, agentHostname = "", containers }) => ({
     state: status === "STABLE" ? "TASK_RUNNING" : status,

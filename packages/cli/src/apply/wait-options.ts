@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 
-/** Of commands that change apps and wait until it is done. */
+/** Options of commands that change apps and wait for the deployment. */
 export interface WaitOptions {
   readonly force?: true;
   readonly wait: boolean;

@@ -1,9 +1,8 @@
 import type { Command } from "commander";
 import { report } from "../report.ts";
-import { actionList, can, mistakeStatus } from "./can.ts";
+import { actionList, can, usageErrorStatus } from "./can.ts";
 import { writeOut } from "../terminal/print.ts";
 
-/** Adds `can`. */
 export function addCanCommand(program: Command): void {
   program
     .command("can")
@@ -13,7 +12,7 @@ export function addCanCommand(program: Command): void {
     .description("Check whether an ACL file allows an action, and show the rule that applies")
     .requiredOption("--acls <file>", "ACL file, in the format of --acls of the master and agents")
     .addHelpText("after", () => more())
-    .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : mistakeStatus))
+    .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : usageErrorStatus))
     .action((principal: string, action: string, object: string, { acls }: { readonly acls: string }) =>
       report(async () => {
         const { text, exitStatus } = can({ principal, action, object, acls });

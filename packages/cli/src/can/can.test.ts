@@ -14,7 +14,7 @@ const rules = {
   drain_agents: [{ principals: { type: "ANY" }, agents: { type: "ANY" } }],
 };
 
-/** Who has it is asked about, good or not. */
+/** Returns a token for the principal. `can` does not verify the signature. */
 function tokenOf(principal: string): string {
   return operatorToken({ principal, audience: "a", endSec: 1 }, { algorithm: "HS256", sign: () => new Uint8Array(32) });
 }
@@ -52,13 +52,13 @@ test.each([
   ["ann update_apps eng/web", "{}", 'mesolite can: "eng/web" is not a valid app or group ID: expected an ID such as /eng/web'],
   ["ann get_endpoints /state", "{}", 'mesolite can: rules do not support the path "/state"'],
   ["ann run_tasks alice", '{"run_task":[]}', 'acls.json: unknown action "run_task": did you mean run_tasks?'],
-])("%s with %s is a mistake, not a no", (question, text, sentence) => {
+])("%s with %s is a usage error, not a denial", (question, text, message) => {
   expect(() => ask(question, text)).toThrow(
-    expect.objectContaining({ message: expect.stringContaining(sentence), exitStatus: 2 }),
+    expect.objectContaining({ message: expect.stringContaining(message), exitStatus: 2 }),
   );
 });
 
-test("a file that is not there is named", () => {
+test("names a missing ACL file", () => {
   const question = { principal: "ann", action: "run_tasks", object: "alice", acls: "/no/acls.json" };
   expect(() => can(question)).toThrow(/^mesolite can: --acls=\/no\/acls\.json: cannot read the file: ENOENT/);
 });

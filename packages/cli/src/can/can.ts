@@ -14,40 +14,43 @@ import { nearestNames } from "@mesolite/base";
 import { readTextFile } from "@mesolite/runtime";
 import { CommandError } from "../report.ts";
 
-/** As typed: `ANY` stands for a principal that nobody authenticated, and for no object in particular. A token stands for whom it names. */
+/**
+ * The command-line arguments. `ANY` means an unauthenticated principal, or no specific object. A token is replaced by the
+ * principal it names.
+ */
 export interface CanQuestion {
   readonly principal: string;
   readonly action: string;
   readonly object: string;
-  /** The file with the rules. */
+  /** Path of the ACL file. */
   readonly acls: string;
 }
 
-/** A script must not take a typo for a no, which is 1. */
-export const mistakeStatus = 2;
+/** Differs from the exit status of a denial (1), so that scripts can detect a typo. */
+export const usageErrorStatus = 2;
 
 /**
- * Whether the rules of a file allow something, and which of them decides.
- * @returns what to print, and the exit status
- * @throws CommandError with a sentence when it can't be said
+ * Checks whether an ACL file allows an action, and which rule decides.
+ * @returns the text to print and the exit status
+ * @throws CommandError if the arguments or the file are invalid
  */
 export function can({ principal, action, object, acls: file }: CanQuestion): {
   readonly text: string;
   readonly exitStatus: 0 | 1;
 } {
-  if (!isAclAction(action)) throw mistake(`unknown action "${action}": ${nearActions(action)}`);
-  const asked = { principal: principalOfToken(principal) ?? nameOf(principal), action, object: nameOf(object) };
-  const problem = asked.object === undefined ? undefined : aclObjectProblem(action, asked.object);
-  if (problem !== undefined) throw mistake(problem);
+  if (!isAclAction(action)) throw usageError(`unknown action "${action}": ${nearActions(action)}`);
+  const request = { principal: principalOfToken(principal) ?? nameOf(principal), action, object: nameOf(object) };
+  const problem = request.object === undefined ? undefined : aclObjectProblem(action, request.object);
+  if (problem !== undefined) throw usageError(problem);
   const acls = read(file);
-  const { isAllowed, rule } = decide(acls, asked);
+  const { isAllowed, rule } = decide(acls, request);
   return { text: `${isAllowed ? "yes" : "no"}: ${reason(acls, action, rule)}\n`, exitStatus: isAllowed ? 0 : 1 };
 }
 
-function reason({ rules, permissive }: Acls, action: AclAction, place: number | undefined): string {
-  const rule = place === undefined ? undefined : rules[action]?.[place];
-  if (place === undefined || rule === undefined) return `no ${action} rule matches, and "permissive" is ${permissive}`;
-  return `rule ${place + 1} of ${action}, ${aclRuleText(action, rule)}`;
+function reason({ rules, permissive }: Acls, action: AclAction, index: number | undefined): string {
+  const rule = index === undefined ? undefined : rules[action]?.[index];
+  if (index === undefined || rule === undefined) return `no ${action} rule matches, and "permissive" is ${permissive}`;
+  return `rule ${index + 1} of ${action}, ${aclRuleText(action, rule)}`;
 }
 
 function read(file: string): Acls {
@@ -55,10 +58,10 @@ function read(file: string): Acls {
   try {
     text = readTextFile(file);
   } catch (error) {
-    throw mistake(`--acls=${file}: cannot read the file: ${(error as Error).message}`);
+    throw usageError(`--acls=${file}: cannot read the file: ${(error as Error).message}`);
   }
   const acls = parseAcls(text);
-  if (!acls.ok) throw mistake(`--acls=${file}: ${acls.error}`);
+  if (!acls.ok) throw usageError(`--acls=${file}: ${acls.error}`);
   return acls.value;
 }
 
@@ -71,11 +74,11 @@ function nearActions(action: string): string {
   return near.length > 0 ? `did you mean ${near.join(" or ")}?` : "see mesolite can --help for a list of actions";
 }
 
-function mistake(sentence: string): CommandError {
-  return new CommandError(`mesolite can: ${sentence}`, mistakeStatus);
+function usageError(message: string): CommandError {
+  return new CommandError(`mesolite can: ${message}`, usageErrorStatus);
 }
 
-/** For the help: each action with what its objects are. */
+/** Lists each action with its object type, for `--help`. */
 export function actionList(): string {
   const width = Math.max(...aclActionNames.map((name) => name.length));
   return aclActionNames

@@ -7,7 +7,6 @@ interface Typed {
   readonly days: number;
 }
 
-/** Adds `certs`. */
 export function addCertsCommand(program: Command): void {
   program
     .command("certs")

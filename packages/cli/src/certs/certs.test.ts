@@ -17,7 +17,7 @@ function emptyFolder(): string {
 
 const now = Date.parse("2026-05-04T00:00:00Z");
 
-test("an authority signs a certificate for each, that only the owner can read", () => {
+test("creates a CA and a certificate for each daemon, readable only by the owner", () => {
   const dir = join(emptyFolder(), "new");
   const text = writeCertificates({ dir, hosts: ["node1.lab", "10.0.0.5"], days: 30 }, now);
   expect(text).toContain("until 2026-06-03");
@@ -32,7 +32,7 @@ test("an authority signs a certificate for each, that only the owner can read", 
   expect(readdirSync(dir).filter((name) => (statSync(join(dir, name)).mode & 0o077) !== 0)).toEqual([]);
 });
 
-test("once more it renews certificates, and keeps the authority", () => {
+test("a second run renews the certificates and keeps the CA", () => {
   const dir = emptyFolder();
   writeCertificates({ dir, hosts: [], days: 30 }, now);
   const read = (name: string) => readFileSync(join(dir, name), "utf8");
@@ -44,7 +44,7 @@ test("once more it renews certificates, and keeps the authority", () => {
   expect(read("master.pem")).not.toBe(master);
 });
 
-test("other people's files stay, and a host has no port", () => {
+test("does not overwrite unrelated files, and rejects a host with a port", () => {
   const dir = emptyFolder();
   expect(() => writeCertificates({ dir, hosts: ["a:5050"], days: 1 }, now)).toThrow(
     /^--host a:5050: expected a host name or IP address/,

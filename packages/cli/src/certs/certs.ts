@@ -9,26 +9,27 @@ import { CommandError } from "../report.ts";
 
 export interface CertsOptions {
   readonly dir: string;
-  /** Names and addresses, besides those of this machine. */
+  /** Host names and addresses to include in addition to those of this machine. */
   readonly hosts: readonly string[];
   readonly days: number;
 }
 
 const dayMs = 86_400_000;
 const authorityDays = 3_650;
-/** The agents of `mesolite up` have one each. */
+/** Each agent of `mesolite up` has its own loopback address. */
 const loopbackAddresses = 64;
 
-/** Who gets a certificate; `you` is whoever types commands. */
+/** The certificate holders. `you` is the operator who runs commands. */
 const owners = [...services.map(({ name }) => name), "you" as const];
 
 /**
- * Makes an authority, and certificates for the daemons of a lab; again in the same folder it renews these, and daemons that run take them over.
- * @returns what to do with them, for the screen
+ * Creates a CA and certificates for the daemons of a test cluster. A second run on the same directory renews the certificates,
+ * and running daemons reload them.
+ * @returns usage instructions to print
  * @throws CommandError
  */
 export function writeCertificates({ dir, hosts, days }: CertsOptions, nowMs: number): string {
-  const folder = resolve(dir);
+  const directory = resolve(dir);
   const wrongHost = hosts.find((host) => isIP(host) === 0 && !/^(\*\.)?[\w.-]+$/.test(host));
   if (wrongHost !== undefined)
     throw new CommandError(
@@ -36,51 +37,53 @@ export function writeCertificates({ dir, hosts, days }: CertsOptions, nowMs: num
     );
   const own = [hostname(), "localhost", ...addressesOfMachine()];
   const all = [...new Set([...hosts, ...own])];
-  // Clocks differ: who is a little behind takes them too.
+  // Backdate the certificates to tolerate clock skew.
   const from = new Date(nowMs - dayMs);
   const until = new Date(nowMs + days * dayMs);
   try {
-    if (!existsSync(folder)) {
-      makeDirectory(folder);
-      chmodSync(folder, 0o700);
+    if (!existsSync(directory)) {
+      makeDirectory(directory);
+      chmodSync(directory, 0o700);
     }
-    const { authority, isNew } = authorityIn(folder, from, new Date(nowMs + authorityDays * dayMs));
+    const { authority, isNew } = authorityIn(directory, from, new Date(nowMs + authorityDays * dayMs));
     for (const owner of owners) {
-      const name = owner === "you" ? `client of ${folder}` : `${owner} of the lab`;
+      const name = owner === "you" ? `client of ${directory}` : `${owner} of the lab`;
       const { certificate, key } = makeCertificate(authority, {
         name,
         hosts: owner === "you" ? [] : [...all, ...loopbacks()],
         from,
         until,
       });
-      write(join(folder, `${owner}.key`), key);
+      write(join(directory, `${owner}.key`), key);
       // A keystore also contains the key. Programs that read only the certificate ignore it.
-      write(join(folder, `${owner}.pem`), keystoreVariableOf(owner) ? certificate + key : certificate);
-      write(join(folder, `${owner}.env`), environmentOf(owner, folder));
+      write(join(directory, `${owner}.pem`), keystoreVariableOf(owner) ? certificate + key : certificate);
+      write(join(directory, `${owner}.env`), environmentOf(owner, directory));
     }
-    return textOf(folder, all, until, isNew);
+    return textOf(directory, all, until, isNew);
   } catch (error) {
     if (error instanceof CommandError) throw error;
-    throw new CommandError(`Cannot write certificates to ${folder}: ${(error as Error).message}`);
+    throw new CommandError(`Cannot write certificates to ${directory}: ${(error as Error).message}`);
   }
 }
 
-function authorityIn(folder: string, from: Date, until: Date): { readonly authority: KeyPair; readonly isNew: boolean } {
-  const [certificate, key] = [join(folder, "ca.pem"), join(folder, "ca.key")];
+function authorityIn(directory: string, from: Date, until: Date): { readonly authority: KeyPair; readonly isNew: boolean } {
+  const [certificate, key] = [join(directory, "ca.pem"), join(directory, "ca.key")];
   if (existsSync(certificate) && existsSync(key)) {
     const authority = { certificate: readFileSync(certificate, "utf8"), key: readFileSync(key, "utf8") };
     return { authority, isNew: false };
   }
-  const strange = ["ca.pem", "ca.key", ...owners.map((owner) => `${owner}.pem`)].find((name) => existsSync(join(folder, name)));
-  if (strange !== undefined)
-    throw new CommandError(`${folder} contains ${strange}, which this command did not create. Use an empty directory`);
+  const unrelated = ["ca.pem", "ca.key", ...owners.map((owner) => `${owner}.pem`)].find((name) =>
+    existsSync(join(directory, name)),
+  );
+  if (unrelated !== undefined)
+    throw new CommandError(`${directory} contains ${unrelated}, which this command did not create. Use an empty directory`);
   const authority = makeCa({ name: `Mesolite lab of ${hostname()}`, from, until });
   write(certificate, authority.certificate);
   write(key, authority.key);
   return { authority, isNew: true };
 }
 
-/** Whole at any time: a daemon may look at it just now. */
+/** Writes atomically, because a daemon may reload the file at any time. */
 function write(path: string, text: string): void {
   writeFileSync(`${path}.new`, text, { mode: 0o600 });
   renameSync(`${path}.new`, path);
@@ -90,9 +93,9 @@ function keystoreVariableOf(owner: ServiceName | "you"): string | undefined {
   return owner === "you" ? undefined : serviceNamed(owner).security.keystoreVariable;
 }
 
-function environmentOf(owner: ServiceName | "you", folder: string): string {
+function environmentOf(owner: ServiceName | "you", directory: string): string {
   const keystore = keystoreVariableOf(owner);
-  const quoted = (name: string): string => `'${join(folder, name).replaceAll("'", `'\\''`)}'`;
+  const quoted = (name: string): string => `'${join(directory, name).replaceAll("'", `'\\''`)}'`;
   const own = [`LIBPROCESS_SSL_CERT_FILE=${quoted(`${owner}.pem`)}`, `LIBPROCESS_SSL_KEY_FILE=${quoted(`${owner}.key`)}`];
   const lines =
     owner === "you"
@@ -109,11 +112,11 @@ function environmentOf(owner: ServiceName | "you", folder: string): string {
   return `${lines.join("\n")}\n`;
 }
 
-function textOf(folder: string, hosts: readonly string[], until: Date, isNew: boolean): string {
+function textOf(directory: string, hosts: readonly string[], until: Date, isNew: boolean): string {
   const rest = `for ${hosts.join(", ")}, valid until ${until.toISOString().slice(0, 10)}`;
-  if (!isNew) return `Renewed the certificates in ${folder}, ${rest}. Running daemons reload them without a restart.\n`;
-  const line = (owner: string, command: string): string => `  (set -a; . ${join(folder, `${owner}.env`)}; ${command})\n`;
-  return `Created a CA and certificates in ${folder}, ${rest}.
+  if (!isNew) return `Renewed the certificates in ${directory}, ${rest}. Running daemons reload them without a restart.\n`;
+  const line = (owner: string, command: string): string => `  (set -a; . ${join(directory, `${owner}.env`)}; ${command})\n`;
+  return `Created a CA and certificates in ${directory}, ${rest}.
 Only you can read them. Other machines need ca.pem and the files of their daemons. Do not copy ca.key.
 
 Start each daemon with the variables from its environment file:
@@ -126,7 +129,7 @@ systemd can read these files with EnvironmentFile=. To add hosts, run this comma
 `;
 }
 
-/** Not those that come and go with containers. */
+/** Excludes the addresses of container networks, which are temporary. */
 function addressesOfMachine(): readonly string[] {
   const isOfContainers = (name: string): boolean => /^(docker|br-|veth|virbr)/.test(name);
   return Object.entries(networkInterfaces()).flatMap(([name, addresses = []]) =>

@@ -2,7 +2,10 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { serve } from "../../test/serve.ts";
 import { remove, restart, scale } from "./change.ts";
 
-/** A Marathon that has what `there` says, by path, and forgets what is deleted. @returns the changes that it was asked for */
+/**
+ * Starts a mock Marathon that serves `there` by path and drops deleted entries.
+ * @returns the write requests it received
+ */
 async function marathon(there: Record<string, unknown>) {
   const asked: string[] = [];
   const url = await serve((request, response) => {
@@ -29,7 +32,7 @@ const there = () => ({
   "/v1/jobs/report": { schedules: [] },
 });
 
-test("apps and pods are scaled and restarted, each at its own address", async () => {
+test("scales and restarts apps and pods through their own endpoints", async () => {
   const { asked, options } = await marathon(there());
   await scale("web", 3, options);
   await scale("/pod/", 0, { ...options, force: true });
@@ -43,7 +46,7 @@ test("apps and pods are scaled and restarted, each at its own address", async ()
   ]);
 });
 
-test("apps, pods and jobs are removed, and groups on demand", async () => {
+test("removes apps, pods and jobs, and groups only with --recursive", async () => {
   const { asked, options } = await marathon(there());
   for (const name of ["/web", "pod", "report"]) await remove(name, options);
   await expect(remove("shop", options)).rejects.toThrow(
@@ -58,7 +61,7 @@ test("apps, pods and jobs are removed, and groups on demand", async () => {
   ]);
 });
 
-test("what is not there, or not meant, is refused in a sentence", async () => {
+test("rejects a missing or unsuitable target with an error message", async () => {
   const { asked, options } = await marathon(there());
   await expect(scale("nothing", 3, options)).rejects.toThrow("App nothing not found.");
   await expect(restart("shop", options)).rejects.toThrow("/shop is a group. Specify one of its apps");

@@ -1,4 +1,4 @@
-/** Changes for which nobody wants to write a file. */
+/** Changes the number of instances of an app or pod without a definition file. */
 import type { Group, Plan } from "@mesolite/api";
 import { change, marathonAt, optional } from "../cluster/request.ts";
 import { print } from "../terminal/print.ts";
@@ -26,7 +26,7 @@ export async function restart(name: string, options: Options): Promise<void> {
   await deployChange({ id }, marathonAt(options.marathon)[kind].restart(id, { force: options.force }), options);
 }
 
-/** An app, a pod, a job, or with `recursive` a group with all that is in it. */
+/** Removes an app, a pod or a job. With `recursive`, also removes a group and its contents. */
 export async function remove(name: string, options: Options & ConfirmOptions & { readonly recursive?: true }): Promise<void> {
   const client = marathonAt(options.marathon);
   const found = await find(name, options.marathon);
@@ -52,7 +52,7 @@ export async function remove(name: string, options: Options & ConfirmOptions & {
 
 /** Names the persistent volumes that a delete destroys, and asks for confirmation if there are any. */
 async function confirmDataLoss({ kind, id }: Found, options: Options & ConfirmOptions): Promise<void> {
-  // Only a Marathon that lists volumes gets the dry run: Apache Marathon would ignore `dryRun` and delete.
+  // Send the dry run only if Marathon lists volumes. Apache Marathon would ignore `dryRun` and delete the app.
   if (!(await findVolumes(options.marathon, id))?.length) return;
   const dryRun = marathonAt(options.marathon).write<Plan>("DELETE", `/v2/${kind}${id}`, { query: { dryRun: true } });
   const volumes = (await change(id, dryRun)).body.apps.flatMap((app) => app.volumes ?? []);

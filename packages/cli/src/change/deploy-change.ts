@@ -10,7 +10,7 @@ import { failureOf } from "../apply/deployments.ts";
 
 export type Options = WaitOptions & Addresses;
 
-/** What is to be as wanted in the end. */
+/** The app, pod or group that is being changed. */
 interface Subject {
   readonly id: string;
   readonly isGroup?: boolean;
@@ -26,7 +26,7 @@ export async function startDeployment(id: string, request: Promise<WriteResult>)
   return String((await change(id, request)).deploymentId);
 }
 
-/** Waits until a deployment is done, as the options say. */
+/** Waits until a deployment finishes, subject to `--no-wait` and `--timeout`. */
 export async function follow(
   deploymentId: string,
   { id, isGroup }: Subject,

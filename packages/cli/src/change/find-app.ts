@@ -8,14 +8,14 @@ export type FoundApp =
 
 export type Found = FoundApp | { readonly kind: "groups"; readonly id: string; readonly definition: Group };
 
-/** The id of what somebody names with or without the slash before it. */
+/** Converts a name, with or without a leading slash, to an absolute ID. */
 export function idOf(name: string): string {
   const id = `/${name.replace(/^\/+|\/+$/g, "")}`;
   if (id === "/") throw new CommandError("Specify an app ID, such as /shop/web");
   return id;
 }
 
-/** An app, a pod or a group. */
+/** Looks up an app, a pod or a group by name. */
 export async function find(name: string, marathon: string): Promise<Found | undefined> {
   const id = idOf(name);
   const client = marathonAt(marathon);
@@ -27,7 +27,7 @@ export async function find(name: string, marathon: string): Promise<Found | unde
   return group && { kind: "groups", id, definition: group };
 }
 
-/** @throws CommandError for what is no app or pod */
+/** @throws CommandError if the name is not an app or pod */
 export async function findApp(name: string, marathon: string): Promise<FoundApp> {
   const found = await find(name, marathon);
   if (!found) throw new CommandError(`App ${name} not found. Run "mesolite ps" to list running apps`);

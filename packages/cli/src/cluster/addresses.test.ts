@@ -5,7 +5,7 @@ import { type Addresses, addAddresses, masterOf } from "./addresses.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 
-/** What a command is given for these arguments. */
+/** Returns the addresses that a command receives for these arguments. */
 async function given(...args: readonly string[]): Promise<Addresses> {
   let seen: Addresses | undefined;
   const program = new Command("mesolite");
@@ -15,7 +15,10 @@ async function given(...args: readonly string[]): Promise<Addresses> {
   return seen;
 }
 
-/** A Marathon that says this of itself. @returns its address */
+/**
+ * Starts a mock Marathon that serves `info` at /v2/info.
+ * @returns its address
+ */
 function marathonWith(info: unknown): Promise<string> {
   return serve((request, response) => {
     response.statusCode = request.url === "/v2/info" ? 200 : 404;
@@ -25,34 +28,34 @@ function marathonWith(info: unknown): Promise<string> {
 
 const infoOf = (url: string) => ({ marathon_config: { mesos_leader_ui_url: url } });
 
-test("who names only Marathon means the master that it has", async () => {
+test("uses Marathon's master if only --marathon is set", async () => {
   const marathon = await marathonWith(infoOf("http://10.0.0.7:5050/"));
   expect(await given("--marathon", marathon)).toEqual({ marathon, master: "http://10.0.0.7:5050" });
   vi.stubEnv("MESOLITE_MARATHON", marathon);
   expect(await given()).toEqual({ marathon, master: "http://10.0.0.7:5050" });
 });
 
-test("a master that is named is asked, whatever Marathon says", async () => {
+test("an explicit master takes precedence over the one that Marathon reports", async () => {
   const marathon = await marathonWith(infoOf("http://10.0.0.7:5050/"));
   expect(await given("--marathon", marathon, "--master", "10.0.0.8:5050")).toEqual({ marathon, master: "http://10.0.0.8:5050" });
   vi.stubEnv("MESOLITE_MASTER", "10.0.0.9:5050");
   expect(await given("--marathon", marathon)).toEqual({ marathon, master: "http://10.0.0.9:5050" });
 });
 
-test("without either both are on this machine", async () => {
+test("both addresses default to localhost", async () => {
   expect(await given()).toEqual({ marathon: "http://127.0.0.1:8080", master: "http://127.0.0.1:5050" });
 });
 
-test("a Marathon that has no master yet, or names no URL, leaves it open", async () => {
+test("leaves the master empty if Marathon has none or reports an invalid URL", async () => {
   for (const info of [{}, infoOf("no URL"), infoOf("javascript:alert(1)"), null])
     expect((await given("--marathon", await marathonWith(info))).master).toBe("");
 });
 
-test("a Marathon that does not answer is told as such", async () => {
+test("reports a Marathon that does not respond", async () => {
   await expect(masterOf("http://127.0.0.1:1")).rejects.toThrow("No response from http://127.0.0.1:1. Set");
 });
 
-test("a token comes before the password of the environment, not before one that is typed", async () => {
+test("a token overrides a password from the environment, but not one from the command line", async () => {
   for (const [name, value] of Object.entries({ PRINCIPAL: "ann", SECRET: "s", TOKEN: "a.b.c" }))
     vi.stubEnv(`MESOLITE_${name}`, value);
   expect((await given()).master).toBe("http://:a.b.c@127.0.0.1:5050");
@@ -60,7 +63,7 @@ test("a token comes before the password of the environment, not before one that 
   expect((await given("--secret", "typed", "--token", "d.e.f")).master).toBe("http://:d.e.f@127.0.0.1:5050");
 });
 
-test("who asks is told to both, unless an address says who it is itself", async () => {
+test("adds the credentials to both addresses, unless an address has its own", async () => {
   const login = ["--principal", "ann", "--secret", "s/c"];
   expect(await given(...login, "--master", "http://bob:x@m:5050")).toMatchObject({
     marathon: "http://ann:s%2Fc@127.0.0.1:8080",

@@ -4,10 +4,10 @@ import { CommandError, report } from "../report.ts";
 import { marathonAt, optional } from "./request.ts";
 import { type Login, loginByToken, withLogin } from "./credentials.ts";
 
-/** Where to ask: URLs; a name and password before the host are sent as HTTP's basic authentication. */
+/** The URLs of the cluster. Credentials in a URL are sent with HTTP basic authentication. */
 export interface Addresses {
   readonly marathon: string;
-  /** Empty: Marathon was named, and has no master yet. */
+  /** Empty if only Marathon was specified and it has no master yet. */
   readonly master: string;
 }
 
@@ -17,7 +17,7 @@ interface TypedLogin {
   readonly token?: string;
 }
 
-/** Adds `--marathon` and `--master`, which all commands that ask a cluster have, and who asks. */
+/** Adds `--marathon`, `--master` and the authentication options to a command that contacts a cluster. */
 export function addAddresses(command: Command): Command {
   return command
     .addOption(
@@ -60,7 +60,7 @@ export function addAddresses(command: Command): Command {
     );
 }
 
-/** @param isPasswordTyped which then counts more than a token of the environment */
+/** @param isPasswordTyped whether the password is on the command line, in which case it overrides a token from the environment */
 function loginOf({ principal, secret, token }: TypedLogin, isPasswordTyped: boolean): Login | undefined {
   if (token && !isPasswordTyped) return loginByToken(token);
   if (principal === undefined && secret === undefined) return undefined;
@@ -70,26 +70,29 @@ function loginOf({ principal, secret, token }: TypedLogin, isPasswordTyped: bool
   );
 }
 
-/** Who names only Marathon means its master, not one that happens to run on this machine. */
+/** If only `--marathon` is set, uses that Marathon's master instead of one that happens to run on this machine. */
 async function findMaster(command: Command): Promise<void> {
   const isDefault = (option: keyof Addresses): boolean => command.getOptionValueSource(option) === "default";
   if (isDefault("marathon") || !isDefault("master")) return;
   command.setOptionValue("master", await masterOf(command.getOptionValue("marathon") as string));
 }
 
-/** @returns empty: it has none. @throws CommandError when it does not answer */
+/**
+ * @returns the URL of Marathon's master, or an empty string if it has none
+ * @throws CommandError if Marathon does not respond
+ */
 export async function masterOf(marathon: string): Promise<string> {
   const info = await optional(marathonAt(marathon).info());
   const url = info?.marathon_config?.["mesos_leader_ui_url"];
   return typeof url === "string" && /^https?:\/\/./.test(url) ? plain(url) : "";
 }
 
-/** `http://127.0.0.1:5050/` is the same without its end. */
+/** Removes trailing slashes. */
 function plain(address: string): string {
   return address.replace(/\/+$/, "");
 }
 
-/** `127.0.0.1:5050` is a URL too. What LIBPROCESS_SSL_ENABLED says holds for masters, not for Marathon. */
+/** Adds the scheme to an address such as `127.0.0.1:5050`. LIBPROCESS_SSL_ENABLED applies to masters, but not to Marathon. */
 const withScheme: Readonly<Record<keyof Addresses, (address: string) => string>> = {
   marathon: (address) => (/^https?:\/\//.test(address) ? address : `http://${address}`),
   master: clusterUrl,

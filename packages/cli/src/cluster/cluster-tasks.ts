@@ -9,13 +9,19 @@ import type { Task } from "./task.ts";
 
 export interface ClusterTasks {
   readonly tasks: readonly Task[];
-  /** Why the master could not be asked: then only Marathon's tasks are there, and of each app one that failed. */
+  /**
+   * Why the request to the master failed. If set, `tasks` has only Marathon's tasks, including the last failed task of each app.
+   */
   readonly problem?: string;
-  /** Why there may be others: a sentence with the right that is missing. */
+  /** A message that names the missing permission, if ACLs may have hidden some tasks. */
   readonly hidden?: string;
 }
 
-/** All tasks that the master knows, also ended ones; without a master those that Marathon knows. @throws CommandError */
+/**
+ * Returns all tasks that the master knows, including terminated ones. Falls back to Marathon's tasks if the master is
+ * unavailable.
+ * @throws CommandError
+ */
 export async function clusterTasks(addresses: Addresses): Promise<ClusterTasks> {
   const outcome = await attempt(masterAt(addresses.master).call({ type: "GET_STATE" }));
   if (outcome.kind === "found") {
@@ -32,6 +38,6 @@ export async function clusterTasks(addresses: Addresses): Promise<ClusterTasks> 
 }
 
 function hiddenText(lacked: readonly string[], master: string): string {
-  const rights = oneLine(lacked.join(" and "), 100);
-  return `Some tasks may be hidden: at ${displayUrl(master)} you are not authorized for ${rights} on all objects`;
+  const permissions = oneLine(lacked.join(" and "), 100);
+  return `Some tasks may be hidden: at ${displayUrl(master)} you are not authorized for ${permissions} on all objects`;
 }

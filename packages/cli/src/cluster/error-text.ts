@@ -3,8 +3,8 @@ interface Problem {
   readonly details?: unknown;
 }
 
-/** Marathon's programs know these; people do not. */
-const words: Readonly<Record<string, string>> = {
+/** Readable messages for Marathon's validation error codes. */
+const messages: Readonly<Record<string, string>> = {
   "error.path.missing": "is missing",
   "error.expected.jsnumber": "must be a number",
   "error.expected.int": "must be a whole number",
@@ -20,12 +20,12 @@ const words: Readonly<Record<string, string>> = {
   "error.pattern": "has an invalid format",
 };
 
-function inWords(errors: readonly string[]): string {
-  const told = errors.filter((error) => !/^'.*' is undefined on object: /s.test(error) || errors.length === 1);
-  return told.map((error) => words[error] ?? error).join("; ");
+function describeErrors(errors: readonly string[]): string {
+  const shown = errors.filter((error) => !/^'.*' is undefined on object: /s.test(error) || errors.length === 1);
+  return shown.map((error) => messages[error] ?? error).join("; ");
 }
 
-/** What Marathon says against a request, in lines for people: its sentence, then what is wrong with which field. */
+/** Formats an error response from Marathon: its message, followed by one line for each invalid field. */
 export function problemText(body: string): string {
   let problem: Problem;
   try {
@@ -38,7 +38,7 @@ export function problemText(body: string): string {
   if (typeof details === "string") return `${message}: ${details}`;
   if (!Array.isArray(details)) return message;
   const lines = details.map((detail: { readonly path?: string; readonly errors?: readonly string[] }) =>
-    detail.errors === undefined ? JSON.stringify(detail) : `${detail.path}: ${inWords(detail.errors)}`,
+    detail.errors === undefined ? JSON.stringify(detail) : `${detail.path}: ${describeErrors(detail.errors)}`,
   );
   return [message, ...lines].join("\n  ");
 }

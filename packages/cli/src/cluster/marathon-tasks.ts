@@ -6,13 +6,13 @@ import type { Task } from "./task.ts";
 
 export interface MarathonTasks {
   readonly frameworkId: string;
-  /** Ids of all apps that there are. */
+  /** The IDs of all existing apps. */
   readonly apps: ReadonlySet<string>;
-  /** Those that have not ended, with the results of Marathon's own health checks, and the last one of each app that failed. */
+  /** The active tasks, with the results of Marathon's own health checks, and the last failed task of each app. */
   readonly tasks: readonly Task[];
 }
 
-/** Undefined when Marathon can't be asked. */
+/** Returns undefined if Marathon cannot be queried. */
 export async function marathonTasks(
   { marathon }: Pick<Addresses, "marathon">,
   silenceMs?: number,
@@ -32,7 +32,9 @@ export async function marathonTasks(
   return { frameworkId: of.frameworkId, apps: new Set(apps.map(({ id }) => id)), tasks };
 }
 
-/** Instances with data whose task has ended: as many as the app lacks wait, the others are suspended. */
+/**
+ * Classifies resident instances whose task has terminated. As many as the app is missing are waiting, and the rest are suspended.
+ */
 function idleTasks(tasks: readonly WireTask[], wanted: number): ReadonlyMap<string, Task["idle"]> {
   const ended = tasks.filter(({ state }) => hasEnded(plainState(state)));
   const lacking = wanted - (tasks.length - ended.length);
@@ -42,17 +44,17 @@ function idleTasks(tasks: readonly WireTask[], wanted: number): ReadonlyMap<stri
 }
 
 /**
- * The master's tasks with what only Marathon knows: what its health checks found, why it killed a task, and which instances keep data. Their
- * last tasks may have ended before the master was elected.
+ * Adds to the master's tasks the details that only Marathon has: its health check results, why it killed a task, and which
+ * instances have persistent volumes. The last task of such an instance may have terminated before the master was elected.
  */
 export function withMarathon(tasks: readonly Task[], marathon: MarathonTasks): Task[] {
   const known = new Map(marathon.tasks.map((task) => [task.id, task]));
-  const told = tasks.map((task) => {
+  const merged = tasks.map((task) => {
     const { health, message, heldBack, idle, ...own } = known.get(task.id) ?? task;
     known.delete(task.id);
     return {
       ...task,
-      // The master forgets the names of agents that are gone, and keeps only the newest of several statuses of one state.
+      // The master drops the host names of removed agents, and keeps only the latest of several statuses with the same state.
       host: task.host === task.agentId ? own.host : task.host,
       sinceMs: task.state === "running" && own.state === "running" ? own.sinceMs : task.sinceMs,
       health: task.health ?? health,
@@ -61,10 +63,10 @@ export function withMarathon(tasks: readonly Task[], marathon: MarathonTasks): T
       ...(idle && { idle }),
     };
   });
-  return [...told, ...[...known.values()].filter(({ idle }) => idle !== undefined)];
+  return [...merged, ...[...known.values()].filter(({ idle }) => idle !== undefined)];
 }
 
-/** Without the ended tasks of apps that were deleted. Those of jobs, whose ids have no `/`, stay. */
+/** Filters out the terminated tasks of deleted apps. Tasks of jobs, whose IDs have no `/`, are kept. */
 export function ofPresentApps(tasks: readonly Task[], { frameworkId, apps }: MarathonTasks): Task[] {
   const isGone = ({ app }: Task): boolean => app.startsWith("/") && !apps.has(app);
   return tasks.filter((task) => !task.hasEnded || task.frameworkId !== frameworkId || !isGone(task));

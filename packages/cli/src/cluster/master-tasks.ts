@@ -7,7 +7,7 @@ type WireAgent = Json<master.Response_GetAgents_Agent>;
 
 const taskLists = ["tasks", "unreachable_tasks", "orphan_tasks", "completed_tasks"] as const;
 
-/** More ports of one task do not help a reader, and a range may have thousands. */
+/** Limits the ports shown for one task, because a range can have thousands. */
 const maxPorts = 20;
 
 const ended = new Set(["finished", "failed", "killed", "error", "lost", "dropped", "gone", "gone_by_operator"]);
@@ -27,7 +27,7 @@ function taskOf(task: WireTask, framework: string | undefined, agent: WireAgent 
   const { statuses = [] } = task;
   const [id, frameworkId, agentId] = [task.task_id.value, task.framework_id.value, task.agent_id.value];
   const state = plainState(task.state);
-  // An agent repeats the state with each change of health: the first of the last ones began it.
+  // The agent repeats the state on every health change, so the state began with the first status of the final run.
   const before = statuses.findLastIndex((status) => status.state !== task.state);
   const began = statuses[before + 1] ?? statuses.at(-1);
   const last = statuses.at(-1);

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { askAgents } from "./query-agents.ts";
+import { queryAgents } from "./query-agents.ts";
 
 const agents = Array.from({ length: 1000 }, (_, n) => n);
 
-test("a thousand agents answer in their order, a hundred at a time", async () => {
+test("queries a thousand agents a hundred at a time and keeps their order", async () => {
   let [open, most] = [0, 0];
-  const answers = await askAgents(agents, async (n) => {
+  const answers = await queryAgents(agents, async (n) => {
     most = Math.max(most, ++open);
     await Promise.resolve();
     open--;
@@ -15,10 +15,10 @@ test("a thousand agents answer in their order, a hundred at a time", async () =>
   expect(most).toBe(100);
 });
 
-test("where they are silent, the rest is not asked after 10 s", async () => {
+test("skips the remaining agents after 10 s without responses", async () => {
   let nowMs = 0;
   let asked = 0;
   const silent = async (): Promise<undefined> => void (nowMs += asked++ % 100 === 0 ? 3_000 : 0);
-  expect(await askAgents(agents, silent, () => nowMs)).toEqual(agents.map(() => undefined));
+  expect(await queryAgents(agents, silent, () => nowMs)).toEqual(agents.map(() => undefined));
   expect(asked).toBe(400);
 });

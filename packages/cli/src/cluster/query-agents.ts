@@ -1,23 +1,23 @@
-/** So many are asked at a time: each takes a socket. */
-const agentsAtOnce = 100;
-/** For each of their answers nothing may come for so long. */
-export const agentSilenceMs = 3_000;
-/** Then no more are asked: from here, a firewall may hide a thousand of them. */
-const patienceMs = 10_000;
+/** Maximum number of concurrent requests. Each one uses a socket. */
+const maxConcurrentQueries = 100;
+/** Idle timeout for each agent's response. */
+export const agentTimeoutMs = 3_000;
+/** No new requests start after this time. A firewall may make thousands of agents unreachable from this machine. */
+const totalTimeoutMs = 10_000;
 
 /**
- * Asks the agents of a cluster, each for itself.
- * @param question resolves with undefined when there is no answer, after `agentSilenceMs` at the latest
- * @returns an answer for each, in their order; undefined where there is none, also of those that were not asked any more
+ * Sends a request to each agent of a cluster.
+ * @param query resolves with undefined if there is no response, after `agentTimeoutMs` at the latest
+ * @returns one result for each agent, in order; undefined if the agent did not respond or was skipped after the timeout
  */
-export async function askAgents<Agent, T>(
+export async function queryAgents<Agent, T>(
   agents: readonly Agent[],
-  question: (agent: Agent) => Promise<T | undefined>,
+  query: (agent: Agent) => Promise<T | undefined>,
   nowMs: () => number = () => performance.now(),
 ): Promise<readonly (T | undefined)[]> {
-  const answers: (T | undefined)[] = [];
-  const endMs = nowMs() + patienceMs;
-  while (answers.length < agents.length && nowMs() < endMs)
-    answers.push(...(await Promise.all(agents.slice(answers.length, answers.length + agentsAtOnce).map(question))));
-  return agents.map((_, i) => answers[i]);
+  const results: (T | undefined)[] = [];
+  const endMs = nowMs() + totalTimeoutMs;
+  while (results.length < agents.length && nowMs() < endMs)
+    results.push(...(await Promise.all(agents.slice(results.length, results.length + maxConcurrentQueries).map(query))));
+  return agents.map((_, i) => results[i]);
 }

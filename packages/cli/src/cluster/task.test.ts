@@ -16,11 +16,11 @@ test.each([
   ],
   ["agent-1.4e7e0a1c-4e7e-401e-a804-1f1b1887f774", undefined],
   ["spark-7", undefined],
-])("what Marathon's ids tell: %s", (id, told) => {
-  expect(marathonId(id)).toEqual(told);
+])("parses the Marathon task ID %s", (id, parts) => {
+  expect(marathonId(id)).toEqual(parts);
 });
 
-test("the containers of one instance are told apart", () => {
+test("distinguishes the containers of one instance", () => {
   const [web, log] = ["web", "log"].map((name) => ({
     id: `shop.instance-4e7e0a1c-4e7e-401e-a804-1f1b1887f774.${name}.3`,
     frameworkId: "F",
@@ -29,7 +29,7 @@ test("the containers of one instance are told apart", () => {
   expect(instanceKey(web!)).not.toBe(instanceKey(log!));
 });
 
-test("of containers that ended together the one that took the others along is told of", () => {
+test("of containers that terminated together, picks the one that caused the termination", () => {
   const ended = (container: string, state: string, sinceMs: number) =>
     ({ id: `shop.instance-4e7e0a1c-4e7e-401e-a804-1f1b1887f774.${container}.3`, state, sinceMs }) as Task;
   const [failed, killed, before] = [ended("web", "failed", 5), ended("log", "killed", 6), ended("a", "killed", 4)];

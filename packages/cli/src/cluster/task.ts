@@ -1,53 +1,59 @@
-/** Of a task of a group it lies in its group's. */
+/** The container of a task in a task group is nested in the group's container. */
 export interface ContainerId {
   readonly value: string;
   readonly parent?: ContainerId | undefined;
 }
 
-/** One task of a cluster, as `ps` and `logs` show it. Times in ms since the epoch. */
+/** A task as `ps` and `logs` show it. Times are in milliseconds since the epoch. */
 export interface Task {
   readonly id: string;
-  /** Of a task of Marathon the app's id (`/shop/web`) or the job's (`prod.report`), else the task's name. */
+  /** The app ID (`/shop/web`) or job ID (`prod.report`) for a Marathon task, otherwise the task name. */
   readonly app: string;
   readonly framework: string;
   readonly frameworkId: string;
-  /** The folder of its sandbox is named after it; a command task's executor has the task's id. */
+  /** Also the name of the sandbox directory. The executor of a command task has the task's ID. */
   readonly executorId: string;
   readonly agentId: string;
   readonly host: string;
-  /** `host:port`; absent for an agent that is gone. */
+  /** `host:port`. Absent if the agent has been removed. */
   readonly agentAddress?: string;
-  /** Known to the master only. */
+  /** Set only for tasks that the master reports. */
   readonly container?: ContainerId;
   readonly ports: readonly number[];
-  /** Without `TASK_`, in lower case. */
+  /** In lower case and without the `TASK_` prefix. */
   readonly state: string;
   readonly hasEnded: boolean;
-  /** Absent without health checks. */
+  /** Absent if the task has no health checks. */
   readonly health?: "healthy" | "unhealthy" | "unknown";
-  /** By which limit of its agent, of a task that goes on. */
+  /** A message that names the agent limit that throttles this running task. */
   readonly heldBack?: string;
-  /** Of an instance with data, whose last task this was: whether the app wants it to run. Its data stays on its host. */
+  /**
+   * Set on the last task of a resident instance: "waiting" if the app needs the instance to run, otherwise "suspended". The data
+   * stays on the host.
+   */
   readonly idle?: "waiting" | "suspended";
-  /** When it came into this state. */
+  /** When the task entered its current state. */
   readonly sinceMs: number;
-  /** What was said when it came into this state. */
+  /** The status message for the current state. */
   readonly message?: string;
 }
 
 /**
- * What Marathon's task ids tell: `shop_web.instance-UUID._app.3` is the third task of one instance of /shop/web, and `shop.instance-UUID.web.3`
- * that of the container web in an instance of the pod /shop.
+ * The parts of a Marathon task ID. `shop_web.instance-UUID._app.3` is the third task of an instance of /shop/web.
+ * `shop.instance-UUID.web.3` is the third task of the container `web` in an instance of the pod /shop.
  */
 interface MarathonId {
   readonly appId: string;
   readonly instance: string;
-  /** Only of a pod. */
+  /** Set only for pods. */
   readonly container?: string | undefined;
   readonly attempt: number;
 }
 
-/** The oldest Marathons had nothing before the UUID, which was one of a time (version 1); many frameworks put random ones behind a name. */
+/**
+ * The oldest Marathon versions used a time-based (version 1) UUID without a prefix. The version matters because many other
+ * frameworks append a random UUID to a name.
+ */
 const marathonPattern =
   /^(.+)\.(instance-|marathon-|(?=[0-9a-f-]{14}1))([0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12})(?:\.([^.]+))?(?:\.(\d+))?$/;
 
@@ -58,26 +64,32 @@ export function marathonId(taskId: string): MarathonId | undefined {
   const [part, attempt] = prefix ? [first, second] : [second, first];
   if (!prefix && (part !== undefined || /\D/.test(attempt ?? ""))) return undefined;
   const names = path.split("_");
-  // Only ids of runs have a capital: `prod_report_20261224020251Kx3dE` is a run of the job prod.report.
+  // Only job run IDs contain capital letters: `prod_report_20261224020251Kx3dE` is a run of the job prod.report.
   const appId = /[A-Z]/.test(names.at(-1) ?? "") ? names.slice(0, -1).join(".") : `/${names.join("/")}`;
   const container = part === "_app" ? undefined : part;
   return { appId, instance, container, attempt: Number(attempt ?? 1) };
 }
 
-/** What people type for it: `ca76825c.2` is the second task of an instance of Marathon's, `ca76825c.web.2` that of a pod's container. Other frameworks' ids stay as they are. */
+/**
+ * Returns the short ID that users type. `ca76825c.2` is the second task of a Marathon instance, and `ca76825c.web.2` the second
+ * task of a pod's container. IDs of other frameworks are unchanged.
+ */
 export function shortId({ id }: Pick<Task, "id">): string {
   const own = marathonId(id);
   if (own === undefined) return id;
   return [own.instance.slice(0, 8), ...(own.container === undefined ? [] : [own.container]), own.attempt].join(".");
 }
 
-/** Tasks with the same key replaced one another. */
+/** Tasks with the same key are successive tasks of one instance. */
 export function instanceKey({ frameworkId, id }: Pick<Task, "id" | "frameworkId">): string {
   const own = marathonId(id);
   return [frameworkId, own?.instance ?? id, own?.container ?? ""].join(" ").trimEnd();
 }
 
-/** The one that ended last. Of the containers of a pod, which end together, the one that did not end because of another. */
+/**
+ * Returns the task that terminated last. The containers of a pod terminate together, so among those it prefers the one that
+ * caused the termination.
+ */
 export function lastEnded(tasks: readonly Task[]): Task | undefined {
   return tasks.reduce<Task | undefined>((last, task) => (last && !isLater(task, last) ? last : task), undefined);
 }

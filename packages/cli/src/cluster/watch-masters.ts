@@ -4,21 +4,22 @@ import type { LeaderWatch } from "@mesolite/net";
 const sessionTimeoutMs = 10_000;
 
 /**
- * Follows the leading master of a `zk://` address. Whoever names the master itself need not wait until the code for that is loaded.
- * @param program and `flag`: how the error names what was typed
- * @param tell one line for a person about what ZooKeeper does
+ * Watches the leading master of a `zk://` address. The ZooKeeper client is loaded on demand, so that direct addresses start
+ * faster.
+ * @param program identifies the address in error messages, together with `flag`
+ * @param log receives one-line messages about ZooKeeper events
  */
 export async function watchMasters(
   program: string,
   flag: string,
   url: string,
-  tell: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<Result<LeaderWatch>> {
   const masters = await import("@mesolite/cluster/zookeeper");
   try {
-    const security = masters.zookeeperSecurityOfTools(program, { warn: tell });
+    const security = masters.zookeeperSecurityOfTools(program, { warn: log });
     return ok(
-      masters.watchMasters({ address: masters.coordinationAddress(program, flag, url), sessionTimeoutMs, security }, tell),
+      masters.watchMasters({ address: masters.coordinationAddress(program, flag, url), sessionTimeoutMs, security }, log),
     );
   } catch (error) {
     if (error instanceof masters.StartError) return err(error.message);

@@ -9,20 +9,20 @@ import { expect, test } from "vitest";
 
 const packages = join(import.meta.dirname, "../../..");
 
-/** Flags that are as their table says although no program reads them, or reads them otherwise; each with the reason. */
+/** Flags whose table entry is correct although this test cannot confirm it from the sources. Each has its reason. */
 const exceptions: ReadonlySet<string> = new Set([
-  "help", // Answered where flags are parsed.
+  "help", // Handled by the flag parser.
   "version",
-  "quorum", // Kept by the store: what ZooKeeper acknowledges, most of its servers have.
-  "task_group", // Refused by its sentence.
-  "egress_unique_flow_per_container", // As it says, always.
+  "quorum", // The store guarantees this: ZooKeeper acknowledges a write only after a quorum has it.
+  "task_group", // Rejected with its own error message.
+  "egress_unique_flow_per_container", // This behaviour is always enabled.
 ]);
 
-/** The text of all sources below some folders, without tests. */
-function sources(...folders: readonly string[]): string {
-  return folders
-    .flatMap((folder) =>
-      readdirSync(join(packages, folder), { recursive: true, encoding: "utf8" }).map((name) => join(folder, name)),
+/** Returns the text of all source files in the directories, excluding tests. */
+function sources(...directories: readonly string[]): string {
+  return directories
+    .flatMap((directory) =>
+      readdirSync(join(packages, directory), { recursive: true, encoding: "utf8" }).map((name) => join(directory, name)),
     )
     .filter((name) => name.endsWith(".ts") && !/(\.test|\/(common-|ignored-)?flags)\.ts$/.test(name))
     .map((name) => readFileSync(join(packages, name), "utf8"))
@@ -34,16 +34,16 @@ test.each<[string, readonly FlagSpec[], readonly string[]]>([
   ["mesos-agent", agentFlags, ["agent-server/src", "service/src", "cli/src/daemon"]],
   ["marathon", marathonFlags, ["marathon-server/src", "service/src", "cli/src/daemon"]],
   ["mesos-execute", executeFlags, ["cli/src/execute"]],
-])("%s reads the flags that its table says have an effect, and no others", (_program, table, folders) => {
-  const text = sources(...folders);
-  const inAnswers = sources("master/src", "agent/src"); // Which are given the flags as a map.
+])("%s reads the flags that its table says have an effect, and no others", (_program, table, directories) => {
+  const text = sources(...directories);
+  const coreSources = sources("master/src", "agent/src"); // The cores receive the flags as a map.
   const flags = table.filter(({ name }) => !exceptions.has(name));
   const isRead = ({ name }: FlagSpec): boolean =>
     text.includes(`"${name}"`) ||
     new RegExp(`[fF]lags\\.${name}\\b`).test(text) ||
-    text.includes(`\`${name.replace(/egress|ingress/, "${direction}")}\``) || // The same for both.
-    inAnswers.includes(`flags.get("${name}")`);
+    text.includes(`\`${name.replace(/egress|ingress/, "${direction}")}\``) || // One template reads both directions.
+    coreSources.includes(`flags.get("${name}")`);
   const names = (wrong: readonly FlagSpec[]): readonly string[] => wrong.map(({ name }) => name);
-  expect(names(flags.filter((spec) => spec.effect === "yes" && !isRead(spec)))).toEqual([]); // Silently without effect.
-  expect(names(flags.filter((spec) => spec.effect === "none yet" && isRead(spec)))).toEqual([]); // Warned of in vain.
+  expect(names(flags.filter((spec) => spec.effect === "yes" && !isRead(spec)))).toEqual([]); // These would silently have no effect.
+  expect(names(flags.filter((spec) => spec.effect === "none yet" && isRead(spec)))).toEqual([]); // These would cause a false warning.
 });

@@ -40,7 +40,7 @@ function refusalOf(outcome: FlagsOutcome): string {
   return `${outcome.exitCode} ${outcome.message}`;
 }
 
-describe("Mesos's style", () => {
+describe("Mesos-style flags", () => {
   const master = (argv: string[], env: Record<string, string> = {}): FlagsOutcome =>
     parseStoutFlags(input(masterFlags, argv, env));
   const agent = (argv: string[], env: Record<string, string> = {}): FlagsOutcome => parseStoutFlags(input(agentFlags, argv, env));
@@ -70,20 +70,20 @@ describe("Mesos's style", () => {
     [["--quiet=yes"], /^1 --quiet: expected true or false/],
     [["--allocation_interval=1"], /^1 --allocation_interval: expected a duration such as/],
     [["--acls=file:///nowhere"], /^1 --acls: cannot read the file \/nowhere: ENOENT/],
-  ])("%j is refused", (argv, message) => {
+  ])("rejects %j", (argv, message) => {
     expect(refusalOf(master(argv))).toMatch(message);
   });
 
-  test("what is required is named with its purpose", () => {
+  test("names a missing required flag and its purpose", () => {
     expect(refusalOf(agent(["--work_dir=/d"]))).toMatch(/^1 --master is missing\. Master to register with: host:port/);
   });
 
-  test("names in any case; what does not start with -- is passed over; -- ends the flags", () => {
+  test("ignores the case of names, skips arguments without --, and stops at --", () => {
     const flags = flagsOf(master(["stray", "-x", "--PORT=1", "--", "--nonsense"]));
     expect(flags.port).toBe(1);
   });
 
-  test("the command line wins over the environment, but not under another spelling", () => {
+  test("the command line overrides the environment, unless it uses an alias of the flag", () => {
     expect(flagsOf(master(["--port=1"], { MESOS_PORT: "2", MESOS_NOT_A_FLAG: "x" })).port).toBe(1);
     expect(flagsOf(master([], { MESOS_PORT: "2" })).port).toBe(2);
     expect(flagsOf(master([], { MESOS_NO_HOSTNAME_LOOKUP: "" })).hostname_lookup).toBe(false);
@@ -94,7 +94,7 @@ describe("Mesos's style", () => {
     expect(refusalOf(master([], { MESOS_PORT: "x" }))).toMatch(/^1 MESOS_PORT: expected a whole number/);
   });
 
-  test("libprocess's own variables say where to listen unless a flag does; its port is always the flag's, as in Mesos", () => {
+  test("LIBPROCESS variables set the address unless a flag does, and the port always comes from the flag, as in Mesos", () => {
     const env = {
       LIBPROCESS_IP: "127.0.0.1",
       LIBPROCESS_ADVERTISE_IP: "10.0.0.1",
@@ -112,29 +112,29 @@ describe("Mesos's style", () => {
     }
   });
 
-  test("variables in small letters count like capitals, which win", () => {
+  test("accepts lower-case variables, and upper-case ones take precedence", () => {
     const flags = flagsOf(master([], { MESOS_work_dir: "/d", MESOS_port: "1", MESOS_PORT: "2", MESOS_no_hostname_lookup: "" }));
     expect([flags.work_dir, flags.port, flags.hostname_lookup]).toEqual(["/d", 2, false]);
   });
 
-  test("blanks and line ends around a value are no part of it, typed, from the environment or from a file", () => {
+  test("trims whitespace around values from the command line, the environment and files", () => {
     const flags = flagsOf(master(["--ip=127.0.0.1 ", "--acls=/dos.json"], { MESOS_PORT: "5051\r", MESOS_QUIET: "true\r\n" }));
     expect([flags.ip, flags.port, flags.quiet, flags.acls]).toEqual(["127.0.0.1", 5051, true, "{}"]);
     expect(flags.effective()["ip"]).toBe("127.0.0.1");
   });
 
-  test("a script that Windows saved has a carriage return at the end of each line, also where no value is", () => {
+  test("ignores the carriage returns of a script with Windows line endings, also after flags without a value", () => {
     const flags = flagsOf(master(["--work_dir=/d", "--no-hostname_lookup\r", "\r", "--quiet\r"]));
     expect([flags.hostname_lookup, flags.quiet]).toEqual([false, true]);
   });
 
-  test("file:// gives any value, a bare path gives contents; paths stay paths; /flags does not show what came from a file", () => {
+  test("reads file:// values and bare paths of content flags, keeps path flags, and omits file contents from /flags", () => {
     expect(flagsOf(agent(["--work_dir=/d", "--master=file:///etc/mesos/zk"])).master).toBe("10.0.0.1:5050");
     const flags = flagsOf(master(["--acls=/acls.json", "--credentials=file:///c"]));
     expect([flags.acls, flags.credentials, flags.effective()["acls"]]).toEqual(['{"permissive":true}', "/c", "/acls.json"]);
   });
 
-  test("a deprecated spelling works, warns, and is what /flags shows", () => {
+  test("a deprecated name works, logs a warning, and appears in /flags", () => {
     const flags = flagsOf(master(["--slave_ping_timeout=20secs"]));
     expect(flags.agent_ping_timeout).toBe(20_000);
     expect(flags.warnings).toEqual(["--slave_ping_timeout is a deprecated name: use --agent_ping_timeout"]);
@@ -144,19 +144,19 @@ describe("Mesos's style", () => {
     expect([single.effective()["publish_per_framework_metrics"], single.warnings]).toEqual(["false", []]);
   });
 
-  test("a flag without effect yet warns when it is set, and only then", () => {
+  test("an unimplemented flag logs a warning only if it is set", () => {
     expect(flagsOf(master(["--authorizers=mine"])).warnings).toEqual(["--authorizers is accepted, but has no effect yet"]);
     expect(flagsOf(master([])).warnings).toEqual([]);
   });
 
-  test("--help prints every flag, --version the version, whatever else is missing", () => {
+  test("--help prints every flag and --version the version, even if required flags are missing", () => {
     const help = agent(["--help"]);
     expect(help).toMatchObject({ kind: "print" });
     if (help.kind === "print") for (const spec of agentFlags) if (!spec.hidden) expect(help.text).toContain(spec.name);
     expect(agent(["--version"])).toEqual({ kind: "print", text: "mesos 1.12.0\n" });
   });
 
-  test("/flags of a master without arguments: texts only, in order, nothing that is unset or of a special build", () => {
+  test("/flags of a master without arguments has sorted strings, and omits unset flags and flags of special builds", () => {
     const effective = flagsOf(master([])).effective();
     expect(Object.keys(effective)).toEqual(Object.keys(effective).sort());
     expect(effective).toMatchObject({
@@ -170,11 +170,11 @@ describe("Mesos's style", () => {
   });
 });
 
-describe("Marathon's style", () => {
+describe("Marathon-style flags", () => {
   const marathon = (argv: string[], env: Record<string, string> = {}): FlagsOutcome =>
     parseMarathonFlags(input(marathonFlags, argv, env));
 
-  test.each(["backup_location", "artifact_store"])("--%s is an address, also one of a file", (name) => {
+  test.each(["backup_location", "artifact_store"])("--%s keeps a file:// URL instead of reading the file", (name) => {
     const flags = flagsOf(marathon(["--master", "m", `--${name}`, "file:///nowhere/backup.tar"]));
     expect(flags[name]).toBe("file:///nowhere/backup.tar");
   });
@@ -184,12 +184,12 @@ describe("Marathon's style", () => {
     expect([flags.hostname, flags.master, flags.http_address, flags.http_port]).toEqual(["h", "h:5050", "0.0.0.0", 8080]);
   });
 
-  test("a carriage return at the end of a script's line is no part of it", () => {
+  test("ignores a carriage return at the end of a script line", () => {
     const flags = flagsOf(marathon(["--master", "m\r", "--disable_ha\r", "\r", "--http_port", "1\r"]));
     expect([flags.master, flags.ha, flags.http_port]).toEqual(["m", false, 1]);
   });
 
-  test("toggles switch on and off, bare flags on", () => {
+  test("toggles can be enabled and disabled, and bare flags are enabled", () => {
     const flags = flagsOf(marathon(["--master", "m", "--disable_checkpoint", "--disable_http", "--metrics_statsd"]));
     expect([flags.checkpoint, flags.disable_http, flags.effective()["metrics_statsd"], flags.suppress_offers]).toEqual([
       false,
@@ -208,11 +208,11 @@ describe("Marathon's style", () => {
     [["--master", "m", "--ha=true"], /^112 --ha=true: --ha takes no value/],
     [["--master", "m", "--http_port", "x"], /^112 --http_port: expected a whole number/],
     [["--master", "m", "stray"], /^112 Unexpected argument "stray"/],
-  ])("%j is refused", (argv, message) => {
+  ])("rejects %j", (argv, message) => {
     expect(refusalOf(marathon(argv))).toMatch(message);
   });
 
-  test("the environment counts, empty values are bare flags, what Marathon gives its own tasks is passed over", () => {
+  test("reads the environment, treats empty values as bare flags, and ignores the variables that Marathon sets for its tasks", () => {
     const env = {
       MARATHON_MASTER: "m",
       MARATHON_DISABLE_HA: "",
@@ -240,11 +240,11 @@ describe("Marathon's style", () => {
     [{ MARATHON_DISABLE_CHECKPOINT: "true" }, "checkpoint", false],
     [{ MARATHON_DISABLE_HTTP: "false" }, "disable_http", false],
     [{ MARATHON_disable_checkpoint: "true\r" }, "checkpoint", false],
-  ])("%j in the environment counts", (env, name, value) => {
+  ])("reads %j from the environment", (env, name, value) => {
     expect(flagsOf(marathon([], { MARATHON_MASTER: "m", ...env }))[name]).toBe(value);
   });
 
-  test("the start script's Java options are passed over; flags of Marathon 0.15 warn", () => {
+  test("ignores the start script's Java options, and warns about flags of Marathon 0.15", () => {
     const flags = flagsOf(
       marathon([
         "-Dx=y",
@@ -270,7 +270,7 @@ describe("Marathon's style", () => {
     expect(marathon(["--version"])).toEqual({ kind: "print", text: "mesos 1.12.0\n" });
   });
 
-  test("every flag acts, or says in one line what happens instead", () => {
+  test("every flag has an effect, or a one-line warning that says what happens instead", () => {
     for (const { name, type, effect, instead } of marathonFlags) {
       expect([name, effect === "none yet"]).toEqual([name, instead !== undefined]);
       if (instead === undefined) continue;
@@ -280,7 +280,7 @@ describe("Marathon's style", () => {
     }
   });
 
-  test("a flag of Marathon 0.15 that has another name now counts under it", () => {
+  test("accepts the Marathon 0.15 name of a renamed flag", () => {
     const flags = flagsOf(marathon(["--master", "m", "--max_tasks_per_offer", "7"]));
     expect([flags.max_instances_per_offer, flags.warnings]).toEqual([
       7,
@@ -294,7 +294,7 @@ test.each([
   ["agent", agentFlags, 170 + 7],
   ["execute", executeFlags, 31 + 1],
   ["marathon", marathonFlags, 156 + 10],
-] as const)("the table of %s is complete, has no name twice and only defaults that parse", (_name, specs, count) => {
+] as const)("the flag table of %s is complete, has no duplicate names, and has only valid defaults", (_name, specs, count) => {
   const names = specs.flatMap((spec) => [spec.name, ...(spec.alias ?? [])]);
   expect(new Set(names).size).toBe(names.length);
   expect(specs).toHaveLength(count);
@@ -317,7 +317,7 @@ test("a row's meaning converts the value, and rejects an invalid one only when t
   expect(() => marathon.new_group_enforce_role).toThrow(expect.objectContaining({ exitStatus: 112 }));
 });
 
-test("whatever is typed is answered: flags, a text or a refusal that names something typed", () => {
+test("any input yields flags, a text to print, or an error that names part of the input", () => {
   const specs = [
     flag("size", "bytes", "1MB", "Size"),
     flag("on", "bool", "false", "On"),

@@ -1,18 +1,19 @@
 import { isatty } from "node:tty";
 
 /**
- * A terminal that is closed, a log collector that ended, a full disk behind a redirection: the lines are lost, the daemon goes on. Without a
- * listener Node takes the failed write for a bug and ends the process. Each write is tried anew: with space again lines come again.
+ * Keeps the daemon running if its output fails, for example because the terminal closed, the log collector exited or the disk is
+ * full. Without an error listener, Node would exit on the failed write. The failed lines are lost, but later writes are still
+ * attempted.
  */
-export function outliveOutput(): void {
+export function ignoreOutputErrors(): void {
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => {});
 }
 
 /**
- * SIGHUP ends a program whose terminal is closed, unless it was started by `nohup`. Node forgets what nohup asked for, so what nohup leaves
- * behind decides: none of the program's streams is a terminal.
+ * SIGHUP terminates a program whose terminal closes, unless it was started with `nohup`. Node resets the signal disposition that
+ * nohup sets, so nohup is detected by its other effect: none of the standard streams is a terminal.
  */
-export function outliveHangup(tell: (line: string) => void): void {
+export function ignoreHangup(log: (line: string) => void): void {
   if (![0, 1, 2].some((descriptor) => isatty(descriptor)))
-    process.on("SIGHUP", () => tell("SIGHUP is ignored: flags and configuration files are read only at startup"));
+    process.on("SIGHUP", () => log("SIGHUP is ignored: flags and configuration files are read only at startup"));
 }

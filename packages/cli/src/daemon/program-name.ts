@@ -1,20 +1,20 @@
 import { writeFileSync } from "node:fs";
 import { basename } from "node:path";
 
-/** The name that a program was started by, when it is one of its own; otherwise the first of them. */
+/** Returns the name that the program was started with if it is one of `names`, otherwise the first of `names`. */
 export function nameStartedBy(names: readonly [string, ...string[]], script = process.argv[1] ?? ""): string {
   return names.find((name) => name === basename(script)) ?? names[0];
 }
 
 /**
- * Makes this process be found by name: by `pidof`, `pgrep` and `ps -C`, as init scripts and monitors look for it. Its arguments stay visible,
- * and the path that it was started by, which some look for (`pgrep -f /usr/sbin/mesos-slave`).
+ * Sets the process name, so that init scripts and monitoring tools find the process with `pidof`, `pgrep` and `ps -C`. The
+ * arguments and the start path stay visible, because some tools match on them (`pgrep -f /usr/sbin/mesos-slave`).
  */
 export function showProcessName(name: string, script = process.argv[1] ?? ""): void {
   process.title = [basename(script) === name ? script : name, ...process.argv.slice(2)].join(" ");
   try {
-    writeFileSync("/proc/self/comm", name); // The title has set it too, to its first 15 characters, which end in the arguments.
+    writeFileSync("/proc/self/comm", name); // Setting the title set this to its first 15 characters, which can include arguments.
   } catch {
-    // No Linux, or no /proc: the title alone has to do.
+    // Without Linux or /proc, only the title is set.
   }
 }

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { agentService } from "@mesolite/agent-server/service";
 import { runDaemon } from "./run-daemon.ts";
 
-test("a daemon's process has the name that the daemon was started by", async () => {
+test("a daemon's process has the name that the daemon was started with", async () => {
   const { argv, title } = process;
   const name = readFileSync("/proc/self/comm", "utf8");
   const output = vi.spyOn(process.stdout, "write").mockReturnValue(true);

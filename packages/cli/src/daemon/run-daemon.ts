@@ -10,7 +10,10 @@ export interface ReadBefore {
   readonly warnings: readonly string[];
 }
 
-/** A daemon's program from its arguments to its end. What goes wrong is one sentence on stderr and an exit status that is not 0. */
+/**
+ * Parses a daemon's arguments and runs it until it exits. On failure, prints an error message to stderr and exits with a non-zero
+ * status.
+ */
 export async function runDaemon<Table extends FlagTable>(program: DaemonProgram<Table>, before?: ReadBefore): Promise<void> {
   const name = nameStartedBy(program.programs);
   showProcessName(name);

@@ -1,28 +1,31 @@
 import { type Daemon, type LogFlags, openLog, StartError, stopInTime, logUncaughtErrors } from "@mesolite/service";
 import type { DaemonProgram } from "@mesolite/service/define-service";
 import type { Flags, FlagTable, Logger } from "@mesolite/runtime";
-import { outliveHangup, outliveOutput } from "./outlive-output.ts";
+import { ignoreHangup, ignoreOutputErrors } from "./outlive-output.ts";
 import type { ReadBefore } from "./run-daemon.ts";
 import { writeErr } from "../terminal/print.ts";
 
-/** A daemon from its log's first line to its end. SIGINT and SIGTERM end it cleanly, SIGUSR1 takes an agent out of its cluster. */
+/**
+ * Opens the log and runs the daemon until it exits. SIGINT and SIGTERM stop it gracefully. SIGUSR1 removes an agent from its
+ * cluster.
+ */
 export async function serveDaemon<Table extends FlagTable>(
   name: string,
   program: DaemonProgram<Table>,
   flags: Flags<Table>,
   before?: ReadBefore,
 ): Promise<void> {
-  outliveOutput();
+  ignoreOutputErrors();
   const logFlags = flags as Flags & LogFlags; // Every daemon's table has the logging flags.
   let opened: Logger | undefined;
   try {
     const log = openLog(name, logFlags);
     opened = log;
     logUncaughtErrors(name, log, () => process.exit(program.crashExitStatus ?? 1));
-    outliveHangup((line) => log.info(line));
+    ignoreHangup((line) => log.info(line));
     if (before) log.info(before.line);
     for (const warning of [...(before?.warnings ?? []), ...flags.warnings]) log.warn(warning);
-    // From the first moment: unless somebody listens, Node opens its debugger to every user of the machine.
+    // Install the handler early. Without one, SIGUSR1 makes Node open its debugger to every user of the machine.
     let leave = (): void => log.warn("SIGUSR1 is ignored");
     process.on("SIGUSR1", () => leave());
     const daemon = await program.start(flags, log);
@@ -31,12 +34,12 @@ export async function serveDaemon<Table extends FlagTable>(
   } catch (error) {
     if (!(error instanceof StartError)) throw error;
     if (opened?.file === undefined) return fail(error.message, error.exitStatus);
-    opened.error(error.message); // Services are looked into by their logs.
+    opened.error(error.message); // Operators look for the errors of a service in its log.
     return fail(logFlags.quiet ? error.message : "", error.exitStatus);
   }
 }
 
-/** Runs until a signal or the daemon's own failure. */
+/** Runs until a signal arrives or the daemon fails. */
 async function serve(daemon: Daemon, log: Logger): Promise<void> {
   const signal = new Promise<"signal">((resolve) => {
     for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => resolve("signal"));
@@ -44,7 +47,7 @@ async function serve(daemon: Daemon, log: Logger): Promise<void> {
   const ended = await Promise.race([signal, daemon.failed]);
   if (ended === "signal") log.info("stopping; tasks keep running");
   await stopInTime(daemon.stop(), (line) => log.warn(line));
-  if (ended !== "signal") log.error(ended.message); // Last: it is what people look for.
+  if (ended !== "signal") log.error(ended.message); // Logged last, where operators look for the cause.
   process.exit(ended === "signal" ? 0 : ended.exitStatus);
 }
 

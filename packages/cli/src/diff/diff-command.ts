@@ -5,7 +5,6 @@ import { endWithReader } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { diff } from "./diff.ts";
 
-/** Adds `diff`. */
 export function addDiffCommand(program: Command): void {
   const command = program
     .command("diff")

@@ -4,7 +4,7 @@ import { diffReport } from "./diff-report.ts";
 const app = { differences: [], restarts: false, start: 0, stop: 0, keep: 0 };
 const nothing = { steps: [], deployments: [], apps: [] };
 
-test("differences are shown as diff does, and nothing where there are none", () => {
+test("formats differences like diff, and prints nothing if there are none", () => {
   const differences = [
     { path: "/cpus", before: 0.1, after: 2 },
     { path: "/env/A", before: "1" },

@@ -1,6 +1,9 @@
 import type { Plan, GroupPlan } from "@mesolite/api";
 
-/** How apps differ from their definitions, in the manner of diff: - has what Marathon has, + what the file says. Empty when they don't. */
+/**
+ * Formats the differences like diff: `-` lines show Marathon's values and `+` lines show the file's. Returns an empty string if
+ * there are none.
+ */
 export function diffReport({ apps, groups = [] }: Plan): string {
   const changes = [
     ...groups.map((group) => linesOf(group, "group")),

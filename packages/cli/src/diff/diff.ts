@@ -6,12 +6,13 @@ import { requireForecasts } from "../plan/dry-run.ts";
 import { CommandError } from "../report.ts";
 import { diffReport } from "./diff-report.ts";
 
-/** As of diff itself. */
-const [differs, trouble] = [1, 2];
+/** The exit statuses of diff(1). */
+const [differsStatus, errorStatus] = [1, 2];
 
 /**
- * Prints how what Marathon has differs from definitions. @returns the exit status: 0 when it doesn't
- * @throws CommandError with a status of its own, when that can't be said
+ * Prints the differences between Marathon's state and the definitions.
+ * @returns the exit status, which is 0 if there are none
+ * @throws CommandError with exit status 2 if the comparison fails
  */
 export async function diff(files: readonly string[], { marathon }: Addresses): Promise<number> {
   try {
@@ -21,8 +22,8 @@ export async function diff(files: readonly string[], { marathon }: Addresses): P
     if (refusals.length > 0) throw new CommandError(refusals.join("\n"));
     const reports = requests.map(({ forecast }) => diffReport(forecast));
     await print(reports.join(""));
-    return reports.some((report) => report !== "") ? differs : 0;
+    return reports.some((report) => report !== "") ? differsStatus : 0;
   } catch (error) {
-    throw error instanceof CommandError ? new CommandError(error.message, trouble) : error;
+    throw error instanceof CommandError ? new CommandError(error.message, errorStatus) : error;
   }
 }

@@ -1,7 +1,7 @@
 import { fetchText, displayUrl } from "@mesolite/net";
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { agentSilenceMs, askAgents } from "../cluster/query-agents.ts";
+import { agentTimeoutMs, queryAgents } from "../cluster/query-agents.ts";
 import { agentAt, attempt, bestEffort, marathonAt, masterAt, optional } from "../cluster/request.ts";
 import { agentUrl } from "../cluster/credentials.ts";
 import { print } from "../terminal/print.ts";
@@ -12,7 +12,6 @@ import { type Checked, diagnose, type Findings } from "./unauthenticated-access.
 import { checkDowngrade, checkHttpPort } from "./plain-text.ts";
 import { checkZooKeeper } from "./zookeeper-access.ts";
 
-/** Adds `doctor`. */
 export function addDoctorCommand(program: Command): void {
   const command = program
     .command("doctor")
@@ -25,10 +24,10 @@ export function addDoctorCommand(program: Command): void {
     .action((addresses: Addresses) =>
       report(async () => {
         const daemons = await examine(addresses);
-        const { text, hasOpenDoors } = diagnose(daemons);
+        const { text, hasRisks } = diagnose(daemons);
         const { marathon } = addresses;
         await print(text + (await appPolicyWarning(marathon)) + (await missingAclsWarning(marathon, daemons)));
-        if (hasOpenDoors) process.exitCode = 1;
+        if (hasRisks) process.exitCode = 1;
       }),
     );
 }
@@ -49,10 +48,13 @@ async function examine({ master, marathon }: Addresses): Promise<readonly Checke
   ];
 }
 
-/** Asked as a stranger: it tells nobody whether it has --http_credentials. Where there is none, there is nothing to lock. */
+/**
+ * Probes Marathon without credentials, because it never reports whether --http_credentials is set. Returns nothing if there is no
+ * Marathon.
+ */
 async function marathonsOf(marathon: string): Promise<readonly Checked[]> {
   const url = `${marathon.replace(/^(https?:\/\/)[^/@]*@/, "$1")}/v2/info`;
-  const { status } = await fetchText(url, { silenceMs: agentSilenceMs }).catch(() => ({ status: 0 }));
+  const { status } = await fetchText(url, { silenceMs: agentTimeoutMs }).catch(() => ({ status: 0 }));
   if (status === 0) return [];
   const flags: Record<string, string> = status === 401 ? { http_credentials: "set" } : {};
   const { risks = [], unchecked = [] } = await checkMarathonConfig(marathon);
@@ -62,7 +64,7 @@ async function marathonsOf(marathon: string): Promise<readonly Checked[]> {
 
 /** Checks the HTTP port and the ZooKeeper nodes that Marathon reports in its configuration. */
 async function checkMarathonConfig(marathon: string): Promise<Findings> {
-  const response = await attempt(marathonAt(marathon, agentSilenceMs).info());
+  const response = await attempt(marathonAt(marathon, agentTimeoutMs).info());
   const info = response.kind === "found" ? response.value : undefined;
   const httpPort = info?.http_config?.["http_port"];
   if (typeof httpPort !== "number") {
@@ -81,10 +83,10 @@ function isReadable(url: string): boolean {
 
 async function agentsOf(master: string): Promise<readonly Checked[]> {
   const agents = (await optional(masterAt(master).agents()))?.slaves ?? [];
-  const told = await askAgents(agents, async ({ pid = "" }) => {
+  const results = await queryAgents(agents, async ({ pid = "" }) => {
     const url = agentUrl(master, pid.replace(/^.*@/, ""));
-    const flags = await bestEffort(agentAt(url, agentSilenceMs).flags());
+    const flags = await bestEffort(agentAt(url, agentTimeoutMs).flags());
     return flags && { flags, isReadable: isReadable(url), risks: await checkDowngrade(url) };
   });
-  return agents.map(({ hostname }, i) => ({ kind: "agent", name: `agent ${hostname}`, flags: undefined, ...told[i] }));
+  return agents.map(({ hostname }, i) => ({ kind: "agent", name: `agent ${hostname}`, flags: undefined, ...results[i] }));
 }

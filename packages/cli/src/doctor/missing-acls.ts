@@ -1,4 +1,4 @@
-import { agentSilenceMs } from "../cluster/query-agents.ts";
+import { agentTimeoutMs } from "../cluster/query-agents.ts";
 import { bestEffort, marathonAt } from "../cluster/request.ts";
 import { type Checked, headOf } from "./unauthenticated-access.ts";
 
@@ -9,7 +9,7 @@ export async function missingAclsWarning(marathon: string, daemons: readonly Che
   const unknown = mesos.filter(({ flags }) => !flags).map(({ name }) => name);
   if (missing.length + unknown.length === 0 || !daemons.some(({ kind }) => kind === "marathon")) return "";
   // Empty for a caller that may not view the configuration.
-  const config = (await bestEffort(marathonAt(marathon, agentSilenceMs).info()))?.marathon_config;
+  const config = (await bestEffort(marathonAt(marathon, agentTimeoutMs).info()))?.marathon_config;
   const unchecked = unknown.length > 0 ? `ACLs were not checked on ${headOf(unknown)}: /flags could not be read.\n` : "";
   if (config?.["acls_limit_groups"]) return unchecked + (missing.length > 0 ? warningText(missing) : "");
   if (config?.["framework_name"] !== undefined) return "";

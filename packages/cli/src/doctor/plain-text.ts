@@ -1,12 +1,12 @@
 import { fetchText } from "@mesolite/net";
-import { agentSilenceMs } from "../cluster/query-agents.ts";
+import { agentTimeoutMs } from "../cluster/query-agents.ts";
 import type { Risk } from "./unauthenticated-access.ts";
 
 /** Whether a daemon that was reached over TLS also accepts plain text on the same port. No credentials are sent. */
 export async function checkDowngrade(url: string): Promise<readonly Risk[]> {
   const { protocol, hostname, port } = new URL(url);
   if (protocol !== "https:") return [];
-  const { status } = await fetchText(`http://${hostname}:${port || 443}/health`, { silenceMs: agentSilenceMs }).catch(() => ({
+  const { status } = await fetchText(`http://${hostname}:${port || 443}/health`, { silenceMs: agentTimeoutMs }).catch(() => ({
     status: 400,
   }));
   if (status === 400) return [];
@@ -19,7 +19,7 @@ export async function checkDowngrade(url: string): Promise<readonly Risk[]> {
  */
 export async function checkHttpPort(url: string, httpPort: number): Promise<readonly Risk[]> {
   const plain = `http://${new URL(url).hostname}:${httpPort}`;
-  const response = await fetchText(`${plain}/ping`, { silenceMs: agentSilenceMs }).catch(() => undefined);
+  const response = await fetchText(`${plain}/ping`, { silenceMs: agentTimeoutMs }).catch(() => undefined);
   const isMarathon =
     /^pong|Marathon/.test(response?.text ?? "") || /Mesosphere/.test(response?.headers["www-authenticate"] ?? "");
   return isMarathon ? [{ risk: `use ${plain} in plain text, which exposes passwords`, remedy: "--disable_http" }] : [];

@@ -14,21 +14,21 @@ const master = { kind: "master", name: "master http://m:5050", flags: locked } a
 const agent = (name: string, flags: Record<string, string> | undefined) =>
   ({ kind: "agent", name: `agent ${name}`, flags }) as const;
 
-test("a cluster that is locked has nothing to tell", () => {
+test("reports nothing for a cluster that requires authentication", () => {
   expect(diagnose([master, agent("a", locked), { kind: "marathon", name: "marathon", flags: locked }])).toEqual({
     text: "Authentication is enabled on: master, marathon, 1 agent.\n",
-    hasOpenDoors: false,
+    hasRisks: false,
   });
 });
 
-test("who does not answer is not called open", () => {
+test("does not report an unreachable daemon as open", () => {
   expect(diagnose([master, agent("a", locked), agent("b", undefined)])).toEqual({
     text: "Authentication is enabled on: master, 1 agent.\nAuthentication was not checked on agent b: /flags could not be read.\n",
-    hasOpenDoors: false,
+    hasRisks: false,
   });
 });
 
-test("a locked daemon that speaks without TLS is open for who reads along", () => {
+test("reports that traffic without TLS is readable, even with authentication", () => {
   const { text } = diagnose([
     { ...master, isReadable: true },
     { ...agent("a", locked), isReadable: true },
@@ -40,7 +40,7 @@ agent a
   read network traffic`);
 });
 
-test("what is open has the flag that closes it; agents with the same doors are one line", () => {
+test("lists the flag that fixes each finding, and groups agents with the same findings", () => {
   const half = { ...locked, authenticate_http_readonly: "false" };
   const daemons = [
     { ...master, flags: { ...locked, authenticate_agents: "false" } },
@@ -64,6 +64,6 @@ The --authenticate_… flags need a credentials file, and Marathon's --http_cred
 
 Authentication was not checked on agent f: /flags could not be read.
 `,
-    hasOpenDoors: true,
+    hasRisks: true,
   });
 });

@@ -15,9 +15,9 @@ export interface Findings {
 
 export interface Checked extends Findings {
   readonly kind: ServiceName;
-  /** `master http://10.0.0.1:5050`, or a host's name. */
+  /** The display name, such as `master http://10.0.0.1:5050`. */
   readonly name: string;
-  /** As it tells them; undefined: it does not, and may be open or not. */
+  /** The flags that the daemon reports. Undefined if they could not be read, so the daemon may or may not be open. */
   readonly flags: Readonly<Record<string, string>> | undefined;
   /** Whether it was reached without TLS, at an address other than loopback. */
   readonly isReadable?: boolean;
@@ -25,40 +25,43 @@ export interface Checked extends Findings {
 
 export interface Diagnosis {
   readonly text: string;
-  readonly hasOpenDoors: boolean;
+  readonly hasRisks: boolean;
 }
 
-/** What is open, daemon by daemon, with the flag that closes it. Agents with the same doors are told of together. */
+/**
+ * Lists what each daemon allows without authentication, with the flag that prevents it. Agents with the same findings are
+ * grouped.
+ */
 export function diagnose(daemons: readonly Checked[]): Diagnosis {
   const lines: string[] = [];
-  const told = new Map<string, string[]>();
+  const namesByRisks = new Map<string, string[]>();
   const silent = daemons.filter(({ flags }) => flags === undefined).map(({ name }) => name);
   const notes = daemons.flatMap(({ unchecked = [] }) => unchecked);
   if (silent.length > 0) notes.unshift(`Authentication was not checked on ${headOf(silent)}: /flags could not be read.`);
   const unknown = notes.map((note) => `${note}\n`).join("");
   for (const { kind, name, flags, isReadable, risks = [] } of daemons) {
     if (flags === undefined) continue;
-    const open = openDoors(kind, flags, isReadable === true, risks);
+    const open = riskLines(kind, flags, isReadable === true, risks);
     const key = open.join("\n");
-    const others = kind === "agent" ? told.get(key) : undefined;
+    const others = kind === "agent" ? namesByRisks.get(key) : undefined;
     if (others) others.push(name);
-    else told.set(kind === "agent" ? key : `${name}\n${key}`, [name]);
+    else namesByRisks.set(kind === "agent" ? key : `${name}\n${key}`, [name]);
   }
-  for (const [key, names] of told) {
+  for (const [key, names] of namesByRisks) {
     const open = key.split("\n").filter((line) => line.startsWith("  "));
     if (open.length > 0) lines.push(headOf(names), ...open, "");
   }
-  const hasOpenDoors = lines.length > 0;
-  const answering = daemons.filter(({ flags }) => flags !== undefined);
-  const text = hasOpenDoors
+  const hasRisks = lines.length > 0;
+  const responding = daemons.filter(({ flags }) => flags !== undefined);
+  const text = hasRisks
     ? `An unauthenticated client that can reach these daemons can do the following:\n\n${lines.join("\n")}\n${howText}${unknown && "\n"}`
-    : `Authentication is enabled on: ${countOf(answering)}.\n`;
-  return { text: text + unknown, hasOpenDoors };
+    : `Authentication is enabled on: ${countOf(responding)}.\n`;
+  return { text: text + unknown, hasRisks };
 }
 
 const howText = `The --authenticate_… flags need a credentials file, and Marathon's --http_credentials takes NAME:PASSWORD. See docs/operations/security.md for an example.\n`;
 
-function openDoors(
+function riskLines(
   kind: Checked["kind"],
   flags: Readonly<Record<string, string>>,
   isReadable: boolean,
@@ -75,11 +78,11 @@ function openDoors(
 }
 
 /** How many daemons are listed by name. The rest are counted. */
-const mostNamed = 3;
+const maxNamed = 3;
 
 export function headOf(names: readonly string[]): string {
-  const named = names.slice(0, mostNamed).join(", ");
-  return names.length > mostNamed ? `${named} and ${names.length - mostNamed} more` : named;
+  const named = names.slice(0, maxNamed).join(", ");
+  return names.length > maxNamed ? `${named} and ${names.length - maxNamed} more` : named;
 }
 
 function countOf(daemons: readonly Checked[]): string {

@@ -4,22 +4,23 @@ import type { master } from "@mesolite/wire";
 import { accessErrorText, masterAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 
-/** More names than that help nobody. */
-const mostNamed = 10;
+/** Maximum number of agents listed in an error message. */
+const maxNamed = 10;
 
 /**
- * The agent that is called so: by its id, the end of it (S3), its host, or host:port. One that is out of reach is in no list: for it only its whole id will do.
- * @throws CommandError where none is, or several are
+ * Finds an agent by ID, ID suffix (S3), host name or host:port. An unreachable agent is not listed by the master, so only its
+ * full ID matches.
+ * @throws CommandError unless exactly one agent matches
  */
 export async function findAgent(url: string, name: string): Promise<Agent> {
   const agents = await agentsOf(url);
-  const found = agents.filter((agent) => isCalled(agent, name));
+  const found = agents.filter((agent) => matchesName(agent, name));
   const [first] = found;
   if (first && found.length === 1) return first;
   if (/^[0-9a-f-]{36}-S\d+$/.test(name)) return { id: name, hostname: `agent ${name}` };
   const list = (some: readonly Agent[]): string => {
-    const names = some.slice(0, mostNamed).map(({ id, hostname, port }) => `  ${hostname}:${port ?? 5051}  ${id}`);
-    return [...names, ...(some.length > mostNamed ? [`  and ${some.length - mostNamed} more`] : [])].join("\n");
+    const names = some.slice(0, maxNamed).map(({ id, hostname, port }) => `  ${hostname}:${port ?? 5051}  ${id}`);
+    return [...names, ...(some.length > maxNamed ? [`  and ${some.length - maxNamed} more`] : [])].join("\n");
   };
   if (found.length > 1)
     throw new CommandError(`${found.length} agents match ${name}. Specify one by its ID or HOST:PORT:\n${list(found)}`);
@@ -27,19 +28,19 @@ export async function findAgent(url: string, name: string): Promise<Agent> {
   throw new CommandError(`Agent ${name} not found at ${displayUrl(url)}. Registered agents:\n${list(agents)}`);
 }
 
-/** An agent as it is now; undefined while it is out of reach, or gone. */
-export async function lookAt(url: string, id: string): Promise<Agent | undefined> {
+/** Returns the current state of an agent, or undefined if it is unreachable or gone. */
+export async function getAgent(url: string, id: string): Promise<Agent | undefined> {
   return (await agentsOf(url, id)).find((agent) => agent.id === id);
 }
 
 async function agentsOf(url: string, id?: string): Promise<readonly Agent[]> {
-  const answer = await optional(masterAt(url).agents({ id }));
-  if (answer === undefined)
+  const response = await optional(masterAt(url).agents({ id }));
+  if (response === undefined)
     throw new CommandError(`${displayUrl(url)} is not a Mesos master. Set the address with --master http://HOST:PORT`);
-  return [...answer.slaves, ...(answer.recovered_slaves ?? [])];
+  return [...response.slaves, ...(response.recovered_slaves ?? [])];
 }
 
-function isCalled({ id, hostname, port }: Agent, name: string): boolean {
+function matchesName({ id, hostname, port }: Agent, name: string): boolean {
   return (
     id === name || (/^S\d+$/.test(name) && id.endsWith(`-${name}`)) || [hostname, `${hostname}:${port ?? 5051}`].includes(name)
   );

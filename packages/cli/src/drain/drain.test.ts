@@ -30,9 +30,9 @@ afterEach(() => {
 type State = Partial<Agent> | undefined;
 
 /**
- * A master with two agents.
- * @param looks what the first one is like at each look; as the last says from then on
- * @param refuse why it does not do the nth call, counted from 1
+ * Starts a mock master with two agents.
+ * @param looks the state of the first agent at each poll; the last entry repeats
+ * @param refuse returns the reason to reject the nth call, counted from 1
  */
 async function masterWith(looks: readonly State[], refuse: (nth: number) => string | undefined = () => undefined) {
   const calls: master.Call[] = [];
@@ -55,7 +55,7 @@ async function masterWith(looks: readonly State[], refuse: (nth: number) => stri
 const draining = { deactivated: true, drain_info: { state: "DRAINING" } };
 const drained = { deactivated: true, drain_info: { state: "DRAINED" } };
 
-test("a drain says what it waits for, and ends when the agent is empty", async () => {
+test("drain prints what it is waiting for, and exits when the agent is empty", async () => {
   const { calls, addresses } = await masterWith([{}, draining, drained]);
   await drain("node-a", { ...addresses, grace: "1.5mins" });
   expect(calls).toEqual([
@@ -71,7 +71,7 @@ test("a drain says what it waits for, and ends when the agent is empty", async (
   ]);
 });
 
-test("one that is to be gone is done with when the master does not know it any more", async () => {
+test("with --gone, drain exits when the master no longer knows the agent", async () => {
   const { addresses } = await masterWith([{}, undefined], (nth) => (nth > 2 ? "Unknown agent" : undefined));
   await drain("S0", { ...addresses, gone: true });
   expect(lines.slice(1)).toEqual([
@@ -80,18 +80,18 @@ test("one that is to be gone is done with when the master does not know it any m
   ]);
 });
 
-test("what the master says against it is passed on", async () => {
+test("prints the master's reason for rejecting a drain", async () => {
   const { addresses } = await masterWith([{}], () => "Agent is not capable of draining");
   await expect(drain("node-a", addresses)).rejects.toThrow("Cannot drain node-a: Agent is not capable of draining");
 });
 
-test("who is active, and away, gets tasks when it is back", async () => {
+test("undrain reports that a disconnected agent accepts tasks when it reconnects", async () => {
   const { addresses } = await masterWith([{ deactivated: false, active: false }]);
   await undrain("node-a", addresses);
   expect(lines).toEqual(["node-a is disconnected; it will accept tasks when it reconnects\n"]);
 });
 
-test("who is drained already is active again; who is active needs nothing", async () => {
+test("undrain reactivates a drained agent and leaves an active agent unchanged", async () => {
   const { calls, addresses } = await masterWith([draining, drained]);
   await undrain(id, addresses);
   await undrain("node-b:5051", addresses);
@@ -100,7 +100,7 @@ test("who is drained already is active again; who is active needs nothing", asyn
   expect(lines.at(-1)).toBe("node-b is already active\n");
 });
 
-test("a name that nobody has, or a grace that is none, is named", async () => {
+test("reports an unknown agent and an invalid grace period", async () => {
   const { calls, addresses } = await masterWith([{}]);
   await expect(drain("node-x", addresses)).rejects.toThrow(/Agent node-x not found.*\n.*node-a:5051/);
   await expect(drain("node-a", { ...addresses, grace: "soon" })).rejects.toThrow(/--grace: expected a duration/);

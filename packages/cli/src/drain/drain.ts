@@ -6,7 +6,7 @@ import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import { print } from "../terminal/print.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { CommandError } from "../report.ts";
-import { findAgent, lookAt, operate } from "./agents.ts";
+import { findAgent, getAgent, operate } from "./agents.ts";
 import { waitingText } from "./waiting-text.ts";
 
 export interface DrainOptions extends Addresses {
@@ -14,13 +14,13 @@ export interface DrainOptions extends Addresses {
   readonly gone?: true;
 }
 
-/** How often the master is asked about the agent. */
-const lookMs = 1_000;
+/** Interval for polling the agent's state from the master. */
+const pollIntervalMs = 1_000;
 
-/** How often at most for the tasks, whose list may be long: it takes no more than a tenth of the time. */
-const tasksMs = 2_000;
+/** Minimum interval for polling the tasks. The list can be long, so polling also takes at most a tenth of the time. */
+const minTaskPollIntervalMs = 2_000;
 
-/** Ends when the agent is empty. Whoever stops waiting does not stop the drain. */
+/** Drains an agent and waits until it is empty. Interrupting the wait does not cancel the drain. */
 export async function drain(name: string, { grace, gone, ...addresses }: DrainOptions): Promise<void> {
   const { master: url } = addresses;
   const max_grace_period = grace === undefined ? undefined : graceOf(grace);
@@ -42,7 +42,7 @@ export async function drain(name: string, { grace, gone, ...addresses }: DrainOp
   );
 }
 
-/** A drain that is under way can't be taken back: it is waited for. */
+/** Reactivates an agent. A drain in progress cannot be cancelled, so this first waits for it to finish. */
 export async function undrain(name: string, addresses: Addresses): Promise<void> {
   const { master: url } = addresses;
   const agent = await findAgent(url, name);
@@ -59,7 +59,10 @@ export async function undrain(name: string, addresses: Addresses): Promise<void>
   await print(`${agent.hostname} is active again\n`);
 }
 
-/** As the protocol wants it. @throws CommandError */
+/**
+ * Converts a duration to the protocol's format.
+ * @throws CommandError
+ */
 function graceOf(text: string): { readonly seconds: number; readonly nanos: number } {
   const parsed = typedDurationMs(text);
   if (!parsed.ok) throw new CommandError(`--grace: ${parsed.error}`);
@@ -68,27 +71,27 @@ function graceOf(text: string): { readonly seconds: number; readonly nanos: numb
   return { seconds, nanos: Math.round((parsed.value - seconds * 1000) * 1e6) };
 }
 
-/** @param isStillKnown asked about an agent that is in no list: it is out of reach, or gone */
+/** @param isStillKnown called if the master does not list the agent, to distinguish an unreachable agent from a removed one */
 async function untilDrained(agent: Agent, addresses: Addresses, isStillKnown: () => Promise<boolean>): Promise<void> {
-  let [told, tasksAtMs] = ["", 0];
-  const say = async (text: string): Promise<void> => {
-    if (text !== told) await print(`  ${text}\n`);
-    told = text;
+  let [lastText, tasksAtMs] = ["", 0];
+  const printIfChanged = async (text: string): Promise<void> => {
+    if (text !== lastText) await print(`  ${text}\n`);
+    lastText = text;
   };
   for (;;) {
-    const now = await lookAt(addresses.master, agent.id);
+    const now = await getAgent(addresses.master, agent.id);
     if (now?.drain_info?.state === "DRAINED") return;
     if (!now) {
       if (!(await isStillKnown())) return;
-      await say("the agent is unreachable; its tasks will be stopped when it reconnects");
+      await printIfChanged("the agent is unreachable; its tasks will be stopped when it reconnects");
     } else if (!now.drain_info && now.deactivated !== undefined) {
       throw new CommandError(`${agent.hostname} is no longer draining: another client reactivated it`);
     } else if (Date.now() >= tasksAtMs) {
       const startedAtMs = Date.now();
       const { tasks } = await clusterTasks(addresses);
-      tasksAtMs = startedAtMs + Math.max(tasksMs, 10 * (Date.now() - startedAtMs));
-      await say(waitingText(tasks.filter(({ agentId }) => agentId === agent.id)));
+      tasksAtMs = startedAtMs + Math.max(minTaskPollIntervalMs, 10 * (Date.now() - startedAtMs));
+      await printIfChanged(waitingText(tasks.filter(({ agentId }) => agentId === agent.id)));
     }
-    await sleep(lookMs);
+    await sleep(pollIntervalMs);
   }
 }

@@ -4,9 +4,8 @@ import { endWithReader } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { exec, type ExecOptions } from "./exec.ts";
 
-/** Adds `exec`. */
 export function addExecCommand(program: Command): void {
-  program.enablePositionalOptions(); // What follows the task's name is the command's, options too.
+  program.enablePositionalOptions(); // Everything after the task name belongs to the command, including options.
   const command = program
     .command("exec")
     .passThroughOptions()
@@ -29,8 +28,8 @@ Examples
   mesolite exec web -- cat /etc/hosts
   mesolite exec -i db -- sh -c 'cat > dump.sql' < dump.sql`,
     )
-    .action((task: string, words: readonly string[], options: ExecOptions & Addresses) => {
+    .action((task: string, argv: readonly string[], options: ExecOptions & Addresses) => {
       endWithReader();
-      return report(() => exec(task, words[0] === "--" ? words.slice(1) : words, options));
+      return report(() => exec(task, argv[0] === "--" ? argv.slice(1) : argv, options));
     });
 }

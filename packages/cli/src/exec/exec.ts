@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { openRemoteSession, type RemoteSession, type SessionProblem } from "@mesolite/net";
 import type { Addresses } from "../cluster/addresses.ts";
-import { aloneContainers } from "../cluster/standalone-containers.ts";
+import { standaloneContainers } from "../cluster/standalone-containers.ts";
 import { unauthenticatedText } from "../cluster/request.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import { agentUrl } from "../cluster/credentials.ts";
@@ -17,16 +17,19 @@ export interface ExecOptions extends Addresses {
   readonly tty?: true;
 }
 
-/** `mesolite exec`: ends the program with the command's exit status. @throws CommandError */
-export async function exec(name: string, words: readonly string[], options: ExecOptions): Promise<void> {
-  const [value] = words;
+/**
+ * Runs `mesolite exec`, and exits with the command's exit status.
+ * @throws CommandError
+ */
+export async function exec(name: string, argv: readonly string[], options: ExecOptions): Promise<void> {
+  const [value] = argv;
   if (value === undefined) throw new CommandError(`Specify a command. To open a shell: mesolite exec -it ${name} -- sh`);
   if (options.tty && options.interactive && !process.stdin.isTTY)
     throw new CommandError("-t requires standard input to be a terminal. Use -i without -t");
   const { tasks, problem, hidden } = await clusterTasks(options);
-  // Agents are asked only where nobody else knows the name: it may be a container that stands alone.
+  // Query the agents only if no task matches the name, which may then be a standalone container.
   const isTask = problem !== undefined || targetOf(tasks, name) !== undefined;
-  const task = runningTask(isTask ? tasks : (await aloneContainers(options)).tasks, name);
+  const task = runningTask(isTask ? tasks : (await standaloneContainers(options)).tasks, name);
   if (typeof task === "string") throw new CommandError(hidden === undefined ? task : `${task}. ${hidden}`);
   const { container, agentAddress } = task;
   if (!container || agentAddress === undefined)
@@ -36,14 +39,14 @@ export async function exec(name: string, words: readonly string[], options: Exec
     command: {
       shell: false,
       value,
-      arguments: words,
+      arguments: argv,
       ...(options.tty && { environment: { variables: [{ name: "TERM", value: TERM }] } }),
     },
     terminal: options.tty && windowSize(),
   });
   if (!opened.ok) throw new CommandError(problemText(task, agentAddress, opened.error));
-  const status = await talk(opened.value, options, agentAddress);
-  process.exit(status); // Whoever types is not waited for.
+  const status = await relay(opened.value, options, agentAddress);
+  process.exit(status); // Exit without waiting for stdin to close.
 }
 
 function windowSize(): { readonly rows: number; readonly columns: number } {
@@ -51,15 +54,19 @@ function windowSize(): { readonly rows: number; readonly columns: number } {
   return isTTY ? { rows, columns } : { rows: 0, columns: 0 };
 }
 
-/** @returns the command's exit status. @throws CommandError when the connection breaks before it ends */
-async function talk(session: RemoteSession, { interactive, tty }: ExecOptions, agentAddress: string): Promise<number> {
+/**
+ * Relays the session's input and output.
+ * @returns the command's exit status
+ * @throws CommandError if the connection is lost before the command exits
+ */
+async function relay(session: RemoteSession, { interactive, tty }: ExecOptions, agentAddress: string): Promise<number> {
   const { stdin, stdout } = process;
   const isRaw = interactive === true && tty === true;
   const resize = (): void => session.resize(windowSize());
-  if (isRaw) giveKeysAway();
+  if (isRaw) enterRawMode();
   if (tty) stdout.on("resize", resize);
   try {
-    if (interactive) void passOn(session);
+    if (interactive) void forwardInput(session);
     else session.endInput();
     for await (const { stream, bytes } of session.output) await print(bytes, process[stream]);
   } catch (error) {
@@ -75,14 +82,15 @@ async function talk(session: RemoteSession, { interactive, tty }: ExecOptions, a
   return status;
 }
 
-/** Keys, Ctrl-C too, are for the command's terminal, which also echoes them. */
-function giveKeysAway(): void {
+/** Passes all keys, including Ctrl-C, to the remote terminal, which also echoes them. */
+function enterRawMode(): void {
   process.stdin.setRawMode(true);
-  // Node leaves it to the terminal to begin a line anew at each line feed, which moves editors' cursors. `setRawMode(false)` undoes both.
+  // Node's raw mode still adds a carriage return to each line feed, which misplaces the cursor in editors. `setRawMode(false)`
+  // undoes both settings.
   spawnSync("stty", ["-opost"], { stdio: ["inherit", "ignore", "ignore"] });
 }
 
-async function passOn(session: RemoteSession): Promise<void> {
+async function forwardInput(session: RemoteSession): Promise<void> {
   for await (const chunk of process.stdin) await session.write(chunk as Buffer);
   session.endInput();
 }

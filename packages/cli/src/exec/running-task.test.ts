@@ -23,7 +23,7 @@ const tasks = [
   of("b", "/bad", "failed"),
 ];
 
-test("the running task of an app is meant, whatever ran there before", () => {
+test("selects the running task of an app and ignores its earlier tasks", () => {
   expect(runningTask(tasks, "single")).toMatchObject({ id: "one" });
   expect(runningTask(tasks, "a2")).toMatchObject({ id: "a2" });
 });
@@ -32,6 +32,6 @@ test.each([
   ["web", "/web has 2 running tasks. Specify one of them:\n  a1  on host-of-a1\n  a2  on host-of-a2"],
   ["b", "b is not running: its state is failed"],
   ["none", 'Task none not found. Run "mesolite ps" to list tasks'],
-])("%s: %s", (name, sentence) => {
-  expect(runningTask(tasks, name)).toBe(sentence);
+])("%s: %s", (name, message) => {
+  expect(runningTask(tasks, name)).toBe(message);
 });

@@ -1,10 +1,10 @@
 import { shortId, type Task } from "../cluster/task.ts";
 import { presentTasks, targetOf } from "../logs/find-tasks.ts";
 
-/** More do not help to choose. */
+/** Maximum number of tasks listed in an error message. */
 const maxNamed = 10;
 
-/** The one running task that somebody means by a name, or a sentence that says why there is none, or between what to choose. */
+/** Returns the single running task that matches a name, or an error message if none or several match. */
 export function runningTask(tasks: readonly Task[], name: string): Task | string {
   const target = targetOf(tasks, name);
   if (target === undefined) return `Task ${name} not found. Run "mesolite ps" to list tasks`;

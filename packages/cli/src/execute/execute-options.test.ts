@@ -14,7 +14,7 @@ function readFile(path: string): string {
   return text;
 }
 
-/** The error, as the user reads it, or the options. */
+/** Returns the options, or the error message as the user sees it. */
 function parse(argv: readonly string[], user: string | undefined = "u"): string | ExecuteOptions {
   const parsed = parseStoutFlags({
     program: "mesos-execute",
@@ -31,7 +31,7 @@ function parse(argv: readonly string[], user: string | undefined = "u"): string 
 
 const named = ["--name=x", "--command=echo hi"];
 
-describe("refused in one sentence that names the flag", () => {
+describe("rejects with an error message that names the flag", () => {
   test.each<[readonly string[], RegExp]>([
     [[], /^--name is missing/],
     [["--name=x"], /^--command is missing/],
@@ -82,7 +82,7 @@ describe("refused in one sentence that names the flag", () => {
   });
 });
 
-test("a token says who the framework is, and comes before a password", () => {
+test("a token sets the framework's principal and overrides a password", () => {
   const token = "eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiJhbm4ifQ.x"; // {"sub":"ann"}
   expect(parse([...named, `--token=${token}`, "--principal=bob", "--secret=s"])).toMatchObject({
     token,
@@ -92,7 +92,7 @@ test("a token says who the framework is, and comes before a password", () => {
   expect(parse([...named, "--token=s3cret"])).toMatch(/^--token: the token contains no principal/);
 });
 
-test("the plain task", () => {
+test("a plain task", () => {
   expect(parse([...named, `--env={"A": "1"}`, "--kill_after=2secs", "--content_type=json"])).toMatchObject({
     contentKind: "json",
     killAfterMs: 2_000,
@@ -132,7 +132,7 @@ test("role, capabilities and partitions", () => {
 });
 
 test.each(["--task=/task.json", "--task=file:///task.json", `--task=${files["/task.json"]}`])(
-  "%s is a whole task; old roles become reservations",
+  "%s defines a complete task, and legacy roles become reservations",
   (flag) => {
     expect(parse([flag])).toMatchObject({
       task: {

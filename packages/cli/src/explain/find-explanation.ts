@@ -1,7 +1,7 @@
 import type { Explanation, OfferExplanation } from "@mesolite/api";
 import { displayUrl as shown } from "@mesolite/net";
 import type { Addresses } from "../cluster/addresses.ts";
-import { aloneContainers } from "../cluster/standalone-containers.ts";
+import { standaloneContainers } from "../cluster/standalone-containers.ts";
 import { attempt, marathonAt, masterAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 
@@ -36,7 +36,7 @@ export async function findExplanation(name: string, { marathon, master }: Addres
   if (found !== undefined) return { kind: "frameworks", explanation: found };
   const [refusal] = hidden;
   if (refusal !== undefined) throw new CommandError(refusal);
-  const [alone] = (await aloneContainers({ master })).tasks.filter(({ id }) => id === name);
+  const [alone] = (await standaloneContainers({ master })).tasks.filter(({ id }) => id === name);
   if (alone)
     throw new CommandError(
       `${name} is a standalone container on ${alone.host}: it does not need offers and is not restarted. Run "mesolite ps --standalone" to list standalone containers`,

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { aloneContainers } from "../cluster/standalone-containers.ts";
+import { standaloneContainers } from "../cluster/standalone-containers.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import { marathonTasks, ofPresentApps, withMarathon } from "../cluster/marathon-tasks.ts";
 import { endWithReader, print, writeErr } from "../terminal/print.ts";
@@ -39,7 +39,7 @@ async function ps(name: string | undefined, { json, all, standalone, ...addresse
   const [{ tasks: known, problem, hidden }, marathon, alone] = await Promise.all([
     clusterTasks(addresses),
     marathonTasks(addresses, 2_000),
-    standalone && aloneContainers(addresses),
+    standalone && standaloneContainers(addresses),
   ]);
   if (alone && alone.silent.length > 0) writeErr(`These agents did not respond: ${alone.silent.join(", ")}\n`);
   if (problem !== undefined) writeErr(`${problem}\nShowing only Marathon's tasks.\n`);

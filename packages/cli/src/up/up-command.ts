@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { services } from "@mesolite/cluster/services";
 import { defaultUpOptions, maxUpAgents, portOptionOf, startAllInOne, type UpOptions, type UpPorts } from "@mesolite/cluster/up";
 import { InvalidArgumentError, Option, type Command } from "commander";
-import { outliveHangup, outliveOutput } from "../daemon/outlive-output.ts";
+import { ignoreHangup, ignoreOutputErrors } from "../daemon/outlive-output.ts";
 import { showProcessName } from "../daemon/program-name.ts";
 import { report } from "../report.ts";
 import { farewell, welcome } from "./messages.ts";
@@ -82,8 +82,8 @@ function wholeNumber(min: number, max: number): (text: string) => number {
 const lastMomentMs = 1_000;
 
 async function runUp(options: UpOptions): Promise<void> {
-  outliveOutput();
-  outliveHangup((line) => writeErr(`  ${line}\n`));
+  ignoreOutputErrors();
+  ignoreHangup((line) => writeErr(`  ${line}\n`));
   showProcessName("mesolite");
   process.on("SIGUSR1", () => {}); // Unless somebody listens, Node opens its debugger to every user of the machine.
   const signal = new Promise<"SIGINT" | "SIGTERM">((resolve) => {
