@@ -8,8 +8,8 @@ import { retryKills } from "./instances/kill-service.ts";
 import { checkOverdue, checkScale, checkUnreachable, overdueInitialDelayMs } from "./instances/periodic-checks.ts";
 import { reconcile } from "./instances/reconcile.ts";
 import { decommission, expungeInstance, retire } from "./instances/update-instance.ts";
-import { onAgenda, onClockSet, wakeForAgenda } from "./jobs/agenda.ts";
-import { onRunStartDue, watchStart } from "./jobs/start-run.ts";
+import { onCronTimer, onClockSet, setCronTimer } from "./jobs/agenda.ts";
+import { onRunStartDue, setStartDeadline } from "./jobs/start-run.ts";
 import { onBackoffEnded } from "./launch-queue/delay-launches.ts";
 import { refreshLaunchTokens } from "./launch-queue/launch-tokens.ts";
 import { onReviveTimer } from "./launch-queue/revive.ts";
@@ -103,9 +103,9 @@ function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void
   resumeDeployments(turn);
   for (const active of state.jobs.runs.all()) {
     turn.touchedApps.add(active.spec.id);
-    watchStart(turn, active);
+    setStartDeadline(turn, active);
   }
-  wakeForAgenda(turn);
+  setCronTimer(turn);
   turn.persist(storeKeys.root, state.root.version);
   turn.persist(storeKeys.healthRecordedAfter, state.healthRecordedAfter);
   setTimer(turn, "scale-check", nowMs + config.scaleAppsInitialDelayMs, { kind: "scaleCheck" });
@@ -163,7 +163,7 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
     case "launchTokens":
       return refreshLaunchTokens(turn);
     case "agenda":
-      return onAgenda(turn);
+      return onCronTimer(turn);
     case "runStartDue":
       return onRunStartDue(turn, timer.specId);
     case "healthCheck":

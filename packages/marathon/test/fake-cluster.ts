@@ -12,7 +12,7 @@ import type {
   MarathonEvent,
   ProbeEffect,
   ProbeResult,
-  Prospects,
+  AvailableCapacity,
   ReplyEffect,
   SecretSeal,
 } from "../src/index.ts";
@@ -323,7 +323,7 @@ export class FakeCluster {
   }
 
   /** What the master says that it could offer. */
-  prospects(role: string): Prospects {
+  prospects(role: string): AvailableCapacity {
     const agents = this.agents
       .filter(({ id }) => !this.away.has(id))
       .map((agent) => ({

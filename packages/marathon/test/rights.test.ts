@@ -2,7 +2,7 @@
 import { parseAcls } from "@mesolite/http-api";
 import { describe, expect, it } from "vitest";
 import { routes } from "../src/api/routes.ts";
-import { forbiddenFile, seesStatistics } from "../src/rights/agent-files.ts";
+import { forbiddenFile, canViewStatistics } from "../src/rights/agent-files.ts";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
 import type { HttpAnswer, Json } from "./http-answer.ts";
@@ -222,7 +222,7 @@ it("of agents, files and use of tasks are shown to who may see their apps", () =
   expect(look(`${dir("ops_db.instance-1._app.1")}${mine}`)).toBe(message("view_apps of '/ops/db'").message);
   for (const paths of [[], [mine, mine], ["/slave/log"], [dir("eng_web.instance-1._app.1", "other")], [`${mine}/../../../x`]])
     expect(look(...paths)).toMatch(/^With --acls, Marathon gives access only/);
-  const sees = seesStatistics(state, { principal: "ann" });
+  const sees = canViewStatistics(state, { principal: "ann" });
   expect([
     sees(id, "eng_web.instance-1._app.1"),
     sees(id, "ops_db.instance-1._app.1"),

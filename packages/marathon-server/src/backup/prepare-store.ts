@@ -1,5 +1,5 @@
 import { type Put, type Store, StoreError } from "@mesolite/coordination";
-import { errandIn, restoredStore, storeKeys } from "@mesolite/marathon";
+import { pendingBackupIn, restoredStore, storeKeys } from "@mesolite/marathon";
 import type { Log } from "@mesolite/runtime";
 import { readBackup, writeBackup } from "./backup-file.ts";
 
@@ -33,7 +33,7 @@ export async function prepareStore(store: Store, { location, build, log }: Ready
     if (isNew && (found.size === 0 || (await backUp(location))))
       puts.push({ key: storeKeys.build, value: new TextEncoder().encode(own) });
   }
-  const errand = errandIn(found);
+  const errand = pendingBackupIn(found);
   const isSafe = errand?.backup === undefined || (await backUp(errand.backup));
   const restored = errand?.restore !== undefined && isSafe ? await restoredFrom(errand.restore, log) : undefined;
   if (restored) puts.push(...replacing(found, restoredStore(found, restored, Date.now())));

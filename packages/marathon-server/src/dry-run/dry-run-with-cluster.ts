@@ -1,12 +1,12 @@
 import type { MasterProblem } from "@mesolite/api";
 import { fetchText, clusterUrl } from "@mesolite/net";
-import type { Answer, DryRun, MarathonState, Prospects, WithoutProblem } from "@mesolite/marathon";
+import type { Answer, DryRun, MarathonState, AvailableCapacity, WithoutProblem } from "@mesolite/marathon";
 import { Offer } from "@mesolite/wire";
 import { inSlices } from "../in-slices.ts";
 
 /** What is read of the master's GET /prospects. */
-interface Page extends Omit<Prospects, "role" | "agents"> {
-  readonly agents: readonly { readonly offer: unknown; readonly total: Prospects["agents"][number]["total"] }[];
+interface Page extends Omit<AvailableCapacity, "role" | "agents"> {
+  readonly agents: readonly { readonly offer: unknown; readonly total: AvailableCapacity["agents"][number]["total"] }[];
   readonly isPaused: boolean;
   readonly next?: number;
 }
@@ -50,7 +50,7 @@ class MasterRequestError extends Error {
   }
 }
 
-type Told = Prospects & { readonly isWhole: boolean };
+type Told = AvailableCapacity & { readonly isWhole: boolean };
 
 interface Door {
   readonly url: string;
@@ -58,8 +58,8 @@ interface Door {
 }
 
 async function prospectsOf(door: Door, frameworkId: string, role: string, pages: number): Promise<Told> {
-  const agents: Prospects["agents"][number][] = [];
-  const excluded = new Map<string, Prospects["excluded"][number]>();
+  const agents: AvailableCapacity["agents"][number][] = [];
+  const excluded = new Map<string, AvailableCapacity["excluded"][number]>();
   for (let from = 0, count = 1; ; count++) {
     const page = await pageOf(door, new URLSearchParams({ framework_id: frameworkId, role, from: String(from) }));
     for (const { offer, total } of page.agents) agents.push({ offer: Offer.fromJson(offer), total });

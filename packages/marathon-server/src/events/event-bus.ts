@@ -1,4 +1,4 @@
-import { eventJson, jobEventTypes, type PublishedEvent, type Sees } from "@mesolite/marathon";
+import { eventJson, jobEventTypes, type PublishedEvent, type CanView } from "@mesolite/marathon";
 import { type EventStream, type HttpRequest, openEventStream, sseFrame, sseHeartbeat } from "@mesolite/net";
 import { type RecentEvent, RecentEvents } from "./recent-events.ts";
 
@@ -16,7 +16,7 @@ interface Subscriber {
   readonly stream: EventStream;
   /** Wanted event types; when empty, those of Marathon. */
   readonly types: ReadonlySet<string>;
-  readonly sees: Sees;
+  readonly sees: CanView;
 }
 
 /** The subscribers of GET /v2/events. Each event is put into its frame once, whoever listens. */
@@ -34,7 +34,7 @@ export class EventBus {
    * Somebody who was here before names the last event that he saw, as browsers do by themselves, and is sent what he missed.
    * @param sees whether the subscriber may see an app: it hears of what is about such alone
    */
-  attach(request: HttpRequest, headers: Readonly<Record<string, string>>, sees: Sees): void {
+  attach(request: HttpRequest, headers: Readonly<Record<string, string>>, sees: CanView): void {
     const { maxWaitingFrames, onAttached, onDetached } = this.#options;
     const stream = openEventStream(request.response, {
       contentType: "text/event-stream",

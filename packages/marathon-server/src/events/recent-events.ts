@@ -1,4 +1,4 @@
-import { eventJson, type PublishedEvent, type Sees } from "@mesolite/marathon";
+import { eventJson, type PublishedEvent, type CanView } from "@mesolite/marathon";
 
 /** Enough for a night of a quiet cluster, or the last minutes of a busy one. */
 const mostEvents = 1000;
@@ -44,7 +44,7 @@ export class RecentEvents {
   }
 
   /** A JSON array, the oldest first, of those about apps that somebody may see. */
-  toJson(sees: Sees): string {
+  toJson(sees: CanView): string {
     const seen = this.#events.filter(({ event }) => event.about.every(sees));
     return `[${seen.map(({ event }) => eventJson(event)).join(",")}]`;
   }

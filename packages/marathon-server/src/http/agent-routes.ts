@@ -1,11 +1,11 @@
 import { agentFilesProxy, UnknownAgentError } from "@mesolite/service";
-import { forbiddenFile, type MarathonState, seesStatistics, type Visitor } from "@mesolite/marathon";
+import { forbiddenFile, type MarathonState, canViewStatistics, type Caller } from "@mesolite/marathon";
 import { fetchText, type Handler, HttpError, type HttpRequest, jsonAnswer } from "@mesolite/net";
 import { errorAnswer } from "./error-answer.ts";
 
 export interface AgentDoorParts {
   readonly state: () => MarathonState;
-  readonly visitor: (request: HttpRequest) => Visitor;
+  readonly visitor: (request: HttpRequest) => Caller;
   readonly agentAddress: (agentId: string) => Promise<string | undefined>;
   /** What agents are shown instead of who asks; absent: what he brings himself. */
   readonly own: { readonly authorization: string | undefined } | undefined;
@@ -29,7 +29,7 @@ export function agentDoors({ state, visitor, agentAddress, own }: AgentDoorParts
       const { authorization } = own ?? request.headers;
       const { status, text } = await fetchText(`http://${address}/monitor/statistics`, { authorization });
       if (status !== 200) throw new HttpError(502, `The agent at ${address} responded with ${status}: ${text.slice(0, 200)}`);
-      const sees = seesStatistics(state(), visitor(request));
+      const sees = canViewStatistics(state(), visitor(request));
       const all = JSON.parse(text) as readonly { readonly framework_id: string; readonly executor_id: string }[];
       return jsonAnswer(all.filter(({ framework_id, executor_id }) => sees(framework_id, executor_id)));
     },

@@ -7,9 +7,9 @@ import {
   type MarathonAction,
   type MarathonEvent,
   type MarathonState,
-  type Sees,
+  type CanView,
   viewOf,
-  type Visitor,
+  type Caller,
 } from "@mesolite/marathon";
 import { type Answer, createHttpApp, type Handler, type HttpRequest, originGuard, rejectCrossOrigin, taken } from "@mesolite/net";
 import { decodePath, type HttpAuthenticator, type PendingReplies } from "@mesolite/service";
@@ -51,7 +51,7 @@ export interface MarathonHttpParts {
 export function marathonHttp(parts: MarathonHttpParts): RequestListener {
   const { options } = parts;
   const visitors: Visitors = new WeakMap();
-  const visitor = ({ raw }: HttpRequest): Visitor => visitors.get(raw) ?? {};
+  const visitor = ({ raw }: HttpRequest): Caller => visitors.get(raw) ?? {};
   const app = createHttpApp({
     errorPage,
     gzip: options.gzip,
@@ -90,7 +90,7 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     url: options.core.leaderUrl,
   });
   const withEvents =
-    (answer: (request: HttpRequest, sees: Sees) => Answer | typeof taken): Handler =>
+    (answer: (request: HttpRequest, sees: CanView) => Answer | typeof taken): Handler =>
     (request) =>
       refuse(request, "view_marathon", "events") ?? answer(request, viewOf(parts.state(), visitor(request)));
   const { authorization } = parts;
@@ -139,7 +139,7 @@ function redirectTo(location: string): Handler {
 async function answer(
   parts: MarathonHttpParts,
   request: HttpRequest,
-  { principal }: Visitor,
+  { principal }: Caller,
   openRequests: number,
 ): Promise<Answer> {
   const requestId = parts.newId();
@@ -185,7 +185,7 @@ function toAnswer({
   return type === undefined ? answer : { ...answer, contentType: type };
 }
 
-function subscribe(parts: MarathonHttpParts, request: HttpRequest, sees: Sees): Answer | typeof taken {
+function subscribe(parts: MarathonHttpParts, request: HttpRequest, sees: CanView): Answer | typeof taken {
   const accepts = request.headers.accept ?? "";
   if (!accepts.includes("text/event-stream")) return errorAnswer(405, "methodNotAllowed", "Method Not Allowed");
   const headers = { "X-Marathon-Leader": parts.options.core.leaderUrl, ...corsHeaders(parts.options, request.raw) };
@@ -194,7 +194,7 @@ function subscribe(parts: MarathonHttpParts, request: HttpRequest, sees: Sees): 
 }
 
 /** Who was let in, by request. */
-type Visitors = WeakMap<IncomingMessage, Visitor>;
+type Visitors = WeakMap<IncomingMessage, Caller>;
 
 function guardOf(
   { options, authenticator }: MarathonHttpParts,

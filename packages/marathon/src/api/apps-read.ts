@@ -1,5 +1,5 @@
 import type { AppList, AppResponse, AppWildcardResponse, TaskList, VersionList } from "@mesolite/api";
-import { viewOf, type Visitor } from "../rights/rights.ts";
+import { viewOf, type Caller } from "../rights/rights.ts";
 import { appToJson } from "../runspec/app/app-json.ts";
 import type { App } from "../runspec/app/app.ts";
 import { appAt, appsOf, isPod, podAt } from "../runspec/kinds.ts";
@@ -77,7 +77,7 @@ export const getApp: Read = (state, [path = ""], request, nowMs) => {
 };
 
 /** Returns the apps below a group that the caller may view. */
-export function appsBelow(state: MarathonState, group: string, caller: Visitor): readonly App[] {
+export function appsBelow(state: MarathonState, group: string, caller: Caller): readonly App[] {
   const canView = viewOf(state, caller);
   return appsOf(state.root).filter((app) => isWithin(app.id, group) && canView(app.id));
 }

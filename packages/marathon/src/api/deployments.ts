@@ -6,7 +6,7 @@ import { cancelDeployment } from "../deployments/run-deployments.ts";
 import { actionJson, affectedApps, affectedPods, type Deployment, isPaused, stepJson } from "../model/deployment.ts";
 import type { Forbidden } from "../refusal.ts";
 import { forbiddenMember, type Requester } from "../rights/conceal.ts";
-import { forbidden, type Sees, viewOf } from "../rights/rights.ts";
+import { forbidden, type CanView, viewOf } from "../rights/rights.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { deploymentStarted, flag, json, refusalResponse } from "./answers.ts";
@@ -36,7 +36,7 @@ export const listDeployments: Read = (state, _params, request) => {
 };
 
 /** Renders a deployment, omitting the apps that the caller may not view. */
-function deploymentJson(state: MarathonState, { plan, stepIndex }: Deployment, canView: Sees): DeploymentJson {
+function deploymentJson(state: MarathonState, { plan, stepIndex }: Deployment, canView: CanView): DeploymentJson {
   const steps = state.config.acls
     ? plan.steps.map(({ actions }) => ({ actions: actions.filter(({ app }) => canView(app)) }))
     : plan.steps;

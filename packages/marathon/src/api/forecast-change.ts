@@ -1,18 +1,18 @@
 import type { AppPlan, MasterProblem, Plan } from "@mesolite/api";
 import type { PreparedUpdate } from "../deployments/update-root.ts";
 import { capacityOf } from "../dry-run/agent-sizes.ts";
-import type { Prospects } from "../dry-run/available-capacity.ts";
-import { forecastOf } from "../dry-run/change-summary.ts";
+import type { AvailableCapacity } from "../dry-run/available-capacity.ts";
+import { summarizeChange } from "../dry-run/change-summary.ts";
 import { obstaclesOf } from "../dry-run/obstacles.ts";
-import type { Outcome } from "../dry-run/placement-result.ts";
-import { rehearse } from "../dry-run/simulate-deployment.ts";
-import type { Stage } from "../dry-run/simulated-cluster.ts";
+import type { PlacementResult } from "../dry-run/placement-result.ts";
+import { simulateDeployment } from "../dry-run/simulate-deployment.ts";
+import type { SimulatedCluster } from "../dry-run/simulated-cluster.ts";
 import { needsOf } from "../explain/diagnose.ts";
 import { explainPlacement } from "../explain/explain.ts";
 import { renderMasterProblem, type WithoutProblem } from "../explain/messages.ts";
 import type { Answer, ApiRequestEvent } from "../messages.ts";
 import { stepJson } from "../model/deployment.ts";
-import { type Sees, viewOf } from "../rights/rights.ts";
+import { type CanView, viewOf } from "../rights/rights.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Moment } from "../turn.ts";
@@ -28,7 +28,7 @@ export interface DryRun {
    */
   readonly roles: readonly string[];
   /** @param capacities the available capacity of each role, or the reason why it is unknown */
-  answer(capacities: readonly Prospects[] | WithoutProblem<MasterProblem>): Sliced<DryRunResponse>;
+  answer(capacities: readonly AvailableCapacity[] | WithoutProblem<MasterProblem>): Sliced<DryRunResponse>;
 }
 
 export interface DryRunResponse extends Answer {
@@ -75,12 +75,12 @@ function withFixedResponse(answer: Answer): DryRun {
 function* planResponse(
   now: Moment,
   update: PreparedUpdate,
-  capacities: readonly Prospects[] | WithoutProblem<MasterProblem>,
-  canView: Sees,
+  capacities: readonly AvailableCapacity[] | WithoutProblem<MasterProblem>,
+  canView: CanView,
 ): Sliced<DryRunResponse> {
-  const { steps, lockedBy, apps, groups } = yield* forecastOf(now, update);
+  const { steps, lockedBy, apps, groups } = yield* summarizeChange(now, update);
   const isKnown = !("code" in capacities);
-  const simulation = isKnown ? yield* rehearse(now, update.deployment.plan, capacities) : undefined;
+  const simulation = isKnown ? yield* simulateDeployment(now, update.deployment.plan, capacities) : undefined;
   const problem = isKnown ? (simulation?.stage.isExhausted ? exhausted : undefined) : capacities;
   const problemDetail = problem && renderMasterProblem(problem);
   const excluded = isKnown ? (capacities[0]?.excluded ?? []) : undefined;
@@ -110,7 +110,7 @@ function* planResponse(
 }
 
 /** An `onEveryAgent` app that matches no agent also needs an explanation. */
-function needsExplanation({ app, waiting, placed }: Outcome): boolean {
+function needsExplanation({ app, waiting, placed }: PlacementResult): boolean {
   return waiting > 0 || (app.onEveryAgent === true && placed.length === 0);
 }
 
@@ -119,12 +119,17 @@ const exhausted = { code: "searchLimitReached" } as const;
 /** The maximum number of apps that get an explanation. More would not help the reader. */
 const maxExplained = 20;
 
-function* outcomeJson(stage: Stage, outcome: Outcome, nowMs: number, isExplained: boolean): Sliced<Partial<AppPlan>> {
+function* outcomeJson(
+  cluster: SimulatedCluster,
+  outcome: PlacementResult,
+  nowMs: number,
+  isExplained: boolean,
+): Sliced<Partial<AppPlan>> {
   const { app, waiting } = outcome;
-  const placement = [...outcome.placement].map(([agentId, instances]) => ({ agentId, host: stage.hostOf(agentId), instances }));
+  const placement = [...outcome.placement].map(([agentId, instances]) => ({ agentId, host: cluster.hostOf(agentId), instances }));
   if (!isExplained) return { placement, waiting };
-  const diagnosis = { role: app.role, needs: needsOf(app), ...(yield* obstaclesOf(stage, outcome)) };
-  const { causes, agents, help } = explainPlacement(diagnosis, capacityOf(stage.sites, app), nowMs);
+  const diagnosis = { role: app.role, needs: needsOf(app), ...(yield* obstaclesOf(cluster, outcome)) };
+  const { causes, agents, help } = explainPlacement(diagnosis, capacityOf(cluster.sites, app), nowMs);
   return { placement, waiting, causes, agents: agents.slice(0, maxNearest), help };
 }
 

@@ -2,7 +2,7 @@ import type { AppList } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { rootAt } from "../deployments/old-root.ts";
 import type { Refusal } from "../refusal.ts";
-import { forbidden, seenOf, type Visitor } from "../rights/rights.ts";
+import { forbidden, visibleRoot, type Caller } from "../rights/rights.ts";
 import { appsOf } from "../runspec/kinds.ts";
 import { absoluteId, isWithin } from "../runspec/path-id.ts";
 import type { Root } from "../runspec/root.ts";
@@ -25,10 +25,10 @@ function visibleRootWith(
   state: MarathonState,
   root: Root | undefined,
   id: string,
-  caller: Visitor,
+  caller: Caller,
   version?: string,
 ): Result<Root, Refusal> {
-  const visible = root && seenOf(state, root, caller);
+  const visible = root && visibleRoot(state, root, caller);
   if (visible?.groups.has(id)) return ok(visible);
   const refusal = forbidden(state, caller, "view_apps", id);
   return err(refusal ?? { kind: "groupNotFound", id, ...(version === undefined ? {} : { version }) });

@@ -1,6 +1,6 @@
 import type { Info, Leader, Message, MetronomeInfo, PluginList } from "@mesolite/api";
 import { accepts, groupsWithoutPolicy } from "@mesolite/http-api";
-import { readErrand } from "../backup/errand.ts";
+import { readPendingBackup } from "../backup/errand.ts";
 import { forbidden, viewOf } from "../rights/rights.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { storeKeys } from "../store-keys.ts";
@@ -30,7 +30,7 @@ export const getLeader: Read = (state) => json<Leader>({ leader: state.config.le
 export const deleteLeader: Write = (turn, _params, request) => {
   const refusal = forbidden(turn.state, request, "update_marathon", "leader");
   if (refusal) return refusalResponse(refusal);
-  const backupRequest = readErrand(request.query, turn.state.config.backupLocation);
+  const backupRequest = readPendingBackup(request.query, turn.state.config.backupLocation);
   if (!backupRequest.ok) return refusalResponse({ kind: "unprocessable", message: backupRequest.error });
   if (backupRequest.value) turn.persist(storeKeys.errand, backupRequest.value);
   turn.abdicate();

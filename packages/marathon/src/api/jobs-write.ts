@@ -3,9 +3,9 @@ import type { ErrorCode, JobDefinition as Job, ScheduleDefinition as Schedule } 
 import { err, ok, type Result } from "@mesolite/base";
 import { differencesBetween } from "../dry-run/differences.ts";
 import { renderCause } from "../explain/messages.ts";
-import { planJob } from "../jobs/agenda.ts";
+import { scheduleJob } from "../jobs/agenda.ts";
 import { forgetJob, forgetRun, saveJob } from "../jobs/save-jobs.ts";
-import { endEarly, startRun } from "../jobs/start-run.ts";
+import { stopRunEarly, startRun } from "../jobs/start-run.ts";
 import type { Answer, ApiRequestEvent } from "../messages.ts";
 import { type ActiveRun, mostRunsAtOnce } from "../model/job-run.ts";
 import { lackingSecrets } from "../model/stored-secret.ts";
@@ -15,7 +15,7 @@ import { forbiddenByPolicy } from "../rights/app-policies.ts";
 import { forbiddenIfHidden } from "../rights/conceal.ts";
 import { forbiddenDependency } from "../rights/forbidden-dependency.ts";
 import { forbiddenSecret } from "../rights/forbidden-secrets.ts";
-import { forbidden, type Visitor } from "../rights/rights.ts";
+import { forbidden, type Caller } from "../rights/rights.ts";
 import type { App } from "../runspec/app/app.ts";
 import { violation } from "../runspec/failure.ts";
 import { pathInJob, readJob, readSchedule } from "../runspec/job/read-job.ts";
@@ -136,7 +136,7 @@ function putJob(turn: Turn, { before, after }: JobChange): Answer {
   const checked = checkDependencies(turn.state.jobs.jobs, after);
   if (!checked.ok) return refusalResponse(checked.error);
   saveJob(turn, after);
-  planJob(turn, after, before);
+  scheduleJob(turn, after, before);
   publishJob(turn, before ? "job_updated" : "job_created", after);
   return json(jobJson(turn.state, after, new Set(), turn.nowMs), before ? 200 : 201);
 }
@@ -156,7 +156,7 @@ function checkDependencies(jobs: ReadonlyMap<string, Job>, job: Job): Result<Job
 }
 
 /** A dependent job that the caller cannot view or change must not block a deletion: the caller could not resolve the conflict. */
-function canDetach(state: MarathonState, caller: Visitor, { id }: Job): boolean {
+function canDetach(state: MarathonState, caller: Caller, { id }: Job): boolean {
   return (["view_apps", "update_apps"] as const).every((action) => !forbidden(state, caller, action, jobPath(id)));
 }
 
@@ -226,7 +226,7 @@ export const createRun: Write = (turn, [id = ""]) =>
 export const stopRun: Write = (turn, [id = "", runId = ""]) =>
   withJob(turn, id, () => {
     const active: ActiveRun | undefined = turn.state.jobs.runs.ofJob(id).find(({ run }) => run.id === runId);
-    return active ? json(runJson(turn.state, endEarly(turn, active, "stopped"))) : refusalResponse(runNotFound(runId));
+    return active ? json(runJson(turn.state, stopRunEarly(turn, active, "stopped"))) : refusalResponse(runNotFound(runId));
   });
 
 function withJob(turn: Turn, id: string, change: (job: Job) => Answer): Answer {

@@ -1,5 +1,5 @@
 import type { PodDefinition, VersionList } from "@mesolite/api";
-import { viewOf, type Visitor } from "../rights/rights.ts";
+import { viewOf, type Caller } from "../rights/rights.ts";
 import { podToJson } from "../runspec/definition-json.ts";
 import { isPod, type PodAsApp, podAt, podsOf } from "../runspec/kinds.ts";
 import { absoluteId } from "../runspec/path-id.ts";
@@ -17,7 +17,7 @@ export function podJson(app: PodAsApp): PodDefinition {
 }
 
 /** Returns the pods that the caller may view. */
-function visiblePods(state: MarathonState, caller: Visitor): readonly PodAsApp[] {
+function visiblePods(state: MarathonState, caller: Caller): readonly PodAsApp[] {
   const canView = viewOf(state, caller);
   return podsOf(state.root).filter(({ id }) => canView(id));
 }

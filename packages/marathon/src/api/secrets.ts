@@ -9,7 +9,7 @@ import { deadlineSeconds } from "../deployments/deployment-times.ts";
 import type { Answer } from "../messages.ts";
 import { canOpen, type SecretSeal, type StoredSecret } from "../model/stored-secret.ts";
 import { invalid, type Refusal } from "../refusal.ts";
-import { forbidden, secretPath, viewOf, type Visitor } from "../rights/rights.ts";
+import { forbidden, secretPath, viewOf, type Caller } from "../rights/rights.ts";
 import type { App } from "../runspec/app/app.ts";
 import { violation } from "../runspec/failure.ts";
 import { jobPath, runSpecOf } from "../runspec/job/run-spec.ts";
@@ -106,7 +106,7 @@ function secretJson(state: MarathonState, secret: StoredSecret, { apps, jobs }: 
 }
 
 /** @param hiddenName returns the placeholder for an app that the caller may not view; without it, such apps are omitted */
-function usersBySecret(state: MarathonState, caller: Visitor, hiddenName?: () => string): ReadonlyMap<string, Users> {
+function usersBySecret(state: MarathonState, caller: Caller, hiddenName?: () => string): ReadonlyMap<string, Users> {
   const canView = viewOf(state, caller);
   const found = new Map<string, Users>();
   const add = (kind: keyof Users, id: string, path: string, app: App): void => {

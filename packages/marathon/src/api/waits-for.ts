@@ -3,7 +3,7 @@ import { isGood } from "../deployments/actions.ts";
 import type { Deployment, DeploymentAction } from "../model/deployment.ts";
 import { hasLiveTask, type Instance, isLeaving, isNew, isScheduled, isSuspended, isUnreachable } from "../model/instance.ts";
 import { isAwaited } from "../probes/readiness-checks.ts";
-import type { Sees } from "../rights/rights.ts";
+import type { CanView } from "../rights/rights.ts";
 import type { App } from "../runspec/app/app.ts";
 import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -17,7 +17,7 @@ const maxApps = 20;
 const maxInstances = 20;
 
 /** Returns what the current step of a deployment is still waiting for. This is a Mesolite extension. */
-export function waitsFor(state: MarathonState, { open }: Deployment, canView: Sees): AppWait[] {
+export function waitsFor(state: MarathonState, { open }: Deployment, canView: CanView): AppWait[] {
   return [...open.values()]
     .filter(({ app }) => canView(app))
     .slice(0, maxApps)

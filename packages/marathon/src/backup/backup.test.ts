@@ -1,7 +1,7 @@
 import { encodeUtf8 } from "@mesolite/wire";
 import { describe, expect, test } from "vitest";
 import { BackupReader, backupLines } from "./backup-lines.ts";
-import { readErrand } from "./errand.ts";
+import { readPendingBackup } from "./errand.ts";
 
 const contents = new Map([
   ["versions/web/2026-01-31T08:05:09.250Z", encodeUtf8('{"id":"/web","cmd":"a\\nb"}')],
@@ -48,8 +48,8 @@ test.each([
   ["/b/x", /expected file:\/\/\/DIRECTORY\/FILE/],
   ["file:///b/", /expected file:\/\/\/DIRECTORY\/FILE/],
 ])("DELETE /v2/leader?backup=%s writes only next to --backup_location", (uri, expected) => {
-  const request = readErrand({ backup: [uri] }, "/b/location");
+  const request = readPendingBackup({ backup: [uri] }, "/b/location");
   if (expected instanceof RegExp) expect(request.ok ? "taken" : request.error).toMatch(expected);
   else expect(request).toEqual({ ok: true, value: expected });
-  expect(readErrand({ backup: [uri] }, undefined).ok).toBe(false);
+  expect(readPendingBackup({ backup: [uri] }, undefined).ok).toBe(false);
 });

@@ -7,8 +7,9 @@ import { storeKeys } from "../store-keys.ts";
 type Contents = ReadonlyMap<string, Uint8Array>;
 
 /**
- * The store after a backup is restored over it. A restore rolls back definitions, but it cannot roll back the agents' disks: volumes that
- * the backup does not know are retained. A pending deletion stays pending, unless the backup has an owner for its volumes.
+ * Returns the contents of the store after a backup is restored over it. A restore rolls back definitions, but not the agents'
+ * disks, so volumes that are not in the backup are retained. A pending deletion stays pending, unless the backup has an owner for
+ * its volumes.
  */
 export function restoredStore(current: Contents, backup: Contents, nowMs: number): Contents {
   const result = new Map(backup);

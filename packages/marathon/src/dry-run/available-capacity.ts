@@ -3,40 +3,43 @@ import { subtractResources, unallocate } from "@mesolite/resources";
 import type { Offer, Resource } from "@mesolite/wire";
 import { reservedRole, unreserved } from "../matching/offer-pool.ts";
 
-/** What a master could offer Marathon in one role, were it asked now. */
-export interface Prospects {
+/** The resources that the master could currently offer to Marathon in one role. */
+export interface AvailableCapacity {
   readonly role: string;
-  readonly agents: readonly Prospect[];
-  /** What quota leaves the role over all agents, and what guarantees of other roles leave; only what is limited. */
+  readonly agents: readonly AgentCapacity[];
+  /**
+   * The cluster-wide amounts that the role's quota limit, and the guarantees of other roles, still allow. Unlimited resources are
+   * absent.
+   */
   readonly limitLeft: Amounts;
   readonly headroomLeft: Amounts;
-  /** Agents that are not offered, however much is free there. */
+  /** The agents that are never offered, regardless of their free resources. */
   readonly excluded: readonly ReasonCount[];
 }
 
-interface Prospect {
+interface AgentCapacity {
   readonly offer: Offer;
-  /** All that the agent has. */
+  /** The agent's total resources. */
   readonly total: Amounts;
 }
 
-/** An agent while launches are rehearsed on it. */
-export interface Site {
-  /** Whose resources are those of the beginning. */
+/** An agent in a simulated deployment. */
+export interface SimulatedAgent {
+  /** The offer at the start of the simulation. `left` has the remaining resources. */
   readonly offer: Offer;
   readonly total: Amounts;
   left: readonly Resource[];
 }
 
-/** One for each agent, with what any of the roles may have of it. */
-export function sitesOf(prospects: readonly Prospects[]): Site[] {
-  const sites = new Map<string, Site>();
-  for (const { role, agents } of prospects) {
+/** Returns one simulated agent per real agent, with the resources that any of the roles may use. */
+export function simulatedAgentsOf(capacities: readonly AvailableCapacity[]): SimulatedAgent[] {
+  const sites = new Map<string, SimulatedAgent>();
+  for (const { role, agents } of capacities) {
     for (const { offer, total } of agents) {
       const resources = unallocate(offer.resources ?? []);
       const known = sites.get(offer.agent_id.value);
       const own = (resource: Resource): boolean => role !== unreserved && reservedRole(resource) === role;
-      // What nobody has reserved stands in the offers of all roles.
+      // Unreserved resources appear in the offer of every role, so only the role's reserved resources are added.
       if (known) known.left = [...known.left, ...resources.filter(own)];
       else sites.set(offer.agent_id.value, { offer, total, left: resources });
     }
@@ -44,15 +47,15 @@ export function sitesOf(prospects: readonly Prospects[]): Site[] {
   return [...sites.values()];
 }
 
-/** What is left of an agent, as the offer of a role. */
-export function offerOf({ offer, left }: Site, role: string): Offer {
+/** Returns the remaining resources of an agent as an offer to a role. */
+export function offerOf({ offer, left }: SimulatedAgent, role: string): Offer {
   return { ...offer, resources: [...left], allocation_info: { role } };
 }
 
-export function take(site: Site, resources: readonly Resource[]): void {
+export function take(site: SimulatedAgent, resources: readonly Resource[]): void {
   site.left = subtractResources(site.left, resources);
 }
 
-export function giveBack(site: Site, resources: readonly Resource[]): void {
+export function release(site: SimulatedAgent, resources: readonly Resource[]): void {
   site.left = [...site.left, ...resources];
 }

@@ -13,19 +13,19 @@ import { differencesBetween, differencesOf } from "./differences.ts";
 import { volumeChanges } from "./volume-changes.ts";
 import { warningsOf } from "./warnings.ts";
 
-/** What a change would do, as far as Marathon knows it by itself. */
-export interface Forecast {
+/** The effects of a change that Marathon can determine without querying the master. */
+export interface ChangeSummary {
   readonly steps: readonly DeploymentStep[];
-  /** Deployments that hold an app of it: without force it would be refused. */
+  /** The deployments that lock an affected app. They cause the change to be rejected unless it is forced. */
   readonly lockedBy: readonly string[];
   readonly apps: readonly AppPlan[];
   readonly groups: readonly GroupPlan[];
 }
 
-export function* forecastOf(
+export function* summarizeChange(
   now: Moment,
   { deployment: { plan }, after: root, deletesVolumes }: PreparedUpdate,
-): Sliced<Forecast> {
+): Sliced<ChangeSummary> {
   const { state } = now;
   const restarting = new Set(
     plan.steps.flatMap(({ actions }) => actions.filter(({ action }) => action === "RestartApplication").map(({ app }) => app)),
@@ -54,11 +54,11 @@ export function* forecastOf(
     });
     yield 0.2;
   }
-  const groups = yield* groupForecasts(plan.change);
+  const groups = yield* groupPlans(plan.change);
   return { steps: plan.steps, lockedBy: conflictsOf(state, plan.change).map((conflict) => conflict.plan.id), apps, groups };
 }
 
-function* groupForecasts({ apps, groups }: RootChange): Sliced<readonly GroupPlan[]> {
+function* groupPlans({ apps, groups }: RootChange): Sliced<readonly GroupPlan[]> {
   const withChangedApps = new Set<string>();
   for (const id of Object.keys(apps)) {
     for (const group of ancestorsOf(id)) withChangedApps.add(group);
@@ -83,7 +83,7 @@ function changeOf<T>(before: T | null, after: T | null): AppPlan["change"] {
 }
 
 function movesOf(present: readonly Instance[], app: App | null, restarts: boolean): Pick<AppPlan, "start" | "stop" | "keep"> {
-  // How many agents match is not known here: so many at least.
+  // The number of matching agents is unknown here, so the current count serves as a lower bound.
   const wanted = app?.onEveryAgent ? present.length : (app?.instances ?? 0);
   const usable = app && restarts ? present.filter((instance) => isNew(app, instance)).length : present.length;
   const keep = Math.min(wanted, usable);

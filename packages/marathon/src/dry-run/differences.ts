@@ -2,7 +2,7 @@ import type { Difference } from "@mesolite/api";
 import type { App } from "../runspec/app/app.ts";
 import { definitionToJson } from "../runspec/definition-json.ts";
 
-/** What is different from one definition of an app to another; versions are left out. */
+/** Returns the fields that differ between two definitions of an app, ignoring the version fields. */
 export function differencesOf(before: App, after: App): Difference[] {
   const [old, now] = [before, after].map((app) => ({ ...definitionToJson(app), version: undefined, versionInfo: undefined }));
   return differencesBetween(old, now);
@@ -20,7 +20,7 @@ function differences(path: string, before: unknown, after: unknown): Difference[
   }
   if (isListOfObjects(before) && isListOfObjects(after) && before.length === after.length)
     return before.flatMap((item, i) => differences(`${path}(${i})`, item, after[i]));
-  // A list of plain values, or one that has grown, is read as a whole.
+  // A list of scalars, or a list whose length changed, is reported as a single difference.
   return JSON.stringify(before) === JSON.stringify(after) ? [] : [{ path, before, after }];
 }
 

@@ -4,21 +4,21 @@ import type { PlacedInstance } from "../matching/placed-instances.ts";
 import type { LackingSecrets } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 
-/** What becomes of the instances that an app is to launch. */
-export interface Outcome {
+/** The simulated placement of an app's instances. */
+export interface PlacementResult {
   readonly app: App;
-  /** By agent, how many. */
+  /** The number of new instances by agent ID. */
   readonly placement: Map<string, number>;
-  /** Of the present definition that have a place, those that run already among them. */
+  /** The placed instances of the current definition, including those that are already running. */
   readonly placed: PlacedInstance[];
-  /** Instances that find no place. */
+  /** The number of instances that could not be placed. */
   waiting: number;
-  /** Those of them that can be nowhere but where their data is, and why they do not start there. */
+  /** The waiting instances that can run only on the agent with their volumes, with the reason why they cannot start there. */
   readonly atHome: Omit<WaitsForData, "kind">[];
-  /** Quota is in the way, or a secret that is not there, and no agent. */
+  /** Set if quota or a missing secret blocks the launch, regardless of the agents. */
   lack?: QuotaLack | LackingSecrets | undefined;
 }
 
-export function newOutcome(app: App, placed: readonly PlacedInstance[], lack?: LackingSecrets): Outcome {
+export function newPlacementResult(app: App, placed: readonly PlacedInstance[], lack?: LackingSecrets): PlacementResult {
   return { app, placement: new Map(), placed: [...placed], waiting: 0, atHome: [], lack };
 }

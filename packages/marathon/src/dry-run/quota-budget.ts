@@ -1,29 +1,29 @@
 import type { App } from "../runspec/app/app.ts";
 import { scalarNames, wantedAmount } from "../matching/match-offer.ts";
 import type { QuotaLack } from "../explain/causes.ts";
-import type { Prospects } from "./available-capacity.ts";
+import type { AvailableCapacity } from "./available-capacity.ts";
 
-/** What quota leaves a role, over all agents. Amounts of names that are absent are not limited. */
+/** The remaining cluster-wide quota of a role. Resources that are absent are unlimited. */
 export interface Budget {
   readonly role: string;
   readonly quotaLimit: Record<string, number>;
   readonly headroom: Record<string, number>;
 }
 
-export function budgetOf({ role, limitLeft, headroomLeft }: Prospects): Budget {
+export function budgetOf({ role, limitLeft, headroomLeft }: AvailableCapacity): Budget {
   return { role, quotaLimit: { ...limitLeft }, headroom: { ...headroomLeft } };
 }
 
-/** @param tasks how many more there are; negative: some have ended */
+/** @param tasks the number of added tasks; negative for tasks that were stopped */
 export function spend({ quotaLimit, headroom }: Budget, app: App, tasks: number): void {
   for (const left of [quotaLimit, headroom])
     for (const name of scalarNames) if (left[name] !== undefined) left[name] -= tasks * wantedAmount(app, name);
 }
 
-/** What keeps one more task from being launched wherever there is room. */
-export function lackOf(budget: Budget, app: App): QuotaLack | undefined {
+/** Returns the quota shortfall that prevents launching one more task on any agent. */
+export function quotaShortfall(budget: Budget, app: App): QuotaLack | undefined {
   for (const kind of ["quotaLimit", "headroom"] as const) {
-    // Thousandths count: a rest of arithmetic lacks nothing.
+    // Round to thousandths, so that floating-point errors do not count as a shortfall.
     const lacking = scalarNames
       .map((name) => [name, Math.round((wantedAmount(app, name) - (budget[kind][name] ?? Infinity)) * 1000) / 1000] as const)
       .filter(([, amount]) => amount > 0);

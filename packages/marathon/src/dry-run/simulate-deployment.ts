@@ -1,6 +1,7 @@
 /**
- * Goes through a deployment on what the agents have free now, with the functions that decide when it is real: which instances go first, how
- * many at once, and what fits where. It takes for granted that whatever is launched becomes healthy.
+ * Simulates a deployment on the agents' currently free resources. It uses the same functions as a real deployment to decide which
+ * instances stop first, how many are replaced concurrently, and what fits where. It assumes that every launched instance becomes
+ * healthy.
  */
 import type { DeploymentPlan } from "../model/deployment.ts";
 import { counts, hasLiveTask, isNew, isScheduled, type Instance } from "../model/instance.ts";
@@ -12,75 +13,85 @@ import { inKillOrder, selectForKill } from "../scaling/kill-selection.ts";
 import { dormantOf } from "../scaling/scale-app.ts";
 import type { Sliced } from "../slices.ts";
 import type { Moment } from "../turn.ts";
-import type { Prospects } from "./available-capacity.ts";
-import { newOutcome, type Outcome } from "./placement-result.ts";
-import { Stage } from "./simulated-cluster.ts";
+import type { AvailableCapacity } from "./available-capacity.ts";
+import { newPlacementResult, type PlacementResult } from "./placement-result.ts";
+import { SimulatedCluster } from "./simulated-cluster.ts";
 
-/** An app in the step that is being rehearsed. */
-interface Actor {
+/** The state of one app in the step that is being simulated. */
+interface SimulatedApp {
   readonly app: App;
-  readonly outcome: Outcome;
-  /** Instances that will go, the first first. */
+  readonly outcome: PlacementResult;
+  /** The instances to stop, in kill order. */
   readonly old: Instance[];
-  /** Those that have data and no task: the next ones start where it is. */
+  /** Instances that have volumes but no task. The next launches reuse these volumes. */
   readonly homes: Instance[];
   readonly isRestart: boolean;
-  /** What was free when nothing more fitted. */
+  /** The value of the cluster's `freed` counter when placement last failed. */
   triedAt?: number;
 }
 
-export interface Rehearsal {
-  readonly stage: Stage;
-  /** Of all apps that are to have instances. */
-  readonly outcomes: ReadonlyMap<string, Outcome>;
+export interface Simulation {
+  readonly stage: SimulatedCluster;
+  /** The result for each app that should have instances. */
+  readonly outcomes: ReadonlyMap<string, PlacementResult>;
 }
 
-export function* rehearse(now: Moment, plan: DeploymentPlan, prospects: readonly Prospects[]): Sliced<Rehearsal> {
-  const stage = new Stage(now, prospects);
-  const outcomes = new Map<string, Outcome>();
+export function* simulateDeployment(
+  now: Moment,
+  plan: DeploymentPlan,
+  capacities: readonly AvailableCapacity[],
+): Sliced<Simulation> {
+  const cluster = new SimulatedCluster(now, capacities);
+  const outcomes = new Map<string, PlacementResult>();
   for (const { actions } of plan.steps) {
-    const actors: Actor[] = [];
+    const apps: SimulatedApp[] = [];
     for (const { action, app: id } of actions) {
       const after = plan.change.apps[id]?.after;
       const live = now.state.instances.ofApp(id).filter((instance) => counts(instance) && hasLiveTask(instance));
-      if (action === "StopApplication") for (const instance of live) stage.end(instance);
+      if (action === "StopApplication") for (const instance of live) cluster.end(instance);
       else if (after?.onEveryAgent && action !== "StartApplication") {
         const isOld = (instance: Instance): boolean => action === "RestartApplication" && !isNew(after, instance);
-        for (const instance of live.filter(isOld)) stage.end(instance);
-        const outcome = newOutcome(
+        for (const instance of live.filter(isOld)) cluster.end(instance);
+        const outcome = newPlacementResult(
           after,
           live.filter((instance) => !isOld(instance)),
           lackingSecrets(now.state, after),
         );
-        yield* stage.cover(outcome);
+        yield* cluster.cover(outcome);
         outcomes.set(id, outcome);
       } else if (after && action !== "StartApplication") {
-        const actor = actorOf(now, plan, after, live, action === "RestartApplication");
-        actors.push(actor);
-        outcomes.set(id, actor.outcome);
+        const simulated = simulatedAppOf(now, plan, after, live, action === "RestartApplication");
+        apps.push(simulated);
+        outcomes.set(id, simulated.outcome);
       }
       yield 0.1;
     }
-    for (let isMoving = true; isMoving;) {
-      isMoving = false;
-      for (const actor of actors) if (yield* advance(stage, actor)) isMoving = true;
+    for (let hasProgress = true; hasProgress;) {
+      hasProgress = false;
+      for (const simulated of apps) if (yield* advance(cluster, simulated)) hasProgress = true;
     }
   }
-  return { stage, outcomes };
+  return { stage: cluster, outcomes };
 }
 
-function actorOf(now: Moment, plan: DeploymentPlan, app: App, live: readonly Instance[], isRestart: boolean): Actor {
+function simulatedAppOf(
+  now: Moment,
+  plan: DeploymentPlan,
+  app: App,
+  live: readonly Instance[],
+  isRestart: boolean,
+): SimulatedApp {
   const { state } = now;
   const isOld = (instance: Instance): boolean => isRestart && !isNew(app, instance);
   const own = live.filter((instance) => !isOld(instance));
-  const nobody = (): boolean => false;
-  const surplus = selectForKill(app, own, Math.max(0, own.length - app.instances), nobody, new Set(plan.toKill[app.id]));
-  const old = [...surplus, ...inKillOrder(app, live.filter(isOld), nobody)];
+  const never = (): boolean => false;
+  const surplus = selectForKill(app, own, Math.max(0, own.length - app.instances), never, new Set(plan.toKill[app.id]));
+  const old = [...surplus, ...inKillOrder(app, live.filter(isOld), never)];
   const gone = new Set(old);
   const all = isResident(app) ? state.instances.ofApp(app.id) : [];
   return {
     app,
-    outcome: newOutcome(
+    outcome: newPlacementResult(
       app,
       own.filter((instance) => !gone.has(instance)),
       lackingSecrets(state, app),
@@ -91,25 +102,28 @@ function actorOf(now: Moment, plan: DeploymentPlan, app: App, live: readonly Ins
   };
 }
 
-/** Ends and launches as many as may be now. @returns whether anything has moved */
-function* advance(stage: Stage, actor: Actor): Sliced<boolean> {
-  const { outcome, old, homes } = actor;
-  const { start, stop } = movesOf(actor);
+/**
+ * Stops and launches as many instances as is currently allowed.
+ * @returns whether there was any progress
+ */
+function* advance(cluster: SimulatedCluster, simulated: SimulatedApp): Sliced<boolean> {
+  const { outcome, old, homes } = simulated;
+  const { start, stop } = movesOf(simulated);
   for (const instance of old.splice(0, stop)) {
     if (instance.reservation) homes.unshift(instance); // The data that was used last is reused first.
-    else stage.end(instance);
+    else cluster.end(instance);
   }
   outcome.waiting += start;
   yield 0.1;
-  if (outcome.waiting === 0 || actor.triedAt === stage.freed) return start + stop > 0;
+  if (outcome.waiting === 0 || simulated.triedAt === cluster.freed) return start + stop > 0;
   const before = outcome.waiting;
-  for (const home of homes.splice(0, outcome.waiting)) stage.resume(outcome, home);
-  yield* stage.launch(outcome);
-  if (outcome.waiting > 0) actor.triedAt = stage.freed;
+  for (const home of homes.splice(0, outcome.waiting)) cluster.resume(outcome, home);
+  yield* cluster.launch(outcome);
+  if (outcome.waiting > 0) simulated.triedAt = cluster.freed;
   return start + stop > 0 || outcome.waiting < before;
 }
 
-function movesOf({ app, outcome, old, isRestart }: Actor): { readonly start: number; readonly stop: number } {
+function movesOf({ app, outcome, old, isRestart }: SimulatedApp): { readonly start: number; readonly stop: number } {
   const newReady = outcome.placed.length;
   const newTotal = newReady + outcome.waiting;
   if (!isRestart) return { start: app.instances - newTotal, stop: old.length };

@@ -21,36 +21,39 @@ import type { App } from "../runspec/app/app.ts";
 import { localVolumesOf } from "../runspec/app/resident.ts";
 import type { Sliced } from "../slices.ts";
 import type { Moment } from "../turn.ts";
-import { giveBack, offerOf, type Prospects, type Site, sitesOf, take } from "./available-capacity.ts";
-import type { Outcome } from "./placement-result.ts";
-import { type Budget, budgetOf, lackOf, spend } from "./quota-budget.ts";
+import { release, offerOf, type AvailableCapacity, type SimulatedAgent, simulatedAgentsOf, take } from "./available-capacity.ts";
+import type { PlacementResult } from "./placement-result.ts";
+import { type Budget, budgetOf, quotaShortfall, spend } from "./quota-budget.ts";
 
-/** Attempts to fit a task into an agent: half a second of work, in slices. What has not been looked at then is not foretold. */
+/**
+ * The maximum number of attempts to fit a task on an agent: about half a second of work, done in slices. Instances that have not
+ * been tried by then get no predicted placement.
+ */
 const maxAttempts = 100_000;
 
-/** The agents while a deployment is rehearsed on them. */
-export class Stage {
-  readonly sites: readonly Site[];
+/** The state of the agents during a simulated deployment. */
+export class SimulatedCluster {
+  readonly sites: readonly SimulatedAgent[];
   readonly context: MatchContext;
-  /** Grows whenever something becomes free. */
+  /** Incremented whenever resources are released. */
   freed = 0;
   readonly #now: Moment;
-  readonly #byAgent: ReadonlyMap<string, Site>;
+  readonly #byAgent: ReadonlyMap<string, SimulatedAgent>;
   readonly #budgets: ReadonlyMap<string, Budget>;
-  /** Where the next launch is tried first: mostly the last one fitted there. */
+  /** The index of the agent to try first for the next launch. Usually the previous launch succeeded there. */
   #next = 0;
   #attempts = 0;
 
-  constructor(now: Moment, prospects: readonly Prospects[]) {
+  constructor(now: Moment, capacities: readonly AvailableCapacity[]) {
     const { config, homeRegion } = now.state;
     this.#now = now;
     this.context = { config, homeRegion, nowMs: now.nowMs, random: new Random(0) };
-    this.sites = sitesOf(prospects);
+    this.sites = simulatedAgentsOf(capacities);
     this.#byAgent = new Map(this.sites.map((site) => [site.offer.agent_id.value, site]));
-    this.#budgets = new Map(prospects.map((of) => [of.role, budgetOf(of)]));
+    this.#budgets = new Map(capacities.map((of) => [of.role, budgetOf(of)]));
   }
 
-  /** Whether so much was tried that apps were left out. */
+  /** Whether the attempt limit was reached, so that some apps were skipped. */
   get isExhausted(): boolean {
     return this.#attempts >= maxAttempts;
   }
@@ -59,18 +62,21 @@ export class Stage {
     return this.#byAgent.get(agentId)?.offer.hostname ?? "";
   }
 
-  /** What the instance's task has goes back to its agent, and to the quota of its role. */
+  /** Stops an instance, returning its task's resources to its agent and to the quota of its role. */
   end(instance: Instance): void {
     this.freed++;
     const app = this.#definitionOf(instance);
     if (!app) return;
     this.#spend(app, -1);
     const site = this.#byAgent.get(instance.agent?.agentId ?? "");
-    if (site) giveBack(site, resourcesOf(app, instance));
+    if (site) release(site, resourcesOf(app, instance));
   }
 
-  /** Starts an instance where its data is. It keeps what its last task had reserved; anything beyond that must be free. */
-  resume(outcome: Outcome, instance: Instance): void {
+  /**
+   * Starts an instance on the agent that has its volumes. It keeps the resources that its last task had reserved, and anything
+   * beyond that must be free.
+   */
+  resume(outcome: PlacementResult, instance: Instance): void {
     if (outcome.lack?.kind === "waitsForSecrets") return;
     const { app } = outcome;
     const { state } = this.#now;
@@ -105,24 +111,27 @@ export class Stage {
       more.flatMap(({ name, amount }) => pool.take(name, amount, free)),
     );
     outcome.placed.push(instance);
-    settle(outcome, agentId);
+    recordPlacement(outcome, agentId);
   }
 
-  /** Launches what can be anywhere: from the agent on that was used last, around all of them, as long as something fits. */
-  *launch(outcome: Outcome): Sliced<void> {
-    if (outcome.lack?.kind === "waitsForSecrets") return; // Whatever becomes free does not help.
+  /**
+   * Launches the instances that may run on any agent. It cycles through the agents, starting at the last one used, until nothing
+   * more fits.
+   */
+  *launch(outcome: PlacementResult): Sliced<void> {
+    if (outcome.lack?.kind === "waitsForSecrets") return; // Free resources do not help while a secret is missing.
     if (outcome.app.spread) return yield* this.#launchEvenly(outcome, outcome.app.spread);
-    for (let misses = 0; misses < this.sites.length && !this.isExhausted && isHomeless(outcome);) {
-      const site = this.sites[this.#next % this.sites.length] as Site;
+    for (let misses = 0; misses < this.sites.length && !this.isExhausted && hasUnplaced(outcome);) {
+      const site = this.sites[this.#next % this.sites.length] as SimulatedAgent;
       const launched = yield* this.#launchAt(outcome, site);
       if (outcome.lack) return;
       misses = launched > 0 ? 0 : misses + 1;
-      if (isHomeless(outcome)) this.#next++;
+      if (hasUnplaced(outcome)) this.#next++;
     }
   }
 
-  /** One on each agent that matches and has none yet. Those that lack room are left waiting. */
-  *cover(outcome: Outcome): Sliced<void> {
+  /** Launches one instance on each matching agent that has none yet. Matching agents without enough capacity count as waiting. */
+  *cover(outcome: PlacementResult): Sliced<void> {
     const { app, placed } = outcome;
     const covered = new Set(placed.map(({ agent }) => agent?.agentId));
     let without = 0;
@@ -137,11 +146,11 @@ export class Stage {
     outcome.waiting = without;
   }
 
-  /** One after the other, each at the best of all agents. */
-  *#launchEvenly(outcome: Outcome, fields: readonly string[]): Sliced<void> {
+  /** Launches instances one at a time, each on the agent that gives the most even spread. */
+  *#launchEvenly(outcome: PlacementResult, fields: readonly string[]): Sliced<void> {
     const choice = new EvenChoice(fields, outcome.placed, this.sites, ({ offer }) => placeOfOffer(offer));
     yield this.sites.length / 1000;
-    while (!this.isExhausted && isHomeless(outcome)) {
+    while (!this.isExhausted && hasUnplaced(outcome)) {
       const site = choice.best();
       if (!site) return;
       const launched = yield* this.#launchAt(outcome, site, 1);
@@ -151,16 +160,20 @@ export class Stage {
     }
   }
 
-  /** As many as one offer is used for. */
-  *#launchAt(outcome: Outcome, site: Site, most = this.context.config.maxInstancesPerOffer): Sliced<number> {
+  /** Launches up to as many instances on one agent as a single offer may be used for. */
+  *#launchAt(
+    outcome: PlacementResult,
+    site: SimulatedAgent,
+    maxLaunches = this.context.config.maxInstancesPerOffer,
+  ): Sliced<number> {
     const { app, placed } = outcome;
     const offer = offerOf(site, app.role);
     const pool = new OfferPool(offer);
     const agentId = offer.agent_id.value;
     const budget = this.#budgets.get(app.role);
     let launched = 0;
-    while (launched < most && isHomeless(outcome)) {
-      outcome.lack = budget && lackOf(budget, app);
+    while (launched < maxLaunches && hasUnplaced(outcome)) {
+      outcome.lack = budget && quotaShortfall(budget, app);
       if (outcome.lack) break;
       this.#attempts++;
       const result = matchOffer(app, offer, pool, placed, this.context);
@@ -170,7 +183,7 @@ export class Stage {
       take(site, [...resources, ...executorResources, ...disks]);
       this.#spend(app, 1);
       placed.push({ agent: { ...placeOfOffer(offer), agentId } });
-      settle(outcome, agentId);
+      recordPlacement(outcome, agentId);
       launched++;
     }
     return launched;
@@ -181,18 +194,18 @@ export class Stage {
     if (budget) spend(budget, app, tasks);
   }
 
-  /** What its task was launched from. */
+  /** Returns the definition that the instance's task was launched from. */
   #definitionOf({ appId, runSpecVersion }: Instance): App | undefined {
     const { root, versions } = this.#now.state;
     return versions.get(appId)?.get(runSpecVersion) ?? root.apps.get(appId);
   }
 }
 
-function isHomeless({ waiting, atHome }: Outcome): boolean {
+function hasUnplaced({ waiting, atHome }: PlacementResult): boolean {
   return waiting > atHome.length;
 }
 
-function settle(outcome: Outcome, agentId: string): void {
+function recordPlacement(outcome: PlacementResult, agentId: string): void {
   outcome.placement.set(agentId, (outcome.placement.get(agentId) ?? 0) + 1);
   outcome.waiting--;
 }
@@ -206,7 +219,10 @@ function growth(from: App | undefined, to: App): { readonly name: (typeof scalar
     .filter(({ amount }) => amount > 0);
 }
 
-/** Its task's resources, as far as Marathon knows them: whether they are reserved it can only tell where nothing else is accepted. */
+/**
+ * Estimates the resources of an instance's task. Marathon can only be sure that they are reserved if the app does not accept
+ * unreserved resources.
+ */
 function resourcesOf(app: App, { task }: Instance): Resource[] {
   const isReserved = app.acceptedResourceRoles?.includes(unreserved) === false;
   const reservation = isReserved ? { reservations: [{ type: "STATIC" as const, role: app.role }] } : {};

@@ -8,7 +8,7 @@ import type { Moment } from "../turn.ts";
 import { ownedVolumes, retainedVolumes } from "../volumes/list-volumes.ts";
 import { reusableVolumes, usableBy } from "../volumes/reuse-retained.ts";
 
-/** @param isDeleted the change is an explicit delete */
+/** @param isDeleted whether the change is an explicit delete */
 export function volumeChanges(now: Moment, before: App | null, after: App | null, isDeleted: boolean): readonly VolumeChange[] {
   const { state } = now;
   const as = (action: VolumeChange["action"], volumes: readonly Volume[]): VolumeChange[] =>

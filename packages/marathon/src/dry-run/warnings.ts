@@ -11,7 +11,7 @@ interface Planned {
   readonly volumes: readonly VolumeChange[];
 }
 
-/** Settings of a valid definition that will not have the effect that its author probably expects. */
+/** Returns warnings about settings that are valid but probably do not have the intended effect. */
 export function warningsOf(app: App, root: Root, { replacesAll, volumes }: Planned): readonly PlanWarning[] {
   const { deadlineSeconds = Infinity, canary } = app.upgradeStrategy;
   const warnings: WithoutText<PlanWarning>[] = app.dependencies

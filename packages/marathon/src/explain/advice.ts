@@ -63,7 +63,7 @@ function relaxesHostLimit(change: FitChange): boolean {
   return /^@?hostname$/.test(field) && /^(UNIQUE|MAX_PER)$/.test(operator);
 }
 
-/** For an app that has received no offers: wait for one, or free resources on a full agent. */
+/** Returns advice for an app that has received no offers: wait for one, or free resources on a full agent. */
 export function adviceToGetOffers(needs: Amounts, { offers: { agents }, atMs }: MasterFacts): Advice[] {
   if (agents.some(({ reason }) => reason.kind === "wouldBeOffered")) return [render({ kind: "wait", code: "nextOffer" })];
   const filterEnds = agents.flatMap(({ reason }) => (reason.kind === "filtered" ? reason.untilMs : []));
@@ -82,7 +82,7 @@ function render(advice: AdviceData): Advice {
   return { ...advice, text: adviceText(advice) };
 }
 
-/** Keeps the same advice for several agents only once, for the closest match. */
+/** Removes duplicate advice for different agents, keeping the entry for the closest match. */
 function distinct(all: readonly AdviceData[]): AdviceData[] {
   const seen = new Set<string>();
   return all.filter((advice) => {

@@ -30,41 +30,45 @@ export function isOfferCause({ kind }: CauseData): boolean {
   return kind === "noOffers" || kind === "offersDoNotFit" || kind === "agentsWithoutInstance" || kind === "noAgentMatches";
 }
 
-/** An app that crashes again and again runs whenever somebody looks between two crashes, which may be five minutes apart. */
+/**
+ * How long a failure is still reported after the app has recovered. A crash-looping app looks fine between two crashes, which may
+ * be five minutes apart.
+ */
 const recentFailureMs = 10 * 60_000;
 
-/** A step may have thousands of apps. */
+/** A deployment step may have thousands of apps, so only this many are listed. */
 const maxBlockers = 10;
 
-/** What stands in the way first comes first. */
+/** Returns the reasons why an app is not running as specified, with the most immediate obstacle first. */
 export function causesOf(state: MarathonState, app: App, nowMs: number): CauseData[] {
   const waiting = state.deployments.ofApp(app.id).flatMap((deployment) => waitsFor(state, app, deployment));
   const queued = queueCauses(state, waitingSpec(state, app), nowMs);
-  const isLooking = queued.some(isSearch);
-  const data = dataCauses(state, app, isLooking, nowMs);
-  // Where all that wait have data, other agents have nothing to do with it.
-  const others = isLooking && !hasHomeless(state, app) ? queued.filter((cause) => !isSearch(cause)) : queued;
-  return [...waiting, ...sickness(state, app, nowMs), ...data, ...others, ...outdated(state, app)];
+  const waitsForOffers = queued.some(isWaitingForOffers);
+  const data = dataCauses(state, app, waitsForOffers, nowMs);
+  // If every waiting instance is tied to the agent with its volumes, offers from other agents are irrelevant.
+  const others =
+    waitsForOffers && !hasUnpinnedInstance(state, app) ? queued.filter((cause) => !isWaitingForOffers(cause)) : queued;
+  return [...waiting, ...instanceCauses(state, app, nowMs), ...data, ...others, ...outdated(state, app)];
 }
 
-/** A deployment that is cancelled without a rollback leaves such instances. */
+/** Reports instances of an outdated version, which remain when a deployment is canceled without a rollback. */
 function outdated(state: MarathonState, app: App): CauseData[] {
   if (state.deployments.hasApp(app.id)) return [];
   const instances = state.instances.countWhere(app.id, (one) => counts(one) && one.condition === "Running" && !isNew(app, one));
   return instances > 0 ? [{ kind: "outdated", instances, appId: app.id }] : [];
 }
 
-/** The definition that waits for an offer. While an update is held, that may be the stable one. */
+/** Returns the definition that is waiting for an offer. While an update is paused, this may be the stable version. */
 export function waitingSpec({ queue }: MarathonState, app: App): App {
   return queue.get(app.id)?.specs?.[0] ?? app;
 }
 
-function isSearch({ kind }: CauseData): boolean {
+function isWaitingForOffers({ kind }: CauseData): boolean {
   return kind === "noOffers" || kind === "offersDoNotFit";
 }
 
-/** Whether an instance waits that could start on any agent. */
-function hasHomeless({ instances }: MarathonState, app: App): boolean {
+/** Whether any waiting instance could start on an arbitrary agent. */
+function hasUnpinnedInstance({ instances }: MarathonState, app: App): boolean {
   return !isResident(app) || instances.countWhere(app.id, (one) => isScheduled(one) && !one.reservation) > 0;
 }
 
@@ -93,7 +97,7 @@ function waitsFor(state: MarathonState, app: App, deployment: Deployment): Cause
   ];
 }
 
-/** Also through a group that it names. */
+/** A dependency on a group counts as a dependency on everything in it. */
 function dependsOn(app: App, id: string): boolean {
   return app.dependencies.some((dependency) => id === dependency || id.startsWith(`${dependency}/`));
 }
@@ -102,19 +106,21 @@ function goodOf(instances: readonly Instance[], app: App | undefined): Instance[
   return instances.filter((instance) => counts(instance) && isHealthy(instance, (app?.healthChecks.length ?? 0) > 0));
 }
 
-/** What is wrong with instances that were launched. */
-function sickness(state: MarathonState, app: App, nowMs: number): CauseData[] {
+/** Returns the problems of instances that have been launched. */
+function instanceCauses(state: MarathonState, app: App, nowMs: number): CauseData[] {
   const instances = state.instances.ofApp(app.id);
   const causes: CauseData[] = [];
   const isShort = goodOf(instances, app).length < instancesOf(state, app);
   const mayRun = new Set(instances.filter(isUnreachable).map(({ task }) => task?.id));
-  const isTold = ({ atMs, taskId }: TasksFail): boolean => !mayRun.has(taskId) && (isShort || nowMs - atMs < recentFailureMs);
-  causes.push(...failureOf(state, app, nowMs).filter(isTold));
+  const isReported = ({ atMs, taskId }: TasksFail): boolean => !mayRun.has(taskId) && (isShort || nowMs - atMs < recentFailureMs);
+  causes.push(...failureOf(state, app, nowMs).filter(isReported));
   const running = instances.filter(({ condition }) => condition === "Running");
-  const sick = running.filter(({ healthy }) => healthy === false);
-  if (sick.length > 0) causes.push({ kind: "unhealthy", instances: sick.length, failure: healthFailure(state, sick) });
+  const unhealthy = running.filter(({ healthy }) => healthy === false);
+  if (unhealthy.length > 0)
+    causes.push({ kind: "unhealthy", instances: unhealthy.length, failure: healthFailure(state, unhealthy) });
   const unknown = app.healthChecks.length === 0 ? [] : running.filter(({ healthy }) => healthy === undefined);
-  if (unknown.length > 0) causes.push({ kind: "healthUnknown", instances: unknown.length, ...excuse(state, unknown, nowMs) });
+  if (unknown.length > 0)
+    causes.push({ kind: "healthUnknown", instances: unknown.length, ...unknownHealthDetails(state, unknown, nowMs) });
   causes.push(...heldBack(running), ...beforeKill(instances), ...ending(instances));
   const notReady = running.filter((instance) => isAwaited(state, instance));
   if (notReady.length > 0)
@@ -133,8 +139,8 @@ function sickness(state: MarathonState, app: App, nowMs: number): CauseData[] {
     causes.push({
       kind: "starting",
       instances: starting.length,
-      sinceMs: firstOf(starting.map(({ sinceMs }) => sinceMs)),
-      leftMs: Math.max(0, firstOf(starting.map((instance) => overdueAtMs(instance, state.config, nowMs))) - nowMs),
+      sinceMs: earliest(starting.map(({ sinceMs }) => sinceMs)),
+      leftMs: Math.max(0, earliest(starting.map((instance) => overdueAtMs(instance, state.config, nowMs))) - nowMs),
     });
   const lost = instances.filter((instance) => isUnreachable(instance) && !instance.reservation);
   if (lost.length > 0) causes.push({ kind: "unreachable", instances: lost.length, leftMs: replacedInMs(lost, nowMs) });
@@ -150,32 +156,36 @@ function heldBack(running: readonly Instance[]): CauseData[] {
 }
 
 function beforeKill(instances: readonly Instance[]): CauseData[] {
-  const busy = instances.filter(isInCommand);
+  const busy = instances.filter(isRunningBeforeKill);
   const [first] = busy;
   if (!first) return [];
   return [{ kind: "beforeKill", instances: busy.length, host: first.agent?.host ?? "", message: first.task?.message ?? "" }];
 }
 
 function ending(instances: readonly Instance[]): CauseData[] {
-  const leaving = instances.filter((instance) => isLeaving(instance) && !isInCommand(instance));
+  const leaving = instances.filter((instance) => isLeaving(instance) && !isRunningBeforeKill(instance));
   const [first] = leaving;
   if (!first) return [];
   const { host = "", agentId = "" } = first.agent ?? {};
   return [{ kind: "ending", instances: leaving.length, host, agentId }];
 }
 
-/** Its command before the kill runs. */
-function isInCommand({ condition, task }: Instance): boolean {
+/** Whether the instance's `beforeKill` command is running. */
+function isRunningBeforeKill({ condition, task }: Instance): boolean {
   return condition === "Killing" && reportsBeforeKillRunning(task?.message);
 }
 
-/** Not by spreading: there may be more instances than a call takes arguments. */
-function firstOf(times: readonly number[]): number {
+/** Avoids `Math.min(...times)`, because the list may exceed the argument limit of a call. */
+function earliest(times: readonly number[]): number {
   return times.reduce((first, atMs) => Math.min(first, atMs), Number.POSITIVE_INFINITY);
 }
 
-/** What is known of one of them, best of one that has failed. */
-function excuse({ health }: MarathonState, unknown: readonly Instance[], nowMs: number): Partial<CauseOf<"healthUnknown">> {
+/** Describes one instance of unknown health, preferably one that has failed a check during its grace period. */
+function unknownHealthDetails(
+  { health }: MarathonState,
+  unknown: readonly Instance[],
+  nowMs: number,
+): Partial<CauseOf<"healthUnknown">> {
   const shown = unknown.find(({ id }) => health.excused.has(id)) ?? unknown[0];
   const excused = shown && health.excused.get(shown.id);
   return {
@@ -192,23 +202,27 @@ function replacedInMs(lost: readonly Instance[], nowMs: number): number | undefi
       ? []
       : [task.unreachableSinceMs + strategy.inactiveAfterSeconds * 1000],
   );
-  return times.length === 0 ? undefined : Math.max(0, firstOf(times) - nowMs);
+  return times.length === 0 ? undefined : Math.max(0, earliest(times) - nowMs);
 }
 
-/** A failure of an older configuration tells nothing about this one, but for what went wrong when that gave way just now. */
+/**
+ * Ignores failures of an older configuration, which say nothing about the current one. The exception is a recent failure of its
+ * `beforeKill` command.
+ */
 function failureOf({ failures, failureReasons, versions }: MarathonState, app: App, nowMs: number): TasksFail[] {
   const failure = failures.get(app.id);
   const failed = failure?.version === app.version ? app : failure && versions.get(app.id)?.get(failure.version);
   if (failure === undefined) return [];
-  const isOfItsEnd = reportsBeforeKillFailure(failure.message) && nowMs - Date.parse(failure.timestamp) < recentFailureMs;
-  if (!isOfItsEnd && failed?.versionInfo.lastConfigChangeAt !== app.versionInfo.lastConfigChangeAt) return [];
+  const isBeforeKillFailure =
+    reportsBeforeKillFailure(failure.message) && nowMs - Date.parse(failure.timestamp) < recentFailureMs;
+  if (!isBeforeKillFailure && failed?.versionInfo.lastConfigChangeAt !== app.versionInfo.lastConfigChangeAt) return [];
   const { state, message, host, taskId, slaveId, timestamp } = failure;
   const reason = failureReasons.get(app.id);
   return [{ kind: "tasksFail", state, reason, message, host, taskId, agentId: slaveId, atMs: Date.parse(timestamp) }];
 }
 
-function healthFailure(state: MarathonState, sick: readonly Instance[]): string | undefined {
-  return sick.map((instance) => failureCause(state, instance)).find((cause) => cause !== undefined);
+function healthFailure(state: MarathonState, unhealthy: readonly Instance[]): string | undefined {
+  return unhealthy.map((instance) => failureCause(state, instance)).find((cause) => cause !== undefined);
 }
 
 function readinessFailure({ health }: MarathonState, notReady: readonly Instance[]): string | undefined {
@@ -216,7 +230,7 @@ function readinessFailure({ health }: MarathonState, notReady: readonly Instance
   return results.find(({ ready }) => !ready)?.problem;
 }
 
-/** What keeps instances that have no task from getting one. */
+/** Returns the reasons why instances without a task are not launched. */
 function queueCauses(state: MarathonState, app: App, nowMs: number): CauseData[] {
   const entry = state.queue.get(app.id);
   const places = app.onEveryAgent ? coverageCauses(state, app, nowMs) : undefined;
@@ -236,6 +250,6 @@ function queueCauses(state: MarathonState, app: App, nowMs: number): CauseData[]
   if (places) return places;
   if (entry.stats.processed > 0) return [{ kind: "offersDoNotFit" }];
   const { revive, config } = state;
-  const askInMs = revive.due.has(app.role) ? revive.lastAtMs + config.minReviveOffersIntervalMs - nowMs : 0;
-  return [askInMs > 0 ? { kind: "asksSoon", leftMs: askInMs } : { kind: "noOffers", role: app.role }];
+  const reviveInMs = revive.due.has(app.role) ? revive.lastAtMs + config.minReviveOffersIntervalMs - nowMs : 0;
+  return [reviveInMs > 0 ? { kind: "asksSoon", leftMs: reviveInMs } : { kind: "noOffers", role: app.role }];
 }

@@ -23,7 +23,7 @@ export interface MasterFacts {
   readonly atMs: number;
 }
 
-/** Every fact is optional: what Marathon knows by itself is true without it. */
+/** Every fact is optional, because Marathon's own diagnosis is valid without it. */
 export interface ClusterFacts {
   readonly master?: MasterFacts | WithoutProblem<MasterProblem> | undefined;
   /** By agent ID. */
@@ -43,13 +43,13 @@ export function factQueryOf({ frameworkId, role, scheduled, needs, causes, agent
   };
 }
 
-/** The agent whose status would explain the cause. */
+/** Returns the agent whose status would explain the cause. */
 export function agentToLookUp(cause: CauseData): string | undefined {
   const isUnexplained = cause.kind === "waitsForData" && (cause.why === "unreachable" || cause.why === "notOffered");
   return isUnexplained || cause.kind === "ending" ? cause.agentId : undefined;
 }
 
-/** The task whose stderr would explain the cause. Agents log failed health checks there, even during the grace period. */
+/** Returns the task whose stderr would explain the cause. Agents log failed health checks there, even during the grace period. */
 export function taskToLookUp(cause: CauseData): FactQuery["tasks"][number] | undefined {
   if (cause.kind !== "tasksFail" && (cause.kind !== "healthUnknown" || cause.failure !== undefined)) return undefined;
   const { taskId, agentId } = cause;

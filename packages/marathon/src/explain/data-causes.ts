@@ -8,14 +8,14 @@ import type { MarathonState } from "../state/marathon-state.ts";
 
 export type WaitsForData = WithoutText<Extract<Cause, { kind: "waitsForData" }>>;
 
-/** Agents that are named. Of more, a reader needs the first few. */
+/** The maximum number of agents to list. The first few are enough for the reader. */
 const maxAgents = 10;
 
-/** @param isLooking instances that have no task wait for offers, and for nothing else */
-export function dataCauses(state: MarathonState, app: App, isLooking: boolean, nowMs: number): WaitsForData[] {
+/** @param waitsForOffers whether the instances without a task are waiting only for offers */
+export function dataCauses(state: MarathonState, app: App, waitsForOffers: boolean, nowMs: number): WaitsForData[] {
   const byAgent = new Map<string, WaitsForData>();
   for (const instance of state.instances.ofApp(app.id)) {
-    const why = whyNot(state, app, instance, isLooking, nowMs);
+    const why = waitReasonOf(state, app, instance, waitsForOffers, nowMs);
     if (!why) continue;
     const { agentId = "", host = "" } = instance.agent ?? {};
     const key = `${agentId} ${why.why}`;
@@ -27,11 +27,11 @@ export function dataCauses(state: MarathonState, app: App, isLooking: boolean, n
   return [...byAgent.values()];
 }
 
-function whyNot(
+function waitReasonOf(
   state: MarathonState,
   app: App,
   instance: Instance,
-  isLooking: boolean,
+  waitsForOffers: boolean,
   nowMs: number,
 ): Pick<WaitsForData, "why" | "leftMs" | "mismatches"> | undefined {
   if (!instance.reservation || instance.goal !== "Running") return undefined;
@@ -39,7 +39,7 @@ function whyNot(
     const atMs = escalatesAtMs(state, instance);
     return atMs === Number.POSITIVE_INFINITY ? { why: "unreachable" } : { why: "unreachable", leftMs: Math.max(0, atMs - nowMs) };
   }
-  if (!isLooking || !isScheduled(instance)) return undefined;
+  if (!waitsForOffers || !isScheduled(instance)) return undefined;
   if (instance.reservation.volumes.some(({ uuid }) => state.volumes.missing.has(uuid))) return { why: "missing" };
   const last = state.queue.get(instance.appId)?.stats.lastOffers.get(instance.agent?.agentId ?? "");
   // A downgraded agent still has the volume on its disk, but does not offer it.

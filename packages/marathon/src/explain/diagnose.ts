@@ -14,21 +14,24 @@ import { type CauseData, causesOf, isOfferCause, waitingSpec } from "./causes.ts
 import { patchForAll } from "./patch-for-all.ts";
 import { parseUnknownField } from "./uncoded-text.ts";
 
-/** What Marathon's own state shows about an app or job. It is a snapshot, so it stays valid while facts are fetched. */
+/** The diagnosis of an app or job from Marathon's own state. It is a snapshot, so it stays valid while facts are fetched. */
 export interface Diagnosis extends Omit<Explanation, "causes" | "agents" | "help" | "master" | "waitsForOffers"> {
   readonly causes: readonly CauseData[];
-  readonly agents: readonly AgentMisfit[];
+  readonly agents: readonly AgentMismatch[];
 }
 
-export interface AgentMisfit {
+export interface AgentMismatch {
   readonly agentId: string;
   readonly host: string;
   /** The time of the offer. Absent in a dry run. */
   readonly atMs?: number;
   readonly mismatches: readonly Mismatch[];
-  /** All of them together, and no less, would have let a task use the offer. Empty: it would fit now. */
+  /** The minimal set of changes that would have let a task use the offer. Empty if the task would fit now. */
   readonly changes: readonly FitChange[];
-  /** Where the app can be made to fit now without the agent: what to change of its definition, so that all its instances run. */
+  /**
+   * A change of the definition that lets all instances run. Present only if the app can be made to fit without changing the
+   * agent.
+   */
   readonly patch?: Patch | undefined;
 }
 
@@ -38,7 +41,7 @@ export function diagnoseApp(state: MarathonState, app: App, nowMs: number, mayVi
   const stats = entry?.stats;
   const causes = causesOf(state, app, nowMs);
   // Earlier offers are irrelevant unless the app is being matched against offers now.
-  const isLooking = causes.some((cause) => cause.kind !== "noOffers" && isOfferCause(cause));
+  const isMatchingOffers = causes.some((cause) => cause.kind !== "noOffers" && isOfferCause(cause));
   return {
     appId: app.id,
     role: app.role,
@@ -53,11 +56,14 @@ export function diagnoseApp(state: MarathonState, app: App, nowMs: number, mayVi
     processedOffers: stats?.processed ?? 0,
     sinceLaunchAttempt: rejectFunnel(stats?.processed ?? 0, stats?.declined ?? new Map()),
     lastOffers: stats ? lastOffersFunnel(stats) : [],
-    agents: isLooking ? misfits(state, waitingSpec(state, app), nowMs) : [],
+    agents: isMatchingOffers ? unmatched(state, waitingSpec(state, app), nowMs) : [],
   };
 }
 
-/** Probable typos, which Marathon ignores: an app with one instance instead of three may have a misspelled `instances`. */
+/**
+ * Reports probable typos, which Marathon otherwise ignores. For example, an app with one instance instead of three may have a
+ * misspelled `instances`.
+ */
 function definitionCauses({ unknownFields, root }: MarathonState, { id, dependencies }: App): CauseData[] {
   const warnings = unknownFields.get(id)?.texts ?? [];
   const missing = dependencies.filter((dependency) => !root.apps.has(dependency) && !root.groups.has(dependency));
@@ -77,46 +83,52 @@ export function needsOf({ cpus, mem, disk, gpus, networkBandwidth }: App): Amoun
   return { cpus, mem, disk, gpus, ...(networkBandwidth !== undefined && { network_bandwidth: networkBandwidth }) };
 }
 
-function misfits(state: MarathonState, app: App, nowMs: number): AgentMisfit[] {
+function unmatched(state: MarathonState, app: App, nowMs: number): AgentMismatch[] {
   const { config, homeRegion } = state;
   const placed = placedInstances(state, app);
   const offers = [...(state.queue.get(app.id)?.stats.lastOffers.values() ?? [])];
   const found = offers.map(({ offer, mismatches, atMs }) => ({
-    ...misfitOf(app, offer, mismatches, placed, { config, homeRegion, nowMs }),
+    ...agentMismatchOf(app, offer, mismatches, placed, { config, homeRegion, nowMs }),
     atMs,
   }));
-  return inOrder(app, found, state.instances.ofApp(app.id).filter(hasLiveTask));
+  return rankAgents(app, found, state.instances.ofApp(app.id).filter(hasLiveTask));
 }
 
 /**
- * What comes nearest to fitting first, with patches that are for the whole app.
- * @param placed all instances that have a place, of whatever definition
+ * Sorts agents by closest match, and adjusts their patches to cover all instances of the app.
+ * @param placed all placed instances, of any version
  */
-export function inOrder(app: App, misfits: readonly AgentMisfit[], placed: readonly PlacedInstance[]): AgentMisfit[] {
-  return misfits
-    .map((misfit) => ({ ...misfit, patch: patchForAll(app, misfit, misfits, placed) }))
+export function rankAgents(app: App, unmatched: readonly AgentMismatch[], placed: readonly PlacedInstance[]): AgentMismatch[] {
+  return unmatched
+    .map((agent) => ({ ...agent, patch: patchForAll(app, agent, unmatched, placed) }))
     .sort((a, b) => effort(a.changes) - effort(b.changes));
 }
 
-/** What an offer lacks for one more task of the app, and the least that would make it fit. */
-export function misfitOf(
+/** Returns what an offer lacks for one more task of the app, and the smallest changes that would make the task fit. */
+export function agentMismatchOf(
   app: App,
   offer: Offer,
   mismatches: readonly Mismatch[],
   placed: readonly PlacedInstance[],
   context: Omit<MatchContext, "random">,
-): AgentMisfit {
+): AgentMismatch {
   const changes = smallestFit(app, offer, placed, context);
   const patch = fittingPatch(app, offer, changes, placed, context);
   return { agentId: offer.agent_id.value, host: offer.hostname, mismatches: causesAmong(mismatches), changes, patch };
 }
 
-/** Where the app accepts nothing of what an agent has, everything is short, and that alone is why. */
+/**
+ * If the app accepts none of the roles of an agent's resources, every resource is short as a consequence, so the shortages are
+ * omitted.
+ */
 function causesAmong(mismatches: readonly Mismatch[]): readonly Mismatch[] {
   return mismatches.some(isForeignRoles) ? mismatches.filter((mismatch) => !isShortage(mismatch)) : mismatches;
 }
 
-/** Fewer changes are nearer; among equals, the smaller part of what is wanted. Always below 1 for amounts. */
+/**
+ * Scores how far an agent is from matching. Fewer changes score lower. Ties are broken by the relative shortfall, which always
+ * adds less than 1.
+ */
 function effort(changes: readonly FitChange[]): number {
   const part = (change: FitChange): number =>
     change.kind === "scalar" ? change.by / Math.max(change.wanted, change.by) / 10 : 0;

@@ -2,14 +2,14 @@ import type { Amounts, ClusterCapacity, Explanation, UnmatchedAgent } from "@mes
 import { adviceFor, adviceToGetOffers } from "./advice.ts";
 import { type CauseData, isOfferCause, type QuotaLack } from "./causes.ts";
 import { agentToLookUp, type ClusterFacts, taskToLookUp } from "./cluster-facts.ts";
-import type { AgentMisfit, Diagnosis } from "./diagnose.ts";
+import type { AgentMismatch, Diagnosis } from "./diagnose.ts";
 import { fitText, mismatchText, renderCause, renderMasterProblem, renderStderr } from "./messages.ts";
 import { isAgentLogLine } from "./uncoded-text.ts";
 
 /**
  * Explains why an app or job is not running as specified.
  * @param diagnosis what Marathon's state showed at `nowMs`
- * @param facts the answers to `factQueryOf(diagnosis)`
+ * @param facts the results of `factQueryOf(diagnosis)`
  */
 export function explain(diagnosis: Diagnosis, facts: ClusterFacts, nowMs: number): Explanation {
   const waitsForOffers = diagnosis.causes.some(isOfferCause);
@@ -82,7 +82,7 @@ function quotaCause(role: string, needs: Amounts, { limitLeft = {}, headroomLeft
 }
 
 /** Omits agents that the master no longer has, because their last offer is stale. */
-function unmatchedAgents(agents: readonly AgentMisfit[], capacity: ClusterCapacity | undefined): UnmatchedAgent[] {
+function unmatchedAgents(agents: readonly AgentMismatch[], capacity: ClusterCapacity | undefined): UnmatchedAgent[] {
   const totals = new Map(capacity?.agents.map(({ agentId, total }) => [agentId, total]));
   return agents.flatMap((agent) => {
     const total = totals.get(agent.agentId);

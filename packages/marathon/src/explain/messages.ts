@@ -1,4 +1,7 @@
-/** The English catalogue: renders the codes and parameters of Marathon's diagnoses, advice and warnings as the `text` of API responses. */
+/**
+ * The English message catalog. It renders the codes and parameters of Marathon's diagnoses, advice and warnings as the `text` of
+ * API responses.
+ */
 import type {
   Advice,
   AgentSize,
@@ -224,7 +227,7 @@ const scalarNames = {
   InsufficientNetworkBandwidth: "network_bandwidth",
 } as const;
 
-/** Shown after the name of the agent. */
+/** The text is shown after the name of the agent. */
 export function mismatchText(mismatch: Mismatch): string {
   switch (mismatch.reason) {
     case "UnfulfilledRole":
@@ -303,7 +306,7 @@ function scalarText(change: ChangeOf<"scalar">): string {
     : `lower ${fieldOf(resource)} to ${total} or less, and free that amount on the agent`;
 }
 
-/** @param patch has the lower amount at which all instances fit, rather than just one more */
+/** @param patch contains the reduced amount at which all instances fit, rather than just one more */
 function lowerText({ resource, by, wanted }: ChangeOf<"scalar">, patch: Patch = {}): string {
   const field = fieldOf(resource);
   return `lower ${field} from ${wanted} to ${rounded(patch[field] ?? wanted - by)}`;
@@ -429,7 +432,7 @@ export function renderStderr(stderr: WithoutProblem<Stderr>): Stderr {
   return { ...stderr, problem };
 }
 
-/** "2 cpus and 64 mem" */
+/** Formats amounts, such as "2 cpus and 64 mem". */
 function amountsText(amounts: Amounts): string {
   return Object.entries(amounts)
     .map(([name, amount]) => `${amount} ${name}`)

@@ -5,8 +5,8 @@ import type { FitChange } from "../matching/smallest-fit.ts";
 import { capacityBounds, strategyOf } from "../model/replace.ts";
 import type { App } from "../runspec/app/app.ts";
 
-/** An agent that lacks something for one more instance, and the definition with which it would not. */
-interface Misfit {
+/** An agent that cannot run one more instance, and the patch that would let the instance fit. */
+interface AgentMismatch {
   readonly agentId: string;
   readonly changes: readonly FitChange[];
   readonly patch?: Patch | undefined;
@@ -14,67 +14,72 @@ interface Misfit {
 
 type ScalarChange = Extract<FitChange, { kind: "scalar" }>;
 
-/** What can be given in: hundredths of a CPU, and wholes of the rest. */
+/** The granularity of suggestions: hundredths of a CPU, and whole units of the other resources. */
 const unit: Readonly<Record<ScalarName, number>> = { cpus: 0.01, mem: 1, disk: 1, gpus: 1, network_bandwidth: 1 };
 
-/** An app that gets by with less than this part of what it asks for would have said so. Fewer instances are the better advice then. */
-const leastPart = 0.5;
+/**
+ * An app is unlikely to work with less than this fraction of its requested resources. In that case the advice is to run fewer
+ * instances.
+ */
+const minFraction = 0.5;
 
 /**
- * What to change of an app so that all its instances run, where the patch of one agent only lets the next one run there: a new definition
- * is for all of them. As far as the last offers tell.
- * @param misfit the agent that the advice is for
- * @param all every agent that offered
- * @param placed instances that run: their room is the app's to use again
+ * Returns a patch that lets all instances of an app run, judging by the last offers. The patch of a single agent only lets the
+ * next instance run there, but a new definition applies to every instance.
+ * @param target the agent that the advice is for
+ * @param all every agent that sent an offer
+ * @param placed the running instances, whose resources the app can reuse
  */
 export function patchForAll(
   app: App,
-  misfit: Misfit,
-  all: readonly Misfit[],
+  target: AgentMismatch,
+  all: readonly AgentMismatch[],
   placed: readonly PlacedInstance[],
 ): Patch | undefined {
-  if (app.onEveryAgent) return misfit.patch; // How many there are is no part of the definition.
-  const patch = wholePatch(app, misfit, all, placed);
-  // Which of a pod's containers is to have less is its owner's choice.
+  if (app.onEveryAgent) return target.patch; // The instance count is not part of the definition.
+  const patch = wholePatch(app, target, all, placed);
+  // Only the pod's owner can decide which container gets fewer resources.
   return app.pod && patch?.instances === undefined ? undefined : patch;
 }
 
 function wholePatch(
   app: App,
-  { changes, patch }: Misfit,
-  all: readonly Misfit[],
+  { changes, patch }: AgentMismatch,
+  all: readonly AgentMismatch[],
   placed: readonly PlacedInstance[],
 ): Patch | undefined {
   const amounts = changes.filter((change) => change.kind === "scalar");
   if (amounts.length === 0 || changes.some(({ kind }) => kind === "ports" || kind === "maintenance")) return patch;
   const lowered = amounts.map((change) => ({ change, to: loweredAmount(app, change, all, placed) }));
-  const isFair = lowered.every(({ change, to = 0 }) => to >= change.wanted * leastPart);
+  const isFair = lowered.every(({ change, to = 0 }) => to >= change.wanted * minFraction);
   if (placed.length > 0 && !isFair) return { instances: placed.length };
   if (patch === undefined || lowered.some(({ to }) => to === undefined)) return undefined;
   return { ...patch, ...Object.fromEntries(lowered.map(({ change, to }) => [fieldOf(change.resource), to])) };
 }
 
-/** The field of a definition that asks for a resource. */
+/** Returns the field of a definition that requests a resource. */
 export function fieldOf(resource: ScalarName): "cpus" | "mem" | "disk" | "gpus" | "networkBandwidth" {
   return resource === "network_bandwidth" ? "networkBandwidth" : resource;
 }
 
 /**
- * The largest amount with which every instance has a place. An agent has room for what is free there and for the app's own instances. But
- * these end only when more than the upgrade strategy asks for are ready: until then new ones have just what is free.
+ * Returns the largest amount at which every instance fits. An agent's capacity is its free resources plus those of the app's own
+ * instances. However, old instances stop only once more instances are ready than the upgrade strategy requires, so the first new
+ * ones must fit into the free resources alone.
  */
 function loweredAmount(
   app: App,
   { resource, wanted }: ScalarChange,
-  all: readonly Misfit[],
+  all: readonly AgentMismatch[],
   placed: readonly PlacedInstance[],
 ): number | undefined {
   const free = new Map(all.map(({ agentId, changes }) => [agentId, offeredOf(changes, resource) ?? wanted]));
-  const room = new Map(free);
-  for (const { agent } of placed) if (agent) room.set(agent.agentId, (room.get(agent.agentId) ?? 0) + wanted);
+  const capacity = new Map(free);
+  for (const { agent } of placed) if (agent) capacity.set(agent.agentId, (capacity.get(agent.agentId) ?? 0) + wanted);
   const { minHealthy } = capacityBounds(app.instances, strategyOf(app), placed.length);
   const first = Math.min(app.instances, Math.max(1, minHealthy + 1 - placed.length));
-  const isEnough = (amount: number): boolean => places(room, amount) >= app.instances && places(free, amount) >= first;
+  const isEnough = (amount: number): boolean =>
+    instancesThatFit(capacity, amount) >= app.instances && instancesThatFit(free, amount) >= first;
   const step = unit[resource];
   let [enough, tooMuch] = [0, Math.ceil(wanted / step)];
   while (enough + 1 < tooMuch) {
@@ -90,6 +95,6 @@ function offeredOf(changes: readonly FitChange[], resource: ScalarName): number 
   return found?.offered;
 }
 
-function places(among: ReadonlyMap<string, number>, amount: number): number {
+function instancesThatFit(among: ReadonlyMap<string, number>, amount: number): number {
   return [...among.values()].reduce((sum, all) => sum + Math.floor(all / amount + 1e-9), 0);
 }

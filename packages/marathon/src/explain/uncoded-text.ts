@@ -1,6 +1,6 @@
 /**
- * The only place where explain interprets wording. This text has no code: it comes from Mesos or Mesolite agents of any version, from Docker,
- * or from the store.
+ * The only module in which `explain` parses message text. These messages have no code, because they come from Mesos or Mesolite
+ * agents of any version, from Docker, or from the store.
  */
 import type { Cause, TaskFailureKind } from "@mesolite/api";
 import { beforeKillFailed, beforeKillRuns } from "@mesolite/base";
@@ -48,7 +48,10 @@ export function isAgentLogLine(line: string): boolean {
 
 type UnknownField = Pick<Extract<Cause, { kind: "unknownField" }>, "path" | "suggestion" | "parent">;
 
-/** Recovers the parameters of an unknown-field warning. The released formats of the store and of recorded events have only the sentence. */
+/**
+ * Recovers the parameters of an unknown-field warning. The released formats of the store and of recorded events contain only the
+ * message.
+ */
 export function parseUnknownField(warning: string): UnknownField {
   return {
     path: /field (\/.*?) is ignored/.exec(warning)?.[1],

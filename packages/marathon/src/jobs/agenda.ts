@@ -1,20 +1,26 @@
-/** Starts runs when their schedules say so. */
+/** The cron scheduler: starts job runs when their schedules are due. */
 import type { JobDefinition as Job, ScheduleDefinition as Schedule } from "@mesolite/api";
 import { mostRunsAtOnce } from "../model/job-run.ts";
 import { nextAfter } from "../runspec/job/timetable.ts";
 import { marksOf, type SkipReason, wallMs } from "../state/job-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 import { saveMarks } from "./save-jobs.ts";
-import { startRun, watchStart } from "./start-run.ts";
+import { startRun, setStartDeadline } from "./start-run.ts";
 
-/** Runs that one step starts: some 5 ms. At midnight there may be ten thousand, and other events come between. */
-const mostPerStep = 20;
+/**
+ * The maximum number of due jobs to handle in one step, which takes about 5 ms. Ten thousand jobs may be due at midnight, and
+ * other events must be handled in between.
+ */
+const maxPerStep = 20;
 
-/** A clock that is set back by less may make runs late, and none run twice. One that was wrong by more is forgotten. */
-const mostAheadMs = 3_600_000;
+/**
+ * If the clock is set back by less than this, runs may be late but never run twice. After a larger correction, the schedule
+ * restarts from the current time.
+ */
+const maxAheadMs = 3_600_000;
 
-/** Begins to look after a job's schedules, or goes on with those that it has now. Of what is new nothing was due before. */
-export function planJob(turn: Turn, job: Job, before?: Job): void {
+/** Starts tracking a job's schedules, or updates them after a change. A new or changed schedule has no runs due in the past. */
+export function scheduleJob(turn: Turn, job: Job, before?: Job): void {
   const { jobs } = turn.state;
   const isSame = (schedule: Schedule): boolean => {
     const former = before?.schedules.find(({ id }) => id === schedule.id);
@@ -32,13 +38,13 @@ export function planJob(turn: Turn, job: Job, before?: Job): void {
   if (atMs < wakeAtMs) wakeAt(turn, atMs);
 }
 
-/** When the first of a job's schedules is due next. */
+/** Records when the earliest of a job's schedules is next due. */
 function setNext(turn: Turn, job: Job): void {
   const { nextMs, due } = turn.state.jobs.agenda;
   const times = job.schedules.flatMap((schedule) => nextOf(turn, job, schedule) ?? []);
   const firstMs = Math.min(...times);
   due.delete(job.id);
-  if (firstMs <= wallMs(turn.state, turn.nowMs)) due.add(job.id); // Behind the others.
+  if (firstMs <= wallMs(turn.state, turn.nowMs)) due.add(job.id); // Re-adding moves the job to the end of the queue.
   if (times.length > 0) nextMs.set(job.id, firstMs);
   else nextMs.delete(job.id);
 }
@@ -49,16 +55,19 @@ function nextOf({ state, nowMs }: Turn, { id }: Job, schedule: Schedule): number
   return nextAfter(schedule, marksOf(state.jobs, id).doneUntilMs[schedule.id] ?? presentMs);
 }
 
-/** Nobody wants to wait for ten years because a clock was wrong for a minute. */
-function forgetFuture(turn: Turn, job: Job, schedule: Schedule): void {
+/**
+ * Resets progress that lies far in the future. Otherwise a clock that was wrong for a minute could suspend a schedule for ten
+ * years.
+ */
+function resetFutureProgress(turn: Turn, job: Job, schedule: Schedule): void {
   const marks = marksOf(turn.state.jobs, job.id);
   const presentMs = wallMs(turn.state, turn.nowMs);
-  if ((marks.doneUntilMs[schedule.id] ?? 0) <= presentMs + mostAheadMs) return;
+  if ((marks.doneUntilMs[schedule.id] ?? 0) <= presentMs + maxAheadMs) return;
   saveMarks(turn, { ...marks, doneUntilMs: { ...marks.doneUntilMs, [schedule.id]: presentMs } });
 }
 
-/** Sets the timer for whatever is due first. */
-export function wakeForAgenda(turn: Turn): void {
+/** Sets the timer for the earliest due schedule. */
+export function setCronTimer(turn: Turn): void {
   const { nextMs, due, aheadMs } = turn.state.jobs.agenda;
   let firstMs = Infinity;
   for (const atMs of nextMs.values()) if (atMs < firstMs) firstMs = atMs;
@@ -70,36 +79,36 @@ function wakeAt(turn: Turn, atMs: number): void {
   if (atMs < Infinity) setTimer(turn, "agenda", atMs, { kind: "agenda" });
 }
 
-/** All schedules are looked at again: what was to come may be over, and the other way round. */
+/** Reevaluates all schedules after a clock change: future times may now be in the past, and vice versa. */
 export function onClockSet(turn: Turn, aheadMs: number): void {
   const { agenda, runs } = turn.state.jobs;
   agenda.aheadMs = aheadMs;
   for (const id of agenda.nextMs.keys()) agenda.due.add(id);
-  for (const active of runs.all()) watchStart(turn, active);
-  wakeForAgenda(turn);
+  for (const active of runs.all()) setStartDeadline(turn, active);
+  setCronTimer(turn);
 }
 
-export function onAgenda(turn: Turn): void {
+export function onCronTimer(turn: Turn): void {
   const { jobs, agenda } = turn.state.jobs;
   const { nextMs, due } = agenda;
   const nowMs = wallMs(turn.state, turn.nowMs);
   if (due.size === 0) for (const [id, atMs] of nextMs) if (atMs <= nowMs) due.add(id);
-  for (const id of [...due].slice(0, mostPerStep)) {
+  for (const id of [...due].slice(0, maxPerStep)) {
     const job = jobs.get(id);
     for (const schedule of job?.schedules ?? []) if (job) startDue(turn, job, schedule);
     if (job) setNext(turn, job);
   }
   if (due.size > 0) wakeAt(turn, turn.nowMs);
-  else wakeForAgenda(turn);
+  else setCronTimer(turn);
 }
 
 /**
- * Starts the first run that is due and not dealt with. A Marathon that begins to lead finds all that were due meanwhile, one after the
- * other; those whose deadline is over are passed by.
+ * Starts the earliest due run that has not been handled. A new leader catches up on the runs that were due in the meantime, one
+ * at a time, and skips those whose starting deadline has passed.
  */
 function startDue(turn: Turn, job: Job, schedule: Schedule): void {
   const { jobs } = turn.state;
-  forgetFuture(turn, job, schedule);
+  resetFutureProgress(turn, job, schedule);
   const marks = marksOf(jobs, job.id);
   const nowMs = wallMs(turn.state, turn.nowMs);
   const dueAtMs = nextOf(turn, job, schedule);

@@ -4,7 +4,7 @@ import { historyOf, type JobState, marksOf } from "../state/job-state.ts";
 import type { Turn } from "../turn.ts";
 import { startRun } from "./start-run.ts";
 
-/** Starts the jobs that waited for nothing but this success of one that they depend on. */
+/** Starts the dependent jobs that were waiting only for this job to succeed. */
 export function startDependants(turn: Turn, jobId: string): void {
   const { jobs } = turn.state;
   for (const job of jobs.jobs.values()) {

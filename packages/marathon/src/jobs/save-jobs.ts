@@ -1,4 +1,4 @@
-/** The only functions that change what is known of jobs and runs: they keep memory and store in step. */
+/** The only functions that modify jobs and runs. They keep the in-memory state and the store consistent. */
 import type { JobDefinition as Job } from "@mesolite/api";
 import { forgetTraces } from "../launch-queue/remove-from-queue.ts";
 import type { JobHistory } from "../model/job-history.ts";
@@ -22,14 +22,14 @@ export function saveHistory(turn: Turn, history: JobHistory): void {
   turn.persist(storeKeys.jobHistory(history.jobId), history);
 }
 
-/** Whoever saves a run wants it looked at: it may lack its instance, or have one that it should not. */
+/** Also marks the run for reconciliation, because it may need an instance, or have one that must be stopped. */
 export function saveRun(turn: Turn, active: ActiveRun): void {
   turn.state.jobs.runs.set(active);
   turn.touchedApps.add(active.spec.id);
   turn.persist(storeKeys.jobRun(active.spec.id), active.run);
 }
 
-/** What is left of its instance is given up as that of an app that is no more. */
+/** Removes a run. Any remaining instance is cleaned up like that of a deleted app. */
 export function forgetRun(turn: Turn, active: ActiveRun): void {
   turn.state.jobs.runs.delete(active);
   turn.touchedApps.add(active.spec.id);
@@ -38,7 +38,7 @@ export function forgetRun(turn: Turn, active: ActiveRun): void {
   clearTimer(turn, `run-start/${active.spec.id}`);
 }
 
-/** The job with all that became of it. Its runs are forgotten one by one. */
+/** Removes a job with its history and schedule progress. The caller removes its runs individually. */
 export function forgetJob(turn: Turn, id: string): void {
   const { jobs, marks, histories, agenda } = turn.state.jobs;
   jobs.delete(id);

@@ -9,11 +9,11 @@ import { historyOf } from "../state/job-state.ts";
 import { log, type Turn } from "../turn.ts";
 import { startDependants } from "./dependants.ts";
 import { forgetRun, saveHistory, saveRun } from "./save-jobs.ts";
-import { watchStart } from "./start-run.ts";
+import { setStartDeadline } from "./start-run.ts";
 
 /**
- * Sees what became of the runs that a step has touched. Always of all of them, and before offers are used: an instance whose task has ended
- * would get another one, which is for apps.
+ * Updates the runs that the current step has affected. It must process all of them before any offer is used. Otherwise an
+ * instance whose task has terminated would be relaunched like that of an app.
  */
 export function settleRuns(turn: Turn): void {
   const { runs } = turn.state.jobs;
@@ -28,41 +28,52 @@ function settleRun(turn: Turn, active: ActiveRun): void {
   const { run, spec } = active;
   const [instance] = turn.state.instances.ofApp(spec.id);
   const task = instance ? endedTask(turn, instance) : lostTask(turn, spec.id);
-  const isNews = task !== undefined && task.id !== run.tasks.at(-1)?.id;
-  const next = isNews
+  const isNewlyEnded = task !== undefined && task.id !== run.tasks.at(-1)?.id;
+  const next = isNewlyEnded
     ? { spec, run: { ...run, tasks: [...run.tasks, task].slice(-keptTasks), taskCount: run.taskCount + 1 } }
     : active;
   if (run.ends) {
     if (instance && hasLiveTask(instance)) requestKill(turn, instance.id);
     else endRun(turn, next, instance, false);
-  } else if (isNews && task.condition === "Finished") endRun(turn, next, instance, true);
-  else if (turn.nowMs >= retryDeadlineMs(next.run) && (isNews || !instance || !hasLiveTask(instance)))
+  } else if (isNewlyEnded && task.condition === "Finished") endRun(turn, next, instance, true);
+  else if (turn.nowMs >= retryDeadlineMs(next.run) && (isNewlyEnded || !instance || !hasLiveTask(instance)))
     endRun(turn, next, instance, false);
-  else if (isNews) {
-    saveRun(turn, next); // Its instance gets another task after the backoff.
-    watchStart(turn, next);
+  else if (isNewlyEnded) {
+    saveRun(turn, next); // The instance gets a new task after the backoff.
+    setStartDeadline(turn, next);
   }
 }
 
-/** The task of an instance that has ended. One that never began is none: it is launched again, whatever the job's policy. */
+/**
+ * Returns the instance's task if it has terminated. A task that never started does not count: it is relaunched regardless of the
+ * job's restart policy.
+ */
 function endedTask({ nowMs }: Turn, { condition, task, agent }: Instance): EndedTask | undefined {
   if (!task || !isTerminal(condition) || condition === "Dropped") return undefined;
   const hasVanished = condition === "Gone" || condition === "Unknown";
   if (hasVanished && task.startedAtMs === undefined) return undefined;
   const { id, message, startedAtMs = task.stagedAtMs } = task;
-  return { id, condition, message: short(message), agentId: agent?.agentId, host: agent?.host, startedAtMs, endedAtMs: nowMs };
+  return {
+    id,
+    condition,
+    message: truncated(message),
+    agentId: agent?.agentId,
+    host: agent?.host,
+    startedAtMs,
+    endedAtMs: nowMs,
+  };
 }
 
-/** An instance whose agent is out of reach is given up; that it failed is all that is left of it. */
+/** The instance on an unreachable agent is expunged, so its task is reconstructed from the recorded failure. */
 function lostTask({ state, nowMs }: Turn, specId: string): EndedTask | undefined {
   const failure = state.failures.get(specId);
   if (failure?.state !== "TASK_UNREACHABLE") return undefined;
   const { taskId: id, message, slaveId: agentId, host } = failure;
-  return { id, condition: "Unreachable", message: short(message), agentId, host, endedAtMs: nowMs };
+  return { id, condition: "Unreachable", message: truncated(message), agentId, host, endedAtMs: nowMs };
 }
 
-/** A program may put its whole output into it. */
-function short(message: string | undefined): string | undefined {
+/** Truncates a status message, which may contain a program's entire output. */
+function truncated(message: string | undefined): string | undefined {
   return message === undefined || message.length <= 300 ? message : `${message.slice(0, 300)}…`;
 }
 

@@ -7,21 +7,21 @@ import { marksOf, specOfRun } from "../state/job-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 import { saveMarks, saveRun } from "./save-jobs.ts";
 
-/** Begins a run: from now on it is looked after as an app of one instance is. */
+/** Starts a run. From now on it is managed like an app with one instance. */
 export function startRun(turn: Turn, job: Job, due?: JobRun["due"]): ActiveRun {
   const role = enforcedJobRole(job.id, turn.state.root.groups, turn.state.config);
   const run: JobRun = { id: newRunId(turn, job.id), job, createdAtMs: turn.nowMs, role, due, tasks: [], taskCount: 0 };
   const active = { run, spec: specOfRun(run, turn.state.config) };
   saveRun(turn, active);
   saveMarks(turn, { ...marksOf(turn.state.jobs, job.id), lastStartAtMs: turn.nowMs });
-  watchStart(turn, active);
+  setStartDeadline(turn, active);
   publishRun(turn, "job_run_started", run);
   log(turn, "info", `Run ${run.id} of job ${job.id} started`);
   return active;
 }
 
 /** Sets the timer for the time by which a run's next task must be launched: the schedule's starting deadline, or the one for retries. */
-export function watchStart(turn: Turn, { run, spec }: ActiveRun): void {
+export function setStartDeadline(turn: Turn, { run, spec }: ActiveRun): void {
   const atMs = run.due && run.taskCount === 0 ? run.due.startByMs - turn.state.jobs.agenda.aheadMs : retryDeadlineMs(run);
   if (run.ends || !Number.isFinite(atMs)) return;
   setTimer(turn, `run-start/${spec.id}`, atMs, { kind: "runStartDue", specId: spec.id });
@@ -33,11 +33,11 @@ export function onRunStartDue(turn: Turn, specId: string): void {
   turn.touchedApps.add(specId); // `settleRuns` fails a run whose retry is overdue.
   if (active.run.taskCount > 0) return;
   const isLaunched = turn.state.instances.ofApp(specId).some(hasLiveTask);
-  if (!isLaunched) endEarly(turn, active, "startedTooLate");
+  if (!isLaunched) stopRunEarly(turn, active, "startedTooLate");
 }
 
-/** Has its task killed, with the time that it is given for that. The run is over when the task is. */
-export function endEarly(turn: Turn, { run }: ActiveRun, ends: NonNullable<JobRun["ends"]>): ActiveRun {
+/** Stops a run early. Its task is killed with the usual grace period, and the run finishes when the task has terminated. */
+export function stopRunEarly(turn: Turn, { run }: ActiveRun, ends: NonNullable<JobRun["ends"]>): ActiveRun {
   const ending = { ...run, ends: run.ends ?? ends };
   const active = { run: ending, spec: specOfRun(ending, turn.state.config) };
   saveRun(turn, active);
@@ -47,7 +47,10 @@ export function endEarly(turn: Turn, { run }: ActiveRun, ends: NonNullable<JobRu
 const capitals = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 const alphanumeric = `${capitals}${capitals.toLowerCase()}0123456789`;
 
-/** `20261224020251Kx3dE`: when, and five letters or digits. The first is a capital, which no app's id has. */
+/**
+ * Generates an ID such as `20261224020251Kx3dE`: a timestamp and five letters or digits. The first of these is an uppercase
+ * letter, which an app ID cannot contain.
+ */
 function newRunId(turn: Turn, jobId: string): string {
   const { random, jobs } = turn.state;
   const time = turn.timestamp.replace(/\D/g, "").slice(0, 14);

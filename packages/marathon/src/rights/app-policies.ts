@@ -5,12 +5,13 @@ import type { MarathonConfig } from "../config.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { App, Labels } from "../runspec/app/app.ts";
 import { type HostAccess, hostAccessOf } from "./host-access.ts";
-import { ruledId } from "./rights.ts";
+import { aclIdOf } from "./rights.ts";
 import { runsSameCode } from "./runs-same-code.ts";
 
 /**
- * Refuses a definition that violates its policy. One that was stored before the policy may still be scaled and restarted.
- * @param fieldName translates the path of a field for the message
+ * Rejects a definition that violates its policy. A definition that was stored before the policy existed may still be scaled and
+ * restarted.
+ * @param fieldName translates the path of a field for the error message
  */
 export function forbiddenByPolicy(
   { acls }: MarathonConfig,
@@ -31,13 +32,16 @@ export function forbiddenByPolicy(
   return { kind: "forbidden", message };
 }
 
-/** Labels for the tasks of an app or pod. Without them, a setuid program in an image would bypass the rule for users. */
+/**
+ * Returns the labels that a policy adds to the tasks of an app or pod. Without them, a setuid program in an image would bypass
+ * the `users` rule.
+ */
 export function policyLabels({ acls }: MarathonConfig, id: string): Labels {
-  const policy = appPolicyOf(acls, ruledId(id))?.policy;
+  const policy = appPolicyOf(acls, aclIdOf(id))?.policy;
   return !policy || policy.unrestricted || policy.privileged ? {} : { [noNewPrivilegesLabel]: "true" };
 }
 
-/** A switch that is on has the entry `%`. */
+/** Returns the allowed values of a rule. An enabled boolean rule is represented as the wildcard `%`. */
 function entriesOf(policy: AppPolicy, rule: HostAccess["rule"]): readonly string[] {
   if (rule === "privileged" || rule === "custom_executors") return policy[rule] ? ["%"] : [];
   if (rule === "read_only_host_paths") return [...(policy[rule] ?? []), ...(policy.host_paths ?? [])];
@@ -52,11 +56,11 @@ function allows(rule: HostAccess["rule"], entry: string, value: string): boolean
   switch (rule) {
     case "host_paths":
     case "read_only_host_paths":
-      return matches(plainPath(entry), plainPath(value));
+      return matches(normalizePath(entry), normalizePath(value));
     case "local_fetches":
-      return matches(plainPath(entry), plainPath(value.replace(/^file:\/\/(localhost)?(?=\/)/i, "")));
+      return matches(normalizePath(entry), normalizePath(value.replace(/^file:\/\/(localhost)?(?=\/)/i, "")));
     case "external_volumes":
-      // Some drivers read options from a name with other characters.
+      // Wildcards match only simple names, because some drivers parse options from a name with special characters.
       return entry === value || (/^[\w.-]+$/.test(value) && matches(entry, value));
     case "docker_parameters":
       return matches(entry, entry.includes("=") ? value : value.slice(0, value.indexOf("=")));
@@ -65,14 +69,14 @@ function allows(rule: HostAccess["rule"], entry: string, value: string): boolean
   }
 }
 
-/** A `%` at the end of an entry matches any rest that does not leave a directory with `..`. */
+/** A `%` at the end of an entry matches any suffix, unless the value contains a `..` path segment. */
 function matches(entry: string, value: string): boolean {
   if (!entry.endsWith("%")) return entry === value;
   return value.startsWith(entry.slice(0, -1)) && !/(^|[/=])\.\.($|[/:,])/.test(value);
 }
 
 /** Removes `.` segments and repeated or trailing slashes from an absolute path. */
-function plainPath(path: string): string {
+function normalizePath(path: string): string {
   const segments = path.split("/").filter((segment) => segment !== "" && segment !== ".");
   return path.startsWith("/") ? `/${segments.join("/")}` : path;
 }

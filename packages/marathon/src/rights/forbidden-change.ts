@@ -11,44 +11,44 @@ import { forbiddenSecret } from "./forbidden-secrets.ts";
 import type { MarathonAction } from "./rights.ts";
 
 export interface WantedChange extends RootChange {
-  /** Apps of which the request says what they are to be, also where they are that already. */
+  /** The apps that the request defines, including those whose definition does not change. */
   readonly named: readonly string[];
-  /** Deployments that end because of it, with whatever else they were about to do. */
+  /** The deployments that the change cancels. They may also affect other apps. */
   readonly cancelled: readonly Deployment[];
 }
 
 /**
- * Why somebody may not change the tree so. What is different afterwards counts, whichever request it comes from: whoever sends a whole
- * tree, or goes back to an old one, needs rights for what that changes.
+ * Returns an error if the caller may not make this change to the group tree. The check is based on the resulting differences, not
+ * on the kind of request: submitting a whole tree or rolling back to an old one requires permission for everything that changes.
  */
 export function forbiddenChange(
   state: MarathonState,
-  visitor: Requester,
+  caller: Requester,
   { apps, groups, named, cancelled }: WantedChange,
 ): Forbidden | undefined {
   if (!state.config.acls) return undefined;
-  const refused = (action: MarathonAction, id: string): Forbidden | undefined => forbiddenMember(state, visitor, action, id);
+  const refused = (action: MarathonAction, id: string): Forbidden | undefined => forbiddenMember(state, caller, action, id);
   const changedApps = Object.keys(apps);
-  const changedGroups = Object.keys(groups).filter((id) => !isAlike(groups[id]));
+  const changedGroups = Object.keys(groups).filter((id) => !hasSameSettings(groups[id]));
   if (changedApps.length + changedGroups.length === 0) {
-    // It makes a new version all the same, which pushes out an old one.
+    // Even a no-op needs permission, because it creates a new version, which evicts an old one.
     const idle = [named, Object.keys(groups), ["/"]].find((ids) => ids.length > 0) ?? [];
     return firstOf(idle, (id) => refused("update_apps", id));
   }
-  const around = new Set([...changedApps, ...changedGroups].flatMap(ancestorsOf));
-  const ownGroups = changedGroups.filter((id) => !(around.has(id) && isPlain(state, groups[id])));
+  const ancestors = new Set([...changedApps, ...changedGroups].flatMap(ancestorsOf));
+  const ownGroups = changedGroups.filter((id) => !(ancestors.has(id) && isImplicitGroup(state, groups[id])));
   const others = cancelled.flatMap(({ plan }) => affectedApps(plan)).filter((id) => apps[id] === undefined);
   const isGroup = (id: string): boolean => state.root.groups.has(id) || groups[id] !== undefined;
   const ofDependencies = (change: ChangeOf<App | GroupNode>): Forbidden | undefined =>
-    forbiddenDependency(state, visitor, change?.before?.dependencies, change?.after?.dependencies, isGroup);
+    forbiddenDependency(state, caller, change?.before?.dependencies, change?.after?.dependencies, isGroup);
   const ofContent = (id: string): Forbidden | undefined => {
     const { before, after } = apps[id] ?? {};
     const refusal =
-      forbiddenSecret(state, visitor, before, after) ??
+      forbiddenSecret(state, caller, before, after) ??
       forbiddenByPolicy(state.config, before, after) ??
       ofDependencies(apps[id]) ??
       ofDependencies(groups[id]);
-    return refusal && concealed(state, visitor, "this change", id, refusal);
+    return refusal && concealed(state, caller, "this change", id, refusal);
   };
   return (
     firstOf(changedApps, (id) => refused(actionOf(apps[id]), id)) ??
@@ -73,16 +73,19 @@ function actionOf(change: ChangeOf<unknown>): MarathonAction {
   return change?.after === null ? "delete_apps" : "update_apps";
 }
 
-/** A group that says nothing of its own comes and goes with what is in it: that takes no right. */
-function isPlain({ config }: MarathonState, change: ChangeOf<GroupNode>): boolean {
+/**
+ * Whether the change creates or removes a group that has default settings. Such a group exists only for its members and needs no
+ * permission of its own.
+ */
+function isImplicitGroup({ config }: MarathonState, change: ChangeOf<GroupNode>): boolean {
   const group = change?.before ?? change?.after;
   if (!group || (change?.before && change.after)) return false;
   const enforcesRole = config.newGroupEnforceRole === "top" && parentId(group.id) === "/";
   return group.dependencies.length === 0 && group.enforceRole === enforcesRole;
 }
 
-/** At most its version is different. */
-function isAlike(change: ChangeOf<GroupNode>): boolean {
+/** Whether the group is unchanged apart from its version. */
+function hasSameSettings(change: ChangeOf<GroupNode>): boolean {
   const { before, after } = change ?? {};
   if (!before || !after || before.enforceRole !== after.enforceRole) return false;
   return before.dependencies.join() === after.dependencies.join();

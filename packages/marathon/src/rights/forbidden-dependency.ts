@@ -1,6 +1,6 @@
 import type { Forbidden } from "../refusal.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { forbidden, type Visitor } from "./rights.ts";
+import { forbidden, type Caller } from "./rights.ts";
 
 /**
  * A new dependency needs the permission to view its target.
@@ -8,15 +8,15 @@ import { forbidden, type Visitor } from "./rights.ts";
  */
 export function forbiddenDependency(
   state: Pick<MarathonState, "config">,
-  visitor: Visitor,
+  caller: Caller,
   before: readonly string[] | undefined,
   after: readonly string[] | undefined,
   isGroup: (id: string) => boolean = () => false,
 ): Forbidden | undefined {
   const kept = new Set(before);
   for (const id of after ?? []) {
-    const refusal = kept.has(id) ? undefined : forbidden(state, visitor, "view_apps", id);
-    if (!refusal || (isGroup(id) && !forbidden(state, visitor, "view_apps", `${id === "/" ? "" : id}/%`))) continue;
+    const refusal = kept.has(id) ? undefined : forbidden(state, caller, "view_apps", id);
+    if (!refusal || (isGroup(id) && !forbidden(state, caller, "view_apps", `${id === "/" ? "" : id}/%`))) continue;
     return { ...refusal, message: `${refusal.message}, which is named in dependencies` };
   }
   return undefined;

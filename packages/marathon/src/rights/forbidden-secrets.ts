@@ -2,19 +2,19 @@ import type { Forbidden } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { namedSecrets } from "../runspec/secret-uses.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { forbidden, secretPath, type Visitor } from "./rights.ts";
+import { forbidden, secretPath, type Caller } from "./rights.ts";
 import { runsSameCode } from "./runs-same-code.ts";
 
 /** A caller who decides what runs in a task can read its secrets, and therefore needs the permission for each of them. */
 export function forbiddenSecret(
   state: Pick<MarathonState, "config">,
-  visitor: Visitor,
+  caller: Caller,
   before: App | null | undefined,
   after: App | null | undefined,
 ): Forbidden | undefined {
   if (!state.config.acls || !after) return undefined;
   const refusal = namedSecrets(after)
-    .map((name) => forbidden(state, visitor, "update_apps", secretPath(name)))
+    .map((name) => forbidden(state, caller, "update_apps", secretPath(name)))
     .find((found) => found);
   if (!refusal || (before && runsSameCode(before, after))) return undefined;
   return {

@@ -1,11 +1,11 @@
-/** Lists what a definition asks of an agent beyond its own sandbox. Policies are checked against this list. */
+/** Lists the access that a definition needs on an agent beyond its own sandbox. Policies are checked against this list. */
 import type { LinuxInfo } from "@mesolite/api";
 import type { App, Network, Volume } from "../runspec/app/app.ts";
 import { externalOptionsOf } from "../runspec/app/external-volumes.ts";
 import type { Pod } from "../runspec/pod/pod.ts";
 
 export interface HostAccess {
-  /** The member of a policy that can allow it. */
+  /** The policy rule that can allow this access. */
   readonly rule:
     | "users"
     | "host_paths"
@@ -88,7 +88,7 @@ function accessOfFetches(artifacts: readonly { readonly uri: string }[], field: 
   );
 }
 
-/** A network is known by its name, or by its mode if it has none. */
+/** A network is identified by its name, or by its mode if it has none. */
 function accessOfNetworks(networks: readonly Network[]): HostAccess[] {
   return networks.map(({ mode, name }, i) => ({
     rule: "networks",

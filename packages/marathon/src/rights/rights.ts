@@ -1,4 +1,4 @@
-/** Who may see and change which apps and groups, by their ids: the rules of `--acls`. */
+/** Authorization with the rules of `--acls`, which grant permission to view and change apps and groups by ID. */
 import { type AclAction, denialMessage, refusalText, Viewer } from "@mesolite/http-api";
 import type { Forbidden } from "../refusal.ts";
 import { isRunSpecId } from "../runspec/job/run-spec.ts";
@@ -6,57 +6,63 @@ import { ancestorsOf, parentId } from "../runspec/path-id.ts";
 import { newRoot, type Root } from "../runspec/root.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
-/** Who asks; nobody knows where nobody has to log in. */
-export interface Visitor {
+/** The client that sent a request. `principal` is absent if authentication is disabled. */
+export interface Caller {
   readonly principal?: string | undefined;
 }
 
-type Ruled = Pick<MarathonState, "config">;
+type AclState = Pick<MarathonState, "config">;
 
-/** What somebody sees of the tree: whether an app, or a group itself, is shown. */
-export type Sees = (id: string) => boolean;
+/** A predicate for whether the caller may view the app or group with this ID. */
+export type CanView = (id: string) => boolean;
 
-/** Remembers what the rules say: a subscriber of events may be asked for all apps of a deployment with each of its steps. */
-export function viewOf({ config: { acls } }: Ruled, { principal }: Visitor): Sees {
+/**
+ * The returned predicate caches its decisions, because an event subscriber may be checked against every app of a deployment at
+ * each step.
+ */
+export function viewOf({ config: { acls } }: AclState, { principal }: Caller): CanView {
   if (!acls) return () => true;
   const viewer = new Viewer(acls, principal);
-  return (id) => viewer.may("view_apps", ruledId(id));
+  return (id) => viewer.may("view_apps", aclIdOf(id));
 }
 
-/** The id that rules are checked against: a run of a job has that of the job. */
-export function ruledId(id: string): string {
+/** Returns the ID that ACLs are checked against. A job run uses the ID of its job. */
+export function aclIdOf(id: string): string {
   return isRunSpecId(id) ? parentId(id) : id;
 }
 
-/** Refuses a caller from whom any app could be hidden. */
-export function forbiddenToViewAll(state: Ruled, visitor: Visitor): Forbidden | undefined {
+/** Returns an error unless the caller may view every possible app. */
+export function forbiddenToViewAll(state: AclState, caller: Caller): Forbidden | undefined {
   const named = (state.config.acls?.rules.view_apps ?? []).flatMap(({ objects }) => (typeof objects === "string" ? [] : objects));
-  const sees = viewOf(state, visitor);
-  if (["/%", ...named].every((id) => id === "/" || sees(id))) return undefined;
-  return { kind: "forbidden", message: denialMessage({ principal: visitor.principal, action: "view_apps", object: "/%" }) };
+  const canView = viewOf(state, caller);
+  if (["/%", ...named].every((id) => id === "/" || canView(id))) return undefined;
+  return { kind: "forbidden", message: denialMessage({ principal: caller.principal, action: "view_apps", object: "/%" }) };
 }
 
-/** A root with what somebody may see. A group around that is there, too. */
-export function seenOf(state: Ruled, root: Root, visitor: Visitor): Root {
+/** Returns the root group filtered to what the caller may view. The ancestors of visible apps and groups are included. */
+export function visibleRoot(state: AclState, root: Root, caller: Caller): Root {
   if (!state.config.acls) return root;
-  const sees = viewOf(state, visitor);
-  const apps = new Map([...root.apps].filter(([id]) => sees(id)));
-  const shown = [...apps.keys(), ...[...root.groups.keys()].filter(sees)];
-  const around = new Set(["/", ...shown, ...shown.flatMap(ancestorsOf)]);
-  return newRoot({ version: root.version, apps, groups: new Map([...root.groups].filter(([id]) => around.has(id))) });
+  const canView = viewOf(state, caller);
+  const apps = new Map([...root.apps].filter(([id]) => canView(id)));
+  const shown = [...apps.keys(), ...[...root.groups.keys()].filter(canView)];
+  const included = new Set(["/", ...shown, ...shown.flatMap(ancestorsOf)]);
+  return newRoot({ version: root.version, apps, groups: new Map([...root.groups].filter(([id]) => included.has(id))) });
 }
 
 export type MarathonAction = Extract<AclAction, `${string}_apps` | `${string}_marathon`>;
 
-/** To the rules a secret is like an app of the same name: `eng/db` is `/eng/db`. */
+/** ACLs treat a secret like an app of the same name: `eng/db` is checked as `/eng/db`. */
 export function secretPath(name: string): string {
   return `/${name}`;
 }
 
-/** Undefined: the rules allow it. @param object an app's or group's id, or a part of Marathon */
+/**
+ * Returns an error if the ACLs deny the action, and otherwise undefined.
+ * @param object the ID of an app or group, or the name of a part of Marathon
+ */
 export function forbidden(
-  { config: { acls } }: Ruled,
-  { principal }: Visitor,
+  { config: { acls } }: AclState,
+  { principal }: Caller,
   action: MarathonAction,
   object: string,
 ): Forbidden | undefined {

@@ -2,7 +2,7 @@ import type { MarathonConfig } from "../config.ts";
 import { dependencyLayers } from "./dependency-graph.ts";
 import { nested, violation, type Violation } from "./failure.ts";
 import { checkId } from "./path-id.ts";
-import { heldByOthers, type Holders, holdersOf, ownNames } from "./app/external-volumes.ts";
+import { heldByOthers, type Holders, holdersOf, exclusiveVolumeNames } from "./app/external-volumes.ts";
 import { enforcedRole } from "./app/read-app.ts";
 import type { Sliced } from "../slices.ts";
 import type { Root, RootChange } from "./root.ts";
@@ -38,7 +38,8 @@ export function* validateRoot(
     const accepted = new Set(all.length > 0 && former ? validate(former, rules).map(textOf) : []);
     const own = all.filter((one) => !accepted.has(textOf(one))).map((one) => (isVisible(app.id) ? one : withoutId(one, app.id)));
     if (former) own.push(...updateProblems(former, app));
-    if (ownNames(app).length > 0) own.push(...heldByOthers(app, former, (holders ??= holdersOf(after.apps.values())), isVisible));
+    if (exclusiveVolumeNames(app).length > 0)
+      own.push(...heldByOthers(app, former, (holders ??= holdersOf(after.apps.values())), isVisible));
     for (const one of changed.length === 1 ? own : nested(`/${app.pod ? "pods" : "apps"}(${i})`, own)) found.push(one);
     yield 1;
   }

@@ -1,5 +1,5 @@
 import type { Put } from "@mesolite/base";
-import { errandIn, restoredStore, storeKeys } from "@mesolite/marathon";
+import { pendingBackupIn, restoredStore, storeKeys } from "@mesolite/marathon";
 
 type Contents = ReadonlyMap<string, Uint8Array>;
 
@@ -24,7 +24,7 @@ export class MarathonBackups {
 
   /** Returns the writes that a leader must commit before it starts. There are none unless a backup or a restore is pending. */
   prepare(store: Contents, nowMs: number): readonly Put[] {
-    const errand = errandIn(store);
+    const errand = pendingBackupIn(store);
     if (!errand) return [];
     const current = new Map([...store].filter(([key]) => key !== storeKeys.errand));
     if (errand.backup !== undefined) this.#files.set(errand.backup, current);

@@ -2,16 +2,16 @@ import type { Endpoint } from "@mesolite/api";
 import { endpointsOf } from "../pod/pod.ts";
 import type { App, Labels, PortMapping, Protocol } from "./app.ts";
 
-/** One port of an app, whichever way it was declared, in the order that PORT0, PORT1, ... count. */
+/** One port of an app, regardless of how it was declared. `index` is the number in PORT0, PORT1 and so on. */
 export interface AppPort {
   readonly index: number;
   readonly name?: string;
   readonly protocol: Protocol;
   readonly labels: Labels;
   readonly servicePort: number;
-  /** The port in the container; 0 = same as the host port. Absent with host networking. */
+  /** The port in the container, or 0 for the same as the host port. Absent with host networking. */
   readonly containerPort?: number;
-  /** The host port that must be used; 0 = any of the offer; absent = no host port at all. */
+  /** The required host port, or 0 for any offered port. Absent if the port is not mapped to the host. */
   readonly hostPort?: number;
   readonly networkNames?: readonly string[];
 }
@@ -31,7 +31,7 @@ export function portsOf(app: App): readonly AppPort[] {
   return (app.container?.portMappings ?? []).map((mapping: PortMapping, index) => ({ ...mapping, index }));
 }
 
-/** Nobody looks for a pod by a port: it has no service ports. */
+/** Pods have no service ports, so `servicePort` is always 0. */
 function portOf({ name, labels, containerPort, hostPort, networkNames, protocol: each }: Endpoint, index: number): AppPort {
   const protocol = each.includes("udp") ? (each.length > 1 ? "udp,tcp" : "udp") : "tcp";
   return { index, name, protocol, labels, containerPort, hostPort, networkNames, servicePort: 0 };
@@ -41,7 +41,7 @@ export function servicePortsOf(app: App): readonly number[] {
   return app.pod ? [] : portsOf(app).map((port) => port.servicePort);
 }
 
-/** The same app with these service ports, in the order of {@link portsOf}. */
+/** Returns a copy of the app with these service ports, in the order of {@link portsOf}. */
 export function withServicePorts(app: App, ports: readonly number[]): App {
   if (app.portDefinitions) {
     return { ...app, portDefinitions: app.portDefinitions.map((port, i) => ({ ...port, port: ports[i] ?? port.port })) };

@@ -1,11 +1,17 @@
-/** Volumes of a driver of Docker's, which outlive their apps wherever these run: Marathon's provider `dvdi`. */
+/**
+ * External volumes, which Marathon calls the `dvdi` provider. A Docker volume driver manages them, so they outlive an app and are
+ * not tied to one agent.
+ */
 import type { Volume as WireVolume } from "@mesolite/wire";
 import { violation, type Violation } from "../failure.ts";
 import type { App, Container, Volume } from "./app.ts";
 
 type External = NonNullable<Volume["external"]>;
 
-/** Of `--enable_features`: the agents are Apache Mesos's, whose isolator `docker/volume` brings such volumes to processes. */
+/**
+ * This `--enable_features` value declares that the agents run Apache Mesos, whose `docker/volume` isolator mounts such volumes
+ * into Mesos containers.
+ */
 const feature = "external_volumes";
 
 const prefix = "dvdi/";
@@ -22,14 +28,15 @@ export function validateExternal(
   features: readonly string[],
 ): Violation[] {
   const found: Violation[] = [];
-  const add = (field: string, sentence: string): void => void found.push(violation(`${path}/${field}`, sentence));
+  const add = (field: string, message: string): void => void found.push(violation(`${path}/${field}`, message));
   if (!external.name) add("external/name", "must not be empty");
   if (external.provider !== "dvdi") add("external/provider", "must be dvdi");
   const { [driverOption]: driver, ...others } = external.options ?? {};
   if (!driver) add("external/options", `must name the volume's driver as ${driverOption}`);
   if (containerPath === "." || containerPath === "..") add("containerPath", "must be the path of a directory");
   if (type === "DOCKER") {
-    // Docker is told a driver and a name when it makes a container, nothing else: the volume must be there as it should be.
+    // Docker receives only the driver and the name when it creates a container, so the volume must already exist with the desired
+    // settings.
     if (Object.keys(others).length > 0) add("external/options", `may only contain ${driverOption}`);
     if (external.size !== undefined)
       add("external/size", "must not be set for a DOCKER container; create the volume with this size in advance");
@@ -45,7 +52,7 @@ export function validateExternal(
   return found;
 }
 
-/** An external volume can be held by one instance at a time, also while an upgrade replaces it. */
+/** Only one instance at a time can use an external volume, even during a rolling update. */
 export function validateSoleHolder({ id, instances, upgradeStrategy, container }: App): Violation[] {
   const found: Violation[] = [];
   if (instances > 1) {
@@ -60,13 +67,13 @@ export function validateSoleHolder({ id, instances, upgradeStrategy, container }
   return found;
 }
 
-/** Which apps hold which external volumes for themselves alone. */
+/** The IDs of the apps that use each external volume exclusively, by volume name. */
 export type Holders = ReadonlyMap<string, readonly string[]>;
 
 export function holdersOf(apps: Iterable<App>): Holders {
   const holders = new Map<string, string[]>();
   for (const app of apps) {
-    for (const name of ownNames(app)) {
+    for (const name of exclusiveVolumeNames(app)) {
       const ids = holders.get(name);
       if (ids) ids.push(app.id);
       else holders.set(name, [app.id]);
@@ -75,31 +82,34 @@ export function holdersOf(apps: Iterable<App>): Holders {
   return holders;
 }
 
-/** Names of volumes that an app holds alone. */
-export function ownNames({ container }: Pick<App, "container">): readonly string[] {
+/** Returns the names of the external volumes that an app uses exclusively. */
+export function exclusiveVolumeNames({ container }: Pick<App, "container">): readonly string[] {
   if (!container || !hasExternalVolume(container)) return none;
   return container.volumes.flatMap(({ external }) => (external?.name !== undefined && !external.shared ? [external.name] : []));
 }
 
 const none: readonly never[] = [];
 
-/** What an app wants for itself and others have. @param before what it had already, which it may keep */
+/**
+ * Reports the volumes that an app wants exclusively but other apps already use.
+ * @param before the previous definition, whose volumes the app may keep
+ */
 export function heldByOthers(
   app: App,
   before: App | undefined,
   holders: Holders,
   isVisible: (appId: string) => boolean,
 ): Violation[] {
-  const kept = new Set(before ? ownNames(before) : none);
+  const kept = new Set(before ? exclusiveVolumeNames(before) : none);
   return (app.container?.volumes ?? []).flatMap(({ external }, i) => {
     const { name = "", shared = false } = external ?? {};
     const others = shared || kept.has(name) ? [] : (holders.get(name) ?? []).filter((id) => id !== app.id);
     if (others.length === 0) return [];
-    const who = others.filter(isVisible).slice(0, 3).join(", ") || "another app";
+    const users = others.filter(isVisible).slice(0, 3).join(", ") || "another app";
     return [
       violation(
         `/container/volumes(${i})/external/name`,
-        `the volume ${name} is already used by ${who}: set shared in both apps, or use another name`,
+        `the volume ${name} is already used by ${users}: set shared in both apps, or use another name`,
       ),
     ];
   });
@@ -115,7 +125,7 @@ export function wireExternal({ external = {}, containerPath, mode = "RW" }: Volu
   return { mode, container_path: containerPath, source: { type: "DOCKER_VOLUME", docker_volume } };
 }
 
-/** For the driver, in its own words. */
+/** Returns the options for the volume driver, without the `dvdi/` prefix. */
 export function externalOptionsOf({ options = {}, size }: External): { key: string; value: string }[] {
   const given = { ...options, ...(size !== undefined && { [`${prefix}size`]: String(size) }) };
   return Object.entries(given).flatMap(([key, value]) =>

@@ -19,14 +19,15 @@ export interface AppDefaults extends NetworkDefaults {
 }
 
 /**
- * What Marathon takes for an archive among `uris`, whatever `?query` follows the name; `fetch` has a field of its own. Those that end in `.tar`
- * or `.gz` arrive as they are, although the fetcher could unpack them.
+ * The entries of `uris` that Marathon extracts as archives, ignoring any `?query`. (`fetch` has an explicit `extract` field
+ * instead.) Files ending in plain `.tar` or `.gz` are not extracted, although the fetcher could unpack them.
  */
 const archive = /^[^?#]*\.(tgz|tar\.gz|tbz2|tar\.bz2|txz|tar\.xz|zip)(?:$|[?#])/;
 
 /**
- * The one form of an app: ids absolute (against `base`), old spellings replaced, defaults filled in. Total: what makes no sense
- * is left for the validator. `version` names the definition; service ports may still be 0.
+ * Converts an app to its canonical form: IDs are resolved against `base`, deprecated fields are converted, and defaults are
+ * filled in. It never fails, and leaves invalid values to the validator. `version` becomes the app's version. Service ports may
+ * still be 0.
  */
 export function normaliseApp(raw: RawApp, base: string, defaults: AppDefaults, version: string): App {
   const networks = normaliseNetworks(raw, defaults);
@@ -60,7 +61,7 @@ export function normaliseApp(raw: RawApp, base: string, defaults: AppDefaults, v
   });
 }
 
-/** Old pages wrote an empty value behind operators that take none. */
+/** Old web UIs sent an empty value for operators that take none. */
 function withoutEmptyValue(constraint: readonly string[]): readonly string[] {
   const [field = "", operator = "", value] = constraint;
   return value === "" && ["UNIQUE", "CLUSTER", "GROUP_BY"].includes(operator) ? [field, operator] : constraint;
@@ -84,7 +85,10 @@ export function isSingleInstance(labels: Readonly<Record<string, string>>): bool
   return labels["MARATHON_SINGLE_INSTANCE_APP"] === "true";
 }
 
-/** Marathon has no default for an app that may run only once, and refuses it; 0 and 0 are all that it takes there. */
+/**
+ * Marathon has no special default for a single-instance app and rejects it. Here it gets 0 and 0, the only values that Marathon
+ * accepts for such an app.
+ */
 function defaultUpgradeStrategy(labels: App["labels"], container: App["container"]): App["upgradeStrategy"] {
   if (isSingleInstance(labels)) return { minimumHealthCapacity: 0, maximumOverCapacity: 0 };
   if (container && (hasExternalVolume(container) || isResident({ container })))
@@ -92,20 +96,20 @@ function defaultUpgradeStrategy(labels: App["labels"], container: App["container
   return { minimumHealthCapacity: 1, maximumOverCapacity: 1 };
 }
 
-/** Reservations are made of what nobody has reserved yet. */
+/** A resident app defaults to `*`, because its reservations are made from unreserved resources. */
 function acceptedResourceRoles(raw: RawApp, defaults: AppDefaults): App["acceptedResourceRoles"] {
   if (raw.acceptedResourceRoles) return [...new Set(raw.acceptedResourceRoles)];
   return defaults.acceptedResourceRoles && isResident(raw) ? ["*"] : defaults.acceptedResourceRoles;
 }
 
-/** An instance that belongs on its agent goes on there if that comes back within this time. */
-const awaitedSeconds = 3600;
+/** An `onEveryAgent` instance is kept if its unreachable agent returns within this time. */
+const everyAgentExpungeSeconds = 3600;
 
-/** An instance with data is not replaced while its agent is out of reach. */
+/** By default, an instance with persistent volumes is not replaced while its agent is unreachable. */
 function unreachableStrategy(raw: RawApp): App["unreachableStrategy"] {
   if (raw.unreachableStrategy === "disabled" || (raw.unreachableStrategy === undefined && isResident(raw))) return "disabled";
   if (raw.unreachableStrategy === undefined && raw.onEveryAgent)
-    return { inactiveAfterSeconds: 0, expungeAfterSeconds: awaitedSeconds };
+    return { inactiveAfterSeconds: 0, expungeAfterSeconds: everyAgentExpungeSeconds };
   return {
     inactiveAfterSeconds: raw.unreachableStrategy?.inactiveAfterSeconds ?? 0,
     expungeAfterSeconds: raw.unreachableStrategy?.expungeAfterSeconds ?? 0,

@@ -1,11 +1,11 @@
 import type { AppCheck, HealthCheck, ReadinessCheck, RawApp, RawCheck, RawHealthCheck, RawReadinessCheck } from "./app.ts";
 
-/** Fills in the defaults of health checks; one that names no port takes the first where the app has ports. */
+/** Fills in the defaults of health checks. A check without a port uses the app's first port, if there is one. */
 export function normaliseHealthChecks(raw: RawApp, hasPorts: boolean): readonly HealthCheck[] {
   return (raw.healthChecks ?? []).map((check) => toHealthCheck(check, hasPorts));
 }
 
-/** What a protocol has no use for is dropped: old pages and clients send a path or a port with every check. */
+/** Drops the fields that the protocol does not use, because old web UIs and clients send a path or a port with every check. */
 function toHealthCheck(raw: RawHealthCheck, hasPorts: boolean): HealthCheck {
   const protocol = raw.protocol ?? "HTTP";
   const isHttp = protocol.includes("HTTP");
