@@ -7,7 +7,7 @@ import { type LogText, appendText, lineText, linesWith, noText } from "../shared
 import { SearchBox } from "../shared/search-box.tsx";
 import { info } from "./api.ts";
 import type { App } from "./app.ts";
-import { type Source, mostInstances, readNews, sourcesOf } from "./follow-instances.ts";
+import { type Source, maxInstances, readNewLines, sourcesOf } from "./follow-instances.ts";
 import { messages } from "./messages.ts";
 
 /**
@@ -29,12 +29,12 @@ export function AppLogs({ app, isWhole = false }: { app: App; isWhole?: boolean 
     <section className={isWhole ? "app-log whole" : "app-log"}>
       <div className="bar log-bar">
         {!isWhole && <h2>{messages.log}</h2>}
-        <span className="muted opt">{count > mostInstances ? messages.logOfNewest(mostInstances) : messages.logOfAll}</span>
+        <span className="muted opt">{count > maxInstances ? messages.logOfNewest(maxInstances) : messages.logOfAll}</span>
         <span className="push" />
         {search !== "" && <span className="muted">{numberText(found.length)}</span>}
         <SearchBox label={messages.searchLog} value={typed} change={setTyped} />
         <Button aria-pressed={paused !== undefined} onClick={() => setPaused(paused ? undefined : latest)}>
-          {paused ? messages.goOn : messages.pause}
+          {paused ? messages.resumeUpdates : messages.pause}
         </Button>
         <Button className="opt" aria-pressed={isWrapped} onClick={() => setIsWrapped(!isWrapped)}>
           {messages.wrap}
@@ -51,7 +51,7 @@ export function AppLogs({ app, isWhole = false }: { app: App; isWhole?: boolean 
         isWrapped={isWrapped}
         isFollowing={isFollowing && !paused}
         follow={follow}
-        empty={count === 0 ? messages.noInstance : read ? messages.nothingPrinted : "…"}
+        empty={count === 0 ? messages.noInstance : read ? messages.noOutput : "…"}
       />
     </section>
   );
@@ -87,7 +87,7 @@ function useInstanceLogs(app: App): LogText | undefined {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const maxInitialLines = Math.max(minInitialLines, Math.floor(initialLines / sources.length));
     const readOne = async (source: Source, time: string): Promise<void> => {
-      const text = await readNews(source, time, maxInitialLines, abort.signal);
+      const text = await readNewLines(source, time, maxInitialLines, abort.signal);
       if (text === "") return;
       latest.current = appendText(latest.current, text);
       setLog(latest.current);

@@ -243,8 +243,8 @@ function parse(text: string): { readonly ok: true; readonly value: Draft } | { r
   try {
     const value: unknown = JSON.parse(text);
     if (typeof value === "object" && value !== null && !Array.isArray(value)) return { ok: true, value: value as Draft };
-    return { ok: false, error: messages.noObject };
+    return { ok: false, error: messages.notAnObject };
   } catch (error) {
-    return { ok: false, error: `${messages.noJson} ${error instanceof Error ? error.message : ""}` };
+    return { ok: false, error: `${messages.invalidJson} ${error instanceof Error ? error.message : ""}` };
   }
 }

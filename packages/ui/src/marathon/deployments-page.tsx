@@ -92,7 +92,7 @@ function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
             {paused.has(action.app) ? (
               <StateWord tone="wait">{rolloutMessages.paused}</StateWord>
             ) : (
-              <StateWord tone="busy">{messages.atPresent}</StateWord>
+              <StateWord tone="busy">{messages.now}</StateWord>
             )}
             <CurrentAction {...action}>
               {paused.has(action.app) && <PromoteButton deploymentId={id} appIds={[action.app]} isSmall />}

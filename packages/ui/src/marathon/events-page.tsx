@@ -8,7 +8,7 @@ import { type EventKind, eventKinds } from "./marathon-event.ts";
 import { useEvents } from "./live.ts";
 import { messages } from "./messages.ts";
 
-/** What happened? What Marathon remembers, and what it tells as it happens. */
+/** Lists the recent events that Marathon retains, and new events as they arrive. */
 export function EventsPage(): ReactNode {
   const latest = useEvents();
   const [paused, setPaused] = useState<typeof latest>();
@@ -25,7 +25,7 @@ export function EventsPage(): ReactNode {
         <span className="muted opt">{messages.eventsSince}</span>
         <SearchBox className="push" label={messages.searchEvents} value={typed} change={setTyped} />
         <Button aria-pressed={paused !== undefined} onClick={() => setPaused(paused ? undefined : latest)}>
-          {paused ? messages.goOn : messages.pause}
+          {paused ? messages.resumeUpdates : messages.pause}
         </Button>
       </div>
       <Chips

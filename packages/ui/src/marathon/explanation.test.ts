@@ -12,7 +12,7 @@ const held = {
   changeTexts: ["free cpus 0.01"],
 };
 
-test("offers that did not fit come before agents that were not offered; none is named twice", () => {
+test("lists offers that did not fit before agents that were not offered, and lists no agent twice", () => {
   const explanation: Explanation = {
     ...nothing,
     causes: [{ kind: "offersDoNotFit", text: "Marathon receives offers, but none of them fits" }],
@@ -37,17 +37,17 @@ test("offers that did not fit come before agents that were not offered; none is 
     { agentId: "S0", host: "a", problems: ["port 80 not offered"], remedies: ["free port 80"] },
     { agentId: "S1", host: "b", problems: ["spark holds cpus:8"], remedies: ["free cpus 0.01"] },
   ]);
-  expect(mainCauses(explanation)).toEqual([]); // The funnel tells it.
+  expect(mainCauses(explanation)).toEqual([]); // The funnel shows this cause.
   expect(masterNote(explanation)).toBeUndefined();
 });
 
-test("a cause is told unless it is none, or told by the funnel", () => {
+test("shows a cause unless it is not a problem or the funnel already shows it", () => {
   const fails = { kind: "tasksFail", text: "it failed" };
   const causes = [fails, { kind: "nothingToLaunch", text: "-" }, { kind: "offersDoNotFit", text: "none fits" }];
   expect(mainCauses({ ...nothing, causes })).toEqual([fails, causes[2]]);
 });
 
-test("says what is true of all agents, or why the master's reasons are missing", () => {
+test("reports a reason that applies to all agents, or why the master's reasons are unavailable", () => {
   const master = { text: "no agent is registered with the master", agents: [] };
   expect(masterNote({ ...nothing, master })).toBe("no agent is registered with the master");
   expect(masterNote({ ...nothing, master: { problem: "it answered 404" } })).toBe("it answered 404");

@@ -8,7 +8,7 @@ import { fitChangeText, masterProblemText, mismatchText } from "./diagnosis/text
 
 export type ChangeAdvice = Extract<Advice, { kind: "change" }>;
 
-/** One agent: what is in the way there, and what would help. */
+/** What prevents a launch on one agent, and what would fix it. */
 export interface Obstacle {
   readonly agentId: string;
   readonly host: string;
@@ -16,10 +16,13 @@ export interface Obstacle {
   readonly remedies: readonly string[];
 }
 
-/** Offers come and go without an event that tells of them. */
+/** No event reports changes to offers, so the explanation is polled. */
 const pollMs = 3000;
 
-/** Asked only while something is unfinished; below the key of the app, so that its events ask again. */
+/**
+ * Fetched only while the app is not in its desired state. The query key is nested under the app's, so the app's events trigger a
+ * refetch.
+ */
 export const explanation = (id: string, isWanted: boolean) =>
   queryOptions({
     queryKey: ["apps", id, "explain"],
@@ -34,12 +37,12 @@ export function isUnfinished(app: App, queued: QueueItem | undefined): boolean {
   return queued !== undefined || app.deployments.length > 0 || app.tasksUnhealthy > 0 || isShort;
 }
 
-/** The first is what the rest comes from. That offers don't fit is told by the funnel, rule by rule. */
+/** The causes to display, root cause first. Offers that do not fit are omitted if the funnel shows them rule by rule. */
 export function mainCauses({ causes, agents }: Explanation): readonly Cause[] {
   return causes.filter(({ kind }) => kind !== "nothingToLaunch" && !(kind === "offersDoNotFit" && agents.length > 0));
 }
 
-/** Offers that did not fit, then agents that were not offered for another reason than that they were declined. */
+/** Lists the agents whose offers did not fit, then the agents that were not offered for a reason other than a decline. */
 export function obstacles({ agents, master, waitsForOffers }: Explanation): Obstacle[] {
   const misfits = agents.map(({ agentId, host, mismatches, changes }) => ({
     agentId,
@@ -59,7 +62,7 @@ export function obstacles({ agents, master, waitsForOffers }: Explanation): Obst
   return [...misfits, ...withheld];
 }
 
-/** What is true of all agents, or keeps the page from knowing. */
+/** Returns a reason that applies to all agents, or the error that prevented the query to the master. */
 export function masterNote({ master, agents, waitsForOffers }: Explanation): string | undefined {
   if (master === undefined || waitsForOffers === false) return undefined;
   if ("problem" in master) return masterProblemText(master.problem, master);

@@ -6,7 +6,10 @@ import type { App, Definition, HealthCheck } from "./app.ts";
 import { messages } from "./messages.ts";
 import { definedVolumes } from "./volumes/defined-volumes.ts";
 
-/** What an app is, in a few lines. @param isWide side by side, where nothing else needs the room */
+/**
+ * A short summary of an app's definition.
+ * @param isWide lays the entries out side by side, for use when nothing else needs the space
+ */
 export function Facts({ app, isWide = false }: { app: App; isWide?: boolean }): ReactNode {
   const volumes = definedVolumes(app);
   return (
@@ -61,7 +64,7 @@ function labelsFact({ labels = {} }: Definition): [string, string] {
   return [messages.labels, lines.join("\n")];
 }
 
-/** Each container in some lines, then what holds for all. */
+/** Summarizes each container, followed by the settings of the whole pod. */
 function podFacts(app: App, { containers }: PodDefinition): [string, string][] {
   const facts = [
     ...containers.map((one): [string, string] => [one.name, containerText(one)]),
@@ -85,7 +88,7 @@ function containerText({ exec, image, resources, endpoints = [], healthCheck }: 
   return lines.filter(Boolean).join("\n");
 }
 
-/** Numbers that the agent chooses are with the instances. */
+/** Ports that are assigned dynamically are shown with the instances instead. */
 function portsText({ container, portDefinitions = [], requirePorts }: Definition): string {
   const mapped = (container?.portMappings ?? []).map(({ name, containerPort }) =>
     name ? `${name} → ${containerPort}` : `${containerPort}`,
@@ -97,7 +100,7 @@ function portsText({ container, portDefinitions = [], requirePorts }: Definition
   return [...mapped, ...own].filter((port) => port !== "").join(", ");
 }
 
-/** `rack UNLIKE r4` as "rack is not r4", where that can be said of it. */
+/** Formats `rack UNLIKE r4` as "rack is not r4" if there is a text for the operator. */
 export function constraintText(constraint: readonly string[]): string {
   const [field = "", operator = "", value = ""] = constraint;
   return messages.constraints[operator]?.(field, value) ?? constraint.join(" ");

@@ -5,7 +5,7 @@ import { asksFor, withFirstScreen } from "./first-page.ts";
 const html = readFileSync(new URL("../../marathon.html", import.meta.url), "utf8");
 const app = { instances: 1, cpus: 1, mem: 1, tasksStaged: 0, tasksRunning: 1, tasksUnhealthy: 0, deployments: [] };
 
-test("stands in the page in place of the links by which a browser would ask for it", () => {
+test("renders the first screen into the page and removes the preload links for its data", () => {
   expect(asksFor(html)).toEqual([expect.stringMatching(/^\/v2\/apps\?.*fields=id,/), "/v2/queue", "/v2/pods/::status"]);
   const apps = ["/shop/web", "/$&<script>alert(1)</script>"].map((id) => ({ ...app, id }));
   const page = withFirstScreen(html, [JSON.stringify({ apps }), '{"queue":[]}', "[]"], "light");

@@ -1,23 +1,24 @@
-// Marathon's own: it puts the first screen into the page that it sends, so that a browser has the rows before it has run anything.
+// Server-side rendering: Marathon embeds the first screen in the HTML that it serves, so that the browser shows the rows before
+// it runs any script.
 import { language } from "../shared/language.ts";
 import type { Scheme } from "../shared/scheme.ts";
-import { type FirstAnswers, firstMarkup } from "./first-screen.tsx";
+import { type FirstResponses, firstMarkup } from "./first-screen.tsx";
 
-/** What a usual window has room for; the rest comes with React. */
+/** The height of a typical window. React renders the remaining rows. */
 const heightPx = 1000;
 const link = /\s*<link\b[^>]*\bas="fetch"[^>]*>/g;
-const place = '<div id="root"></div>';
+const rootElement = '<div id="root"></div>';
 
-/** The paths that the page asks Marathon for at once. */
+/** Returns the API paths that the page preloads. */
 export function asksFor(html: string): readonly string[] {
   return Array.from(html.matchAll(link), ([text]) => /href="\.\.([^"]+)"/.exec(text)?.[1] ?? "");
 }
 
-/** @param answers JSON texts, in the order of {@link asksFor} */
-export function withFirstScreen(html: string, answers: readonly string[], scheme: Scheme): string {
-  const screen = firstMarkup(answers.map((text): unknown => JSON.parse(text)) as unknown as FirstAnswers, heightPx, scheme);
+/** @param responses JSON response bodies, in the order of {@link preloadPaths} */
+export function withFirstScreen(html: string, responses: readonly string[], scheme: Scheme): string {
+  const screen = firstMarkup(responses.map((text): unknown => JSON.parse(text)) as unknown as FirstResponses, heightPx, scheme);
   return html
     .replaceAll(link, "")
     .replace(/<html lang="\w+"/, `<html lang="${language}"`)
-    .replace(place, () => place.replace("><", () => `>${screen}<`));
+    .replace(rootElement, () => rootElement.replace("><", () => `>${screen}<`));
 }

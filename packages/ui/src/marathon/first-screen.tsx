@@ -20,21 +20,21 @@ interface Props {
   readonly scheme: Scheme;
 }
 
-const later = (): void => undefined;
+const noop = (): void => undefined;
 
-/** What Marathon says to the links of marathon.html, in their order. */
-export type FirstAnswers = readonly [
+/** Marathon's responses to the preload links in marathon.html, in the same order. */
+export type FirstResponses = readonly [
   { readonly apps: readonly App[] },
   { readonly queue: readonly QueueItem[] },
   readonly PodStatus[],
 ];
 
-export function firstMarkup([{ apps }, { queue }, pods]: FirstAnswers, heightPx: number, scheme: Scheme): string {
+export function firstMarkup([{ apps }, { queue }, pods]: FirstResponses, heightPx: number, scheme: Scheme): string {
   const all = [...apps, ...pods.map((pod) => podAsApp(pod, []))];
   return markup(<FirstScreen apps={all} queue={queue} heightPx={heightPx} scheme={scheme} />);
 }
 
-/** The list of applications as it is before anybody has done anything. */
+/** The app list in its initial state, before any user interaction. */
 function FirstScreen({ apps, queue, heightPx, scheme }: Props): ReactNode {
   const atMs = Date.now();
   const rows = appRows(apps, queue, atMs);
@@ -47,9 +47,9 @@ function FirstScreen({ apps, queue, heightPx, scheme }: Props): ReactNode {
       isLive
       scheme={scheme}
       isMoreShown={false}
-      showMore={later}
+      showMore={noop}
     >
-      <AppsLayout search={{}} change={later} typed="" type={later} found={rows} isAny={rows.length > 0} error={null} atMs={atMs}>
+      <AppsLayout search={{}} change={noop} typed="" type={noop} found={rows} isAny={rows.length > 0} error={null} atMs={atMs}>
         {rows.length === 0 ? (
           <div className="card empty">
             <FirstApp />
@@ -63,7 +63,7 @@ function FirstScreen({ apps, queue, heightPx, scheme }: Props): ReactNode {
 }
 
 function FirstRows({ rows, most }: { rows: ReturnType<typeof appRows>; most: number }): ReactNode {
-  const columns = appColumns(later);
+  const columns = appColumns(noop);
   const order = firstOrder(columns);
   const shown = [...orderRows(rows, columns, "", order).subarray(0, most)].flatMap((at, index) => {
     const row = rows[at];
@@ -74,7 +74,7 @@ function FirstRows({ rows, most }: { rows: ReturnType<typeof appRows>; most: num
       label={messages.applications}
       columns={columns}
       order={order}
-      setOrder={later}
+      setOrder={noop}
       shown={shown}
       beforePx={0}
       afterPx={(rows.length - shown.length) * rowHeightPx}

@@ -47,24 +47,24 @@ test.each<[string, string, Draft, Draft]>([
       networks: [{ mode: "container/bridge" }],
     },
   ],
-])("%s = %j changes the JSON, and only there", (key, typed, before, after) => {
+])("%s = %j changes only that field of the JSON", (key, typed, before, after) => {
   expect(write(before, key, typed)).toEqual(after);
 });
 
-test("what the form shows is what it wrote, and a secret survives an edit beside it", () => {
+test("reads back what the form wrote, and keeps a secret when another variable is edited", () => {
   const env = { TOKEN: { secret: "token" }, A: "1" };
   const shown = fields.get("env")!.read({ env });
   expect(shown).toBe('TOKEN={"secret":"token"}\nA=1');
   expect(write({ env }, "env", `${shown}\nB=2`)).toEqual({ env: { ...env, B: "2" } });
 });
 
-test("a secret is shown by its name, and keeps its entry", () => {
+test("shows a secret by name and keeps its entry", () => {
   const app = { env: { TOKEN: { secret: "t" } }, secrets: { t: { source: "shop/token" } } };
   expect(fields.get("env")!.read(app)).toBe("TOKEN=secret:shop/token");
   expect(write(app, "env", "TOKEN=secret:shop/token\nB=2")).toEqual({ ...app, env: { ...app.env, B: "2" } });
 });
 
-test("an error of the schema stands beside its field", () => {
+test("shows a schema error next to its field", () => {
   const details = [
     { path: "/cpus", errors: ["too small"] },
     { path: "/constraints(0)", errors: ["no operator"] },

@@ -1,17 +1,17 @@
-/** An App JSON as somebody writes it: anything may be in it, or missing. */
+/** The JSON of an app while the user edits it. Any field may be invalid or missing. */
 export type Draft = Readonly<Record<string, unknown>>;
 
-/** A field of the form: a view of one place in the JSON. */
+/** A form field that reads and writes one location in the JSON. */
 export interface FormField {
   readonly key: string;
-  /** A flag reads "" while it is not set. */
+  /** A flag reads as "" when it is not set. */
   readonly kind: "text" | "number" | "lines" | "flag";
-  /** Where it stands in the JSON; errors of the schema below this path belong to it. */
+  /** The location in the JSON. Schema errors at or below this path belong to the field. */
   readonly path: string;
-  /** An example, where the usual one of its key would mislead. */
+  /** An example value, for fields where the default hint for the key would be misleading. */
   readonly hint?: string;
   readonly read: (app: Draft) => string;
-  /** The JSON with the field changed; everything else in it stays as it is. */
+  /** Returns the JSON with this field changed and everything else preserved. */
   readonly write: (app: Draft, typed: string) => Draft;
 }
 
@@ -22,14 +22,14 @@ export function at(app: unknown, path: string): unknown {
     .reduce<unknown>((value, name) => (typeof value === "object" && value !== null ? (value as Draft)[name] : undefined), app);
 }
 
-/** What stands in a list, whatever somebody has typed there. */
+/** Returns the items of a list as objects, tolerating any value that the user may have entered. */
 export function listAt(app: unknown, path: string): readonly Draft[] {
   const found = at(app, path);
   if (typeof found !== "object" || found === null) return [];
   return Object.values(found).map((item: unknown) => (typeof item === "object" && item !== null ? (item as Draft) : {}));
 }
 
-/** undefined takes the field out, and with it objects that are empty without it. */
+/** A value of undefined removes the field, along with any parent objects that become empty. */
 function put(app: unknown, [name, ...rest]: readonly string[], value: unknown): unknown {
   if (name === undefined) return value;
   if (Array.isArray(app)) return app.map((item, i) => (String(i) === name ? (put(item, rest, value) ?? {}) : (item as unknown)));
@@ -60,12 +60,12 @@ export function number(key: string, path = `/${key}`): FormField {
     kind: "number",
     path,
     read: (app) => String(at(app, path) ?? ""),
-    // What is no number is kept as it was typed, for the schema to say so.
+    // Non-numeric input is stored verbatim, so that schema validation reports it.
     write: (app, typed) => set(app, path, typed.trim() === "" ? undefined : Number.isNaN(Number(typed)) ? typed : Number(typed)),
   };
 }
 
-/** `NAME=value` a line. A value that is no text is shown as its JSON and kept. */
+/** A field with one `NAME=value` per line. A non-string value is shown as JSON and preserved. */
 export function map(key: string, path = `/${key}`, shown: (value: unknown, app: Draft) => string = shownValue): FormField {
   return {
     key,
@@ -93,17 +93,18 @@ function shownValue(value: unknown): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
-const secretWord = "secret:";
+const secretPrefix = "secret:";
 
 /**
- * Variables of what is run. Where a value would stand, `secret:shop/db` names a secret, for which the JSON has an entry of its own.
- * @param secrets where these entries stand
+ * The field for environment variables. A value such as `secret:shop/db` refers to a secret, which has a separate entry in the
+ * JSON.
+ * @param secrets the JSON path of those entries
  */
 export function environment(path = "/env", secrets = "/secrets"): FormField {
   const sourceOf = (app: Draft, value: unknown): unknown => at(app, `${secrets}/${String(at(value, "/secret"))}/source`);
   const variables = map("env", path, (value, app) => {
     const source = sourceOf(app, value);
-    return typeof source === "string" ? secretWord + source : shownValue(value);
+    return typeof source === "string" ? secretPrefix + source : shownValue(value);
   });
   const entriesOf = (app: Draft): [string, unknown][] => Object.entries((at(app, path) as Draft | undefined) ?? {});
   return {
@@ -112,8 +113,8 @@ export function environment(path = "/env", secrets = "/secrets"): FormField {
       const before = entriesOf(app).map(([, value]) => value);
       let changed = variables.write(app, typed);
       for (const [name, value] of entriesOf(changed)) {
-        if (typeof value !== "string" || !value.startsWith(secretWord) || before.includes(value)) continue;
-        const source = value.slice(secretWord.length).trim();
+        if (typeof value !== "string" || !value.startsWith(secretPrefix) || before.includes(value)) continue;
+        const source = value.slice(secretPrefix.length).trim();
         const key = freeKey(at(changed, secrets), name, source);
         changed = set(changed, `${path}/${name}`, { secret: key });
         changed = set(changed, `${secrets}/${key}`, { source });
@@ -129,7 +130,10 @@ export function environment(path = "/env", secrets = "/secrets"): FormField {
   };
 }
 
-/** The containers of a pod share their entries: `DB`, or `DB-2` where another secret has that. */
+/**
+ * Picks the key of a secret entry: `DB`, or `DB-2` if another secret already uses `DB`. The containers of a pod share their
+ * entries.
+ */
 function freeKey(entries: unknown, name: string, source: string): string {
   for (let n = 1; ; n++) {
     const key = n === 1 ? name : `${name}-${n}`;
@@ -151,7 +155,10 @@ const image: FormField = {
   },
 };
 
-/** Ports that the program in a container listens on; Mesos chooses the host's. They need a network between the two. */
+/**
+ * The ports that the program listens on inside the container. Mesos assigns the host ports, and the mapping requires a bridge
+ * network.
+ */
 const containerPorts: FormField = {
   key: "containerPorts",
   kind: "text",
@@ -176,7 +183,11 @@ const containerPorts: FormField = {
 type Parts = readonly string[];
 const asParts = (constraint: unknown): Parts => (Array.isArray(constraint) ? (constraint as Parts) : [String(constraint)]);
 
-/** `rack UNLIKE r4` a line. @param partsOf, packed how the JSON has one, and back: an app's are lists of their parts */
+/**
+ * A field with one constraint per line, such as `rack UNLIKE r4`.
+ * @param partsOf converts a constraint from its JSON form, which for an app is already a list of parts
+ * @param packed converts the parts back to the JSON form
+ */
 export function constraints(
   path = "/constraints",
   partsOf: (constraint: Draft) => Parts = asParts,
@@ -200,7 +211,7 @@ export function constraints(
   };
 }
 
-/** In place of a number of instances: the agents decide. */
+/** Replaces the instance count: the app runs one instance on every matching agent. */
 const onEveryAgent: FormField = {
   key: "onEveryAgent",
   kind: "flag",
@@ -210,7 +221,7 @@ const onEveryAgent: FormField = {
     typed === "" ? set(app, "/onEveryAgent", undefined) : set(set(app, "/instances", undefined), "/onEveryAgent", true),
 };
 
-/** Where the fewest instances are, by these fields of agents, the next one starts. */
+/** The agent attributes to spread over. The next instance starts where there are the fewest instances. */
 const spread: FormField = {
   key: "spread",
   kind: "text",
@@ -222,7 +233,7 @@ const spread: FormField = {
   },
 };
 
-/** The path that an HTTP check asks for. Checks of other kinds stay as they are in the JSON. */
+/** The path of the HTTP health check. Other kinds of checks are left unchanged in the JSON. */
 const healthPath: FormField = {
   key: "healthPath",
   kind: "text",
@@ -235,19 +246,19 @@ const healthPath: FormField = {
   },
 };
 
-/** Fields that stand together, in the order of their page; `amounts` stand side by side. */
+/** A group of fields in display order. The `amounts` are laid out side by side. */
 export interface FormPart {
   readonly title?: string;
   readonly basics: readonly FormField[];
   readonly amounts: readonly FormField[];
   readonly rest: readonly FormField[];
-  /** The JSON without what this part shows, where it may be missing. */
+  /** Returns the JSON without this part. Present only if the part can be removed. */
   readonly remove?: (app: Draft) => Draft;
 }
 
 export interface Form {
   readonly partsOf: (app: Draft) => readonly FormPart[];
-  /** The JSON with one more of the parts that may be many. */
+  /** Adds one more of a repeatable part, such as a container, to the JSON. */
   readonly add?: { readonly text: string; readonly to: (app: Draft) => Draft };
 }
 
@@ -263,7 +274,7 @@ export function fieldsOf(parts: readonly FormPart[]): readonly FormField[] {
   return parts.flatMap(({ basics, amounts, rest }) => [...basics, ...amounts, ...rest]);
 }
 
-/** What the server finds wrong, by the paths of the fields that it stands in; what has none belongs to the JSON. */
+/** Assigns the server's validation errors to form fields by path. Errors that match no field are shown with the JSON. */
 export function errorsByField(
   fields: readonly FormField[],
   details: readonly { readonly path: string; readonly errors: readonly string[] }[],
@@ -273,9 +284,9 @@ export function errorsByField(
   for (const { path, errors } of details) {
     const plain = path.replace(/\((\d+)\)/g, "/$1");
     const field = fields.find((candidate) => plain === candidate.path || plain.startsWith(`${candidate.path}/`));
-    const told = errors.join("; ");
-    if (field) found.set(field.path, [found.get(field.path), told].filter(Boolean).join("; "));
-    else others.push(`${path}: ${told}`);
+    const message = errors.join("; ");
+    if (field) found.set(field.path, [found.get(field.path), message].filter(Boolean).join("; "));
+    else others.push(`${path}: ${message}`);
   }
   return { fields: found, others };
 }

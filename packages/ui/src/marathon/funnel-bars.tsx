@@ -6,7 +6,7 @@ import { constraintText } from "./facts.tsx";
 import { type FunnelRow, funnelRows } from "./funnel.ts";
 import { messages } from "./messages.ts";
 
-/** How many agents each rule leaves; the one that leaves none is why the app waits. */
+/** Shows how many agents remain after each rule. The rule that leaves none is the reason why the app is waiting. */
 export function Funnel({ app, why }: { app: App; why: Explanation }): ReactNode {
   const rows = funnelRows(app, why.lastOffers ?? []);
   const all = rows[0]?.left ?? 0;

@@ -11,7 +11,7 @@ const steps = [
   { reason: "InsufficientDisk", declined: 0, processed: 0 },
 ];
 
-test("it ends at the rule that leaves no agent, and names only rules that the app has or that stopped one", () => {
+test("stops at the rule that leaves no agent, and lists only rules that the app uses or that excluded an agent", () => {
   expect(funnelRows(app, steps)).toEqual([
     { rule: "offered", left: 24 },
     { rule: "UnfulfilledRole", left: 24 },
@@ -25,6 +25,6 @@ test("it ends at the rule that leaves no agent, and names only rules that the ap
   });
 });
 
-test("without an offer there is no funnel", () => {
+test("shows no funnel without an offer", () => {
   expect(funnelRows(app, [])).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import type { RejectStep } from "@mesolite/api";
 import type { Definition } from "./app.ts";
 
-/** A rule that agents have to pass, and how many were left after it. */
+/** A placement rule, and the number of agents that remain after it is applied. */
 export interface FunnelRow {
   readonly rule: "offered" | RejectStep["reason"];
   readonly left: number;
@@ -17,12 +17,15 @@ const resources: Readonly<Record<string, (app: Definition) => boolean>> = {
   UnfulfilledConstraint: ({ constraints = [] }) => constraints.length > 0,
 };
 
-/** From all agents that offered down to the rule that left none. What the app doesn't ask for is no rule, unless it stopped somebody. */
+/**
+ * Lists the rules, from all agents that made offers down to the rule that left none. A rule that the app does not use is omitted
+ * unless it excluded an agent.
+ */
 export function funnelRows(app: Definition, steps: readonly RejectStep[]): FunnelRow[] {
   const offered = steps[0]?.processed ?? 0;
   if (offered === 0) return [];
-  const asked = steps.filter(({ reason, declined }) => declined > 0 || resources[reason]?.(app));
-  const rows = asked.map(({ reason, declined, processed }) => ({ rule: reason, left: processed - declined }));
+  const relevant = steps.filter(({ reason, declined }) => declined > 0 || resources[reason]?.(app));
+  const rows = relevant.map(({ reason, declined, processed }) => ({ rule: reason, left: processed - declined }));
   const end = rows.findIndex(({ left }) => left === 0);
   return [{ rule: "offered", left: offered }, ...(end < 0 ? rows : rows.slice(0, end + 1))];
 }

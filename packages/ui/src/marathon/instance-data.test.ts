@@ -3,7 +3,7 @@ import { dataText, keepsData } from "./instance-data.ts";
 
 const instance = { id: "a", host: "node-a", state: "TASK_RUNNING", localVolumes: [{ containerPath: "data" }] };
 
-test("says where the data of an instance is, most of all when it does not run", () => {
+test("shows where the data of an instance is, including the host when the instance is not running", () => {
   expect(dataText(instance)).toBe("data");
   expect(dataText({ ...instance, state: "TASK_KILLED" })).toBe("data on node-a");
   expect(dataText({ ...instance, localVolumes: [] })).toBe("");

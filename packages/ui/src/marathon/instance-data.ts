@@ -8,7 +8,7 @@ export function keepsData({ tasks = [] }: Pick<App, "tasks">): boolean {
 
 const live = new Set(["TASK_STAGING", "TASK_STARTING", "TASK_RUNNING", "TASK_KILLING"]);
 
-/** It has not ended yet. */
+/** Whether the task is staging, starting, running or being killed. */
 export function isLiveTask({ state }: Pick<Instance, "state">): boolean {
   return live.has(state);
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { executorOf, instanceName } from "./instance-name.ts";
 
-test("of a long id the part that differs; other ids stay whole", () => {
+test("shortens a long id to its distinctive part and leaves other ids unchanged", () => {
   expect(instanceName("shop_web.instance-4e7e0a1c-4e7e-401e-a804-1f1b1887f774._app.3")).toBe("4e7e0a1c.3");
   expect(instanceName("shop_web.instance-4e7e0a1c-4e7e-401e-a804-1f1b1887f774")).toBe("4e7e0a1c");
   expect(instanceName("shop.instance-4e7e0a1c-4e7e-401e-a804-1f1b1887f774.web.3")).toBe("4e7e0a1c.web.3");

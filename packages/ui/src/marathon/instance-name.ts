@@ -1,8 +1,9 @@
 const pattern = /\.(?:instance|marathon)-([0-9a-f]{8})-[0-9a-f-]+(?:\.([^.]+)(?:\.(\d+))?)?$/;
 
 /**
- * What people call an instance, as `mesolite ps` prints it and `mesolite logs` takes it: of `shop_web.instance-5f1c0a1c-…._app.3` it is
- * `5f1c0a1c.3`, the third task of one instance, and of a pod's container `5f1c0a1c.web.3`.
+ * The short name of an instance, as printed by `mesolite ps` and accepted by `mesolite logs`. For example,
+ * `shop_web.instance-5f1c0a1c-…._app.3` becomes `5f1c0a1c.3`, the third task of that instance. For a pod's container the name is
+ * `5f1c0a1c.web.3`.
  */
 export function instanceName(taskId: string): string {
   const [, start, container, attempt = 1] = pattern.exec(taskId) ?? [];
@@ -11,7 +12,10 @@ export function instanceName(taskId: string): string {
   return container === "_app" ? `${start}.${attempt}` : `${start}.${container}.${attempt}`;
 }
 
-/** The executor in whose sandbox the files of a task are, and where there: those of a pod's containers share one. */
+/**
+ * Returns the executor whose sandbox holds a task's files, and the task's directory in that sandbox. The containers of a pod
+ * share one executor.
+ */
 export function executorOf(taskId: string): { readonly id: string; readonly folder: string } {
   const [, pod, prefix, uuid, container, attempt] =
     /^(.+)\.(instance-|marathon-)([^.]+)\.([^.]+)(?:\.(\d+))?$/.exec(taskId) ?? [];

@@ -8,7 +8,7 @@ import { messages } from "./messages.ts";
 
 const route = getRouteApi("/apps/$appId/instances/$taskId");
 
-/** An instance's sandbox, opened at its log. The agent comes with the link; without it, from the running instance. */
+/** Shows an instance's sandbox, opened at its log. The agent id comes from the URL, or else from the running instance. */
 export function InstancePage(): ReactNode {
   const { appId, taskId } = route.useParams();
   const { path = "stdout", agent } = route.useSearch();

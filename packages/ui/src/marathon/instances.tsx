@@ -16,17 +16,18 @@ import { messages } from "./messages.ts";
 interface Props {
   readonly app: App;
   readonly queued: QueueItem | undefined;
-  /** Show so many at most, those in trouble first. */
+  /** The maximum number of rows. Instances with problems are shown first. */
   readonly most?: number;
 }
 
-/** The instances of an application, and in one line those that it still waits for. */
+/** Lists the instances of an app, with one extra row for those that are still waiting to launch. */
 export function Instances({ app, queued, most }: Props): ReactNode {
   const hasData = keepsData(app);
   const usage = useUsage(app.tasks ?? []);
   const columns = useMemo(() => columnsOf(app, hasData, usage), [app, hasData, usage]);
   const all = useMemo(() => rowsOf(app, queued), [app, queued]);
-  const rows = most === undefined || all.length <= most ? all : all.toSorted((a, b) => calm(a) - calm(b)).slice(0, most);
+  const rows =
+    most === undefined || all.length <= most ? all : all.toSorted((a, b) => attentionRank(a) - attentionRank(b)).slice(0, most);
   const table = (
     <DataTable
       label={listName(app)}
@@ -51,18 +52,18 @@ export function Instances({ app, queued, most }: Props): ReactNode {
   );
 }
 
-/** An instance of a pod is all its containers: they are what is listed. */
+/** For a pod, the list shows containers instead of instances. */
 export function listName({ pod }: App): string {
   return pod ? messages.containers : messages.instancesTitle;
 }
 
-/** The less, the more somebody should look at it. */
-function calm(row: Row): number {
+/** Rows with a lower rank need attention more urgently. */
+function attentionRank(row: Row): number {
   if (isNext(row)) return 1;
   return row.state !== "TASK_RUNNING" || healthOf(row) === false ? 0 : 2;
 }
 
-/** `next`: those that have no task yet. */
+/** The `next` row stands for the instances that have no task yet. */
 type Row =
   | Instance
   | { readonly id: "next"; readonly count: number; readonly since: string | undefined; readonly isDelayed: boolean };
@@ -106,15 +107,15 @@ function columnsOf(app: App, hasData: boolean, usage: ReadonlyMap<string, Usage>
       ? [{ key: "data", title: messages.data, isOptional: true, value: (row: Row) => (isNext(row) ? "" : dataText(row)) }]
       : []),
     ...(app.healthChecks?.length
-      ? [{ key: "health", title: messages.health, isOptional: true, value: healthWord, cell: (row: Row) => <Health row={row} /> }]
+      ? [{ key: "health", title: messages.health, isOptional: true, value: healthText, cell: (row: Row) => <Health row={row} /> }]
       : []),
-    // Agents measure a pod's instance as a whole.
+    // Agents only measure the usage of a pod instance as a whole.
     ...(app.pod ? [] : usageColumns(usage)),
     {
       key: "since",
       title: messages.since,
       isOptional: true,
-      value: (row) => (isNext(row) ? Infinity : sinceMs(row)), // What waits comes last.
+      value: (row) => (isNext(row) ? Infinity : sinceMs(row)), // Waiting instances sort last.
       cell: (row) => (Number.isFinite(sinceMs(row)) ? <span className="muted">{<Since atMs={sinceMs(row)} />}</span> : ""),
     },
     {
@@ -157,7 +158,7 @@ function sinceMs(row: Row): number {
   return time === undefined ? Infinity : Date.parse(time);
 }
 
-/** It leads to the log and the files. The link names the agent, so that it works after the instance's end too. */
+/** Links to the log and the files. The link includes the agent id, so that it still works after the instance has terminated. */
 function Name({ app, instance }: { app: App; instance: Instance }): ReactNode {
   const { id, slaveId, version, container } = instance;
   const name = instanceName(id);
@@ -199,7 +200,7 @@ const taskTones: Readonly<Record<string, Tone>> = {
   TASK_KILLED: "idle",
 };
 
-/** Of an unhealthy instance also why it is, and of one that its agent holds back by what. */
+/** Shows the state, with the reason if the instance is unhealthy or its agent is throttling it. */
 function State({ instance }: { instance: Instance }): ReactNode {
   const why =
     instance.healthCheckResults?.find((result) => !result.alive)?.lastFailureCause ?? instance.heldBack ?? instance.message;
@@ -214,18 +215,18 @@ function State({ instance }: { instance: Instance }): ReactNode {
   );
 }
 
-/** undefined: nothing has checked it yet. */
+/** Returns undefined if there is no health check result yet. */
 function healthOf({ healthCheckResults = [] }: Instance): boolean | undefined {
   return healthCheckResults.length === 0 ? undefined : healthCheckResults.every((result) => result.alive);
 }
 
-function healthWord(row: Row): string {
+function healthText(row: Row): string {
   const health = isNext(row) ? undefined : healthOf(row);
   return health === undefined ? "" : health ? messages.healthy : messages.unhealthy;
 }
 
 function Health({ row }: { row: Row }): ReactNode {
-  const word = healthWord(row);
+  const word = healthText(row);
   if (word === "")
     return isNext(row) || row.healthCheckResults === undefined ? "" : <span className="muted">{messages.notChecked}</span>;
   return <span className={word === messages.healthy ? "ok" : "bad"}>{word}</span>;

@@ -16,7 +16,7 @@ interface Props {
   readonly isSmall?: boolean;
 }
 
-/** Ends one instance after saying what that means. */
+/** A button that kills one instance after a confirmation dialog has explained the effect. */
 export function KillInstance({ app, instance, isSmall = false }: Props): ReactNode {
   const [isOpen, setOpen] = useState(false);
   if (!isLiveTask(instance)) return null;
@@ -31,12 +31,12 @@ export function KillInstance({ app, instance, isSmall = false }: Props): ReactNo
       >
         {messages.kill}
       </Button>
-      <Suspense>{isOpen && <Ask app={app} instance={instance} name={name} close={() => setOpen(false)} />}</Suspense>
+      <Suspense>{isOpen && <ConfirmKill app={app} instance={instance} name={name} close={() => setOpen(false)} />}</Suspense>
     </>
   );
 }
 
-function Ask({ app, instance, name, close }: Props & { readonly name: string; readonly close: () => void }): ReactNode {
+function ConfirmKill({ app, instance, name, close }: Props & { readonly name: string; readonly close: () => void }): ReactNode {
   const kill = useAction(() => killInstance(app, instance), close);
   const { instanceId } = instance.container ?? {};
   const containers = (app.tasks ?? []).filter((one) => one.container?.instanceId === instanceId && isLiveTask(one));

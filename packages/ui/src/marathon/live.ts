@@ -3,15 +3,15 @@ import { useEffect, useSyncExternalStore } from "react";
 import { marathon } from "./client.ts";
 import { type MarathonEvent, eventOf, readEvent, withEarlier } from "./marathon-event.ts";
 
-/** Marathon's events, as they come to this tab: whether the stream is open, and the last of them. */
+/** The state of Marathon's event stream in this tab: whether it is open, and the most recent events. */
 interface Live {
-  /** undefined while the stream is open. */
+  /** Undefined while the stream is open. */
   readonly brokenSinceMs: number | undefined;
-  /** The newest first. */
+  /** Sorted newest first. */
   readonly events: readonly MarathonEvent[];
 }
 
-/** After these something on the page may be stale. */
+/** The event types after which the displayed data may be stale. */
 const types = [
   "api_post_event",
   "pod_created_event",
@@ -33,7 +33,7 @@ const types = [
   "scheduler_reregistered_event",
   "scheduler_disconnected_event",
 ];
-/** Marathon tells of jobs only who names these. */
+/** Marathon sends job events only to subscribers that request them by name. */
 const jobTypes = [
   "job_created",
   "job_updated",
@@ -45,7 +45,7 @@ const jobTypes = [
   "job_run_skipped",
 ];
 const wanted = [...types, ...jobTypes];
-/** Each of these comes with another that says the same in words. */
+/** These events are not listed, because each is accompanied by a more readable event with the same information. */
 const silent = new Set([
   "instance_changed_event",
   "health_status_changed_event",
@@ -57,8 +57,8 @@ const silent = new Set([
   "deployment_step_success",
   "job_run_updated",
 ]);
-/** Some screens full; a tab that stays open for days must not grow. */
-const keptEvents = 1000;
+/** Enough to fill several screens. The limit keeps memory from growing in a tab that stays open for days. */
+const maxEvents = 1000;
 
 let live: Live = { brokenSinceMs: undefined, events: [] };
 const listeners = new Set<() => void>();
@@ -85,20 +85,20 @@ export function useEvents(): readonly MarathonEvent[] {
   return useSyncExternalStore(subscribe, () => live.events);
 }
 
-/** Keeps everything on the page true for as long as it is open. Once, at the top of the page. */
+/** Keeps all data on the page up to date while the page is open. Call it once, in the root component. */
 export function useLiveEvents(): void {
   const queries = useQueryClient();
   useEffect(() => {
     const { refetch, stop } = coalesced(queries);
     const close = listen(
       (event) => {
-        if (event && !silent.has(event.type)) change({ events: [event, ...live.events.slice(0, keptEvents - 1)] });
+        if (event && !silent.has(event.type)) change({ events: [event, ...live.events.slice(0, maxEvents - 1)] });
         refetch();
       },
       (isOpen) => {
         if (isOpen !== isLive()) change({ brokenSinceMs: isOpen ? undefined : Date.now() });
-        refetch(); // What happened before it opened was not heard; after it broke, polling begins.
-        if (isOpen) void askEarlier();
+        refetch(); // On open, this catches up on missed changes. After a disconnect, it starts the polling.
+        if (isOpen) void fetchEarlierEvents();
       },
     );
     return () => {
@@ -108,20 +108,20 @@ export function useLiveEvents(): void {
   }, [queries]);
 }
 
-/** What happened before the stream opened, or while it was broken. */
-async function askEarlier(): Promise<void> {
+/** Fetches the events from before the stream opened or while it was disconnected. */
+async function fetchEarlierEvents(): Promise<void> {
   const bodies = await marathon.recentEvents().catch(() => []);
   const earlier = bodies
     .flatMap((body) => eventOf(body, Date.now()) ?? [])
     .filter(({ type }) => !silent.has(type))
     .toReversed();
-  if (earlier.length > 0) change({ events: withEarlier(live.events, earlier).slice(0, keptEvents) });
+  if (earlier.length > 0) change({ events: withEarlier(live.events, earlier).slice(0, maxEvents) });
 }
 
-/** An EventSource tries again by itself after a lost connection, but gives up after an error status, as from a proxy. */
+/** An EventSource reconnects automatically after a lost connection, but not after an error status such as a proxy may return. */
 const reopenMs = 3000;
 
-/** Listens until the returned function is called. */
+/** Subscribes to the event stream until the returned function is called. */
 function listen(onEvent: (event: MarathonEvent | undefined) => void, onOpen: (isOpen: boolean) => void): () => void {
   let timer: ReturnType<typeof setTimeout> | undefined;
   let stream: EventSource;
@@ -142,31 +142,34 @@ function listen(onEvent: (event: MarathonEvent | undefined) => void, onOpen: (is
   };
 }
 
-/** A busy cluster sends hundreds of events a second: refetch at most this often, and rest four times as long as the last one took. */
+/**
+ * A busy cluster sends hundreds of events per second. The delay between refetches is at least `coalesceMs`, and at least
+ * `delayFactor` times the duration of the last refetch.
+ */
 const coalesceMs = 250;
-const restFactor = 4;
+const delayFactor = 4;
 
 /**
- * A refetch of everything shown, never before the answers of the last one are there: asking anew aborts what is under way, and under
- * a steady stream of events nothing would ever be shown.
+ * Refetches all displayed data, but never before the previous refetch has completed. A refetch aborts requests in progress, so
+ * under a steady stream of events no response would ever be shown.
  */
 function coalesced(queries: QueryClient): { refetch: () => void; stop: () => void } {
   let timer: ReturnType<typeof setTimeout> | undefined;
   let isWanted = false;
   let isStopped = false;
-  let restMs = coalesceMs;
+  let delayMs = coalesceMs;
   const run = async (): Promise<void> => {
     isWanted = false;
     const startedMs = performance.now();
     await queries.invalidateQueries({ predicate: ({ queryKey: [what] }) => what !== "usage" && what !== "check" });
-    restMs = Math.max(coalesceMs, restFactor * (performance.now() - startedMs));
+    delayMs = Math.max(coalesceMs, delayFactor * (performance.now() - startedMs));
     timer = undefined;
     if (isWanted) refetch();
   };
   const refetch = (): void => {
     if (isStopped) return;
     isWanted = true;
-    timer ??= setTimeout(() => void run(), restMs);
+    timer ??= setTimeout(() => void run(), delayMs);
   };
   const stop = (): void => {
     isStopped = true;

@@ -34,8 +34,8 @@ const home = createRoute({
   }),
   component: AppsPage,
 });
-// The original's bookmarks end in #/apps, and for a group in #/group/ID.
-const appsToo = createRoute({ getParentRoute: () => root, path: "/apps", beforeLoad: () => toHome() });
+// Bookmarks of the original Marathon UI end in #/apps, or in #/group/ID for a group.
+const legacyApps = createRoute({ getParentRoute: () => root, path: "/apps", beforeLoad: () => toHome() });
 const group = createRoute({
   getParentRoute: () => root,
   path: "/group/$groupId",
@@ -58,8 +58,8 @@ const app = createRoute({
   validateSearch: (search: Search): { tab?: string } => text(search, "tab"),
   component: lazyRouteComponent(() => import("./app-page.tsx"), "AppPage"),
 });
-// The original's views of an app: #/apps/ID/configuration, /debug, /volumes, or the id of a task.
-const oldView = createRoute({
+// Redirects the app URLs of the original Marathon UI: #/apps/ID followed by /configuration, /debug, /volumes or a task id.
+const legacyView = createRoute({
   getParentRoute: () => root,
   path: "/apps/$appId/$view",
   beforeLoad: ({ params: { appId, view } }) => {
@@ -120,11 +120,11 @@ const volumes = createRoute({
   },
   component: lazyRouteComponent(() => import("./volumes/volumes-page.tsx"), "VolumesPage"),
 });
-const ofJobs = [jobs, createJob, job, jobTask];
+const jobRoutes = [jobs, createJob, job, jobTask];
 const router = createRouter({
   routeTree: root.addChildren([
-    ...[home, appsToo, group, create, plan, app, oldView, instance],
-    ...[deploymentsRoute, events, ...ofJobs, secrets, volumes],
+    ...[home, legacyApps, group, create, plan, app, legacyView, instance],
+    ...[deploymentsRoute, events, ...jobRoutes, secrets, volumes],
   ]),
   history: createHashHistory(),
   defaultNotFoundComponent: () => <p>{messages.noSuchPage}</p>,
@@ -132,9 +132,9 @@ const router = createRouter({
   scrollRestoration: true,
 });
 
-/** Draws the pages of Marathon, with the one that the address means. */
-export function start(place: HTMLElement): Promise<void> {
-  return mountPage(place, <RouterProvider router={router} />, {
+/** Mounts the Marathon UI and shows the page that the URL selects. */
+export function start(container: HTMLElement): Promise<void> {
+  return mountPage(container, <RouterProvider router={router} />, {
     queries: [apps, queue, deployments, info] as never,
     load: () => router.load(),
   });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { readEvent, withEarlier } from "./marathon-event.ts";
 
-test("an event names its apps, whichever field has them", () => {
+test("finds the apps of an event in any of the fields that can hold them", () => {
   const apps = (body: object): readonly string[] | undefined => readEvent(JSON.stringify(body), 0)?.appIds;
   expect(apps({ eventType: "status_update_event", appId: "/web" })).toEqual(["/web"]);
   expect(apps({ eventType: "instance_changed_event", runSpecId: "/web" })).toEqual(["/web"]);
@@ -11,13 +11,13 @@ test("an event names its apps, whichever field has them", () => {
   expect(apps({ eventType: "scheduler_disconnected_event" })).toEqual([]);
 });
 
-test("it has Marathon's time, or that of its arrival; what is no JSON is none", () => {
+test("uses Marathon's timestamp or else the arrival time, and ignores invalid JSON", () => {
   expect(readEvent('{"timestamp":"1970-01-01T00:00:07.000Z"}', 5)?.atMs).toBe(7000);
   expect(readEvent("{}", 5)?.atMs).toBe(5);
   expect(readEvent("no", 5)).toBeUndefined();
 });
 
-test("what came while the earlier events were asked for stands once", () => {
+test("lists an event once if it arrives while earlier events are being fetched", () => {
   const event = (n: number) => readEvent(JSON.stringify({ n }), 0)!;
   const all = withEarlier([event(4), event(3)], [event(3), event(2)]);
   expect(all.map(({ body }) => body["n"])).toEqual([4, 3, 2]);

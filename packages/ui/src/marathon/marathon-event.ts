@@ -1,22 +1,22 @@
-/** What the events are narrowed to. */
+/** The categories that events can be filtered by. */
 export const eventKinds = ["instances", "deployments", "changes", "jobs", "health", "connection"] as const;
 export type EventKind = (typeof eventKinds)[number];
 
-/** One event as the pages show it. */
+/** An event as the UI shows it. */
 export interface MarathonEvent {
   readonly type: string;
   readonly atMs: number;
-  /** The apps that it is about; empty where it is about none, or all. */
+  /** The apps that the event concerns. Empty if it concerns no app or all apps. */
   readonly appIds: readonly string[];
-  /** Everything that Marathon said. */
+  /** The complete event as Marathon sent it. */
   readonly body: Readonly<Record<string, unknown>>;
-  /** No two events of a tab have the same. */
+  /** Unique within a browser tab. */
   readonly id: number;
 }
 
 let lastId = 0;
 
-/** undefined: not an event that anybody could read. */
+/** Returns undefined if the text is not a JSON object. */
 export function readEvent(text: string, nowMs: number): MarathonEvent | undefined {
   try {
     return eventOf(JSON.parse(text), nowMs);
@@ -38,7 +38,7 @@ export function eventOf(body: unknown, nowMs: number): MarathonEvent | undefined
   };
 }
 
-/** Events of before the stream opened, with those that came since; what is in both stands once. The newest first. */
+/** Merges the events from before the stream opened with those received since, without duplicates and newest first. */
 export function withEarlier(since: readonly MarathonEvent[], earlier: readonly MarathonEvent[]): MarathonEvent[] {
   const key = ({ body }: MarathonEvent): string => JSON.stringify(body);
   const known = new Set(earlier.map(key));

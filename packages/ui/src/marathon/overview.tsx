@@ -8,7 +8,7 @@ import { messages } from "./messages.ts";
 
 const AppLogs = lazy(async () => ({ default: (await import("./app-logs.tsx")).AppLogs }));
 
-/** Why it is not as it is wanted, what it is, where it runs and what it says, on one screen. */
+/** Shows an app's diagnosis, definition, instances and logs on one screen. */
 export function Overview({ app, queued }: { app: App; queued: QueueItem | undefined }): ReactNode {
   const why = useWhy(app, queued);
   return (

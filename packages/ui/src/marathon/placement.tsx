@@ -5,10 +5,10 @@ import { causeText, masterProblemText } from "./diagnosis/text.ts";
 import { messages } from "./messages.ts";
 import { MissingVolumeLink } from "./volumes/missing-volume-link.tsx";
 
-/** Machines beyond these say nothing new. */
-const mostAgents = 24;
+/** Listing more agents would add no useful information. */
+const maxAgents = 24;
 
-/** Where new instances would run, as far as the cluster's free room tells now, and what would have to wait. */
+/** Shows where new instances would run, based on the cluster's current free capacity, and which ones would have to wait. */
 export function Placement({ plan }: { plan: Plan }): ReactNode {
   const starting = plan.apps.filter(({ placement, start }) => placement !== undefined && start > 0);
   if (starting.length === 0)
@@ -23,7 +23,7 @@ function AppPlacement({ app, isNamed }: { app: AppPlan; isNamed: boolean }): Rea
       {isNamed && <h3>{id}</h3>}
       <p className={waiting > 0 ? "bad" : "muted"}>{messages.fits(start - waiting, start)}</p>
       <div className="machines">
-        {placement.slice(0, mostAgents).map(({ agentId, host, instances }) => (
+        {placement.slice(0, maxAgents).map(({ agentId, host, instances }) => (
           <div key={agentId} className="machine">
             <p>
               <span className="mono">{host}</span>
@@ -33,7 +33,7 @@ function AppPlacement({ app, isNamed }: { app: AppPlan; isNamed: boolean }): Rea
           </div>
         ))}
       </div>
-      {placement.length > mostAgents && <p className="muted">{messages.moreAgents(placement.length - mostAgents)}</p>}
+      {placement.length > maxAgents && <p className="muted">{messages.moreAgents(placement.length - maxAgents)}</p>}
       {waiting > 0 &&
         causes.map((cause) => (
           <Fragment key={cause.kind + cause.text}>

@@ -15,7 +15,7 @@ import { useAction } from "./use-action.ts";
 import { usePlan } from "./use-plan.ts";
 import { PlannedVolumes } from "./volumes/planned-volumes.tsx";
 
-/** What will happen? A prepared change, before the one button that makes it. */
+/** Shows the plan for a prepared change, with the button that applies it. */
 export function PlanPage(): ReactNode {
   const [draft] = useState(loadDraft);
   if (draft) return <Prepared draft={draft} />;
@@ -31,7 +31,7 @@ export function PlanPage(): ReactNode {
 
 function Prepared({ draft }: { draft: Draft }): ReactNode {
   const { data: plan, error, isFetching } = usePlan(draft.change);
-  // The plan is kept up to date: this is the one that was there to be read.
+  // The plan is refetched continuously. This is the version that the user reviewed.
   const [read, setRead] = useState<Plan>();
   if (!read && plan && !isFetching) setRead(plan);
   const queries = useQueryClient();
@@ -41,7 +41,7 @@ function Prepared({ draft }: { draft: Draft }): ReactNode {
     async (force) => {
       const latest = await queries.fetchQuery({ ...planOf(draft.change), staleTime: 0 });
       if (read && !isSameChange(read, latest)) {
-        // Somebody else has changed the app since, and would lose that unseen.
+        // Another client has changed the app since the review. Deploying now would silently overwrite that change.
         setRead(latest);
         throw new Error(messages.changesDiffer);
       }
@@ -50,14 +50,14 @@ function Prepared({ draft }: { draft: Draft }): ReactNode {
     async () => {
       dropDraft();
       const [app] = plan?.apps ?? [];
-      // Its page knows by the list that it is no application.
+      // Refresh the app list, which the detail page uses to recognize the id as a pod.
       if (app?.isPod) await queries.invalidateQueries({ queryKey: apps.queryKey, exact: true });
       if (app?.isJob) return navigate({ to: "/jobs/$jobId", params: { jobId: app.id } });
       const isOne = plan?.apps.length === 1 && app?.change !== "remove";
       await (isOne && app ? navigate({ to: "/apps/$appId", params: { appId: app.id } }) : navigate({ to: "/deployments" }));
     },
   );
-  // The plan says that it stops a deployment that is in the way; the button then does so.
+  // If the plan says that a conflicting deployment is cancelled, the button forces the change.
   const isForced = needsForce(draft.change, plan);
   return (
     <>
@@ -75,12 +75,12 @@ function Prepared({ draft }: { draft: Draft }): ReactNode {
       <Problem error={error} what={messages.refused} />
       <Problem error={deploy.error} what={messages.notDeployed} />
       {plan && <PlannedVolumes plan={plan} />}
-      {plan && <Forecast plan={plan} draft={draft} />}
+      {plan && <PlanDetails plan={plan} draft={draft} />}
     </>
   );
 }
 
-function Forecast({ plan, draft }: { plan: Plan; draft: Draft }): ReactNode {
+function PlanDetails({ plan, draft }: { plan: Plan; draft: Draft }): ReactNode {
   const hasPlacement = plan.apps.some(({ placement, start }) => start > 0 && (placement ?? plan.problem) !== undefined);
   const what = (
     <>
@@ -110,7 +110,7 @@ function Forecast({ plan, draft }: { plan: Plan; draft: Draft }): ReactNode {
         <div className="apart">{steps}</div>
       </div>
       <div>
-        <h2>{messages.whereItRuns}</h2>
+        <h2>{messages.placementTitle}</h2>
         <div className="card pad">
           <Placement plan={plan} />
         </div>

@@ -8,7 +8,7 @@ import { replaceBounds } from "./replace-bounds.ts";
 import { rolloutMessages } from "./rollouts/messages.ts";
 import { useApp } from "./use-app.ts";
 
-/** What a change does to instances, in the order in which it happens. */
+/** Lists the effects of a change on instances, in the order in which they happen. */
 export function PlanSteps({ plan, change }: { plan: Plan; change: Change | undefined }): ReactNode {
   const lines = plan.apps.flatMap((app) =>
     planLines(app).map(({ tone, text }) => ({ tone, text: plan.apps.length > 1 ? `${app.id}: ${text}` : text })),
@@ -26,12 +26,15 @@ export function PlanSteps({ plan, change }: { plan: Plan; change: Change | undef
   );
 }
 
-/** How much of an app runs while it is replaced. A change of just that is not foreseen here. */
+/**
+ * Shows the minimum and maximum instance counts during a replacement. Renders nothing if the change modifies the upgrade strategy
+ * itself.
+ */
 function BoundsLine({ app }: { app: AppPlan }): ReactNode {
   const { data } = useApp(app.id);
   if (!data || app.differences.some(({ path }) => /^\/(upgradeStrategy|scheduling\/upgrade)/.test(path))) return null;
-  const { fewestHealthy, mostAtOnce } = replaceBounds({ ...data, instances: app.keep + app.start });
-  return <Line tone="idle" text={messages.bounds(Math.min(fewestHealthy, data.tasksRunning), mostAtOnce)} />;
+  const { minHealthy, maxRunning } = replaceBounds({ ...data, instances: app.keep + app.start });
+  return <Line tone="idle" text={messages.bounds(Math.min(minHealthy, data.tasksRunning), maxRunning)} />;
 }
 
 function Line({ tone, text }: PlanLine): ReactNode {

@@ -45,7 +45,7 @@ test.each<[string, string, Draft, Draft]>([
     containers({}),
     containers({}, { scheduling: { placement: { constraints: [{ fieldName: "hostname", operator: "UNIQUE" }] } } }),
   ],
-])("%s = %j changes the JSON of a pod, and only there", (path, typed, before, after) => {
+])("%s = %j changes only that field of a pod's JSON", (path, typed, before, after) => {
   const changed = write(before, path, typed);
   expect(changed).toEqual(after);
   expect(fieldAt(changed, path).read(changed)).toBe(typed);
@@ -59,7 +59,7 @@ test("editing or clearing the constraints of a pod keeps its deadline and canari
   expect(write(constrained, path, "")["scheduling"]).toEqual({ upgrade });
 });
 
-test("containers come and go, each with a name of its own; one stays", () => {
+test("adds and removes containers with unique names, and keeps at least one", () => {
   const two = podForm.add!.to(emptyPod);
   const three = podForm.add!.to(two);
   expect(three["containers"]).toMatchObject([{ name: "main" }, { name: "container-2" }, { name: "container-3" }]);
@@ -69,7 +69,7 @@ test("containers come and go, each with a name of its own; one stays", () => {
   expect(podForm.partsOf(emptyPod)[1]!.remove).toBeUndefined();
 });
 
-test("two containers may call two secrets by one name", () => {
+test("lets two containers use the same variable name for different secrets", () => {
   let pod: Draft = { containers: [{ name: "a" }, { name: "b" }, { name: "c" }] };
   pod = write(pod, "/containers/0/environment", "KEY=secret:shop/a");
   pod = write(pod, "/containers/1/environment", "KEY=secret:shop/b");
@@ -78,7 +78,7 @@ test("two containers may call two secrets by one name", () => {
   expect(fieldAt(pod, "/containers/1/environment").read(pod)).toBe("KEY=secret:shop/b");
 });
 
-test("whatever somebody types into the JSON can be shown", () => {
+test("displays any JSON that the user enters", () => {
   for (const odd of [null, 1, "x", {}, [null, 1, "x", [], { endpoints: [null], volumeMounts: 1, environment: 2, exec: null }]]) {
     const pod = { containers: odd, volumes: odd, scheduling: { placement: { constraints: odd } }, scaling: odd };
     for (const field of fieldsOf(podForm.partsOf(pod))) expect(typeof field.read(pod)).toBe("string");

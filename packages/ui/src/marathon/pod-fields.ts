@@ -14,7 +14,7 @@ import {
 } from "./form-fields.ts";
 import { messages } from "./messages.ts";
 
-/** Views of a pod's JSON, as those of an app's: the pod, and each of its containers. */
+/** The form of a pod, analogous to that of an app. It has one part for the pod and one for each container. */
 export const podForm: Form = {
   partsOf: (pod) => [podPart, ...containersOf(pod).map((container, i, all) => containerPart(container, i, all.length))],
   add: { text: messages.addContainer, to: (pod) => ({ ...pod, containers: [...containersOf(pod), newContainer(pod)] }) },
@@ -67,7 +67,7 @@ function containerPart({ name }: Draft, index: number, count: number): FormPart 
       number("disk", `${path}/resources/disk`),
     ],
     rest: [environment(`${path}/environment`, "/secrets"), mounts(path), healthPath(path)],
-    ...(count > 1 && { remove: (pod) => withoutIdle({ ...pod, containers: containersOf(pod).filter((_, i) => i !== index) }) }),
+    ...(count > 1 && { remove: (pod) => syncVolumes({ ...pod, containers: containersOf(pod).filter((_, i) => i !== index) }) }),
   };
 }
 
@@ -76,7 +76,7 @@ function command(path: string): FormField {
     ...text("cmd", `${path}/exec/command/shell`),
     hint: "python3 -m http.server $ENDPOINT_HTTP",
     path: `${path}/exec`,
-    // What is typed takes the place of a command in parts (`argv`).
+    // The entered shell command replaces any `argv` command.
     write: (pod, typed) => {
       const { command: _former, ...others } = (at(pod, `${path}/exec`) as Draft | undefined) ?? {};
       return set(pod, `${path}/exec`, typed === "" ? undefined : { ...others, command: { shell: typed } });
@@ -95,7 +95,7 @@ function image(path: string): FormField {
   };
 }
 
-/** `http, admin:8080`: the host's port is any; a port of the container's own needs a network between the two. */
+/** A field such as `http, admin:8080`. Host ports are assigned dynamically, and a container port requires a bridge network. */
 function endpoints(container: string): FormField {
   const path = `${container}/endpoints`;
   return {
@@ -133,7 +133,7 @@ function withNetwork(pod: Draft): Draft {
   return !isMapped && mode === bridge ? set(pod, "/networks", undefined) : pod;
 }
 
-/** `shared=data` a line: a folder that all containers see which name it, and where. */
+/** A field with one mount per line, such as `shared=data`: the name of a volume that containers can share, and its mount path. */
 function mounts(container: string): FormField {
   const path = `${container}/volumeMounts`;
   return {
@@ -155,13 +155,16 @@ function mounts(container: string): FormField {
           mountPath: cut < 0 ? "" : line.slice(cut + 1).trim(),
         };
       });
-      return withoutIdle(set(pod, path, found.length === 0 ? undefined : found));
+      return syncVolumes(set(pod, path, found.length === 0 ? undefined : found));
     },
   };
 }
 
-/** A plain folder is there as long as a container names it. Volumes that say more than their name stay. */
-function withoutIdle(pod: Draft): Draft {
+/**
+ * Keeps a plain volume in the pod exactly as long as a container mounts it. Volumes with settings besides their name are always
+ * kept.
+ */
+function syncVolumes(pod: Draft): Draft {
   const named = containersOf(pod).flatMap((container) => listAt(container, "/volumeMounts"));
   const wanted = new Set(named.map(({ name }) => name));
   const before = listAt(pod, "/volumes");
@@ -171,7 +174,7 @@ function withoutIdle(pod: Draft): Draft {
   return set(pod, "/volumes", volumes.length === 0 ? undefined : volumes);
 }
 
-/** The path that an HTTP check asks the first endpoint for. */
+/** The path that the HTTP health check requests, by default from the first endpoint. */
 function healthPath(container: string): FormField {
   const path = `${container}/healthCheck`;
   return {

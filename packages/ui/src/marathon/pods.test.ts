@@ -8,7 +8,7 @@ function instance(status: PodInstanceStatus["status"], healthy?: string, reason 
   return { id: status, status, containers: [container] };
 }
 
-test("a pod counts its instances as an app does its tasks", () => {
+test("counts the instances of a pod like the tasks of an app", () => {
   const container = { name: "c", resources: { cpus: 0.1, mem: 32 } };
   const pod: PodStatus = {
     id: "/pod",

@@ -2,7 +2,7 @@ import type { ContainerStatus, PodInstanceStatus, PodStatus } from "@mesolite/ap
 import type { App, Instance } from "./app.ts";
 import type { Deployment } from "./deployments.ts";
 
-/** A pod as the pages show apps. Its instances count; what they list are the containers. */
+/** Converts a pod to the shape that the UI uses for apps. The counts refer to instances, but `tasks` lists the containers. */
 export function podAsApp(pod: PodStatus, deployments: readonly Deployment[]): App {
   const { id, spec, instances } = pod;
   const count = (...states: readonly string[]): number => instances.filter(({ status }) => states.includes(status)).length;
@@ -38,7 +38,7 @@ function isDegradedBy({ status, containers }: PodInstanceStatus, values: readonl
   return status === "DEGRADED" && containers.some((one) => one.status === "TASK_RUNNING" && values.includes(healthOf(one) ?? ""));
 }
 
-/** `true`, `false` or `unknown`; absent where nothing is checked. */
+/** Returns `true`, `false` or `unknown`, or undefined if the container has no health check. */
 function healthOf({ conditions }: ContainerStatus): string | undefined {
   const health = conditions.find(({ name }) => name === "healthy");
   return health?.reason === "health-unreported-by-mesos" ? "unknown" : health?.value;

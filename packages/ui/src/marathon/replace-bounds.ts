@@ -1,9 +1,9 @@
 import type { Definition } from "./app.ts";
 
-/** How a replacement of all instances goes: Marathon's arithmetic for an app that is healthy. */
+/** The instance limits while all instances are replaced, as Marathon computes them for a healthy app. */
 export interface Bounds {
-  readonly fewestHealthy: number;
-  readonly mostAtOnce: number;
+  readonly minHealthy: number;
+  readonly maxRunning: number;
 }
 
 export function replaceBounds({
@@ -13,11 +13,11 @@ export function replaceBounds({
   onEveryAgent,
 }: Pick<Definition, "instances" | "upgradeStrategy" | "instanceNumbers" | "onEveryAgent">): Bounds {
   const { minimumHealthCapacity = 1, maximumOverCapacity = 1 } = upgradeStrategy ?? {};
-  const fewestHealthy = Math.ceil(instances * minimumHealthCapacity);
-  // An old instance ends before a new one has its number, or its agent.
+  const minHealthy = Math.ceil(instances * minimumHealthCapacity);
+  // An old instance must stop before a new one can take its number or its agent.
   if (instanceNumbers || onEveryAgent)
-    return { fewestHealthy: Math.min(fewestHealthy, Math.max(0, instances - 1)), mostAtOnce: instances };
-  const mostAtOnce = Math.floor(instances * (1 + maximumOverCapacity));
-  // Where nothing could move, one more may run.
-  return { fewestHealthy, mostAtOnce: mostAtOnce === fewestHealthy ? mostAtOnce + 1 : mostAtOnce };
+    return { minHealthy: Math.min(minHealthy, Math.max(0, instances - 1)), maxRunning: instances };
+  const maxRunning = Math.floor(instances * (1 + maximumOverCapacity));
+  // If the limits would allow no progress, one extra instance may run.
+  return { minHealthy, maxRunning: maxRunning === minHealthy ? maxRunning + 1 : maxRunning };
 }

@@ -6,7 +6,7 @@ import { AppMenu } from "./app-menu.tsx";
 
 const AppDialogs = lazy(async () => ({ default: (await import("./app-dialogs.tsx")).AppDialogs }));
 
-/** What can be done with an app without opening it. */
+/** The action menu in a row of the app list. */
 export const RowMenu = withStill<{ readonly app: App }>(
   ({ app }) => {
     const [dialog, setDialog] = useState<AppDialog | null>(null);

@@ -6,28 +6,28 @@ import { prefetch } from "../shared/prefetch.ts";
 import { startPage } from "../shared/start-page.ts";
 import { appsPath } from "./app.ts";
 
-/** When Marathon is slow, the rest of the page does not wait for it. */
-const patienceMs = 1000;
-const anewMs = 3000;
+/** If Marathon responds slowly, the rest of the page stops waiting for the first screen after this long. */
+const firstScreenTimeoutMs = 1000;
+const reloadDelayMs = 3000;
 
 const root = startPage();
 if (root) void start(root);
 
-/** The list of applications comes first and at once, then everything else. */
-async function start(place: HTMLElement): Promise<void> {
+/** Shows the app list as early as possible, then loads the rest of the UI. */
+async function start(container: HTMLElement): Promise<void> {
   const isList = /^(#\/?)?$/.test(location.hash);
-  if (!isList) place.replaceChildren();
-  if (place.childElementCount > 0) await keepFirstScreen();
+  if (!isList) container.replaceChildren();
+  if (container.childElementCount > 0) await keepFirstScreen();
   else {
-    const shown = import("./show-apps.ts").then(({ showApps }) => showApps(place, isList));
-    const settled = shown.catch(() => undefined); // The page says what is wrong, once it is there.
-    if (isList) await Promise.race([settled, new Promise((resolve) => setTimeout(resolve, patienceMs))]);
+    const shown = import("./show-apps.ts").then(({ showApps }) => showApps(container, isList));
+    const settled = shown.catch(() => undefined); // The main script shows the error once it has loaded.
+    if (isList) await Promise.race([settled, new Promise((resolve) => setTimeout(resolve, firstScreenTimeoutMs))]);
   }
   void prefetch(appsPath);
   const main = await import("./main.tsx").catch((error: unknown) => {
-    // Marathon has just ended, or another version has taken its place: what is shown would stay as it is for ever.
-    setTimeout(() => location.reload(), anewMs);
+    // Marathon has just stopped or was replaced by another version. Without a reload, the page would never update again.
+    setTimeout(() => location.reload(), reloadDelayMs);
     throw error;
   });
-  await main.start(place);
+  await main.start(container);
 }

@@ -9,11 +9,11 @@ import { messages } from "./messages.ts";
 
 interface Props {
   readonly taskId: string;
-  /** Where it ran; undefined until that is known. */
+  /** The agent that the task ran on. Undefined until it is known. */
   readonly agentId: string | undefined;
   readonly path: string;
   readonly open: (path: string) => void;
-  /** What else can be done with the task. */
+  /** Additional actions for the task. */
   readonly children?: ReactNode;
 }
 

@@ -3,9 +3,9 @@ import { useMemo, useRef } from "react";
 import { marathon } from "./client.ts";
 import type { Instance } from "./app.ts";
 
-/** What an instance uses now. */
+/** The current resource usage of an instance. */
 export interface Usage {
-  /** undefined until it was looked at twice. */
+  /** Undefined until there are two samples. */
   readonly cpus: number | undefined;
   readonly memMiB: number;
 }
@@ -23,15 +23,15 @@ export interface Statistics {
 }
 
 const pollMs = 5000;
-/** Each agent is a question of its own: of an app on more machines the others stay unknown. */
-const mostAgents = 8;
+/** Each agent takes a separate request. If an app runs on more agents, the usage on the remaining ones is not shown. */
+const maxAgents = 8;
 
-/** What the instances use, by their ids, as their agents measure it. */
+/** Returns the usage of each instance by id, as measured by its agent. */
 export function useUsage(instances: readonly Instance[]): ReadonlyMap<string, Usage> {
-  const agents = [...new Set(instances.flatMap(({ slaveId }) => slaveId ?? []))].slice(0, mostAgents);
+  const agents = [...new Set(instances.flatMap(({ slaveId }) => slaveId ?? []))].slice(0, maxAgents);
   const before = useRef<ReadonlyMap<string, Statistics>>(new Map());
   const last = useRef<ReadonlyMap<string, Usage>>(new Map());
-  const answers = useQueries({
+  const results = useQueries({
     queries: agents.map((id) => ({
       queryKey: ["usage", id],
       queryFn: ({ signal }: { signal: AbortSignal }) =>
@@ -41,9 +41,9 @@ export function useUsage(instances: readonly Instance[]): ReadonlyMap<string, Us
       gcTime: 0,
     })),
   });
-  const stamp = answers.map(({ dataUpdatedAt }) => dataUpdatedAt).join(" ");
+  const stamp = results.map(({ dataUpdatedAt }) => dataUpdatedAt).join(" ");
   return useMemo(() => {
-    const now = new Map(answers.flatMap(({ data = [] }) => data.map((one) => [one.executor_id, one] as const)));
+    const now = new Map(results.flatMap(({ data = [] }) => data.map((one) => [one.executor_id, one] as const)));
     last.current = new Map([...now].map(([id, one]) => [id, usageOf(before.current.get(id), one, last.current.get(id))]));
     before.current = now;
     return last.current;
@@ -51,7 +51,7 @@ export function useUsage(instances: readonly Instance[]): ReadonlyMap<string, Us
   }, [stamp]);
 }
 
-/** Processor time between two looks is CPUs. The same look twice tells nothing new. */
+/** Computes CPU usage from the processor time between two samples. A repeated sample keeps the previous value. */
 export function usageOf(before: Statistics | undefined, now: Statistics, last: Usage | undefined): Usage {
   const memMiB = (now.statistics?.mem_rss_bytes ?? 0) / 2 ** 20;
   const seconds = (now.statistics?.timestamp ?? 0) - (before?.statistics?.timestamp ?? 0);

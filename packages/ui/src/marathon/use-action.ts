@@ -4,12 +4,15 @@ import { statusOf } from "../shared/http.ts";
 export interface Action {
   readonly error: Error | null;
   readonly isPending: boolean;
-  /** True when the last try met a running deployment of the same app; `run(true)` stops that and goes on. */
+  /**
+   * True if the last attempt conflicted with a deployment of the same app. `run(true)` cancels that deployment and applies the
+   * change.
+   */
   readonly isLocked: boolean;
   run(force: boolean): void;
 }
 
-/** A change sent to Marathon; everything shown is asked for again when it is done. */
+/** Sends a change to Marathon, and refetches all displayed data when it succeeds. */
 export function useAction(send: (force: boolean) => Promise<unknown>, done?: () => Promise<void> | void): Action {
   const queries = useQueryClient();
   const { error, isPending, mutate } = useMutation({

@@ -3,12 +3,12 @@ import { useQuery } from "@tanstack/react-query";
 import type { Change } from "./change.ts";
 import { type Check, checkDefinition } from "./check-definition.ts";
 
-/** People stop for so long when they have finished a word. */
-const pauseMs = 400;
+/** The typical pause in typing after a word. */
+const debounceMs = 400;
 
-/** What Marathon would say of a definition, asked while it is written. */
+/** Validates a definition with Marathon while the user types. */
 export function useCheck(change: Change | undefined): Check {
-  const [settled] = useDebouncedValue(change === undefined ? "" : JSON.stringify(change), pauseMs);
+  const [settled] = useDebouncedValue(change === undefined ? "" : JSON.stringify(change), debounceMs);
   const { data } = useQuery({
     queryKey: ["check", settled],
     queryFn: () => checkDefinition(JSON.parse(settled) as Change),

@@ -3,15 +3,15 @@ import { useIsMutating, useQuery, type UseQueryResult } from "@tanstack/react-qu
 import { type Change, planOf } from "./change.ts";
 
 /**
- * The plan of a change, kept up to date until the change is sent. Its own events come before its answer: planned again then, a new app
- * would be refused as one that exists.
- * @param change undefined while what was typed makes none
+ * Fetches the plan of a change and keeps it up to date until the change is sent. The change's events arrive before its response,
+ * and a refetch at that point would reject a new app because it already exists.
+ * @param change undefined while the input does not amount to a change
  */
 export function usePlan(change: Change | undefined): UseQueryResult<Plan> {
-  const isBeingMade = useIsMutating() > 0;
+  const isApplying = useIsMutating() > 0;
   return useQuery({
     ...planOf(change ?? { method: "PUT", path: "" }),
-    enabled: change !== undefined && !isBeingMade,
-    placeholderData: (before) => before, // Nothing jumps while a number is typed.
+    enabled: change !== undefined && !isApplying,
+    placeholderData: (before) => before, // Keeps the layout from jumping while the user types a number.
   });
 }

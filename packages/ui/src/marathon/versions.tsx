@@ -19,7 +19,7 @@ const pollMs = 5000;
 
 const tones: Readonly<Record<VersionHealth, Tone>> = { healthy: "ok", never: "bad", unknown: "idle" };
 
-/** Everything that the app was, what has changed since, and the way back. */
+/** Lists the versions of an app, with a diff against the current version and a rollback button. */
 export function Versions({ app }: { app: App }): ReactNode {
   const { data: all = [] } = useQuery({ ...versions(app), refetchInterval: pollMs });
   const [chosen, choose] = useState<string>();

@@ -91,7 +91,7 @@ function Fix({ app, advice }: { app: App; advice: ChangeAdvice }): ReactNode {
   return (
     <div className="fix">
       <span>
-        <b>{messages.smallestChange}</b> {changes.map(changeText).join(messages.and)}
+        <b>{messages.suggestedChange}</b> {changes.map(changeText).join(messages.and)}
         {!isFewer && (
           <>
             {" "}
@@ -101,7 +101,7 @@ function Fix({ app, advice }: { app: App; advice: ChangeAdvice }): ReactNode {
         )}
       </span>
       <Button look="main" onClick={plan}>
-        {messages.planIt}
+        {messages.previewChange}
       </Button>
     </div>
   );

@@ -7,7 +7,7 @@ import { messages } from "./messages.ts";
 
 const empty = { id: "", run: { cmd: "", cpus: 0.1, mem: 64, disk: 0 }, schedules: [] };
 
-/** A new job, from a form or from its JSON. */
+/** Creates a job from a form or from JSON. */
 export function CreateJobPage(): ReactNode {
   return (
     <>
@@ -26,7 +26,7 @@ export function CreateJobPage(): ReactNode {
   );
 }
 
-/** The definition of a job that is there, to read and to change. */
+/** Shows and edits the definition of an existing job. */
 export function EditJob({ job }: { job: Job }): ReactNode {
   return (
     <DefinitionEditor
@@ -40,7 +40,7 @@ export function EditJob({ job }: { job: Job }): ReactNode {
   );
 }
 
-/** Without what is only shown with it. */
+/** Removes the read-only fields. */
 function writable({ activeRuns: _runs, history: _history, schedules, ...definition }: Job): Record<string, unknown> {
   const { lastSkipped: _skipped, ...rest } = definition as typeof definition & { readonly lastSkipped?: unknown };
   return { ...rest, schedules: schedules.map(({ nextRunAt: _next, ...schedule }) => schedule) };

@@ -1,6 +1,6 @@
 import { type Draft, environment, type Form, type FormField, map, number, text } from "../form-fields.ts";
 
-/** A schedule has to have a name. */
+/** A schedule requires an id, so a new one is named "default". */
 const cron: FormField = {
   ...text("cron", "/schedules/0/cron"),
   write: (job, typed) => {
@@ -18,13 +18,13 @@ function scheduleOf({ schedules }: Draft): Draft | undefined {
   return Array.isArray(schedules) ? (schedules[0] as Draft | undefined) : undefined;
 }
 
-/** Others that the job has stay as they are. */
+/** Replaces the first schedule and keeps the others. */
 function withSchedule(job: Draft, schedule: Draft | undefined): Draft {
   const others = Array.isArray(job["schedules"]) ? job["schedules"].slice(1) : [];
   return { ...job, schedules: [...(schedule ? [schedule] : []), ...others] };
 }
 
-/** Views of a job's JSON, as those of an app's. */
+/** The form fields of a job, analogous to those of an app. */
 const jobFields = {
   basics: [
     { ...text("id", "/id"), hint: "shop.report" },

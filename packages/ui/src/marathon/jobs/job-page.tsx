@@ -19,7 +19,7 @@ const EditJob = lazy(async () => ({ default: (await import("./job-editor.tsx")).
 const PlanDialog = lazy(async () => ({ default: (await import("../../shared/plan-dialog.tsx")).PlanDialog }));
 const route = getRouteApi("/jobs/$jobId");
 
-/** How did it go, and what comes next? One job with its runs. */
+/** The page of one job, with its past and upcoming runs. */
 export function JobPage(): ReactNode {
   const { jobId } = route.useParams();
   const { tab = "runs" } = route.useSearch();
@@ -111,13 +111,13 @@ function Delete({ job, close }: { job: Job; close: () => void }): ReactNode {
   );
 }
 
-/** What it is, when it runs, and what there is to say of its last run or the present one. */
+/** Shows the job's description, its schedules, and the diagnosis of its current or last run. */
 function About({ job, nowMs }: { job: Job; nowMs: number }): ReactNode {
   const { data: why } = useQuery({
     queryKey: ["jobs", job.id, "explain"],
     queryFn: ({ signal }) => marathon.jobs.explain(job.id, { signal }),
   });
-  const causes = (why?.causes ?? []).filter(({ kind }) => !told.has(kind));
+  const causes = (why?.causes ?? []).filter(({ kind }) => !omittedCauses.has(kind));
   return (
     <section className="card pad">
       {job.description !== undefined && <p>{job.description}</p>}
@@ -127,7 +127,7 @@ function About({ job, nowMs }: { job: Job; nowMs: number }): ReactNode {
         </p>
       ))}
       {job.dependencies.length > 0 && <p>{messages.afterJobs(job.dependencies.map(({ id }) => id).join(", "))}</p>}
-      {job.schedules.length + job.dependencies.length === 0 && <p className="muted">{messages.byHand}</p>}
+      {job.schedules.length + job.dependencies.length === 0 && <p className="muted">{messages.onDemand}</p>}
       {causes.map((cause) => (
         <CauseDetails key={cause.kind + cause.text} appId={job.id} cause={cause} />
       ))}
@@ -135,8 +135,8 @@ function About({ job, nowMs }: { job: Job; nowMs: number }): ReactNode {
   );
 }
 
-/** The page says these in words of its own. */
-const told = new Set(["nothingToLaunch", "noSchedule", "disabled", "notDue", "waitsForJobs"]);
+/** The page has its own text for these causes. */
+const omittedCauses = new Set(["nothingToLaunch", "noSchedule", "disabled", "notDue", "waitsForJobs"]);
 
 function dueText({ enabled, nextRunAt }: Schedule, nowMs: number): string {
   if (!enabled || nextRunAt === undefined) return messages.disabled;

@@ -7,7 +7,7 @@ const job: Job = { id: "j", schedules: [], dependencies: [], run: {}, activeRuns
 const schedule = { id: "s", cron: "* * * * *", timezone: "UTC", enabled: true };
 const active = (id: string, status: string, minute: number) => ({ id, status, createdAt: at(minute), tasks: [] });
 
-test("a job's last run is the later one of its last success and failure", () => {
+test("takes the later of the last success and the last failure as a job's last run", () => {
   const last = (lastSuccessAt: string | null, lastFailureAt: string | null) =>
     jobRow({ ...job, historySummary: { lastSuccessAt, lastFailureAt } }).last;
   expect(last(at(1), at(2))).toEqual({ isSuccess: false, atMs: Date.parse(at(2)) });
@@ -15,12 +15,12 @@ test("a job's last run is the later one of its last success and failure", () => 
   expect(last(null, null)).toBeUndefined();
 });
 
-test("its next run is that of the first schedule that is due", () => {
+test("takes the next run from the schedule that is due first", () => {
   const schedules = [schedule, { ...schedule, nextRunAt: at(9) }, { ...schedule, nextRunAt: at(5) }];
   expect([jobRow({ ...job, schedules }).nextMs, jobRow(job).nextMs]).toEqual([Date.parse(at(5)), Infinity]);
 });
 
-test("runs are listed by when they began, whatever became of them", () => {
+test("sorts runs by start time, regardless of their outcome", () => {
   const finished = (id: string, minute: number) => ({ id, createdAt: at(minute), finishedAt: at(minute + 1), taskCount: 2 });
   const history = { successfulFinishedRuns: [finished("b", 2)], failedFinishedRuns: [finished("d", 4), finished("a", 1)] };
   const rows = runRows({ activeRuns: [active("c", "ACTIVE", 3), active("e", "STARTING", 5)], history });

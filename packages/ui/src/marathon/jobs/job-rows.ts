@@ -2,13 +2,13 @@ import type { JobRun, FinishedJobRun, JobRunTask } from "@mesolite/api";
 import type { Tone } from "../../shared/state-word.tsx";
 import type { Job } from "./jobs.ts";
 
-/** A job in the list of all. */
+/** A row of the job list. */
 export interface JobRow {
   readonly job: Job;
   readonly last: { readonly isSuccess: boolean; readonly atMs: number } | undefined;
   readonly running: number;
   readonly waiting: number;
-  /** Infinity: by no schedule. */
+  /** The time of the next scheduled run, or Infinity if there is none. */
   readonly nextMs: number;
 }
 
@@ -28,7 +28,7 @@ export function jobRow(job: Job): JobRow {
   };
 }
 
-/** One run of a job, under way or over. */
+/** One run of a job, either active or finished. */
 export interface RunRow {
   readonly id: string;
   readonly state: "running" | "waitingForPlace" | "stopping" | "succeeded" | "failed";
@@ -47,7 +47,7 @@ export const toneOfRun: Readonly<Record<RunRow["state"], Tone>> = {
   failed: "bad",
 };
 
-/** Newest first. */
+/** Returns the runs, newest first. */
 export function runRows({ activeRuns, history }: Pick<Job, "activeRuns" | "history">): RunRow[] {
   const finished = [
     ...(history?.successfulFinishedRuns ?? []).map((run) => finishedRow(run, "succeeded")),

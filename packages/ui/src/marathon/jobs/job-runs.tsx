@@ -12,7 +12,7 @@ import { type RunRow, runRows, toneOfRun } from "./job-rows.ts";
 import { type Job, stopRun } from "./jobs.ts";
 import { messages } from "./messages.ts";
 
-/** The runs of a job, the newest first, each with the way to what it printed. */
+/** Lists the runs of a job, newest first, each with a link to its log. */
 export function JobRuns({ job }: { job: Job }): ReactNode {
   const stop = useAction(() => Promise.all(job.activeRuns.map(({ id }) => stopRun(job.id, id))));
   return (
@@ -72,7 +72,7 @@ function columns(jobId: string): CellColumn<RunRow>[] {
     { key: "host", title: messages.host, width: "18%", isOptional: true, value: ({ task }) => task?.host ?? "" },
     {
       key: "message",
-      title: messages.lastWords,
+      title: messages.lastMessage,
       value: ({ reason, task }) => (reason ? messages.reasons[reason] : (task?.message ?? "")),
     },
     {

@@ -5,7 +5,7 @@ import { messages } from "./messages.ts";
 
 const route = getRouteApi("/jobs/$jobId/tasks/$taskId");
 
-/** What a run printed, and all else that it left. */
+/** Shows the output of a run and the other files in its sandbox. */
 export function JobTaskPage(): ReactNode {
   const { jobId, taskId } = route.useParams();
   const { path = "stdout", agent } = route.useSearch();

@@ -13,7 +13,7 @@ import { type JobRow, jobRow } from "./job-rows.ts";
 import { jobs } from "./jobs.ts";
 import { messages } from "./messages.ts";
 
-/** Did everything run that was due? All jobs, how each ended last, and when it runs next. */
+/** Lists all jobs with the outcome of their last run and the time of their next run. */
 export function JobsPage(): ReactNode {
   const { data, error, dataUpdatedAt } = useQuery(jobs);
   return (
@@ -73,7 +73,7 @@ function columns(nowMs: number): CellColumn<JobRow>[] {
     },
     {
       key: "now",
-      title: messages.atPresentTitle,
+      title: messages.nowTitle,
       width: "20%",
       value: ({ running, waiting }) => running + waiting,
       cell: ({ running, waiting }) => (
@@ -90,5 +90,5 @@ function columns(nowMs: number): CellColumn<JobRow>[] {
 function nextText({ job: { schedules, dependencies }, nextMs }: JobRow, nowMs: number): string {
   if (nextMs < Infinity) return messages.inTime(span(nextMs - nowMs));
   if (dependencies.length > 0) return messages.afterJobs(dependencies.map(({ id }) => id).join(", "));
-  return schedules.length > 0 ? messages.disabled : messages.byHand;
+  return schedules.length > 0 ? messages.disabled : messages.onDemand;
 }

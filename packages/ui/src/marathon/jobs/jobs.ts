@@ -5,7 +5,7 @@ import { marathon } from "../client.ts";
 /** The list of jobs also embeds `historySummary`, and a single job embeds `history`. */
 export type Job = JobWith<"activeRuns">;
 
-/** Events tell of everything but the passing of time. */
+/** Events report all changes, but polling keeps the relative times current. */
 const pollMs = 15_000;
 
 export const jobs = queryOptions({

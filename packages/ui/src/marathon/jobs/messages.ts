@@ -1,7 +1,7 @@
 import { catalogue, plural } from "../../shared/language.ts";
 import { messages as marathon } from "../messages.ts";
 
-/** What the pages of jobs say beside the words of all of Marathon's pages. */
+/** Texts for the job pages, in addition to those shared by all Marathon pages. */
 const own = catalogue({
   en: {
     job: "Job",
@@ -10,7 +10,7 @@ const own = catalogue({
     noJobYet: "There are no jobs yet. A job runs to completion, either on demand or on a schedule.",
     searchJobs: "Search jobs",
     lastRun: "Last run",
-    atPresentTitle: "Now",
+    nowTitle: "Now",
     nextRun: "Next run",
     schedule: "Schedule",
     succeeded: "Succeeded",
@@ -24,7 +24,7 @@ const own = catalogue({
     inTime: (time: string) => `in ${time}`,
     afterJobs: (ids: string) => `after ${ids}`,
     disabled: "Disabled",
-    byHand: "On demand",
+    onDemand: "On demand",
     runNow: "Run now",
     stopRun: "Stop",
     deleteJob: "Delete",
@@ -37,7 +37,7 @@ const own = catalogue({
     took: "Duration",
     tries: "Tasks",
     host: "Host",
-    lastWords: "Last message",
+    lastMessage: "Last message",
     reasons: { stopped: "Stopped on request", startedTooLate: "Not placed before the starting deadline" },
     noSuchJob: "This job does not exist. It was deleted or never created.",
     allJobs: "All jobs",
@@ -52,7 +52,7 @@ const own = catalogue({
     noJobYet: "还没有作业。作业会运行到结束：手动运行，或按计划运行。",
     searchJobs: "搜索作业",
     lastRun: "上次运行",
-    atPresentTitle: "目前",
+    nowTitle: "目前",
     nextRun: "下次运行",
     schedule: "计划",
     succeeded: "成功",
@@ -66,7 +66,7 @@ const own = catalogue({
     inTime: (time) => `${time}后`,
     afterJobs: (ids) => `在 ${ids} 之后`,
     disabled: "已停用",
-    byHand: "手动",
+    onDemand: "手动",
     runNow: "立即运行",
     stopRun: "停止",
     deleteJob: "删除",
@@ -79,7 +79,7 @@ const own = catalogue({
     took: "用时",
     tries: "任务数",
     host: "主机",
-    lastWords: "最后的消息",
+    lastMessage: "最后的消息",
     reasons: { stopped: "有人停止了它", startedTooLate: "未能及时找到位置" },
     noSuchJob: "没有这个作业：它已被删除，或从未创建。",
     allJobs: "所有作业",

@@ -17,7 +17,7 @@ export const deploymentMessages = catalogue({
     stopPlan:
       "The deployment stops without a rollback, so old and new instances may both keep running. To restore the previous version, roll back instead.",
     done: "Done",
-    atPresent: "Now",
+    now: "Now",
     after: "Then",
     actionNames: {
       StartApplication: "Start",
@@ -45,7 +45,7 @@ export const deploymentMessages = catalogue({
     stopTitle: (what) => `停止 ${what} 的部署？`,
     stopPlan: "一切保持此刻的样子：可能有些实例是新的，有些是旧的。若要恢复原状，请改用回滚。",
     done: "完成",
-    atPresent: "现在",
+    now: "现在",
     after: "然后",
     actionNames: {
       StartApplication: "启动",

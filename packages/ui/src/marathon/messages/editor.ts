@@ -15,8 +15,8 @@ export const editorMessages = catalogue({
     changesDiffer: "The definition was changed after you opened this plan. Review the updated plan below, then deploy again.",
     changedMeanwhile: "This application was changed after you started editing. Deploying overwrites that change.",
     json: "JSON of the application",
-    noObject: "The definition must be a JSON object: { … }",
-    noJson: "Invalid JSON:",
+    notAnObject: "The definition must be a JSON object: { … }",
+    invalidJson: "Invalid JSON:",
     form: {
       id: { label: "ID", hint: "/group/name" },
       cmd: { label: "Command", hint: "python3 -m http.server $PORT0" },
@@ -64,8 +64,8 @@ export const editorMessages = catalogue({
     changesDiffer: "有人在此期间做了更改。下面是现在会改变的内容：如果无误，请再次部署。",
     changedMeanwhile: "在您开始编辑之后，有人更改了此应用。您部署的内容会取代那次更改。",
     json: "应用的 JSON",
-    noObject: "应用是一个 JSON 对象：{ … }",
-    noJson: "JSON 无效：",
+    notAnObject: "应用是一个 JSON 对象：{ … }",
+    invalidJson: "JSON 无效：",
     form: {
       id: { label: "标识", hint: "/group/name" },
       cmd: { label: "命令", hint: "python3 -m http.server $PORT0" },

@@ -1,7 +1,7 @@
 import { catalogue } from "../../shared/language.ts";
 import { messages as marathon } from "../messages.ts";
 
-/** What the page of secrets says beside the words of all of Marathon's pages. */
+/** Texts for the secrets page, in addition to those shared by all Marathon pages. */
 const own = catalogue({
   en: {
     secret: "Secret",
@@ -26,7 +26,7 @@ const own = catalogue({
     restartNeeded: (users: string) => `Running tasks keep the old value until they are restarted: ${users}.`,
     removeTitle: (name: string) => `Delete ${name}?`,
     removePlan: "The value cannot be recovered.",
-    removeHurts: (users: string) =>
+    removeInUse: (users: string) =>
       `It is used by ${users}. Running tasks are not affected, but new tasks wait until the secret is set again.`,
   },
   zh: {
@@ -51,7 +51,7 @@ const own = catalogue({
     restartNeeded: (users) => `正在运行的任务在重启之前保留旧值：${users}。`,
     removeTitle: (name) => `删除 ${name}？`,
     removePlan: "没有人能找回它的值。",
-    removeHurts: (users) => `${users} 正在使用它。运行中的任务继续运行；新任务会等待它被重新设置。`,
+    removeInUse: (users) => `${users} 正在使用它。运行中的任务继续运行；新任务会等待它被重新设置。`,
   },
 });
 

@@ -18,7 +18,7 @@ const SetSecret = lazy(async () => ({ default: (await import("./set-secret.tsx")
 const PlanDialog = lazy(async () => ({ default: (await import("../../shared/plan-dialog.tsx")).PlanDialog }));
 const route = getRouteApi("/secrets");
 
-/** Which passwords and keys are there, and what uses them? `?set=NAME` asks for the value of one. */
+/** Lists the secrets and the apps and jobs that use them. `?set=NAME` opens the dialog that sets a value. */
 export function SecretsPage(): ReactNode {
   const { data, error, dataUpdatedAt } = useQuery(secrets);
   const { set } = route.useSearch();
@@ -121,7 +121,7 @@ function Delete({ secret, close }: { secret: Secret; close: () => void }): React
       close={close}
     >
       <p>{messages.removePlan}</p>
-      {isUsed && <p>{messages.removeHurts(usersText(secret))}</p>}
+      {isUsed && <p>{messages.removeInUse(usersText(secret))}</p>}
     </PlanDialog>
   );
 }

@@ -15,7 +15,7 @@ test.for([
   ["shop/db", "../v2/secrets/shop/db"],
   ["/shop/db ", "../v2/secrets/shop/db"],
   ["a b?force=true", "../v2/secrets/a%20b%3Fforce%3Dtrue"],
-])("%j is at %s", async ([name, path]) => {
+])("the secret %j is sent to %s", async ([name, path]) => {
   onTestFinished(() => void vi.unstubAllGlobals());
   const fetched = vi.fn(async () => Response.json({}));
   vi.stubGlobal("fetch", fetched);

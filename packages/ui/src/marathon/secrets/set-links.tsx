@@ -3,7 +3,7 @@ import { PlainLink } from "../../shared/plain-link.tsx";
 import type { Cause } from "@mesolite/api";
 import { messages } from "../messages.ts";
 
-/** The way to set what an app or job waits for, one for each secret. */
+/** Links for setting each secret that an app or job is waiting for. */
 export function SetLinks({ missing, closed }: Extract<Cause, { kind: "waitsForSecrets" }>): ReactNode {
   return (
     <div className="buttons">

@@ -7,14 +7,14 @@ import { setSecret } from "./secrets.ts";
 import { usersText } from "./users.tsx";
 
 interface Props {
-  /** Empty: whoever sets it chooses one. */
+  /** Empty if the user has to enter a name. */
   readonly name: string;
-  /** It is there already, and gets another value. */
+  /** The existing secret, if its value is being replaced. */
   readonly present: Secret | undefined;
   readonly close: () => void;
 }
 
-/** Takes a value that nobody is shown again. */
+/** A dialog for entering the value of a secret. The value is never displayed again. */
 export function SetSecret({ name, present, close }: Props): ReactNode {
   const [typedName, setName] = useState(name);
   const [value, setValue] = useState("");

@@ -5,14 +5,14 @@ import { messages } from "./messages.ts";
 
 type Used = Pick<Secret, "apps" | "jobs">;
 
-/** A password of everything may have thousands. */
-const most = 4;
+/** A widely shared secret may be used by thousands of apps and jobs. */
+const maxUsers = 4;
 
-/** What uses a secret, with links there. */
+/** Links to the apps and jobs that use a secret. */
 export function Users({ apps, jobs }: Used): ReactNode {
   const links = [
-    ...apps.slice(0, most).map((id) => ({ id, to: "/apps/$appId", params: { appId: id } })),
-    ...jobs.slice(0, Math.max(0, most - apps.length)).map((id) => ({ id, to: "/jobs/$jobId", params: { jobId: id } })),
+    ...apps.slice(0, maxUsers).map((id) => ({ id, to: "/apps/$appId", params: { appId: id } })),
+    ...jobs.slice(0, Math.max(0, maxUsers - apps.length)).map((id) => ({ id, to: "/jobs/$jobId", params: { jobId: id } })),
   ];
   const more = apps.length + jobs.length - links.length;
   if (links.length === 0) return <span className="muted">{messages.nothing}</span>;
@@ -31,9 +31,9 @@ export function Users({ apps, jobs }: Used): ReactNode {
   );
 }
 
-/** The same as text. */
+/** Lists the apps and jobs that use a secret as plain text. */
 export function usersText({ apps, jobs }: Used): string {
   const all = [...apps, ...jobs];
-  const more = all.length - most;
-  return all.slice(0, most).join(", ") + (more > 0 ? ` ${messages.andMore(more)}` : "");
+  const more = all.length - maxUsers;
+  return all.slice(0, maxUsers).join(", ") + (more > 0 ? ` ${messages.andMore(more)}` : "");
 }

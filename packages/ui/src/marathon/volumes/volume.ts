@@ -1,6 +1,6 @@
 import type { Volume, VolumeChange } from "@mesolite/api";
 
-/** In the order of the filter chips. */
+/** The volume states, in the display order of the filter chips. */
 export const volumeStates = ["in-use", "suspended", "retained", "deleting", "missing"] as const;
 export type VolumeState = Volume["state"];
 export type RetentionReason = NonNullable<Volume["retainedBecause"]>;
