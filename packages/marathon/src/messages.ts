@@ -4,9 +4,9 @@ import type { MarathonConfig } from "./config.ts";
 import type { PublishedEvent } from "./events/event-types.ts";
 import type { AgentInfo } from "./model/instance.ts";
 
-/** What happens to Marathon. */
+/** The input events of the Marathon core. */
 export type MarathonEvent =
-  /** First event. `recovered` holds the store's contents. */
+  /** The first event. `recovered` holds the contents of the store. */
   | {
       readonly kind: "started";
       readonly seed: number;
@@ -14,7 +14,7 @@ export type MarathonEvent =
       readonly config: MarathonConfig;
     }
   | { readonly kind: "schedulerEvent"; readonly event: scheduler.Event }
-  /** The SUBSCRIBE stream ended. The driver connects again after the next `subscribe` effect. */
+  /** The SUBSCRIBE stream closed. The driver reconnects after the next `subscribe` effect. */
   | { readonly kind: "schedulerDisconnected" }
   | SchedulerCallFailedEvent
   | ApiRequestEvent
@@ -22,8 +22,8 @@ export type MarathonEvent =
   | { readonly kind: "reservationsListed"; readonly agents?: readonly AgentReservations[] | undefined }
   | { readonly kind: "probeFinished"; readonly probeId: string; readonly result: ProbeResult }
   /**
-   * The machine's clock is so far ahead of the core's, which only counts what passes: it was set, or the machine slept. Schedules go by the
-   * machine's.
+   * The wall clock is `aheadMs` ahead of the core's monotonic clock, because it was set or the machine was suspended. Job
+   * schedules follow the wall clock.
    */
   | { readonly kind: "clockSet"; readonly aheadMs: number }
   | { readonly kind: "eventStreamAttached"; readonly remoteAddress: string }
@@ -33,34 +33,36 @@ export type MarathonEvent =
 /** An agent that is registered with the master, and the reservations that any Marathon has made on it. */
 export interface AgentReservations {
   readonly agent: AgentInfo;
-  /** It is connected and not deactivated, so its resources are offered. */
+  /** Whether the agent is connected and not deactivated, so that its resources are offered. */
   readonly isActive: boolean;
   readonly resources: readonly Resource[];
 }
 
-/** A call did not do what it should: logged, and the instances that an ACCEPT was to launch are seen to. */
+/** A scheduler call failed. Marathon logs it, and relaunches or reconciles the instances of a failed ACCEPT. */
 export interface SchedulerCallFailedEvent {
   readonly kind: "schedulerCallFailed";
   readonly call: scheduler.Call;
-  /** `refused`: the master said no, nothing of it has happened. `failed` (also when absent): nobody knows whether it arrived. */
+  /**
+   * `refused`: the master rejected the call, so it had no effect. `failed` (the default): it is unknown whether the call arrived.
+   */
   readonly outcome?: "refused" | "failed";
   readonly message: string;
 }
 
-/** A write over REST; answered by exactly one `reply` effect. Made by `handleApi`, not by hand. */
+/** A REST write request, which gets exactly one `reply` effect. Only `handleApi` should create these events. */
 export interface ApiRequestEvent {
   readonly kind: "apiRequest";
   readonly requestId: string;
   readonly method: string;
-  /** Decoded path without query, as in "/v2/apps//nginx". */
+  /** The decoded path without the query string, such as "/v2/apps//nginx". */
   readonly path: string;
   readonly query: Query;
-  /** The parsed JSON; `undefined` = no body. */
+  /** The parsed JSON body, or undefined if there is none. */
   readonly body?: unknown;
-  /** A sentence for each field of a definition that nobody knows, up to a few. */
+  /** A warning for each of the first few unknown fields in the definition. */
   readonly unknownFields?: readonly string[];
   readonly remoteAddress: string;
-  /** Who has logged in. */
+  /** The authenticated principal. */
   readonly principal?: string | undefined;
 }
 
@@ -76,20 +78,20 @@ export type MarathonTimer =
   | { readonly kind: "revive" }
   | { readonly kind: "backoffEnded"; readonly appId: string }
   | { readonly kind: "matchOffers" }
-  /** More was touched than fits into one step. */
+  /** More apps were touched than one step can process. */
   | { readonly kind: "unsettledApps" }
-  /** An instance may have run for long enough to count. */
+  /** An instance may have run long enough to count as steady. */
   | { readonly kind: "steadyCheck"; readonly appId: string }
-  /** It should be done by now. */
+  /** A deployment has reached its deadline. */
   | { readonly kind: "deploymentOverdue"; readonly deploymentId: string }
   /** The canaries of an app have run for their `pauseSeconds`. */
   | { readonly kind: "pauseEnded"; readonly deploymentId: string; readonly appId: string }
-  /** The next slice of a long change over REST, or the next change. */
+  /** Runs the next slice of a long REST change, or starts the next queued change. */
   | { readonly kind: "changeContinued" }
   | { readonly kind: "launchTokens" }
-  /** Schedules of jobs may be due. */
+  /** Job schedules may be due. */
   | { readonly kind: "agenda" }
-  /** A run of a job must have begun by now. */
+  /** A job run has reached its start deadline. */
   | { readonly kind: "runStartDue"; readonly specId: string }
   | { readonly kind: "healthCheck"; readonly instanceId: string; readonly index: number }
   | { readonly kind: "readinessCheck"; readonly instanceId: string; readonly index: number };
@@ -99,21 +101,21 @@ export type ProbeResult =
   | { readonly kind: "tcp" }
   | { readonly kind: "failed"; readonly message: string };
 
-/** What Marathon wants done. */
+/** The effects that the Marathon core asks its driver to perform. */
 export type MarathonEffect =
   | CommonEffect<MarathonEvent>
   | ReplyEffect
-  /** Opens the SUBSCRIBE stream (again). */
+  /** Opens or reopens the SUBSCRIBE stream. */
   | { readonly kind: "subscribe"; readonly frameworkInfo: FrameworkInfo; readonly suppressedRoles: readonly string[] }
-  /** The driver adds framework id and stream id. */
+  /** The driver adds the framework ID and the stream ID. */
   | { readonly kind: "callScheduler"; readonly call: scheduler.Call }
   | ({ readonly kind: "publish" } & PublishedEvent)
   | ProbeEffect
   /** Requests the reservations on all agents from the master. The driver responds with `reservationsListed`. */
   | { readonly kind: "listReservations" }
-  /** Leadership was given up by DELETE /v2/leader: the driver ends this core, after replies are written. */
+  /** Gives up leadership after DELETE /v2/leader. The driver stops this core once the replies are written. */
   | { readonly kind: "abdicate" }
-  /** Marathon cannot go on; `code` as in Marathon's table of exit codes. */
+  /** A fatal error. `code` is one of Apache Marathon's exit codes. */
   | { readonly kind: "exit"; readonly code: number; readonly message: string };
 
 export interface ReplyEffect extends Answer {
@@ -121,7 +123,7 @@ export interface ReplyEffect extends Answer {
   readonly requestId: string;
 }
 
-/** An HTTP answer. `body` text is UTF-8; without `contentType` it is JSON. */
+/** An HTTP response. The body is UTF-8 text, and the content type defaults to JSON. */
 export interface Answer {
   readonly status: number;
   readonly contentType?: string;
@@ -129,7 +131,7 @@ export interface Answer {
   readonly body?: string | Iterable<string>;
 }
 
-/** Asks the driver to try an HTTP GET or a TCP connection and to feed `probeFinished` back. */
+/** Asks the driver to send an HTTP GET or open a TCP connection, and to report the result with `probeFinished`. */
 export interface ProbeEffect {
   readonly kind: "probe";
   readonly probeId: string;
@@ -138,6 +140,6 @@ export interface ProbeEffect {
   readonly port: number;
   readonly path?: string;
   readonly timeoutMs: number;
-  /** The answer's body and content type are wanted (readiness checks that preserve the last response). */
+  /** Whether to return the response body and content type, for readiness checks with `preserveLastResponse`. */
   readonly wantBody?: boolean;
 }

@@ -2,7 +2,7 @@ import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
 import { expect, test } from "vitest";
 import { FakeCluster } from "../test/fake-cluster.ts";
 
-test("what a release has stored that did not know a field yet has the field's default", () => {
+test("fills in defaults for fields that an older release did not store", () => {
   const cluster = new FakeCluster([{ id: "a1", hostname: "node-1", cpus: 4, mem: 1024 }]).start();
   cluster.http("POST", "/v2/apps", { id: "/a", cmd: "x" });
   cluster.advance(10_000);

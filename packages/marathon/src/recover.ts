@@ -24,7 +24,7 @@ import { newReviveState } from "./state/revive-state.ts";
 import { newVolumeState } from "./state/volume-state.ts";
 import { storeKeys } from "./store-keys.ts";
 
-/** The state of a Marathon that has just started: what the store holds, and nothing else. */
+/** Builds the initial state from the contents of the store. */
 export function recoverState(
   config: MarathonConfig,
   seed: number,
@@ -35,7 +35,7 @@ export function recoverState(
     const value = store.get(key);
     return value === undefined ? undefined : (JSON.parse(decodeUtf8(value)) as unknown);
   };
-  /** Entities under one prefix, in the order of their keys. What we stored we trust. */
+  /** Reads all records under a prefix, in key order. Stored records are trusted and not validated. */
   const all = <T>(prefix: string): T[] => {
     const keys = [...store.keys()].filter((key) => key.startsWith(prefix)).sort();
     return keys.map((key) => read(key) as T);
@@ -46,7 +46,7 @@ export function recoverState(
     instances.set(withDerivedHealth(instance));
   return {
     config,
-    // The time goes in as well: ids must differ from those of a former life even where the driver gives the same seed again.
+    // Mix in the time, so that IDs differ from those of the previous run even if the driver passes the same seed.
     random: new Random(seed ^ (nowMs % 2 ** 32)),
     root: newRoot({
       version,
@@ -89,7 +89,7 @@ export function recoverState(
   };
 }
 
-/** An older release may have stored it: fields that are new since have their defaults. */
+/** Fills in defaults for fields that did not exist in the release that stored the app. */
 function openApp(stored: App): App {
   const pod = podOf(stored);
   return pod ? podAsApp(savedPod(pod), stored.versionInfo) : withNewFields(appFields, stored);
@@ -120,7 +120,7 @@ function versionsByApp(apps: readonly App[]): Map<string, Map<string, App>> {
   return found;
 }
 
-/** Each begins again with its first step: steps find their work already done. */
+/** Each deployment restarts from its first step. Steps that had finished find nothing left to do. */
 function recoverDeployments(plans: readonly DeploymentPlan[]): DeploymentIndex {
   const deployments = new DeploymentIndex();
   for (const plan of [...plans].sort((a, b) => (a.version < b.version ? -1 : 1))) deployments.set(plan.id, beginDeployment(plan));

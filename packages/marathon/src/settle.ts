@@ -12,12 +12,15 @@ import { setTimer, type Turn } from "./turn.ts";
 import { recordIfSteady } from "./versions/version-health.ts";
 import { preferRetained } from "./volumes/reuse-retained.ts";
 
-/** Looking at an app may touch it again; a handful of rounds brings every app to rest. More would be two rules that undo each other. */
+/**
+ * Processing an app may touch it again, but a few rounds always converge. Reaching this limit means that two rules undo each
+ * other.
+ */
 const maxRounds = 50;
 
 /**
- * Ends a step: compares wanted and actual state of every app that was touched, moves deployments on, uses offers, asks for more. Of very
- * many apps some are left for the next steps.
+ * Finishes a step: compares the desired and actual state of the touched apps, advances deployments, matches offers and requests
+ * more. If too many apps were touched, some are deferred to later steps.
  */
 export function settle(turn: Turn): void {
   settleApps(turn);
@@ -49,12 +52,12 @@ function settleApps(turn: Turn): void {
 function advanceDeployments(turn: Turn, touched: readonly string[]): void {
   const { deployments } = turn.state;
   for (const { plan } of deployments.ofApps(touched)) {
-    const deployment = deployments.get(plan.id); // The one before may have ended it.
+    const deployment = deployments.get(plan.id); // Advancing an earlier deployment may have removed this one.
     if (deployment && touched.some((appId) => deployment.open.has(appId))) advance(turn, deployment, touched);
   }
 }
 
-/** The scale check of one app: what no deployment is busy with has as many instances as it should. */
+/** Scales an app that no deployment is changing to its desired instance count. */
 function keepScale(turn: Turn, appId: string): void {
   const app = specOf(turn.state, appId);
   if (!app) return giveUpAll(turn, appId);

@@ -1,13 +1,14 @@
 /**
- * Work that may be too long for one step. It yields how much it has done, in apps or their equivalent; whoever runs it stops after
- * {@link appsPerSlice} and goes on in the next step. Between two slices other events are handled: it may only read what those leave alone.
+ * Work that may take too long for one step. The generator yields the amount of work done, measured in apps. The caller pauses it
+ * after {@link appsPerSlice} and resumes it in the next step. Other events are handled between slices, so the work may only read
+ * state that they do not change.
  */
 export type Sliced<T> = Generator<number, T, undefined>;
 
-/** Some 2 ms of reading, checking or writing apps; ten times that in a process that does it for the first time. */
+/** Reading, validating or encoding this many apps takes about 2 ms, or ten times as long in a cold process. */
 export const appsPerSlice = 50;
 
-/** Runs one slice. @returns `undefined` while there is more */
+/** Runs one slice. Returns undefined if work remains. */
 export function runSlice<T>(work: Sliced<T>): { readonly value: T } | undefined {
   for (let left = appsPerSlice; left > 0;) {
     const result = work.next();
@@ -17,7 +18,7 @@ export function runSlice<T>(work: Sliced<T>): { readonly value: T } | undefined 
   return undefined;
 }
 
-/** All slices at once: where nothing else waits. */
+/** Runs all slices without pausing. Use this only where blocking is acceptable. */
 export function runWhole<T>(work: Sliced<T>): T {
   for (;;) {
     const done = runSlice(work);

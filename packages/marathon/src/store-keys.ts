@@ -1,12 +1,12 @@
 /**
- * Keys of Marathon's store: one for each entity. App and group ids start with a slash and contain no upper-case letters, versions
- * do, so that `versions<app id>/<version>` is unambiguous.
+ * The keys of Marathon's store, one per entity. `versions<app id>/<version>` is unambiguous, because app and group IDs start with
+ * a slash and have no upper-case letters, whereas versions do.
  */
 export const storeKeys = {
   frameworkId: "framework-id",
-  /** What the next leader is to do before it begins. */
+  /** A pending backup or restore that the next leader performs before it starts. */
   errand: "errand",
-  /** Which build has led last: another one may bring the state into a form of its own. */
+  /** The build of the last leader. A different build may migrate the stored state. */
   build: "build",
   callbackUrls: "callback-urls",
   root: "root-version",
@@ -19,7 +19,7 @@ export const storeKeys = {
   instance: (id: string): string => `instances/${id}`,
   retainedVolumes: (instanceId: string): string => `retained-volumes/${instanceId}`,
   volumeDeletion: (instanceId: string): string => `volume-deletions/${instanceId}`,
-  /** The prefix under which release 3a85261 listed reservations to destroy, whether or not a client had asked for that. */
+  /** The prefix under which release 3a85261 listed reservations to destroy, even if no client had requested that. */
   legacyReleases: "releases/",
   deployment: (id: string): string => `deployments/${id}`,
   failure: (appId: string): string => `failures${appId}`,

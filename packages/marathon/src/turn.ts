@@ -11,15 +11,18 @@ import { countCall } from "./state/metrics.ts";
 
 export { clearTimer, log } from "@mesolite/base";
 
-/** What a long change reads while it is prepared: no effect of it may go to the turn in which it began. */
+/**
+ * The context in which a long change is prepared. It has no effects, because the preparation outlives the turn in which it
+ * started.
+ */
 export interface Moment {
   readonly state: MarathonState;
   readonly nowMs: number;
-  /** It will only be shown: nothing needs to be made ready for the store. */
+  /** The result is only reported, so nothing needs to be encoded for the store. */
   readonly isDryRun?: boolean;
 }
 
-/** So many instances, and to compare an app that is being restarted takes a millisecond. */
+/** With this many instances, evaluating an app during a rolling update takes a millisecond. */
 const largeApp = 1_000;
 
 interface EventSubject {
@@ -33,25 +36,25 @@ function appIn({ appId, runSpecId, jobId }: EventSubject): string | undefined {
   return appId ?? runSpecId ?? (jobId === undefined ? undefined : jobPath(jobId));
 }
 
-/** One step of Marathon in progress, which knows how much one step may do. */
+/** The context of one step of the core. It collects effects and limits how much work the step does. */
 export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
   readonly state: MarathonState;
   readonly nowMs: number;
   readonly effects: MarathonEffect[] = [];
   readonly puts: base.Put[] = [];
-  /** Apps whose wanted and actual state must be compared again before the step ends. */
+  /** Apps whose desired and actual state must be compared before the step ends. */
   readonly touchedApps = new Set<string>();
-  /** Those that were compared in this step. */
+  /** Apps that were already compared in this step. */
   readonly #settledApps = new Set<string>();
-  /** Instances that this step may still make: some 10 ms of work. What is left over is made in steps of its own. */
+  /** How many more instances this step may create. The budget is about 10 ms of work, and the rest is deferred to later steps. */
   scheduleBudget = 500;
-  /** Instances that this step may still give up, by the same measure. */
+  /** How many more instances this step may retire. Sized like `scheduleBudget`. */
   killBudget = 500;
   #timestamp: string | undefined;
-  /** By key, what becomes a put when the step is over: bytes as they are, everything else as JSON. */
+  /** The records to store at the end of the step, by key. Bytes are stored as they are, and everything else as JSON. */
   readonly #records = new Map<string, unknown>();
   #settlesApps = true;
-  /** Whether its time is for what former steps have left. */
+  /** Whether this step processes apps that earlier steps deferred. */
   #settlesLeftOvers = false;
   #abdicates = false;
 
@@ -64,17 +67,20 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
     return (this.#timestamp ??= timestampOf(this.nowMs));
   }
 
-  /** Stores JSON, or bytes, under a key; `undefined` deletes. The last one of a step wins, and only that one is encoded. */
+  /**
+   * Stores JSON or bytes under a key, or deletes the key if the record is undefined. Only the last write to a key in a step is
+   * encoded.
+   */
   persist(key: string, record: unknown): void {
     this.#records.set(key, record);
   }
 
-  /** This step has enough to do: apps that it touches are compared in later ones. */
+  /** Defers all apps that this step touches, because the step has already done enough work. */
   leaveAppsUnsettled(): void {
     this.#settlesApps = false;
   }
 
-  /** Some of those that former steps have left: as many as this one can compare. */
+  /** Marks as many deferred apps as touched as this step can process. */
   touchUnsettled(): void {
     this.#settlesLeftOvers = true;
     for (const id of this.state.unsettledApps) {
@@ -84,8 +90,8 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
   }
 
   /**
-   * The touched apps to be compared next. Beyond a step's measure of them they are left for a later one; so are large ones, which are
-   * compared once for all the updates that wait already.
+   * Returns the touched apps to process next. Apps beyond the limit for one step are deferred. Large apps are deferred too, so
+   * that they are processed once for a whole batch of updates.
    */
   takeTouched(): string[] {
     const { unsettledApps, instances } = this.state;
@@ -110,26 +116,26 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
   }
 
   /**
-   * One event on the bus; every event carries its type and time.
-   * @param appId what it is about, where no field says it as most do; without one everybody hears of it who hears events
+   * Publishes an event, adding its type and timestamp.
+   * @param appId the affected app, if the fields do not name it; an event without an app goes to all subscribers
    */
   publish<T extends MarathonEventType>(eventType: T, fields: EventFields<T> & EventSubject, appId = appIn(fields)): void {
     const json = JSON.stringify({ ...fields, eventType, timestamp: this.timestamp });
     this.effects.push({ kind: "publish", eventType, json, about: appId === undefined ? [] : [appId] });
   }
 
-  /** The same with fields that are short, whoever sent them: nothing is written until somebody reads it. */
+  /** Like `publish`, but serializes the event only if there is a subscriber. The fields must be short for any input. */
   publishSmall<T extends MarathonEventType>(eventType: T, fields: EventFields<T>, appId: string): void {
     this.effects.push({ kind: "publish", eventType, json: { fields, timestamp: this.timestamp }, about: [appId] });
   }
 
-  /** The same with fields that are JSON text already, about several apps. */
+  /** Like `publish`, for fields that are already JSON text and may affect several apps. */
   publishText(eventType: MarathonEventType, fields: string, about: readonly string[]): void {
     const [type, timestamp] = [JSON.stringify(eventType), JSON.stringify(this.timestamp)];
     this.effects.push({ kind: "publish", eventType, json: `{${fields},"eventType":${type},"timestamp":${timestamp}}`, about });
   }
 
-  /** After everything else that this step does: whoever asked for it is to have the answer. */
+  /** Gives up leadership after all other effects of this step, so that the client still gets its response. */
   abdicate(): void {
     this.#abdicates = true;
   }
@@ -147,7 +153,7 @@ function isReady(record: unknown): record is Uint8Array | undefined {
   return record === undefined || record instanceof Uint8Array;
 }
 
-/** @param id one timer at a time exists for each id */
+/** @param id setting a timer replaces any pending timer with the same ID */
 export function setTimer(turn: Turn, id: string, atMs: number, timer: MarathonTimer): void {
   base.setTimer(turn, id, atMs, { kind: "timer", timer });
 }

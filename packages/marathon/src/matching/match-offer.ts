@@ -14,9 +14,9 @@ import type { PlacedInstance } from "./placed-instances.ts";
 import { matchPorts, type PortMatch } from "./port-match.ts";
 
 export interface Match {
-  /** What the task takes; its volumes are not among it. */
+  /** The task's resources, excluding its volumes. */
   readonly resources: readonly Resource[];
-  /** What its executor takes, where the app says so. */
+  /** The executor's resources, if the app defines any. */
   readonly executorResources: readonly Resource[];
   /** The disk for each persistent volume that must be created. */
   readonly disks: readonly Resource[];
@@ -27,19 +27,19 @@ export type MatchResult =
   | { readonly ok: true; readonly match: Match }
   | { readonly ok: false; readonly mismatches: readonly Mismatch[] };
 
-/** What a match depends on beside the app and what is left of the offer. */
+/** The inputs of a match other than the app and the offer. */
 export interface MatchContext {
   readonly config: MarathonConfig;
   readonly random: Random;
   readonly nowMs: number;
-  /** Region of the master; agents elsewhere are used only by apps that name a region. */
+  /** The master's region. Agents in other regions are used only by apps with a `@region` constraint. */
   readonly homeRegion?: string;
 }
 
 /**
- * Fits one task of an app into what is left of an offer. On a match the resources are taken out of `pool`. An instance with data has a pool of
- * its own; the first task of one that will have some fits only into what nobody has reserved.
- * @param placed the app's instances of its present configuration that have a place
+ * Matches one task of an app against the remaining resources of an offer, and takes them out of `pool` on success. An instance
+ * with a reservation has its own pool. The first task of a resident instance uses only unreserved resources.
+ * @param placed the app's placed instances of the current configuration
  */
 export function matchOffer(
   app: App,
@@ -68,7 +68,7 @@ export function matchOffer(
   };
 }
 
-/** Why an app cannot run on the agent of an offer, whatever resources are free there. */
+/** Returns the reasons why an app cannot run on the offer's agent, regardless of its free resources. */
 export function agentMismatches(app: App, offer: Offer, placed: readonly PlacedInstance[], context: MatchContext): Mismatch[] {
   return [
     ...constraintMismatches(app, placeOfOffer(offer), placed, context.homeRegion),
@@ -104,7 +104,10 @@ function refuse(mismatches: readonly Mismatch[]): MatchResult {
   return { ok: false, mismatches };
 }
 
-/** As in Marathon, roles alone refuse nothing: an app that wants no resources fits anywhere. */
+/**
+ * As in Apache Marathon, a role mismatch is reported only together with a shortage, so an app that requests no resources matches
+ * any offer.
+ */
 function foreignRoles(pool: OfferPool, accepted: ReadonlySet<string>, found: readonly Mismatch[]): Mismatch[] {
   const held = pool.roles();
   if (held.length === 0 || held.some((role) => accepted.has(role)) || !found.some(isShortage)) return [];
@@ -117,7 +120,7 @@ function usableRoles(app: App, { instanceId }: OfferPool): ReadonlySet<string> {
   return new Set(app.acceptedResourceRoles ?? [unreserved, app.role]);
 }
 
-/** What an agent itself has against the app, whatever it offers. */
+/** Returns the placement constraints that an agent does not satisfy, including the implicit region constraint. */
 export function constraintMismatches(
   app: App,
   place: Place,
@@ -139,7 +142,7 @@ export function constraintMismatches(
   }));
 }
 
-/** An agent whose maintenance has begun, or begins within the draining time, takes nothing new. */
+/** No tasks are launched on an agent whose maintenance window has started, or starts within `--draining_seconds`. */
 function maintenance(offer: Offer, { config, nowMs }: MatchContext): Mismatch[] {
   if (!offer.unavailability || !config.maintenanceMode) return [];
   const startMs = offer.unavailability.start.nanoseconds / 1e6;
@@ -156,7 +159,7 @@ const scalars = [
   ["network_bandwidth", "InsufficientNetworkBandwidth"],
 ] as const satisfies readonly (readonly [string, ResourceShortfall["reason"]])[];
 
-/** Those of which a task may take an amount, under the names of the agents' resources. */
+/** The Mesos names of the scalar resources that a task can request. */
 export type ScalarName = (typeof scalars)[number][0];
 
 export function shortageOf(name: ScalarName, wanted: number, available: number): ResourceShortfall {
@@ -165,7 +168,7 @@ export function shortageOf(name: ScalarName, wanted: number, available: number):
 
 export const scalarNames: readonly ScalarName[] = scalars.map(([name]) => name);
 
-/** What one task takes for itself. */
+/** Returns the amount that one task requests, excluding its executor. */
 export function amountOf(app: App, name: ScalarName): number {
   return name === "network_bandwidth" ? (app.networkBandwidth ?? 0) : app[name];
 }
@@ -174,9 +177,9 @@ function executorAmountOf(app: App, name: ScalarName): number {
   return name === "gpus" || name === "network_bandwidth" ? 0 : (app.executorResources?.[name] ?? 0);
 }
 
-/** What one task takes of a scalar, its executor included. */
+/** Returns the amount that one task requests, including its executor. */
 export function wantedAmount(app: App, name: ScalarName): number {
-  return fromMillis(toMillis(amountOf(app, name)) + toMillis(executorAmountOf(app, name))); // Fixed-point as in the offer: 0.1 + 0.2 fits into 0.3.
+  return fromMillis(toMillis(amountOf(app, name)) + toMillis(executorAmountOf(app, name))); // Uses fixed-point arithmetic like Mesos, so that 0.1 + 0.2 fits into 0.3.
 }
 
 function shortfalls(app: App, pool: OfferPool, roles: ReadonlySet<string>, volumes: readonly PersistentVolume[]): Mismatch[] {
@@ -185,13 +188,13 @@ function shortfalls(app: App, pool: OfferPool, roles: ReadonlySet<string>, volum
     const wanted = wantedAmount(app, name) + (name === "disk" ? forVolumes : 0);
     const available = pool.available(name, roles);
     if (wanted > available) return [{ reason, wanted, available }];
-    // A new volume is made of unreserved disk, even if its instance has more reserved than its task needs.
+    // A new volume is created from unreserved disk, even if its instance has reserved more than its task needs.
     const free = name === "disk" && forVolumes > 0 ? pool.available(name, new Set([unreserved])) : Infinity;
     return forVolumes > free ? [{ reason, wanted: forVolumes, available: free }] : [];
   });
 }
 
-/** Agents with GPUs are kept for apps that want GPUs, unless the app's label or the flag says otherwise. */
+/** Agents with GPUs are kept for apps that request GPUs, unless the app's label or the flag lifts this restriction. */
 function isScarce(app: App, offer: Offer, config: MarathonConfig): boolean {
   if (app.gpus > 0) return false;
   const behaviour = app.labels["GPU_SCHEDULING_BEHAVIOR"] ?? config.gpuSchedulingBehavior;

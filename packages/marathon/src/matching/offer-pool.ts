@@ -15,14 +15,14 @@ import type { App } from "../runspec/app/app.ts";
 import { type LocalVolume, localVolumesOf } from "../runspec/app/resident.ts";
 import type { Disk } from "./disk-match.ts";
 
-/** One resource of an offer and what is left of it. Scalars in thousandths, as Mesos counts them. */
+/** One resource of an offer and its remaining amount. Scalars are in thousandths, as in Mesos. */
 interface Entry {
   readonly resource: Resource;
   leftMilli: number;
   ranges: readonly PortRange[];
 }
 
-/** Both ends included. */
+/** An inclusive range. */
 export interface PortRange {
   readonly begin: number;
   readonly end: number;
@@ -30,26 +30,26 @@ export interface PortRange {
 
 export const unreserved = "*";
 
-/** The role that a resource is reserved for; "*" = nobody. */
+/** Returns the role that a resource is reserved for, or "*" if it is unreserved. */
 export function reservedRole(resource: Resource): string {
   return reservationRole(resource) ?? unreserved;
 }
 
 /**
- * What is left of one offer while tasks are fitted into it. Reserved resources are used before unreserved ones. Revocable, shared and
- * volume resources are left alone: they must be asked for explicitly. So is what is kept for an instance: it has a pool of its own, in which that
- * comes first, and then what nobody has reserved, but for ports.
+ * Tracks the remaining resources of an offer while tasks are matched against it. Reserved resources are used before unreserved
+ * ones. Revocable and shared resources and persistent volumes are excluded, because they must be requested explicitly. Resources
+ * that are reserved for an instance form a separate pool, which falls back to unreserved resources for everything except ports.
  */
 export class OfferPool {
-  /** The instance that all of this is kept for. */
+  /** The instance that the pool's resources are reserved for, if any. */
   readonly instanceId: string | undefined;
-  /** The persistent volumes that are kept for it. */
+  /** The persistent volumes of that instance. */
   readonly volumes: readonly Resource[];
   readonly #entries: Entry[];
-  /** Disks beside the agent's own, which only volumes use. */
+  /** PATH and MOUNT disks, which are used only for volumes. */
   readonly #disks: readonly Entry[];
 
-  /** @param owner the instance that the pool is for, with what is left of the offer for all others */
+  /** @param owner the instance that the pool is for, and the general pool of the same offer */
   constructor(
     offer: Offer,
     owner?: { readonly instanceId: string; readonly volumes: readonly KeptVolume[]; readonly others: OfferPool },
@@ -66,13 +66,13 @@ export class OfferPool {
     this.#disks = others ? others.#disks : usable.filter((r) => r.disk?.source && reservedRole(r) === unreserved).map(entryOf);
   }
 
-  /** The persistent volumes of an app that must be created: all of them, unless the pool is that of an instance with data. */
+  /** Returns the app's persistent volumes that are not in this pool and must be created. */
   lackingVolumes(app: App): readonly LocalVolume[] {
     const paths = this.volumes.map((resource) => volumeOf(resource)?.containerPath);
     return localVolumesOf(app).filter(({ containerPath }) => !paths.includes(containerPath));
   }
 
-  /** Lets an instance choose among the unreserved ports too. */
+  /** Lets the instance use unreserved ports as well. */
   addPortsOf(others: OfferPool): void {
     this.#entries.push(...others.#of("ports", new Set([unreserved])));
   }
@@ -81,24 +81,24 @@ export class OfferPool {
     return this.#disks.map(({ resource, leftMilli }) => ({ resource, leftMiB: fromMillis(leftMilli) }));
   }
 
-  /** Takes a part of one of {@link disks}. */
+  /** Takes space from one of the {@link disks}. */
   takeDisk(index: number, sizeMiB: number): Resource {
     const entry = must(this.#disks[index], "disk of the offer");
     entry.leftMilli -= toMillis(sizeMiB);
     return { ...entry.resource, scalar: { value: sizeMiB } };
   }
 
-  /** The roles that the offer's resources are reserved for, "*" among them; also of those that are used up. */
+  /** Returns the reservation roles of the offer's resources, including "*" and including resources that are used up. */
   roles(): readonly string[] {
     return [...new Set(this.#entries.map(({ resource }) => reservedRole(resource)))];
   }
 
-  /** Amount of a scalar that is left in resources reserved for one of `roles`. */
+  /** Returns the remaining amount of a scalar resource in the given roles. */
   available(name: string, roles: ReadonlySet<string>): number {
     return fromMillis(this.#of(name, roles).reduce((sum, entry) => sum + entry.leftMilli, 0));
   }
 
-  /** Takes an amount that {@link available} has promised. */
+  /** Takes an amount. The caller must have checked it with {@link available}. */
   take(name: string, amount: number, roles: ReadonlySet<string>): Resource[] {
     let wanted = toMillis(amount);
     const taken: Resource[] = [];
@@ -112,7 +112,7 @@ export class OfferPool {
     return taken;
   }
 
-  /** What is kept for the instance, and was not taken. */
+  /** Returns the resources that are reserved for the instance but were not taken. */
   surplus(): readonly Resource[] {
     return this.#entries.flatMap(({ resource, leftMilli, ranges }): Resource[] => {
       if (!holderOf(resource)) return [];
@@ -125,7 +125,7 @@ export class OfferPool {
     return this.#of("ports", roles).flatMap((entry) => entry.ranges);
   }
 
-  /** Takes ports that {@link portRanges} contains. */
+  /** Takes ports, which must be within {@link portRanges}. */
   takePorts(ports: readonly number[], roles: ReadonlySet<string>): Resource[] {
     return this.#of("ports", roles).flatMap((entry) => {
       const mine = ports

@@ -2,10 +2,13 @@ import { hasLiveTask, type Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
-/** All that constraints ask of an instance that is there already. */
+/** The part of a placed instance that constraints need. */
 export type PlacedInstance = Pick<Instance, "agent">;
 
-/** Instances that constraints look at: those of the present configuration that have a place, and all that go back to where their data is. */
+/**
+ * Returns the instances that constraints are evaluated against: live instances of the current configuration, and all instances
+ * with a reservation.
+ */
 export function placedInstances(state: MarathonState, app: App): Instance[] {
   const config = app.versionInfo.lastConfigChangeAt;
   return state.instances

@@ -6,12 +6,15 @@ import { decimal, labelVariables } from "./environment.ts";
 export interface PodPlace {
   readonly executorId: string;
   readonly host: string;
-  /** In the order of the pod's endpoints; `undefined` = not mapped to the host. */
+  /** In the order of the pod's endpoints. An entry is undefined if the endpoint is not mapped to the host. */
   readonly hostPorts: readonly (number | undefined)[];
   readonly enforceGroupRole: boolean | undefined;
 }
 
-/** The variables of a container: its own win over the pod's, and those over all that Marathon adds. The prefix goes to HOST and ports. */
+/**
+ * Returns the environment variables of a pod container. Its own variables override the pod's, which override those that Marathon
+ * adds. The prefix applies only to HOST and the endpoint variables.
+ */
 export function podEnvironment(
   pod: Pod,
   container: PodContainer,
@@ -41,7 +44,7 @@ export function podEnvironment(
   };
 }
 
-/** Every container knows the endpoints of all: they share a network. */
+/** Every container gets variables for all endpoints of the pod, because the containers share a network. */
 function endpointVariables(pod: Pod, { hostPorts }: PodPlace): Record<string, string> {
   const variables: Record<string, string> = {};
   endpointsOf(pod).forEach(({ endpoint: { name, containerPort } }, i) => {

@@ -4,7 +4,7 @@ import { matchPorts } from "./port-match.ts";
 
 const port = { hostPort: 0 } as Parameters<typeof matchPorts>[0][number];
 
-test("ports that are kept for an instance are its first, second and third one again, wherever the choice begins", () => {
+test("assigns reserved ports in the same order regardless of the random starting point", () => {
   const kept = [
     { begin: 31_000, end: 31_000 },
     { begin: 31_998, end: 31_999 },

@@ -3,11 +3,13 @@ import type { AppPort } from "../runspec/app/app-ports.ts";
 import type { PortRange } from "./offer-pool.ts";
 
 export type PortMatch =
-  /** One for each port of the app; `undefined` where no host port is wanted. */
+  /** One entry for each port of the app, undefined if it needs no host port. */
   | { readonly ok: true; readonly hostPorts: readonly (number | undefined)[] }
   | { readonly ok: false; readonly wanted: number; readonly available: number; readonly missing: readonly number[] };
 
-/** Chooses host ports: the fixed ones as they are, the others from a random place in what is offered. */
+/**
+ * Assigns host ports. Fixed ports are used as given, and dynamic ports are chosen from a random position in the offered ranges.
+ */
 export function matchPorts(ports: readonly AppPort[], ranges: readonly PortRange[], random: Random): PortMatch {
   const fixed = ports.flatMap((port) => port.hostPort || []);
   const missing = fixed.filter((port) => !ranges.some((range) => port >= range.begin && port <= range.end));
@@ -21,8 +23,8 @@ export function matchPorts(ports: readonly AppPort[], ranges: readonly PortRange
 }
 
 /**
- * Goes up from a random port, around the end, past the fixed ones. The lowest comes first: so an instance that finds the ports that are kept for it
- * has each for the same purpose as before.
+ * Scans upwards from a random port, wrapping around and skipping the fixed ports. The result is sorted, so that an instance that
+ * reuses its reserved ports gets them in the same order as before.
  */
 function choose(
   count: number,

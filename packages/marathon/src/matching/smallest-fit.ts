@@ -9,7 +9,7 @@ import { matchOffer, type MatchContext } from "./match-offer.ts";
 import { OfferPool, reservedRole, unreserved } from "./offer-pool.ts";
 import type { PlacedInstance } from "./placed-instances.ts";
 
-/** One thing to change so that a task of the app fits into an offer. */
+/** One change that helps a task of the app fit an offer. */
 export type FitChange = WithoutText<RenderedFitChange>;
 
 interface Case {
@@ -17,15 +17,18 @@ interface Case {
   readonly offer: Offer;
 }
 
-/** What a change answers. Of foreign roles the shortages that come of them are mended; data cannot be elsewhere than it is. */
+/**
+ * The mismatches that map to a change. A `ForeignRoles` mismatch is fixed through the shortages that it causes, and no change can
+ * move persistent data to another agent.
+ */
 type FitMismatch = Exclude<Mismatch, ForeignRoles>;
 
-/** Each pass removes everything that is wrong; only a change of the role shows more. */
+/** Each pass fixes all known mismatches. Only a change of role reveals new ones. */
 const maxPasses = 4;
 
 /**
- * The smallest changes that, together, let one task of the app use the offer; none when it fits. Made one after the other and judged
- * by the function that matches offers.
+ * Returns the smallest set of changes that lets one task of the app fit the offer, or none if it already fits. The changes are
+ * applied in order and verified with `matchOffer`.
  */
 export function smallestFit(
   app: App,
@@ -45,7 +48,7 @@ export function smallestFit(
   return changes;
 }
 
-/** A random generator of its own: reading must not advance the core's. */
+/** Uses a separate random generator, because a read must not advance the core's generator. */
 function mismatchesOf(
   { app, offer }: Case,
   placed: readonly PlacedInstance[],
@@ -73,7 +76,7 @@ function isShort(mismatches: readonly Mismatch[]): boolean {
   return mismatches.some(isShortage);
 }
 
-/** The offer holds resources that the app's role may use and that the app itself does not accept. */
+/** Suggests accepting more roles if the offer has resources that the app's role may use but `acceptedResourceRoles` excludes. */
 function acceptRoles({ app, offer }: Case): Extract<FitChange, { kind: "acceptRoles" }> | undefined {
   const accepted = app.acceptedResourceRoles;
   if (accepted === undefined) return undefined;
@@ -137,7 +140,7 @@ function loosened(
   const [field = "", operator = "", value] = constraint;
   const isOwn = app.constraints.some((own) => own.join("\0") === constraint.join("\0"));
   if (found === undefined) return { kind: "constraint", drop: constraint };
-  if (!isOwn) return { kind: "constraint", instead: [field, "IS", found] }; // Agents of other regions only for apps that name one.
+  if (!isOwn) return { kind: "constraint", instead: [field, "IS", found] }; // This is the implicit region constraint. An app must name another region to run there.
   const instead = insteadOf(field, operator, value, found, sameCount(placed, field, constraintValue(placeOfOffer(offer), field)));
   return { kind: "constraint", drop: constraint, instead };
 }
@@ -146,7 +149,7 @@ function sameCount(placed: readonly PlacedInstance[], field: string, found: stri
   return placed.filter((instance) => constraintValueOfInstance(instance, field) === found).length;
 }
 
-/** The same constraint, just loose enough for the value found; undefined where only dropping it helps. */
+/** Relaxes a constraint just enough to accept the value found. Returns undefined if the constraint must be dropped instead. */
 function insteadOf(
   field: string,
   operator: string,
@@ -165,11 +168,11 @@ function insteadOf(
     case "LIKE":
       return [field, "LIKE", found.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")];
     default:
-      return undefined; // UNLIKE, GROUP_BY.
+      return undefined; // UNLIKE and GROUP_BY cannot be relaxed.
   }
 }
 
-/** The case with one change made. Amounts and ports are added to the offer. */
+/** Applies one change to the app or the offer. Missing scalars and ports are added to the offer. */
 export function applyFit({ app, offer }: Case, change: FitChange): Case {
   switch (change.kind) {
     case "role":
@@ -199,7 +202,7 @@ function withoutAttribute(offer: Offer, attribute: Attribute): Offer {
   return { ...offer, attributes: offer.attributes?.filter(({ name }) => name !== attribute.name) };
 }
 
-/** Of a kind that the app accepts. */
+/** Adds a resource to the offer in a role that the app accepts. */
 function withResource(app: App, offer: Offer, resource: Resource): Offer {
   const isOpen = app.acceptedResourceRoles?.includes(unreserved) ?? true;
   const added: Resource =

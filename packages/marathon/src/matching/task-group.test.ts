@@ -19,7 +19,7 @@ const cpus = (value: number, role?: string): Resource => ({
 });
 const ports: Resource = { name: "ports", type: "RANGES", ranges: { range: [{ begin: 31_000, end: 31_001 }] } };
 
-/** The launch of a pod, to which an offer gave these resources and host ports. */
+/** Builds the launch of a pod that was matched with these resources and host ports. */
 function launch(given = {}, resources: readonly Resource[] = [], hostPorts: readonly (number | undefined)[] = []) {
   const raw = readRawPod({ id: "/g/pod", ...given });
   if (!raw.ok) throw new Error(JSON.stringify(raw.error));
@@ -48,12 +48,12 @@ function launch(given = {}, resources: readonly Resource[] = [], hostPorts: read
 const one = { name: "one", exec: { command: { shell: "run" } }, resources: { cpus: 1 } };
 const two = { ...one, name: "two" };
 
-test("what comes of several reservations is shared out among the containers", () => {
+test("divides resources from several reservations among the containers", () => {
   const { tasks } = launch({ containers: [one, two] }, [cpus(1.5, "r"), cpus(0.5)]);
   expect(tasks.map(({ resources }) => resources)).toEqual([[cpus(1, "r")], [cpus(0.5, "r"), cpus(0.5)]]);
 });
 
-test("each container has the ports of its endpoints, and a check asks there", () => {
+test("gives each container the ports of its endpoints and points health checks at them", () => {
   const containers = [
     { ...one, endpoints: [{ name: "a", hostPort: 0 }] },
     { ...two, endpoints: [{ name: "b", hostPort: 0 }], healthCheck: { http: { endpoint: "b", scheme: "HTTPS", path: "/up" } } },
@@ -63,7 +63,7 @@ test("each container has the ports of its endpoints, and a check asks there", ()
   expect(tasks[1]?.health_check).toMatchObject({ type: "HTTP", http: { scheme: "https", port: 31_000, path: "/up" } });
 });
 
-test("a network of their own is that of the executor, which maps the ports of all", () => {
+test("puts a container network on the executor, with the port mappings of all containers", () => {
   const endpoints = [{ name: "a", containerPort: 80, hostPort: 0 }];
   const image = { kind: "DOCKER", id: "busybox" };
   const { executor, tasks } = launch(
@@ -78,7 +78,7 @@ test("a network of their own is that of the executor, which maps the ports of al
   expect(tasks[0]?.discovery?.ports?.ports).toMatchObject([{ number: 80, name: "a" }]);
 });
 
-test("shared memory may be of the whole pod, or of one container", () => {
+test("configures shared memory for the whole pod or for one container", () => {
   const linuxInfo = { ipcInfo: { mode: "PRIVATE", shmSize: 64 } };
   const { executor, tasks } = launch({ containers: [{ ...one, linuxInfo }, two], linuxInfo });
   const wanted = { type: "MESOS", linux_info: { ipc_mode: "PRIVATE", shm_size: 64 } };
@@ -90,7 +90,7 @@ test.each([
   [{ shell: "run it" }, undefined, { shell: true, value: "run it", arguments: undefined }],
   [{ argv: ["run", "it"] }, undefined, { shell: false, value: "run", arguments: ["run", "it"] }],
   [{ argv: ["it"] }, false, { shell: false, value: undefined, arguments: ["it"] }],
-])("the command %j, in place of an entry point: %s", (command, overrideEntrypoint, wanted) => {
+])("builds the command %j with overrideEntrypoint %s", (command, overrideEntrypoint, wanted) => {
   const { tasks } = launch({ containers: [{ ...one, exec: { command, overrideEntrypoint } }] });
   expect(tasks[0]?.command).toMatchObject(wanted);
 });

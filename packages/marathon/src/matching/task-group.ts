@@ -26,8 +26,8 @@ import { type PodPlace, podEnvironment } from "./pod-environment.ts";
 import { wireLabels } from "./task-info.ts";
 
 /**
- * The message that launches one instance of a pod: a task for each container, in an executor of Mesos's own that holds network and volumes
- * for all of them.
+ * Builds the LAUNCH_GROUP operation for a pod instance. Each container is a task, and the Mesos default executor holds the
+ * network and volumes for all of them.
  */
 export function launchGroup(
   pod: Pod,
@@ -56,7 +56,7 @@ export function launchGroup(
   return { type: "LAUNCH_GROUP", launch_group: { executor, task_group: { tasks } } };
 }
 
-/** A resource of the match, and what no container has of it yet. */
+/** A matched resource and the amount that is not yet assigned to a container. */
 interface Share {
   readonly resource: Resource;
   leftMilli: number;
@@ -66,7 +66,7 @@ function shareOf(resource: Resource): Share {
   return { resource, leftMilli: toMillis(resource.scalar?.value ?? 0) };
 }
 
-/** One container's part of what the instance has: it may come from several reservations. */
+/** Takes one container's share of the instance's resources, which may span several reservations. */
 function takeFor({ resources }: PodContainer, ports: readonly number[], left: readonly Share[]): Resource[] {
   const taken: Resource[] = [];
   for (const name of ["cpus", "mem", "disk", "gpus"] as const) {
@@ -131,13 +131,13 @@ function containerTask(
   };
 }
 
-/** Where an endpoint is seen from within the pod. */
+/** Returns an endpoint's port as seen from inside the pod. */
 function portInContainer(pod: Pod, name: string, { hostPorts }: PodPlace): number {
   const index = endpointsOf(pod).findIndex(({ endpoint }) => endpoint.name === name);
   return endpointsOf(pod)[index]?.endpoint.containerPort ?? hostPorts[index] ?? 0;
 }
 
-/** `argv` replaces the entry point of an image, unless it is to be its arguments. */
+/** `argv` replaces the image's entry point, unless `overrideEntrypoint` is false. In that case it is passed as arguments. */
 function commandOf(pod: Pod, container: PodContainer, environment: Readonly<Record<string, string>>): TaskInfo["command"] {
   const { shell, argv } = container.exec?.command ?? {};
   const isForEntrypoint = container.exec?.overrideEntrypoint === false;
@@ -172,7 +172,10 @@ function containerInfo(pod: Pod, { image, volumeMounts, tty, linuxInfo }: PodCon
   return { type: "MESOS", mesos, volumes, linux_info: linuxInfo && wireLinuxInfo(linuxInfo), tty_info: tty ? {} : undefined };
 }
 
-/** The networks and the shared memory that all containers have together; undefined where these are the host's. */
+/**
+ * Returns the executor's ContainerInfo, with the networks and shared memory that all containers share. Returns undefined if the
+ * pod uses those of the host.
+ */
 function networkContainer(pod: Pod, hostPorts: Match["hostPorts"], bridgeName: string): ContainerInfo | undefined {
   const networks = pod.networks.filter(({ mode }) => mode !== "host");
   const linux_info = pod.linuxInfo && wireLinuxInfo(pod.linuxInfo);

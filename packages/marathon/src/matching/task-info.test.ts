@@ -58,8 +58,8 @@ function build(json: Record<string, unknown>): {
   return { info, env, hostPorts: result.match.hostPorts };
 }
 
-describe("a task's message", () => {
-  it("of a shell command on the host's network", () => {
+describe("taskInfo", () => {
+  it("builds a shell command on the host network", () => {
     const { info, env, hostPorts } = build({
       cmd: "run",
       user: "nobody",
@@ -108,7 +108,7 @@ describe("a task's message", () => {
     ]);
   });
 
-  it("of a Docker container on a bridge", () => {
+  it("builds a Docker container on a bridge network", () => {
     const mapping = [
       { containerPort: 80, hostPort: 0, name: "web" },
       { containerPort: 0, hostPort: 80 },
@@ -150,7 +150,7 @@ describe("a task's message", () => {
     expect(info.discovery?.ports?.ports?.[0]?.labels?.labels).toEqual([{ key: "network-scope", value: "host" }]);
   });
 
-  it("of a container network without host ports", () => {
+  it("builds a container network without host ports", () => {
     const { info, env } = build({
       cmd: "x",
       container: { type: "MESOS", docker: { image: "i" }, portMappings: [{ containerPort: 8080 }, {}] },
@@ -167,7 +167,7 @@ describe("a task's message", () => {
     expect(env["PORTS"]).toBe(env["PORT1"]);
   });
 
-  it("says what its container asks of Linux, whoever runs it", () => {
+  it("passes linuxInfo to both containerizers", () => {
     const asks = (type: string, linuxInfo: object) =>
       build({ cmd: "x", container: { type, linuxInfo, ...(type === "DOCKER" && { docker: { image: "i" } }) } }).info.container
         ?.linux_info;
@@ -189,7 +189,7 @@ describe("a task's message", () => {
     });
   });
 
-  it("starts a custom executor through the shell, and keeps the variables prefix to ports and host", () => {
+  it("starts a custom executor through the shell, and prefixes only the port and host variables", () => {
     const definition = app({ cmd: "run", executor: "/opt/it's" });
     const result = matchOffer(definition, offer, new OfferPool(offer), [], context);
     if (!result.ok) throw new Error("no match");
@@ -205,8 +205,8 @@ describe("a task's message", () => {
   });
 });
 
-describe("a mismatch", () => {
-  it("is given with every reason, in order, and with what is short", () => {
+describe("mismatches", () => {
+  it("lists every reason in order, with the missing amounts", () => {
     const definition = app({
       cmd: "x",
       cpus: 9,
@@ -229,7 +229,7 @@ describe("a mismatch", () => {
     });
   });
 
-  it("of network bandwidth: an app that wants some gets it from agents that offer it", () => {
+  it("matches an app that requests network bandwidth only with agents that offer it", () => {
     const wanting = app({ cmd: "x", networkBandwidth: 100 });
     const offering = (mbits: number): Offer => {
       const scalar = { name: "network_bandwidth", type: "SCALAR" as const, scalar: { value: mbits } };
@@ -249,7 +249,7 @@ describe("a mismatch", () => {
     expect(change && fitText(change)).toBe("lower networkBandwidth from 100 to 30, or free 70 network_bandwidth on the agent");
   });
 
-  it("of role stands alone; of maintenance and of scarce GPUs say so", () => {
+  it("reports a wrong role alone, and reports maintenance and scarce GPUs", () => {
     const plain = app({ cmd: "x" });
     const reasons = (changes: Partial<Offer>, nowMs = 0): unknown => {
       const changed = { ...offer, ...changes };
@@ -270,7 +270,7 @@ describe("a mismatch", () => {
     expect(reasons({ domain: { fault_domain: { region: { name: "far" }, zone: { name: "z" } } } })).toBe("match");
   });
 
-  it("of acceptedResourceRoles comes first, and only for want of resources", () => {
+  it("reports acceptedResourceRoles first, and only when resources are insufficient", () => {
     const refusal = (json: Record<string, unknown>, resources = offer.resources): unknown => {
       const held = { ...offer, allocation_info: { role: "dev" }, resources };
       const wanting = { ...app({ cmd: "x" }), role: "dev", ...json };
@@ -302,7 +302,7 @@ describe("a mismatch", () => {
     expect(refusal({ acceptedResourceRoles: ["dev"], cpus: 0, mem: 0, portDefinitions: [] })).toBe("match");
   });
 
-  it("leaves agents of another region alone", () => {
+  it("rejects agents in another region unless the app names that region", () => {
     const far = { ...offer, domain: { fault_domain: { region: { name: "far" }, zone: { name: "z" } } } };
     const result = matchOffer(app({ cmd: "x" }), far, new OfferPool(far), [], { ...context, homeRegion: "near" });
     expect(result).toMatchObject({ ok: false, mismatches: [{ reason: "UnfulfilledConstraint", found: "far" }] });
@@ -315,7 +315,7 @@ describe("a mismatch", () => {
 });
 
 describe("resources", () => {
-  it("reserved ones are used before the others, and foreign reservations never", () => {
+  it("uses reserved resources first, and never those reserved for another role", () => {
     const mine = {
       ...offer,
       allocation_info: { role: "me" },

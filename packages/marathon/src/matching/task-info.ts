@@ -11,7 +11,7 @@ import { environmentOf, type TaskPlace, wireEnvironment } from "./environment.ts
 import { generalCheckInfo, mesosHealthCheck } from "./health-info.ts";
 import type { Match } from "./match-offer.ts";
 
-/** The message that launches one task of an app with the resources of a match. */
+/** Builds the TaskInfo that launches one task of an app with the matched resources. */
 export function taskInfo(
   app: App,
   taskId: string,
@@ -50,7 +50,7 @@ export function taskInfo(
   };
 }
 
-/** How long an app that does not say it waits for its command before a kill. */
+/** The default timeout of the `beforeKill` command. */
 const usualBeforeKillSeconds = 30;
 
 function beforeKillLabels({ beforeKill }: App): LabelMap {
@@ -59,7 +59,7 @@ function beforeKillLabels({ beforeKill }: App): LabelMap {
   return { [beforeKillLabel]: beforeKillText({ command, timeoutSeconds }) };
 }
 
-/** `//cmd` and the empty text stand for Mesos's own command executor. */
+/** `//cmd` and the empty string select the Mesos command executor. */
 function executorPath(app: App, config: MarathonConfig): string | undefined {
   const path = app.executor || config.executor;
   return path === "//cmd" || path === "" ? undefined : path;
@@ -79,7 +79,9 @@ function customExecutor(
   return { executor_id: { value: `marathon-${taskId}` }, command: { ...command, shell: true, value }, container, resources };
 }
 
-/** `cmd` runs in a shell. `args` are the arguments of the image, or without one the program and its arguments. */
+/**
+ * `cmd` runs in a shell. `args` are passed to the image's entry point. Without an image, they are the program and its arguments.
+ */
 function commandInfo(app: App, environment: Readonly<Record<string, string>>): CommandInfo {
   const args = app.args ?? [];
   const uris = app.fetch.map(({ uri, extract, executable, cache, destPath }) => ({
@@ -94,7 +96,8 @@ function commandInfo(app: App, environment: Readonly<Record<string, string>>): C
     uris,
     user: app.user,
     shell: app.cmd !== undefined && args.length === 0,
-    // Only a job can have both: with an image `cmd` is then the entry point, and without one it is ignored, as in Metronome.
+    // Only a job can have both `cmd` and `args`. As in Metronome, `cmd` is then the entry point if there is an image, and is
+    // ignored otherwise.
     value: app.container?.docker ? app.cmd : (args[0] ?? app.cmd),
     arguments: args.length > 0 ? args : undefined,
   };
@@ -111,7 +114,10 @@ export function wireLabels(labels: LabelMap): Labels | undefined {
   return pairs.length > 0 ? { labels: pairs } : undefined;
 }
 
-/** What service discovery reads. A port mapped to the host is announced in the host's network, others in the container's. */
+/**
+ * Builds the DiscoveryInfo for service discovery. Ports that are mapped to the host are announced in the host network, and other
+ * ports in the container network.
+ */
 function discoveryInfo(app: App, place: TaskPlace): DiscoveryInfo {
   const ports = portsOf(app).flatMap((port, i) => {
     const onHost = place.hostPorts[i] !== undefined;

@@ -31,7 +31,10 @@ export function isTerminal(condition: Condition): boolean {
   return terminal.has(condition);
 }
 
-/** Before TASK_LOST was split, its reason told what had happened (masters and frameworks without PARTITION_AWARE). */
+/**
+ * Without PARTITION_AWARE, the master sends TASK_LOST instead of the more specific states, and only the reason distinguishes
+ * them.
+ */
 const goneReasons = new Set(["REASON_AGENT_REMOVED", "REASON_AGENT_REMOVED_BY_OPERATOR", "REASON_AGENT_UNKNOWN"]);
 const droppedReasons = new Set([
   "REASON_AGENT_DISCONNECTED",
@@ -44,7 +47,7 @@ const droppedReasons = new Set([
   "REASON_AGENT_RESTARTED",
 ]);
 
-/** The condition that a status update puts a task into. */
+/** Returns the condition that corresponds to a status update. */
 export function conditionOf(status: TaskStatus): Condition {
   if (status.state !== "TASK_LOST") return conditions[status.state];
   if (status.reason === "REASON_RECONCILIATION") return "Unknown";
@@ -68,7 +71,7 @@ const conditions: Readonly<Record<Exclude<TaskState, "TASK_LOST">, Condition>> =
   TASK_UNKNOWN: "Unknown",
 };
 
-/** The state that the REST API shows for a condition. */
+/** The task state that the REST API reports for each condition. */
 export const taskStateOf: Readonly<Record<Condition, string>> = {
   Scheduled: "TASK_STAGING",
   Provisioned: "TASK_STAGING",

@@ -17,6 +17,6 @@ it.each<[readonly Condition[], Condition]>([
   [["Killed", "Finished"], "Killed"],
   [["Finished", "Finished"], "Finished"],
   [["Gone", "Gone"], "Gone"],
-])("an instance whose containers are %j is %s", (conditions, whole) => {
+])("combines the container conditions %j into %s", (conditions, whole) => {
   expect([conditionOfAll(conditions), conditionOfAll([...conditions].reverse())]).toEqual([whole, whole]);
 });

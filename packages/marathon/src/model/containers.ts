@@ -1,14 +1,14 @@
-/** The tasks of a pod's instance, one for each container. They are launched as one; each tells of itself. */
+/** A pod instance has one task per container. The tasks are launched together, but each sends its own status updates. */
 import { isTerminal, type Condition } from "./condition.ts";
 import type { ContainerRun, Instance, Task } from "./instance.ts";
 
-/** The tasks of an instance, as Mesos knows them, that may still run. */
+/** Returns the Mesos tasks of an instance that may still be running. */
 export function liveTasks({ task }: Pick<Instance, "task">): readonly Task[] {
   if (!task?.containers) return task ? [task] : [];
   return task.containers.flatMap((container) => (isTerminal(container.condition) ? [] : [container.task]));
 }
 
-/** An instance as if this one task were all of it; undefined when it has no such task. */
+/** Returns a view of the instance that has only this task, or undefined if the instance has no such task. */
 export function withOnly(instance: Instance, taskId: string): Instance | undefined {
   const { task } = instance;
   if (!task?.containers) return task?.id === taskId ? instance : undefined;
@@ -18,7 +18,7 @@ export function withOnly(instance: Instance, taskId: string): Instance | undefin
   return { ...instance, condition, sinceMs, healthy, task: container.task };
 }
 
-/** The instance, in which one task is as `changed` has it, which {@link withOnly} has made and an update has changed. */
+/** Merges an updated single-task view from {@link withOnly} back into the instance. */
 export function withTask(instance: Instance, changed: Instance, nowMs: number): Instance {
   const { task } = instance;
   if (!task?.containers || !changed.task) return changed;
@@ -46,9 +46,9 @@ export function withTask(instance: Instance, changed: Instance, nowMs: number): 
   };
 }
 
-/** When nothing runs any more, the worst end counts. */
+/** Terminal conditions in order of precedence, worst first. Used when all containers have terminated. */
 const ends: readonly Condition[] = ["Error", "Failed", "Gone", "Dropped", "Unknown", "Killed", "Finished"];
-/** As long as something may run, what is furthest from running counts. */
+/** Non-terminal conditions in order of precedence, furthest from Running first. */
 const phases: readonly Condition[] = [
   "UnreachableInactive",
   "Unreachable",
@@ -59,7 +59,10 @@ const phases: readonly Condition[] = [
   "Running",
 ];
 
-/** The condition of an instance by those of its containers. One that did not finish takes the others with it. */
+/**
+ * Combines the conditions of a pod's containers. If one terminates with anything but Finished, the whole instance is being
+ * killed.
+ */
 export function conditionOfAll(conditions: readonly Condition[]): Condition {
   const first = (order: readonly Condition[]): Condition | undefined => order.find((condition) => conditions.includes(condition));
   const phase = first(phases);
@@ -68,13 +71,18 @@ export function conditionOfAll(conditions: readonly Condition[]): Condition {
   return isEnding && !phase.startsWith("Unreachable") ? "Killing" : phase;
 }
 
-/** An instance from the store. Health results are not stored, but a pod whose checked containers have all finished needs none. */
+/**
+ * Derives the health of an instance loaded from the store. Health results are not stored, but a pod whose checked containers have
+ * all finished needs none.
+ */
 export function withDerivedHealth(instance: Instance): Instance {
   const containers = instance.task?.containers;
   return containers ? { ...instance, healthy: healthOfAll(containers, instance.condition) } : instance;
 }
 
-/** Unhealthy if one container is, healthy if all checked containers are. A container that exited 0 does not count. */
+/**
+ * A pod is unhealthy if any container is, and healthy if all checked containers are. Containers that exited with 0 are ignored.
+ */
 function healthOfAll(containers: readonly ContainerRun[], ofInstance: Condition): boolean | undefined {
   const checked = containers.filter(({ isChecked }) => isChecked);
   const live = checked.filter(({ condition }) => condition !== "Finished");

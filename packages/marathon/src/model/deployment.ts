@@ -21,7 +21,7 @@ const podActions = {
   RestartApplication: "RestartPod",
 } as const;
 
-/** As clients are told of it. */
+/** Returns the API representation of an action. */
 export function actionJson({ action, app, isPod }: DeploymentAction): ActionJson {
   return isPod ? { action: podActions[action], pod: app } : { action, app };
 }
@@ -30,43 +30,46 @@ export function stepJson({ actions }: DeploymentStep): StepJson {
   return { actions: actions.map(actionJson) };
 }
 
-/** Actions of a step run side by side; steps one after the other. */
+/** The actions of a step run concurrently. Steps run sequentially. */
 export interface DeploymentStep {
   readonly actions: readonly DeploymentAction[];
 }
 
-/** How to get from one root to the next, without choices left. Stored; a new leader carries it out again from its first step. */
+/**
+ * The fixed sequence of steps from one root group to the next. Plans are stored, and a new leader repeats a plan from its first
+ * step.
+ */
 export interface DeploymentPlan {
   readonly id: string;
   readonly version: string;
   readonly steps: readonly DeploymentStep[];
   readonly change: RootChange;
-  /** Instances that a person asked to have killed, by app. */
+  /** The instances that a client asked to kill, by app ID. */
   readonly toKill: Readonly<Record<string, readonly string[]>>;
-  /** It takes a change back, and goes on however long that lasts: there is nothing to go back to. */
+  /** Marks a rollback. It has no deadline, because there is no further version to roll back to. */
   readonly isReturn?: true;
   /** The definitions that old instances run, where these differ from `before` because an earlier deployment did not finish. */
   readonly proven?: Readonly<Record<string, App>> | undefined;
   /** The apps whose canaries are promoted. */
   readonly promoted?: Readonly<Record<string, true>> | undefined;
-  /** The canaries of all apps are promoted. Only older releases store this. */
+  /** Whether the canaries of all apps are promoted. Only older releases store this. */
   readonly isPromoted?: true;
 }
 
-/** A plan being carried out. */
+/** A plan in progress. */
 export interface Deployment {
   readonly plan: DeploymentPlan;
-  /** Counts from 0. */
+  /** Zero-based. */
   readonly stepIndex: number;
-  /** Actions of the present step that are not finished, by app. Shrinks in place: a step may have thousands. */
+  /** The unfinished actions of the current step, by app ID. Mutated in place, because a step may have thousands. */
   readonly open: Map<string, DeploymentAction>;
-  /** Apps among them that have their canaries, and wait for somebody to promote them. Changes in place, too. */
+  /** The apps in `open` whose canaries are waiting for promotion. Also mutated in place. */
   readonly paused: Set<string>;
-  /** For each app the last step that names it. */
+  /** For each app, the index of the last step that has an action for it. */
   readonly lastSteps: ReadonlyMap<string, number>;
 }
 
-/** A plan before its first step. */
+/** Creates a deployment at the first step of its plan. */
 export function beginDeployment(plan: DeploymentPlan): Deployment {
   const lastSteps = new Map<string, number>();
   for (const [i, step] of plan.steps.entries()) for (const { app } of step.actions) lastSteps.set(app, i);
@@ -79,7 +82,7 @@ export function atStep({ plan, lastSteps }: Pick<Deployment, "plan" | "lastSteps
   return { plan, lastSteps, stepIndex, open, paused: new Set() };
 }
 
-/** Nothing is left to do until it is promoted. */
+/** Whether all unfinished actions of the current step are waiting for promotion. */
 export function isPaused({ open, paused }: Pick<Deployment, "open" | "paused">): boolean {
   return paused.size > 0 && paused.size === open.size;
 }
@@ -88,12 +91,11 @@ export function affectedApps(plan: DeploymentPlan): readonly string[] {
   return Object.keys(plan.change.apps);
 }
 
-/** Those of them that are pods. */
 export function affectedPods({ change }: DeploymentPlan): readonly string[] {
   return Object.entries(change.apps).flatMap(([id, { before, after }]) => ((after ?? before)?.pod ? [id] : []));
 }
 
-/** True while the deployment may still change the app: the scale check keeps its hands off. */
+/** Whether the deployment may still change the app. The scale check skips such apps. */
 export function isBusyWith({ open, lastSteps, stepIndex }: Deployment, appId: string): boolean {
   return open.has(appId) || (lastSteps.get(appId) ?? -1) > stepIndex;
 }

@@ -8,9 +8,9 @@ export interface Address {
 }
 
 /**
- * Where a port of an instance answers: the agent's host name and the host port, or the container's address and port where the port is
- * not mapped to the host.
- * @param port a port number that stands for itself; else `portIndex` counts the app's ports
+ * Returns the address of an instance's port: the agent's host name and the host port, or the container's IP address and port if
+ * the port is not mapped to the host.
+ * @param port an explicit port number; if undefined, `portIndex` selects one of the app's ports
  */
 export function instanceAddress(app: App, instance: Instance, port: number | undefined, portIndex = 0): Address | undefined {
   const { agent, task } = instance;
@@ -23,7 +23,7 @@ export function instanceAddress(app: App, instance: Instance, port: number | und
   if (!wanted) return undefined;
   if (wanted.hostPort === undefined)
     return containerIp && wanted.containerPort ? { host: containerIp, port: wanted.containerPort } : undefined;
-  // A task knows host ports only of those that are mapped.
+  // `task.hostPorts` contains only the ports that are mapped to the host.
   const mapped = ports.slice(0, portIndex).filter((p) => p.hostPort !== undefined).length;
   const hostPort = task.hostPorts[mapped];
   return hostPort === undefined ? undefined : { host: agent.host, port: hostPort };

@@ -3,33 +3,43 @@ import type { App, UnreachableStrategy } from "../runspec/app/app.ts";
 import { isTerminal, type Condition } from "./condition.ts";
 import type { Reservation } from "./reservation.ts";
 
-/** Running: to be kept alive. Stopped: to be killed, and kept with its data. Decommissioned: to be killed and forgotten. */
+/**
+ * Running: keep a task running. Stopped: kill the task, but keep the instance and its volumes. Decommissioned: kill the task and
+ * expunge the instance.
+ */
 type Goal = "Running" | "Stopped" | "Decommissioned";
 
-/** One wanted copy of an app. It outlives its tasks: a task that ends is followed by one of the next incarnation. */
+/**
+ * One replica of an app. An instance outlives its tasks: when a task terminates, a new one with the next incarnation number
+ * replaces it.
+ */
 export interface Instance {
   readonly id: string;
   readonly appId: string;
   readonly role: string;
-  /** Version of the definition that its task was launched from. */
+  /** The version of the definition that the task was launched from. */
   readonly runSpecVersion: string;
-  /** That definition's lastConfigChangeAt: equal for all instances that differ in scale only. */
+  /** The `lastConfigChangeAt` of that definition. Scaling does not change it. */
   readonly configVersion: string;
   readonly goal: Goal;
   readonly condition: Condition;
-  /** Only of apps that number their instances. */
+  /** Set only for apps with `instanceNumbers`. */
   readonly number?: number;
-  /** When the condition was entered. */
+  /** When the instance entered its current condition. */
   readonly sinceMs: number;
-  /** When an instance with data last stopped being wanted; absent where an older release or the original has stored it. */
+  /**
+   * When an instance with persistent volumes was last stopped. Absent in records from older releases and from Apache Marathon.
+   */
   readonly stoppedAtMs?: number;
-  /** When the instance was made: the order of age of those that never ran. */
+  /** Used to order instances by age if they have never run. */
   readonly createdAtMs: number;
   readonly healthy?: boolean;
   readonly unreachableStrategy: UnreachableStrategy;
   readonly agent?: AgentInfo;
   readonly task?: Task;
-  /** Only of apps with persistent volumes: what `agent` keeps for it, also between its tasks. */
+  /**
+   * The resources and volumes that `agent` holds for the instance, even between tasks. Set only for apps with persistent volumes.
+   */
   readonly reservation?: Reservation;
 }
 
@@ -41,43 +51,43 @@ export interface AgentInfo {
   readonly attributes: readonly Attribute[];
 }
 
-/** The present (or last) task of an instance. */
+/** The current or most recent task of an instance. */
 export interface Task {
   readonly id: string;
   readonly incarnation: number;
   readonly stagedAtMs: number;
   readonly startedAtMs?: number;
-  /** One for each port with a host port, in the order of the app's ports. */
+  /** One entry for each port that is mapped to the host, in the order of the app's ports. */
   readonly hostPorts: readonly number[];
   readonly ipAddresses: readonly { readonly ipAddress: string; readonly protocol: "IPv4" | "IPv6" }[];
   readonly message?: string;
-  /** By which limit of its agent, and how much: a sentence about the task, which goes on. */
+  /** The agent's message about which limit throttles the task, and by how much. The task keeps running. */
   readonly heldBack?: string;
   readonly unreachableSinceMs?: number;
   readonly checkStatus?: CheckStatusInfo;
-  /** Only of a pod: what Mesos knows as tasks. The rest is of all of them together, and `id` that of their executor. */
+  /** The Mesos tasks of a pod. If set, the other fields describe the pod as a whole, and `id` is the executor ID. */
   readonly containers?: readonly ContainerRun[];
 }
 
-/** What an instance of an app is as a whole, a container of a pod is for itself. */
+/** The state of one container in a pod instance. */
 export interface ContainerRun extends Pick<Instance, "condition" | "sinceMs" | "healthy"> {
   readonly name: string;
-  /** Its executor looks after its health. */
+  /** Whether the container has a health check, which its executor runs. */
   readonly isChecked: boolean;
   readonly task: Task;
 }
 
-/** Wants a (new) task. */
+/** Whether the instance is waiting for a task to be launched. */
 export function isScheduled(instance: Instance): boolean {
   return instance.goal === "Running" && (instance.condition === "Scheduled" || isTerminal(instance.condition));
 }
 
-/** Has a task that may be running somewhere. */
+/** Whether the instance has a task that may still be running. */
 export function hasLiveTask(instance: Instance): boolean {
   return instance.task !== undefined && instance.condition !== "Scheduled" && !isTerminal(instance.condition);
 }
 
-/** Launched, and not yet known to run. */
+/** Whether the task was launched but is not yet known to be running. */
 export function isOnItsWay({ condition }: Instance): boolean {
   return condition === "Provisioned" || condition === "Staging" || condition === "Starting";
 }
@@ -86,27 +96,32 @@ export function isUnreachable(instance: Instance): boolean {
   return instance.condition === "Unreachable" || instance.condition === "UnreachableInactive";
 }
 
-/** Counts towards the wanted number: one long unreachable is replaced and does not. */
+/**
+ * Whether the instance counts towards the app's instance count. An inactive unreachable instance does not, so it gets replaced.
+ */
 export function counts(instance: Instance): boolean {
   return instance.goal === "Running" && instance.condition !== "UnreachableInactive";
 }
 
-/** Given up, and somebody can be asked whether it has gone. */
+/** Whether the instance is being stopped and is reachable, so that its termination can be confirmed. */
 export function isLeaving(instance: Instance): boolean {
   return instance.goal !== "Running" && !isUnreachable(instance) && !isSuspended(instance);
 }
 
-/** Nothing of it runs, and it is not wanted now: what is left is its data. */
+/** Whether the instance is stopped and has no live task, so that only its persistent volumes remain. */
 export function isSuspended(instance: Instance): boolean {
   return instance.goal === "Stopped" && !hasLiveTask(instance);
 }
 
-/** Running, and not known to be sick. */
+/**
+ * Whether the instance is running and healthy. With health checks it must have passed them. Without, it must not be reported
+ * unhealthy.
+ */
 export function isHealthy(instance: Instance, hasHealthChecks: boolean): boolean {
   return instance.condition === "Running" && (hasHealthChecks ? instance.healthy === true : instance.healthy !== false);
 }
 
-/** Whether the instance has this definition, apart from its scale. */
+/** Whether the instance has the configuration of this definition, ignoring the instance count. */
 export function isNew(app: Pick<App, "versionInfo">, instance: Instance): boolean {
   return instance.configVersion === app.versionInfo.lastConfigChangeAt;
 }

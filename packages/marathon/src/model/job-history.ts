@@ -1,6 +1,6 @@
 import { keptTasks, type EndedTask, type JobRun } from "./job-run.ts";
 
-/** How the runs of a job ended. Gone with the job. */
+/** The results of a job's runs. Deleted together with the job. */
 export interface JobHistory {
   readonly jobId: string;
   readonly successCount: number;
@@ -14,11 +14,14 @@ export interface JobHistory {
 
 export interface FinishedRun extends Pick<JobRun, "id" | "createdAtMs" | "due" | "ends" | "taskCount"> {
   readonly finishedAtMs: number;
-  /** Oldest first: the last few. */
+  /** The last few tasks, oldest first. */
   readonly tasks: readonly EndedTask[];
 }
 
-/** Of the successful ones, and of the others. All are written again when a run ends: some 10 KB, as most have one task. */
+/**
+ * How many successful runs, and how many failed runs, are kept. The whole history is rewritten after each run, which is about 10
+ * KB because most runs have one task.
+ */
 export const keptRuns = 20;
 
 export function newHistory(jobId: string): JobHistory {

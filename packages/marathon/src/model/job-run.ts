@@ -2,19 +2,19 @@ import type { JobDefinition as Job } from "@mesolite/api";
 import type { App } from "../runspec/app/app.ts";
 import type { Condition } from "./condition.ts";
 
-/** One run of a job that is under way. */
+/** An active run of a job. */
 export interface JobRun {
   readonly id: string;
-  /** As it was when the run began. */
+  /** The job's definition at the time the run started. */
   readonly job: Job;
   readonly createdAtMs: number;
   /** The role that its group enforced when the run began. Without one, the run has Marathon's default role. */
   readonly role?: string;
-  /** Only of a run that a schedule has started. */
+  /** Set only if a schedule started the run. */
   readonly due?: { readonly scheduleId: string; readonly atMs: number; readonly startByMs: number };
-  /** Why it is to end before its task does. */
+  /** Why the run is being terminated before its task exits. */
   readonly ends?: "stopped" | "startedTooLate";
-  /** Tasks that have ended, oldest first: the last {@link keptTasks}. */
+  /** The last {@link keptTasks} terminated tasks, oldest first. */
   readonly tasks: readonly EndedTask[];
   readonly taskCount: number;
 }
@@ -25,7 +25,7 @@ export interface EndedTask {
   readonly message?: string;
   readonly agentId?: string;
   readonly host?: string;
-  /** Unknown of one whose agent was lost. */
+  /** Absent if the task's agent was lost. */
   readonly startedAtMs?: number;
   readonly endedAtMs: number;
 }
@@ -37,19 +37,19 @@ export function retryDeadlineMs({ job, createdAtMs, taskCount }: JobRun): number
   return policy === "ON_FAILURE" ? createdAtMs + activeDeadlineSeconds * 1000 : -Infinity;
 }
 
-/** A run that fails for days has thousands: the last ones tell why. */
+/** A run that fails for days has thousands of tasks, and the last few are enough to show why. */
 export const keptTasks = 10;
 
-/** Of a job at a time. One that starts every minute and takes an hour has 60. */
+/** The limit on concurrent runs of one job. A job that starts every minute and takes an hour has 60. */
 export const mostRunsAtOnce = 100;
 
 export interface ActiveRun {
   readonly run: JobRun;
-  /** What it asks of Mesos. */
+  /** The app definition that the run's tasks are launched from. */
   readonly spec: App;
 }
 
-/** Runs that are under way, by the id of their spec and by job. */
+/** Active runs, indexed by spec ID and by job ID. */
 export class RunIndex {
   readonly #bySpec = new Map<string, ActiveRun>();
   readonly #byJob = new Map<string, Set<string>>();

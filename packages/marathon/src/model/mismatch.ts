@@ -21,7 +21,7 @@ export function isShortage(mismatch: Mismatch): boolean {
   return "available" in mismatch;
 }
 
-/** What an agent lacks today it may have tomorrow. One that offers no GPU at all is taken for one without. */
+/** Whether a mismatch may resolve by itself. An agent that offers no GPUs is assumed to have none. */
 export function isPassing(mismatch: Mismatch): boolean {
   if (mismatch.reason === "InsufficientGpus") return mismatch.available > 0;
   return isShortage(mismatch) || mismatch.reason === "AgentMaintenance";

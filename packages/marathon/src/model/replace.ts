@@ -1,21 +1,21 @@
-/** The arithmetic of a rolling restart. Pure: counts in, counts out; called again whenever a count changes. */
+/** The input of the rolling update calculation, which is a pure function that is called again whenever a count changes. */
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { hasExternalVolume } from "../runspec/app/external-volumes.ts";
 
 export interface ReplaceCounts {
-  /** Instances wanted in the end. */
+  /** The target number of new instances. */
   readonly wanted: number;
-  /** Old ones that are to live on for now: healthy, and not. */
+  /** The old instances that are not being killed yet, split by health. */
   readonly oldHealthy: number;
   readonly oldUnhealthy: number;
-  /** Old ones that are being killed and may still run. */
+  /** Old instances that are being killed and may still be running. */
   readonly oldDying: number;
-  /** New ones, whatever their state. */
+  /** New instances in any state. */
   readonly newTotal: number;
-  /** New ones that run, are healthy and ready. */
+  /** New instances that are running, healthy and ready. */
   readonly newReady: number;
-  /** Old ones that stay beside canaries: healthy, and not. The bounds are those of all instances. */
+  /** Old instances that keep running next to the canaries, split by health. They count towards the capacity limits. */
   readonly staying?: { readonly healthy: number; readonly unhealthy: number };
 }
 
@@ -26,7 +26,10 @@ export interface ReplaceMoves {
   readonly isDone: boolean;
 }
 
-/** How an app wants to be upgraded, and whether it may never run more than it is wanted to: nobody else can have an instance's data. */
+/**
+ * An app's upgrade strategy. `isResident` means that a replacement cannot start before the old instance is gone, for example
+ * because it needs its data.
+ */
 export type Strategy = App["upgradeStrategy"] & { readonly isResident?: boolean };
 
 export interface CapacityBounds {
@@ -35,8 +38,9 @@ export interface CapacityBounds {
 }
 
 /**
- * How few healthy instances an upgrade may leave and how many it may run at once.
- * Where both are the same number and that many are healthy nothing could move: then one more may run, or one less of a resident app.
+ * Returns the minimum number of healthy instances and the maximum number of instances during an update. If both are equal and
+ * that many instances are healthy, the update could not proceed. The maximum is then raised by one, or for a resident app the
+ * minimum is lowered by one.
  */
 export function capacityBounds(wanted: number, strategy: Strategy, healthy: number): CapacityBounds {
   const minHealthy = Math.ceil(wanted * strategy.minimumHealthCapacity);
@@ -47,22 +51,26 @@ export function capacityBounds(wanted: number, strategy: Strategy, healthy: numb
 
 type Sizes = Pick<App, "container" | "upgradeStrategy" | "instanceNumbers" | "onEveryAgent">;
 
-/** What an upgrade goes by. An external volume has one holder at a time: the old instance goes first, whatever the app asks for. */
+/**
+ * Returns the effective upgrade strategy. An external volume can be attached to only one instance, so the old instance is stopped
+ * first regardless of the app's strategy.
+ */
 export function strategyOf({ container, upgradeStrategy, instanceNumbers, onEveryAgent }: Sizes): Strategy {
   if (container && hasExternalVolume(container)) return { minimumHealthCapacity: 0, maximumOverCapacity: 0 };
-  // A number, and an agent, is free when who had it is gone.
+  // An instance number or an agent becomes available only when the old instance is gone.
   if (instanceNumbers || onEveryAgent) return { ...upgradeStrategy, maximumOverCapacity: 0, isResident: true };
   return isResident({ container }) ? { ...upgradeStrategy, isResident: true } : upgradeStrategy;
 }
 
-/** How many instances of an app may run at once in any case. Dependent on health, an upgrade may run one less. */
+/** Returns the upper limit on an app's concurrent instances. Depending on their health, an update may be limited to one fewer. */
 export function mostAtOnce(app: Sizes & Pick<App, "instances">): number {
   return capacityBounds(app.instances, strategyOf(app), Infinity).maxCapacity;
 }
 
 /**
- * Healthy old instances are given up only as far as the minimum allows; unhealthy ones when a ready new one stands in for them, or
- * when they take the place that a new one needs. New ones are started as far as the maximum allows; what is dying still counts.
+ * Decides how many instances to start and kill. Healthy old instances are killed only down to the minimum. Unhealthy ones are
+ * killed when a ready new instance replaces them, or when a new instance needs their capacity. New instances are started up to
+ * the maximum, which includes instances that are still being killed.
  */
 export function replaceMoves(counts: ReplaceCounts, strategy: Strategy): ReplaceMoves {
   const { wanted, oldHealthy, oldUnhealthy, oldDying, newTotal, newReady, staying = { healthy: 0, unhealthy: 0 } } = counts;
@@ -71,7 +79,7 @@ export function replaceMoves(counts: ReplaceCounts, strategy: Strategy): Replace
   const { minHealthy, maxCapacity } = capacityBounds(wanted + stay, strategy, healthy);
   const alive = stay + oldHealthy + oldUnhealthy + oldDying + newTotal;
   const start = clamp(Math.min(wanted - newTotal, maxCapacity - alive));
-  // One failed check does not make an instance worthless: no more are under way at once than a healthy app could spare.
+  // An instance that failed one check may still be serving, so replace no more at a time than a healthy app could spare.
   const spared = Math.max(1, wanted + stay - minHealthy) - (newTotal - newReady) - oldDying;
   const missingRoom = Math.min(clamp(wanted - newTotal - start - oldDying), clamp(spared));
   const surplus = clamp(oldHealthy + oldUnhealthy + newReady - wanted);

@@ -2,12 +2,12 @@ import type { Labels, Resource } from "@mesolite/wire";
 import { underscoredId } from "../runspec/path-id.ts";
 import { instanceIdOfTask } from "./task-id.ts";
 
-/** What one agent keeps for an instance from its first launch on: resources for its tasks, and volumes with their data. */
+/** The resources and persistent volumes that an agent holds for an instance from its first launch on. */
 export interface Reservation {
-  /** The framework in whose name it was made, which its labels tell. */
+  /** The framework that made the reservation, as recorded in its labels. */
   readonly frameworkId: string;
   readonly volumes: readonly KeptVolume[];
-  /** Its agent has spoken of a task that has it. Before that the ACCEPT that makes it may have come to nothing. */
+  /** Whether the agent has reported a task that uses the reservation. Until then, the ACCEPT that creates it may have failed. */
   readonly isConfirmed: boolean;
 }
 
@@ -38,16 +38,19 @@ export function volumeOf({ disk, scalar }: Resource): KeptVolume | undefined {
   return containerPath === undefined || uuid === undefined ? undefined : { containerPath, uuid, sizeMiB: scalar?.value };
 }
 
-/** "/db/pg", "data" -> "db_pg#data#<uuid>": the name of the volume's directory on the agent. */
+/** Returns the name of the volume's directory on the agent: "/db/pg", "data" -> "db_pg#data#<uuid>". */
 export function persistenceIdOf(appId: string, { containerPath, uuid }: KeptVolume): string {
   return `${underscoredId(appId)}#${containerPath}#${uuid}`;
 }
 
-/** The keys of the original's. The second one's value is an instance's id; until 1.7 it was that of its first task. */
+/**
+ * The same label keys as in Apache Marathon. The value of `marathon_task_id` is the instance ID. Until Marathon 1.7 it was the ID
+ * of the instance's first task.
+ */
 const frameworkLabel = "marathon_framework_id";
 const instanceLabel = "marathon_task_id";
 
-/** Lets a volume go back to the same instance number when the store has lost its instance. */
+/** Lets a volume keep its instance number if the store has lost its instance. */
 const numberLabel = "mesolite_instance_number";
 
 export function reservationLabels({ frameworkId, instanceId, number }: Holder): Labels {
@@ -60,7 +63,7 @@ export function reservationLabels({ frameworkId, instanceId, number }: Holder): 
   };
 }
 
-/** The Marathon and the instance that a resource is reserved for. */
+/** The framework and the instance that a resource is reserved for. */
 export interface Holder {
   readonly frameworkId: string;
   readonly instanceId: string;

@@ -3,21 +3,21 @@ import type { MarathonConfig } from "../config.ts";
 import type { App } from "../runspec/app/app.ts";
 import { namedSecrets } from "../runspec/secret-uses.ts";
 
-/** A secret as Marathon has it: whoever reads its store, or the whole of its state, does not learn the value. */
+/** An encrypted secret. Neither the store nor the core's state reveals its value. */
 export interface StoredSecret {
   readonly name: string;
-  /** Base64 of what the shell has made of the value. */
+  /** The ciphertext in Base64. The server process encrypts the value outside the core. */
   readonly sealed: string;
-  /** Names the key that opens it. */
+  /** Identifies the key that decrypts the value. */
   readonly keyId: string;
-  /** A timestamp of Marathon's. */
+  /** A Marathon timestamp. */
   readonly changedAt: string;
 }
 
-/** Closes and opens values. Only the shell can: the core has no key. */
+/** Encrypts secret values. The server process implements this, because the core has no key. */
 export interface SecretSeal {
   readonly keyId: string;
-  /** @param name belongs to it: under another one it is not opened */
+  /** @param name is bound to the ciphertext, which cannot be decrypted under another name */
   readonly close: (value: Uint8Array, name: string) => Uint8Array;
 }
 
@@ -32,7 +32,7 @@ export function canOpen({ config }: Pick<Known, "config">, { keyId }: StoredSecr
   return keyId === config.secretKeyId;
 }
 
-/** What keeps an app from being launched because its tasks would be without it. */
+/** Returns the secrets that block an app's launch because they are missing or cannot be decrypted. */
 export function lackingSecrets(state: Known, app: App): LackingSecrets | undefined {
   const names = namedSecrets(app);
   if (names.length === 0) return undefined;

@@ -5,12 +5,12 @@ export function instanceIdOf(appId: string, uuid: string): string {
   return `${underscoredId(appId)}.instance-${uuid}`;
 }
 
-/** The app's task in an instance; incarnation counts launches from 1. */
+/** Returns the task ID of an app instance. The incarnation counts launches, starting at 1. */
 export function taskIdOf(instanceId: string, incarnation: number): string {
   return `${instanceId}._app.${incarnation}`;
 }
 
-/** The executor of a pod's instance, which ends with the tasks of its containers. */
+/** Returns the executor ID of a pod instance. The executor exits together with the containers' tasks. */
 export function executorIdOf(instanceId: string, incarnation: number): string {
   return `${instanceId}.${incarnation}`;
 }
@@ -20,10 +20,13 @@ export function containerTaskIdOf(instanceId: string, container: string, incarna
 }
 
 const pattern = /^(.+\.(?:instance-|marathon-)[^.]+)(?:\.[^.]+(?:\.\d+)?)?$/;
-/** As Marathon made them for apps until 1.7, "a_b.<uuid>", and "a_b.<uuid>.3" where data is: their instance is "a_b.marathon-<uuid>". */
+/**
+ * Task IDs of Marathon 1.7 and older: "a_b.<uuid>", or "a_b.<uuid>.3" with persistent volumes. The instance ID is
+ * "a_b.marathon-<uuid>".
+ */
 const oldPattern = /^(.+)[._]([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})(?:\.\d+)?$/;
 
-/** The instance that a task id belongs to; `undefined` when Marathon cannot have made this id. */
+/** Returns the instance ID for a task ID, or undefined if it is not a Marathon task ID. */
 export function instanceIdOfTask(taskId: string): string | undefined {
   const instanceId = pattern.exec(taskId)?.[1];
   if (instanceId !== undefined) return instanceId;
@@ -36,7 +39,7 @@ export function incarnationOf(taskId: string): number {
   return Number(/\.(\d{1,9})$/.exec(taskId)?.[1] ?? 0);
 }
 
-/** The app id that an instance id or task id begins with ("a_b.instance-..." -> "/a/b"). */
+/** Extracts the app ID from an instance ID or a task ID: "a_b.instance-..." -> "/a/b". */
 export function appIdOfTask(taskId: string): string {
   const instanceId = instanceIdOfTask(taskId) ?? taskId;
   return `/${instanceId.slice(0, instanceId.lastIndexOf(".")).split("_").join("/")}`;
@@ -44,7 +47,10 @@ export function appIdOfTask(taskId: string): string {
 
 const ofContainer = /^(.+)\.(instance-|marathon-)([^.]+)\.(?!_app)[^.]+(?:\.(\d+))?$/;
 
-/** Where an agent has the files of a task, below its framework's: those of a pod's containers are in the sandbox of their executor. */
+/**
+ * Returns the sandbox path of a task, relative to the framework's directory on the agent. The sandboxes of pod containers are
+ * inside their executor's sandbox.
+ */
 export function sandboxOfTask(taskId: string): string {
   const [, pod, prefix, uuid, incarnation] = ofContainer.exec(taskId) ?? [];
   if (pod === undefined) return `executors/${taskId}/runs/latest`;
@@ -54,7 +60,7 @@ export function sandboxOfTask(taskId: string): string {
   return `executors/${executorId}/runs/latest/tasks/${taskId}`;
 }
 
-/** The instance of a pod executor that the original Marathon launched: "instance-a_b.<uuid>" -> "a_b.instance-<uuid>". */
+/** Returns the instance ID for a pod executor that Apache Marathon launched: "instance-a_b.<uuid>" -> "a_b.instance-<uuid>". */
 export function instanceIdOfImportedExecutor(executorId: string): string {
   return executorId.replace(/^(instance-|marathon-)(.+)\.([^.]+)$/, "$2.$1$3");
 }

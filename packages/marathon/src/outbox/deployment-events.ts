@@ -1,10 +1,13 @@
 import { affectedApps, type Deployment, type DeploymentPlan, type DeploymentStep, stepJson } from "../model/deployment.ts";
 import type { Turn } from "../turn.ts";
 
-/** Of a plan of 10,000 apps a megabyte, which takes some milliseconds, and stands in two events of every step. */
+/**
+ * Caches JSON text. A plan with 10,000 apps is a megabyte, takes several milliseconds to serialize, and appears in two events per
+ * step.
+ */
 const texts = new WeakMap<DeploymentPlan | DeploymentStep, string>();
 
-/** A plan as events show it: JSON text. */
+/** Returns the JSON text of a plan as it appears in events. */
 export function planText(plan: DeploymentPlan): string {
   const steps = plan.steps.map((step) => remembered(step, () => JSON.stringify(stepJson(step))));
   const { id, version } = plan;

@@ -7,7 +7,7 @@ import { isRunSpecId } from "../runspec/job/run-spec.ts";
 import type { Turn } from "../turn.ts";
 import { publishRunUpdated } from "./job-events.ts";
 
-/** Clients look for the app that an event of Marathon names. Jobs have events of their own. */
+/** Skips job runs, which have their own events, because clients look up the app that a Marathon event names. */
 function publish<T extends MarathonEventType>(turn: Turn, appId: string, eventType: T, fields: EventFields<T>): void {
   if (!isRunSpecId(appId)) turn.publishSmall(eventType, fields, appId);
 }
@@ -46,7 +46,7 @@ export function publishStatusUpdate(turn: Turn, instance: Instance, status: Task
     ports: instance.task?.hostPorts ?? [],
     version: instance.runSpecVersion,
   };
-  // An executor may have much to say.
+  // An executor's message can be large.
   if (fields.message === "") turn.publishSmall("status_update_event", fields, instance.appId);
   else turn.publish("status_update_event", fields);
 }

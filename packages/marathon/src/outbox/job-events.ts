@@ -14,7 +14,7 @@ export function publishRun(turn: Turn, eventType: "job_run_started" | "job_run_f
   turn.publish(eventType, { jobId: job.id, runId: id, dueAt, reason: ends, message: tasks.at(-1)?.message });
 }
 
-/** The task of a run is in another state. */
+/** Publishes a state change of a job run's task. */
 export function publishRunUpdated(turn: Turn, { appId, condition, agent }: Instance): void {
   const run = turn.state.jobs.runs.get(appId)?.run;
   if (run) turn.publish("job_run_updated", { jobId: run.job.id, runId: run.id, condition, host: agent?.host });

@@ -1,7 +1,9 @@
 import type { PendingProbe } from "../state/health-state.ts";
 import type { Turn } from "../turn.ts";
 
-/** Sends a probe now, or when fewer than the limit are under way. A probe of the same id that is not answered yet stands for this one. */
+/**
+ * Sends a probe, or queues it if the concurrency limit is reached. Does nothing if a probe with the same ID is already pending.
+ */
 export function requestProbe(turn: Turn, probe: PendingProbe): void {
   const { inFlight, waiting } = turn.state.health;
   const id = probe.effect.probeId;
@@ -15,7 +17,10 @@ function send(turn: Turn, probe: PendingProbe): void {
   turn.effects.push({ kind: "probe", ...probe.effect });
 }
 
-/** @returns what the answered probe was for; `undefined` when nobody is interested any more */
+/**
+ * Completes a probe and sends the next queued one.
+ * @returns the completed probe, or undefined if it is no longer tracked
+ */
 export function probeAnswered(turn: Turn, probeId: string): PendingProbe | undefined {
   const { inFlight, waiting } = turn.state.health;
   const answered = inFlight.get(probeId);

@@ -9,7 +9,10 @@ import { definitionOf } from "../state/spec-of.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { requestProbe } from "./probe-queue.ts";
 
-/** Where a deployment waits for a running instance it is asked until it has been ready once, or the deployment has ended. */
+/**
+ * Starts the readiness checks of a running instance if a deployment includes its app. They repeat until they pass once or the
+ * deployment ends.
+ */
 export function awaitReadiness(turn: Turn, instance: Instance, app = definitionOf(turn.state, instance)): void {
   const { readiness } = turn.state.health;
   if (!app?.readinessChecks.length || !turn.state.deployments.hasApp(instance.appId)) return;
@@ -19,7 +22,10 @@ export function awaitReadiness(turn: Turn, instance: Instance, app = definitionO
   });
 }
 
-/** What was asked for a deployment that has ended says nothing to the next one, nor to load balancers, which drop what is "not ready". */
+/**
+ * Discards readiness results when their deployment ends. They must not affect the next deployment, or load balancers, which
+ * remove instances that are not ready.
+ */
 export function forgetReadiness({ state }: Turn, isOver: (appId: string) => boolean): void {
   const { readiness } = state.health;
   for (const instanceId of readiness.keys()) {
@@ -78,7 +84,10 @@ export function isReady(state: MarathonState, app: App, instance: Instance): boo
   return app.readinessChecks.every((_, index) => results?.get(index)?.ready === true);
 }
 
-/** Asked for the running deployment, and not ready by its own definition. Those of former deployments are not asked, and do not hold this one. */
+/**
+ * Whether a deployment in progress is waiting for the instance to pass its readiness checks. Instances from earlier deployments
+ * are not checked and do not block it.
+ */
 export function isAwaited(state: MarathonState, instance: Instance): boolean {
   if (!state.health.readiness.has(instance.id)) return false;
   const app = definitionOf(state, instance);

@@ -3,7 +3,7 @@ import { isMesosLevel } from "../runspec/app/validate-checks.ts";
 import { definitionOf } from "../state/spec-of.ts";
 import { setTimer, type Turn } from "../turn.ts";
 
-/** An instance runs: its Marathon-level checks begin. */
+/** Starts the Marathon-level health checks of a running instance. */
 export function watchHealth(turn: Turn, instance: Instance): void {
   const app = definitionOf(turn.state, instance);
   if (!app) return;
@@ -13,7 +13,7 @@ export function watchHealth(turn: Turn, instance: Instance): void {
   });
 }
 
-/** An instance no longer runs: nothing of its health is kept. A probe under way is answered into the void. */
+/** Discards the health state of an instance that is no longer running. The result of an in-flight probe is ignored. */
 export function forgetHealth(turn: Turn, instanceId: string): void {
   const { health } = turn.state;
   health.watchedSinceMs.delete(instanceId);

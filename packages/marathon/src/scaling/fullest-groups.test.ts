@@ -4,7 +4,7 @@ import { constraintValueOfInstance } from "../matching/constraint-value.ts";
 import type { Instance } from "../model/instance.ts";
 import { takeFromFullest } from "./fullest-groups.ts";
 
-/** The definition, as simple and as slow as can be. */
+/** A simple and slow reference implementation. */
 function oneByOne(ordered: readonly Instance[], fields: readonly string[], count: number): readonly Instance[] {
   const rest = [...ordered];
   const taken: Instance[] = [];
@@ -42,7 +42,7 @@ function instance(id: string, host: number, rack: number | undefined): Instance 
 
 const place = fc.tuple(fc.nat(6), fc.option(fc.nat(3), { nil: undefined }));
 
-it("takes what the plain definition takes, in its order", () => {
+it("selects the same instances in the same order as the reference implementation", () => {
   const fields = fc.subarray(["hostname", "rack", "@zone", "hostname"], { minLength: 0 });
   fc.assert(
     fc.property(fc.array(place, { maxLength: 25 }), fields, fc.nat(26), (places, given, count) => {
@@ -53,7 +53,7 @@ it("takes what the plain definition takes, in its order", () => {
   );
 });
 
-it("takes the same at once and in parts", () => {
+it("selects the same instances in one call as in two", () => {
   fc.assert(
     fc.property(fc.array(place, { maxLength: 25 }), fc.nat(12), fc.nat(12), (places, first, second) => {
       const ordered = places.map(([host, rack], i) => instance(`i${i}`, host, rack));

@@ -2,8 +2,8 @@ import { constraintValueOfInstance } from "../matching/constraint-value.ts";
 import type { Instance } from "../model/instance.ts";
 
 /**
- * Takes `count` instances one after the other, each time the first in order that stands in a fullest group of every field; the very first
- * when there is none. What remains is spread as evenly as can be.
+ * Selects `count` instances so that the rest are spread as evenly as possible. Each pick is the first instance in `ordered` that
+ * is in a largest group for every field, or the first instance if there is none.
  */
 export function takeFromFullest(ordered: readonly Instance[], fields: readonly string[], count: number): readonly Instance[] {
   const [field] = fields;
@@ -13,8 +13,8 @@ export function takeFromFullest(ordered: readonly Instance[], fields: readonly s
 }
 
 /**
- * Of one field no search is needed: a group of k loses its first member when k is the size of the fullest, its second at k - 1, and so
- * on; of those that go at the same size the first in order goes first.
+ * A single field needs no search. A group of size k loses its first member at level k, its second at level k - 1, and so on.
+ * Instances are sorted by descending level, and ties keep their order.
  */
 function byLevel(ordered: readonly Instance[], field: string): readonly Instance[] {
   const values = ordered.map((instance) => valueOf(instance, field));
@@ -29,7 +29,10 @@ function byLevel(ordered: readonly Instance[], field: string): readonly Instance
   return order.flatMap((i) => ordered[i] ?? []);
 }
 
-/** The groups of several fields shrink together: each time the instances are looked at in order until one fits, mostly among the first few. */
+/**
+ * With several fields, each pick changes the groups of all fields. Each pick scans the instances in order, and usually finds a
+ * match among the first few.
+ */
 function takeOneByOne(ordered: readonly Instance[], fields: readonly string[], count: number): readonly Instance[] {
   const groupings = fields.map((field) => new Grouping(ordered.map((instance) => valueOf(instance, field))));
   const chain = new Chain(ordered.length);
@@ -42,11 +45,11 @@ function takeOneByOne(ordered: readonly Instance[], fields: readonly string[], c
   return taken;
 }
 
-/** How many instances have each value of one field. */
+/** Counts the instances for each value of one field. */
 class Grouping {
   readonly #values: readonly string[];
   readonly #sizes = new Map<string, number>();
-  /** How many groups there are of each size. */
+  /** The number of groups of each size. */
   readonly #groups: number[] = [];
   #most = 0;
 
@@ -76,9 +79,9 @@ class Grouping {
   }
 }
 
-/** The numbers from 0 on that have not been taken, in order. */
+/** A linked list of the indices that have not been taken yet, in ascending order. */
 class Chain {
-  /** Of each number, and of -1, the next one that is left. Shifted by one. */
+  /** `#next[i + 1]` is the next remaining index after `i`. The head is at `i` = -1. */
   readonly #next: number[];
   readonly #length: number;
 
@@ -91,7 +94,7 @@ class Chain {
     return this.#after(-1) >= this.#length;
   }
 
-  /** Takes the first one that fits; the first of all when none does. */
+  /** Removes and returns the first index that fits, or the first index if none does. */
   take(fits: (index: number) => boolean): number {
     let before = -1;
     for (let i = this.#after(before); i < this.#length && !fits(i); i = this.#after(before)) before = i;

@@ -33,7 +33,7 @@ function instance(id: string, condition: Condition, startedAtMs: number, rack = 
 const isDying = (): boolean => false;
 const ids = (instances: readonly Instance[]): string[] => instances.map(({ id }) => id);
 
-it("takes what is cheapest to lose first, and of equals the youngest or the oldest", () => {
+it("orders by the cost of losing an instance, then by youngest or oldest", () => {
   const all = [
     instance("old", "Running", 1),
     instance("young", "Running", 9),
@@ -50,7 +50,7 @@ it("takes what is cheapest to lose first, and of equals the youngest or the olde
   expect(ids(selectForKill(app({ killSelection: "OLDEST_FIRST" }), all, 8, isDying)).at(-1)).toBe("old");
 });
 
-it("takes before all others what is being killed already", () => {
+it("selects instances that are already being killed first", () => {
   const all = [
     instance("old", "Running", 1),
     instance("young", "Running", 9),
@@ -70,12 +70,12 @@ it("takes before all others what is being killed already", () => {
   ]);
 });
 
-it("takes first whom a person has named", () => {
+it("selects the instances that the client named first", () => {
   const all = [instance("a", "Running", 1), instance("b", "Running", 2)];
   expect(ids(selectForKill(app(), all, 1, isDying, new Set(["a"])))).toEqual(["a"]);
 });
 
-it("takes from the fullest group of a GROUP_BY, even when others are younger", () => {
+it("selects from the largest GROUP_BY group, even if other instances are younger", () => {
   const all = [instance("a", "Running", 1, "r1"), instance("b", "Running", 2, "r1"), instance("c", "Running", 9, "r2")];
   expect(ids(selectForKill(app({ constraints: [["rack", "GROUP_BY"]] }), all, 1, isDying))).toEqual(["b"]);
 });

@@ -13,8 +13,8 @@ const weights: Readonly<Record<string, number>> = {
 };
 
 /**
- * Cheapest to lose first: what is being killed, what has no task (any more), then lost, staging, starting, running; within that by the
- * app's killSelection.
+ * Sorts instances by the cost of losing them: already being killed, without a live task, unreachable, staging, starting, running.
+ * Ties are broken by the app's `killSelection`.
  */
 export function inKillOrder(
   app: Pick<App, "killSelection">,
@@ -25,7 +25,7 @@ export function inKillOrder(
   const keyed = instances.map((instance) => ({
     instance,
     weight: isDying(instance) ? -1 : weightOf(instance),
-    age: instance.number === undefined ? direction * age(instance) : -instance.number, // The highest first.
+    age: instance.number === undefined ? direction * age(instance) : -instance.number, // The highest instance number comes first.
   }));
   keyed.sort((a, b) => a.weight - b.weight || a.age - b.age || (a.instance.id < b.instance.id ? -1 : 1));
   return keyed.map(({ instance }) => instance);
@@ -40,10 +40,11 @@ function age(instance: Instance): number {
 }
 
 /**
- * Chooses which instances of an app to give up so that what remains is as evenly spread as its GROUP_BY constraints ask, or else the first
- * field of its `spread`. One choice of many is the same as several of fewer, one after the other: a long one may be cut.
- * @param isDying chosen before all others: what is killed already costs nothing
- * @param preferred ids that are chosen first, whatever else holds
+ * Selects the instances to kill so that the rest are evenly spread over the app's GROUP_BY fields, or else over the first field
+ * of its `spread`. Selecting in several batches gives the same result as selecting once, so a large selection can be split across
+ * steps.
+ * @param isDying identifies instances that are already being killed, which are selected before the others
+ * @param preferred the IDs of instances to select first in any case
  */
 export function selectForKill(
   app: App,

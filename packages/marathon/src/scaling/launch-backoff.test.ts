@@ -9,7 +9,7 @@ it("starts with backoffSeconds, grows by the factor, and never exceeds the maxim
   expect(nextDelayMs(app, 299_000)).toBe(300_000);
 });
 
-it("never shrinks and never passes the maximum, whatever the settings", () => {
+it("never decreases and never exceeds the maximum, for any settings", () => {
   const settings = fc.record({
     backoffSeconds: fc.integer({ min: 0, max: 1000 }),
     backoffFactor: fc.double({ min: 1, max: 10, noNaN: true }),

@@ -4,8 +4,9 @@ import type { Backoff, QueueEntry } from "../state/queue-entry.ts";
 import type { Turn } from "../turn.ts";
 
 /**
- * The delay after one more failure: backoffSeconds at first, then each time backoffFactor as long, at most maxLaunchDelaySeconds.
- * @param before `undefined` for the first failure of this configuration
+ * Returns the delay after another failure. It starts at `backoffSeconds` and grows by `backoffFactor` up to
+ * `maxLaunchDelaySeconds`.
+ * @param before the previous delay, or undefined for the first failure of this configuration
  */
 export function nextDelayMs(
   app: Pick<App, "backoffSeconds" | "backoffFactor" | "maxLaunchDelaySeconds">,
@@ -15,7 +16,7 @@ export function nextDelayMs(
   return Math.min(delayMs, app.maxLaunchDelaySeconds * 1000);
 }
 
-/** A delay is forgotten once it has lain maxLaunchDelay in the past, or the app's configuration is another. */
+/** Returns the backoff of the app's configuration. A backoff expires `maxLaunchDelaySeconds` after its delay has elapsed. */
 export function validBackoff(entry: QueueEntry, app: App, nowMs: number): Backoff | undefined {
   const configVersion = app.versionInfo.lastConfigChangeAt;
   const backoff = entry.backoff?.configVersion === configVersion ? entry.backoff : entry.stableBackoff;
@@ -23,13 +24,13 @@ export function validBackoff(entry: QueueEntry, app: App, nowMs: number): Backof
   return nowMs > backoff.untilMs + app.maxLaunchDelaySeconds * 1000 ? undefined : backoff;
 }
 
-/** Milliseconds until the app may launch; 0 = now. */
+/** Returns the milliseconds until the app may launch, or 0 if it may launch now. */
 export function delayLeftMs(entry: QueueEntry | undefined, app: App, nowMs: number): number {
   const backoff = entry && validBackoff(entry, app, nowMs);
   return Math.max(0, (backoff?.untilMs ?? nowMs) - nowMs);
 }
 
-/** The app's entry in the launch queue, made when missing. */
+/** Returns the app's launch queue entry, creating it if necessary. */
 export function queueEntry(turn: Turn, appId: string): QueueEntry {
   const known = turn.state.queue.get(appId);
   if (known) return known;

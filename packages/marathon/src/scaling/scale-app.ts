@@ -14,7 +14,7 @@ import type { Moment, Turn } from "../turn.ts";
 import { instanceOfRetained, reusableVolumes } from "../volumes/reuse-retained.ts";
 import { selectForKill } from "./kill-selection.ts";
 
-/** Brings the number of an app's wanted instances to `wanted`: schedules what lacks, gives up the surplus. */
+/** Scales an app to `wanted` instances by scheduling the missing ones or retiring the surplus. */
 export function scaleTo(turn: Turn, app: App, wanted: number, preferred?: ReadonlySet<string>): void {
   awaitLostData(turn, app, wanted);
   const { instances } = turn.state;
@@ -24,8 +24,8 @@ export function scaleTo(turn: Turn, app: App, wanted: number, preferred?: Readon
 }
 
 /**
- * Instances that had to end when their agent was lost are wanted again, and waited for, where the app lacks them and has no data as fresh as
- * theirs: new ones elsewhere would be without it.
+ * Resumes stopped instances on unreachable agents if the app needs more instances and they have the most recent data. The app
+ * then waits for them, because new instances on other agents would not have that data.
  */
 export function awaitLostData(turn: Turn, app: App, wanted = app.instances): void {
   if (!isResident(app)) return;
@@ -41,13 +41,18 @@ export function awaitLostData(turn: Turn, app: App, wanted = app.instances): voi
   }
 }
 
-/** What was wanted last has the newest data. Of what was stopped together, that which can be reached comes first. */
+/**
+ * The most recently stopped instance has the newest data. Among instances that were stopped together, reachable ones come first.
+ */
 function freshestFirst(a: Instance, b: Instance): number {
   const stoppedAtMs = (instance: Instance): number => instance.stoppedAtMs ?? instance.sinceMs;
   return stoppedAtMs(b) - stoppedAtMs(a) || Number(isUnreachable(a)) - Number(isUnreachable(b));
 }
 
-/** The data that the next instances of an app start on, in that order: suspended instances, and retained volumes in the form of such. */
+/**
+ * Returns the instances whose data the app reuses when it scales up, in order of reuse: suspended instances, and retained volumes
+ * converted to suspended instances.
+ */
 export function dormantOf({ state, nowMs }: Moment, app: App): readonly Instance[] {
   if (!isResident(app)) return [];
   const retained = reusableVolumes(state, app).map((kept) => instanceOfRetained(app, kept, nowMs));
@@ -57,7 +62,10 @@ export function dormantOf({ state, nowMs }: Moment, app: App): readonly Instance
   );
 }
 
-/** Instances that are still stopping and whose data will be reused, also those of an app that was removed and created again. */
+/**
+ * Counts the instances that are still stopping and whose data will be reused, including those of an app that was removed and
+ * recreated.
+ */
 function returningOf({ state: { instances, volumes } }: Turn, app: App): number {
   const isReturning = (one: Instance): boolean =>
     isLeaving(one) && volumesExcept(one.reservation?.volumes ?? [], volumes.deletions.get(one.id)?.volumes).length > 0;
@@ -73,11 +81,11 @@ function giveUpSurplus(
 ): void {
   if (turn.killBudget === 0) return void turn.state.unsettledApps.add(app.id);
   const isDying = (instance: Instance): boolean => isBeingKilled(turn.state.kills, instance);
-  const most = Math.min(surplus, turn.killBudget + 1); // One more than it may shows that there are more.
+  const most = Math.min(surplus, turn.killBudget + 1); // Select one more than the budget allows, so that the app is marked for another step.
   giveUp(turn, app.id, selectForKill(app, present, most, isDying, preferred));
 }
 
-/** Gives up all instances of an app that is no more. Those whose kill is under way cost nothing, however many they are. */
+/** Decommissions all instances of a removed app. Instances that are already being killed do not use the kill budget. */
 export function giveUpAll(turn: Turn, appId: string): void {
   const { instances, kills } = turn.state;
   const isUnderWay = (instance: Instance): boolean =>
@@ -86,7 +94,7 @@ export function giveUpAll(turn: Turn, appId: string): void {
   giveUp(turn, appId, others, decommission);
 }
 
-/** Gives up instances of an app; of very many, as many as this step may give up. The rest stays for now, as it is. */
+/** Retires instances up to the kill budget of this step. If any remain, the app is processed again in a later step. */
 export function giveUp(turn: Turn, appId: string, instances: readonly Instance[], how = retire): void {
   const now = instances.slice(0, turn.killBudget);
   turn.killBudget -= now.length;
@@ -94,12 +102,9 @@ export function giveUp(turn: Turn, appId: string, instances: readonly Instance[]
   if (now.length < instances.length) turn.state.unsettledApps.add(appId);
 }
 
-/**
- * Makes instances that wait for an offer; of very many, as many as this step may make. First those come back whose data is there
- * already.
- */
+/** Schedules instances up to the budget of this step. Instances with existing data are resumed before new ones are created. */
 export function scheduleInstances(turn: Turn, app: App, count: number): void {
-  if (count <= 0 || app.onEveryAgent) return; // There each offer brings its own.
+  if (count <= 0 || app.onEveryAgent) return; // With `onEveryAgent`, offers create the instances.
   const now = Math.min(count, turn.scheduleBudget);
   turn.scheduleBudget -= now;
   const dormant = dormantOf(turn, app).slice(0, now);
@@ -112,7 +117,7 @@ export function scheduleInstances(turn: Turn, app: App, count: number): void {
   if (now < count) turn.state.unsettledApps.add(app.id);
 }
 
-/** The last task of the instance has ended, so the goal Running makes it wait for an offer. */
+/** The instance's last task has terminated, so setting the goal to Running makes it wait for an offer. */
 function resume(turn: Turn, app: App, instance: Instance): void {
   const { version: runSpecVersion, versionInfo, unreachableStrategy } = app;
   const isRetained = !turn.state.instances.get(instance.id);
@@ -129,7 +134,9 @@ function numberFor(siblings: readonly Instance[], previous: number | undefined):
     : freeNumbers(siblings).next().value;
 }
 
-/** With all its members: V8 copies an object quickly, and takes ten times as long to add something to the copy. */
+/**
+ * Sets every property, even if undefined. V8 copies an object quickly, but takes ten times as long if the copy adds a property.
+ */
 export function newInstance(turn: Turn, app: App): Instance {
   return {
     id: instanceIdOf(app.id, turn.state.random.uuid()),

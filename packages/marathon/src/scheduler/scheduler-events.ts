@@ -17,7 +17,7 @@ import { log, type Turn } from "../turn.ts";
 import { pollReservations } from "../volumes/poll-reservations.ts";
 import { onFrameworkMessage, onStatusUpdate } from "./status-update.ts";
 
-/** One event of the master's stream. Kinds that Marathon does not use are ignored. */
+/** Handles an event from the master's scheduler stream. Event types that Marathon does not use are ignored. */
 export function onSchedulerEvent(turn: Turn, event: scheduler.Event): void {
   switch (event.type) {
     case "SUBSCRIBED":
@@ -46,7 +46,7 @@ export function onSchedulerEvent(turn: Turn, event: scheduler.Event): void {
   }
 }
 
-/** The master tells of an agent's loss, and of the end of an executor there: that is no concern of ours. */
+/** FAILURE reports either a lost agent or a terminated executor. Only lost agents matter here. */
 function onFailure(turn: Turn, failure: scheduler.Event_Failure | undefined): void {
   if (!failure?.agent_id || failure.executor_id) return;
   for (const appId of forgetAgent(turn.state, failure.agent_id.value)) turn.touchedApps.add(appId);
@@ -70,7 +70,8 @@ function onSubscribed(turn: Turn, subscribed: scheduler.Event_Subscribed): void 
   if (!state.hasRegistered) {
     for (const deployment of state.deployments.values()) publishStep(turn, "deployment_info", deployment);
   }
-  // A client connects again without waiting for the disk, and so perhaps with the roles of before: the master is told the present ones.
+  // The client reconnects without waiting for the store, so it may have subscribed with stale roles. Clearing them forces an
+  // UPDATE_FRAMEWORK.
   else state.subscribedRoles = [];
   state.hasRegistered = true;
   resumeKills(turn);
@@ -80,7 +81,7 @@ function onSubscribed(turn: Turn, subscribed: scheduler.Event_Subscribed): void 
   pollReservations(turn);
 }
 
-/** Opens the stream (again): the first call of a life and after each loss. */
+/** Opens the scheduler stream, at startup and after each disconnect. */
 export function subscribe(turn: Turn): void {
   const { state } = turn;
   const roles = wantedRoles(state);
@@ -92,7 +93,7 @@ export function subscribe(turn: Turn): void {
   });
 }
 
-/** Offers end with the connection. */
+/** Offers become invalid when the connection is lost. */
 export function onDisconnected(turn: Turn): void {
   const { state } = turn;
   if (state.isSubscribed) turn.publish("scheduler_disconnected_event", {});
@@ -102,8 +103,8 @@ export function onDisconnected(turn: Turn): void {
 }
 
 /**
- * Errors of the master end the framework. One that was removed has lost its tasks with its id: the next start is a new framework that
- * launches everything again, instances with data where that is.
+ * An error from the master is fatal. A removed framework has lost its ID and its tasks, so the next start registers a new
+ * framework and relaunches everything. Instances with persistent volumes return to their agents.
  */
 function onError(turn: Turn, message: string): void {
   const isRemoved = /removed|completed/i.test(message);
@@ -127,12 +128,12 @@ function declineInverse(turn: Turn, offers: readonly { readonly id: { readonly v
 }
 
 /**
- * The tasks of a refused ACCEPT never existed: their instances are launched again. Those of one that may have arrived may be running:
- * the master is asked, here or when there is a connection again; an answer that never comes is what --task_launch_confirm_timeout is for.
+ * If the master rejected an ACCEPT, its tasks never existed and the instances are relaunched. If the call may have arrived, the
+ * tasks are reconciled now or after the reconnect. --task_launch_confirm_timeout covers the case that the master never responds.
  */
 export function onCallFailed(turn: Turn, { call, outcome, message }: SchedulerCallFailedEvent): void {
   const isRefused = outcome === "refused";
-  // An agent repeats what nobody has acknowledged, and thousands of them may have gone together.
+  // Not logged: agents retry unacknowledged updates, and thousands of acknowledgements may fail together.
   if (call.type === "ACKNOWLEDGE" && !isRefused) return;
   log(turn, "warn", `${call.type ?? "call"} ${isRefused ? "was rejected by" : "may not have reached"} the master: ${message}`);
   const unconfirmed = unconfirmedOf(turn, call);
@@ -143,18 +144,18 @@ export function onCallFailed(turn: Turn, { call, outcome, message }: SchedulerCa
   for (const instance of unconfirmed) {
     if (instance.goal !== "Running") expungeInstance(turn, instance);
     else {
-      // What the call was to reserve for it is not there either.
+      // The reservations that the call would have made do not exist either.
       const reservation = instance.reservation?.isConfirmed ? instance.reservation : undefined;
       putInstance(turn, { ...instance, condition: "Dropped", sinceMs: turn.nowMs, reservation });
     }
   }
 }
 
-/** The instances that a call was to launch and of whose tasks nothing was heard. */
+/** Returns the instances that a call launches and that have had no status update yet. */
 function unconfirmedOf(turn: Turn, call: scheduler.Call): readonly Instance[] {
   const launched = (call.accept?.operations ?? []).flatMap(({ launch, launch_group }) => [
     ...(launch?.task_infos ?? []),
-    ...(launch_group?.task_group.tasks?.slice(0, 1) ?? []), // All or none of them.
+    ...(launch_group?.task_group.tasks?.slice(0, 1) ?? []), // A task group launches atomically, so one task is enough.
   ]);
   return launched.flatMap(({ task_id: { value: id } }) => {
     const instance = turn.state.instances.get(instanceIdOfTask(id) ?? "");

@@ -20,7 +20,10 @@ import { log, type Turn } from "../turn.ts";
 import { recordCrash } from "../versions/version-health.ts";
 import { hasLostItsPlace, isAgentGone, withReservation } from "../volumes/confirm.ts";
 
-/** A status update from Mesos. What it changes is stored before it is acknowledged: the driver performs effects after persisting. */
+/**
+ * Handles a status update. Its changes are stored before it is acknowledged, because the driver performs effects after
+ * persisting.
+ */
 export function onStatusUpdate(turn: Turn, status: TaskStatus): void {
   countUpdate(turn, status);
   const taskId = status.task_id.value;
@@ -41,22 +44,24 @@ function countUpdate({ state: { counters } }: Turn, { state }: TaskStatus): void
 }
 
 function acknowledge(turn: Turn, status: TaskStatus): void {
-  if (!status.uuid?.length || !status.agent_id) return; // Answers of the master to reconciliation carry no uuid.
+  if (!status.uuid?.length || !status.agent_id) return; // Reconciliation responses from the master have no UUID.
   turn.call({ type: "ACKNOWLEDGE", acknowledge: { agent_id: status.agent_id, task_id: status.task_id, uuid: status.uuid } });
 }
 
-/** After a restore, an instance may have had later tasks than the store knows. Its next task must not get the id of one of them. */
+/**
+ * After a restore, an instance may have had later tasks than the store knows of. Its next task must not reuse one of their IDs.
+ */
 function skipIncarnation(turn: Turn, instanceId: string, incarnation: number): void {
   const instance = turn.state.instances.get(instanceId);
   if (instance?.task && instance.task.incarnation < incarnation)
     putInstance(turn, { ...instance, task: { ...instance.task, incarnation } });
 }
 
-/** A task that is none of ours (any more) is killed, unless it has ended, is ending, or cannot be reached. */
+/** Kills a task that belongs to no instance, unless it is terminal, already being killed, or unreachable. */
 function updateUnknown(turn: Turn, taskId: string, instanceId: string | undefined, condition: Condition): void {
   if (isTerminal(condition) || condition === "Unreachable") {
     publishUnknownTerminated(turn, instanceId ?? taskId, appIdOfTask(taskId), condition);
-    // Its agent is back, and its volumes are free now.
+    // If the task has terminated, its agent is back and its volumes are free.
     const { retained, deletions } = turn.state.volumes;
     const unowned = deletions.get(instanceId ?? "") ?? retained.get(instanceId ?? "");
     if (unowned && isTerminal(condition)) requestCleanup(turn, unowned);
@@ -71,7 +76,10 @@ function killStray(turn: Turn, taskId: string, condition: Condition): void {
   requestKill(turn, taskId);
 }
 
-/** A task that was given up for good (the master did not know it, say) and runs all the same will be replaced: it must not run beside that. */
+/**
+ * A task that was recorded as terminal, for example because the master did not know it, may turn out to be running. It is killed
+ * so that it does not run next to its replacement.
+ */
 function updateKnown(turn: Turn, instance: Instance, own: Instance, status: TaskStatus): void {
   if (isTerminal(instance.condition) || isTerminal(own.condition))
     return killStray(turn, status.task_id.value, conditionOf(status));
@@ -94,26 +102,26 @@ function withContainer(turn: Turn, instance: Instance, own: Instance, moved: Ins
   return withTask(instance, moved, turn.nowMs);
 }
 
-/** Where the new condition leads: forgotten, relaunched after a delay, or just noted. */
+/** Acts on an instance's new condition: expunges it, delays its relaunch, or only stores it. */
 function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus): void {
   if (isTerminal(next.condition)) {
     if (next.condition === "Failed" || next.condition === "Finished") recordCrash(turn, next);
     // An agent that is marked gone never offers its volumes again, so an app must not wait for them.
     const removed = isAgentGone(status) ? { ...next, reservation: undefined } : next;
     if (next.goal === "Decommissioned") return expungeInstance(turn, publishing(turn, removed));
-    // That its agent is drained says nothing of the app: another one gets its tasks at once, whatever failed before.
+    // Draining an agent is not a failure of the app, so its tasks are relaunched immediately, regardless of earlier failures.
     if (isDrained(status)) resetDelay(turn, next.appId);
-    // Killed is someone's wish, not a failure of the app.
+    // A kill is intentional and does not count as a failure.
     else if (before.condition !== next.condition && next.condition !== "Killed") addDelay(turn, next);
-    // On every agent another one takes its place, with the next offer from there.
+    // With `onEveryAgent`, the agent's next offer creates a new instance.
     if (hasLostItsPlace(next, status) || turn.state.coverage.has(next.appId))
       return expungeInstance(turn, publishing(turn, removed));
   }
   if (next.condition === "Unreachable" && isGivenUp(turn, next)) return expungeInstance(turn, publishing(turn, next));
-  // What belongs on its agent has no other place: nobody waits for it.
+  // An `onEveryAgent` instance cannot be replaced elsewhere, so it becomes inactive immediately unless the app sets a delay.
   const isMissed = next.condition === "Unreachable" && turn.state.coverage.has(next.appId) && !isAwaited(next);
   putInstance(turn, isMissed ? { ...next, condition: "UnreachableInactive" } : next);
-  // It was given up while nobody could reach it, and is back.
+  // The instance was stopped while it was unreachable, and has returned.
   if (next.goal === "Stopped" && hasLiveTask(next) && !isUnreachable(next)) requestKill(turn, next.id);
 }
 
@@ -125,27 +133,30 @@ function isDrained({ state, reason }: TaskStatus): boolean {
   return reason === "REASON_AGENT_DRAINING" && (state === "TASK_KILLED" || state === "TASK_GONE_BY_OPERATOR");
 }
 
-/** Lets the last change of an instance be seen before it disappears. */
+/** Publishes the final state of an instance before it is expunged. */
 function publishing(turn: Turn, instance: Instance): Instance {
   putInstance(turn, instance);
   return instance;
 }
 
-/** Also one that was being killed, as in the original, which finds out when it repeats the kill: nobody can be asked, and a deployment may wait for it. */
+/**
+ * Whether to expunge an unreachable instance. This includes one that was being killed, because the kill cannot be confirmed and a
+ * deployment may be waiting for it. Apache Marathon does the same when it retries the kill.
+ */
 function isGivenUp({ state, nowMs }: Turn, instance: Instance): boolean {
   if (instance.goal === "Decommissioned") return true;
-  if (instance.reservation) return false; // Its data is there.
+  if (instance.reservation) return false; // Keep the instance for its persistent volumes.
   return isBeingKilled(state.kills, instance) || isExpired(instance, nowMs);
 }
 
-/** With expungeAfterSeconds 0, the default, an unreachable instance is given up at once. */
+/** With the default `expungeAfterSeconds` of 0, an unreachable instance expires immediately. */
 function isExpired(instance: Instance, nowMs: number): boolean {
   const strategy = instance.unreachableStrategy;
   if (strategy === "disabled" || instance.task?.unreachableSinceMs === undefined) return false;
   return strategy.expungeAfterSeconds === 0 || instance.task.unreachableSinceMs + strategy.expungeAfterSeconds * 1000 <= nowMs;
 }
 
-/** The instance after the update; the same object when nothing changed. A late update never revives a task. */
+/** Applies a status update, and returns the same object if nothing changed. A terminal task ignores all updates. */
 export function withStatus(instance: Instance, status: TaskStatus, nowMs: number): Instance {
   const task = instance.task;
   if (!task || isTerminal(instance.condition)) return instance;
@@ -170,12 +181,12 @@ export function withStatus(instance: Instance, status: TaskStatus, nowMs: number
   return { ...instance, condition, healthy, sinceMs, task: next };
 }
 
-/** An agent of ours repeats TASK_RUNNING with a limitation when one was met that does not end the task. */
+/** A Mesolite agent resends TASK_RUNNING with REASON_CONTAINER_LIMITATION when a limit throttles the task without killing it. */
 function heldBackBy({ state, reason, message }: TaskStatus): string | undefined {
   return state === "TASK_RUNNING" && reason === "REASON_CONTAINER_LIMITATION" ? message : undefined;
 }
 
-/** An answer to reconciliation may be older than what an update has told since. */
+/** A reconciliation response may be older than a status update that has already arrived. */
 function isStale(present: Condition, reported: Condition): boolean {
   const hasStarted = present === "Running" || present === "Killing";
   return hasStarted && (reported === "Staging" || reported === "Starting");
@@ -199,8 +210,8 @@ function ipAddresses(status: TaskStatus): Task["ipAddresses"] | undefined {
 const failures: ReadonlySet<Condition> = new Set<Condition>(["Failed", "Error", "Dropped", "Gone", "Unknown", "Unreachable"]);
 
 /**
- * To be killed is somebody's wish, unless the executor did it because the task's health checks failed: then its last status says so. But what the
- * command before the kill was there for may not have happened.
+ * Records a task failure. A kill is intentional and is not recorded, with two exceptions: the executor killed the task for
+ * failing its health checks, or the `beforeKill` command failed.
  */
 function recordFailure(turn: Turn, before: Instance, instance: Instance, status: TaskStatus): void {
   const { condition } = instance;
@@ -212,7 +223,7 @@ function recordFailure(turn: Turn, before: Instance, instance: Instance, status:
     recordTaskFailure(turn, instance, "TASK_KILLED", status.message, status.agent_id?.value);
 }
 
-/** FRAMEWORK messages of executors are passed on to listeners. */
+/** Publishes an executor's framework message as an event. */
 export function onFrameworkMessage(turn: Turn, executorId: string, slaveId: string, data: Uint8Array): void {
   turn.publish("framework_message_event", { executorId, slaveId, message: encodeBase64(data) }, appIdOfTask(executorId));
 }

@@ -1,30 +1,31 @@
 /**
- * Apps with `onEveryAgent` have one instance on each agent that matches, also on those that come later. Marathon learns of agents by their
- * offers alone: what it knows of those without an instance stands here. It is not stored, for a new leader is offered all agents anew.
+ * An app with `onEveryAgent` runs one instance on each matching agent, including agents that join later. Marathon discovers
+ * agents only through offers, and this tracks the agents that have no instance. It is not stored, because a new leader receives
+ * offers from all agents.
  */
 import type { Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { InstanceIndex } from "./instance-index.ts";
 
 export interface Coverage {
-  /** Of the definition that the agents were compared with. */
+  /** The configuration version that the agents were matched against. */
   readonly configVersion: string;
-  /** Until then all agents are expected to offer what they have: nobody can say yet how many match. */
+  /** The end of agent discovery. Until then offers are still expected, so the number of matching agents is unknown. */
   lookUntilMs: number;
-  /** Agents that are to have an instance as soon as they offer something. */
+  /** Agents that get an instance with their next offer. */
   readonly open: Map<string, Vacancy>;
-  /** Agents that match, and offer too little. */
+  /** Agents that match but do not have enough free resources. */
   readonly full: Map<string, FullAgent>;
-  /** Something that has nothing to do with agents keeps the app from being launched. */
+  /** Whether launches are blocked for a reason unrelated to offers. */
   isHeld: boolean;
 }
 
 interface Vacancy {
   readonly host: string;
-  /** Since when nothing but an offer is missing. */
+  /** When the agent started waiting only for an offer. */
   sinceMs: number;
   isAskedFor: boolean;
-  /** It has not offered anything for so long that nobody waits for it. */
+  /** The agent has sent no offer within the timeout, so deployments no longer wait for it. */
   isSilent: boolean;
 }
 
@@ -34,16 +35,16 @@ export interface FullAgent {
   readonly mismatches: readonly Mismatch[];
 }
 
-/** Nothing is free on an agent that has not offered anything for so long, or it is gone. */
+/** An agent that sends no offer for this long is assumed to be full or gone. */
 export const patienceMs = 30_000;
 
-/** What is read of the state. */
+/** The part of the state that these functions read. */
 interface View {
   readonly coverage: ReadonlyMap<string, Coverage>;
   readonly instances: InstanceIndex;
 }
 
-/** How many agents match as far as anybody knows: the number of instances that clients are told. */
+/** Returns the instance count that clients see. With `onEveryAgent`, this is the number of agents that are known to match. */
 export function instancesOf(state: View, app: App): number {
   const coverage = app.onEveryAgent && state.coverage.get(app.id);
   return coverage
@@ -53,14 +54,14 @@ export function instancesOf(state: View, app: App): number {
       : app.instances;
 }
 
-/** The definition as clients are shown it. */
+/** Returns the definition with the instance count that clients see. */
 export function shownApp(state: View, app: App): App {
   return app.onEveryAgent ? { ...app, instances: instancesOf(state, app) } : app;
 }
 
 /**
- * The definition with the number of instances that can be had now, for everything that compares numbers: an agent without room, or one that is
- * silent, holds nothing up.
+ * Returns the definition with the instance count that is achievable now, for use in deployments. Full and unresponsive agents are
+ * excluded so that they do not block progress.
  */
 export function sized(state: View, app: App): App {
   if (!app.onEveryAgent) return app;
@@ -68,7 +69,7 @@ export function sized(state: View, app: App): App {
   return { ...app, instances: present(state, app) + vacancies.filter(({ isSilent }) => !isSilent).length };
 }
 
-/** One that is being replaced has its place still. */
+/** An instance that is being replaced still occupies its agent. */
 function present({ instances }: View, { id }: App): number {
   const { counted, leaving } = instances.tallyOf(id);
   return counted + leaving;
@@ -79,14 +80,14 @@ interface Seen extends Pick<View, "coverage"> {
   readonly isSubscribed: boolean;
 }
 
-/** Until offers have been looked at, nobody knows where the app belongs. */
+/** Whether agent discovery is still in progress. The matching agents are unknown until their offers have been processed. */
 export function isLookingAround({ coverage, offers, isSubscribed }: Seen, app: App, nowMs: number): boolean {
   if (!app.onEveryAgent) return false;
   const known = coverage.get(app.id);
   return !known || !isSubscribed || nowMs < known.lookUntilMs || offers.size > 0;
 }
 
-/** An agent is gone, or is being emptied: it is known again when it offers something. */
+/** Forgets an agent that is lost or being drained, until its next offer. Returns the IDs of the affected apps. */
 export function forgetAgent({ coverage }: Pick<View, "coverage">, agentId: string): readonly string[] {
   return [...coverage].filter(([, { open, full }]) => open.delete(agentId) || full.delete(agentId)).map(([appId]) => appId);
 }

@@ -1,10 +1,13 @@
 import { affectedApps, type Deployment } from "../model/deployment.ts";
 
-/** Deployments under way, by id and by the apps that they change: there may be thousands of both, and every change of an app asks who holds it. */
+/**
+ * Active deployments, indexed by ID and by app. There may be thousands of both, and every change to an app looks up the
+ * deployments that lock it.
+ */
 export class DeploymentIndex extends Map<string, Deployment> {
   readonly #byApp = new Map<string, Set<string>>();
 
-  /** Also the next step of one that is there: its apps stay the same. */
+  /** Also used to advance an existing deployment, whose apps stay the same. */
   override set(id: string, deployment: Deployment): this {
     if (!this.has(id)) {
       for (const appId of affectedApps(deployment.plan)) {
@@ -31,12 +34,15 @@ export class DeploymentIndex extends Map<string, Deployment> {
     return this.#byApp.has(appId);
   }
 
-  /** Those that change this app, oldest first. Mostly there is none, and every list of apps asks for each of them. */
+  /**
+   * Returns the deployments that change this app, oldest first. Usually there are none, and listing apps calls this for every
+   * app.
+   */
   ofApp(appId: string): readonly Deployment[] {
     return this.hasApp(appId) ? this.ofApps([appId]) : [];
   }
 
-  /** Those that change any of these apps, oldest first. */
+  /** Returns the deployments that change any of these apps, oldest first. */
   ofApps(appIds: readonly string[]): readonly Deployment[] {
     const ids = new Set(appIds.flatMap((appId) => [...(this.#byApp.get(appId) ?? [])]));
     const found = [...ids].flatMap((id) => this.get(id) ?? []);

@@ -1,6 +1,6 @@
 import type { ProbeEffect } from "../messages.ts";
 
-/** Results of one health check of one instance. Times in ms since the epoch. */
+/** The results of one health check of one instance. Times are in milliseconds since the epoch. */
 export interface HealthResult {
   readonly index: number;
   readonly alive: boolean;
@@ -15,37 +15,37 @@ export interface ReadinessResult {
   readonly name: string;
   readonly ready: boolean;
   readonly lastResponse?: { readonly status: number; readonly contentType: string; readonly body: string };
-  /** Why it is not ready, for people. */
+  /** A human-readable reason why the check did not pass. */
   readonly problem?: string;
 }
 
-/** A failure that does not count, as it came before the first success and within the grace period. */
+/** A failure that is ignored because it occurred within the grace period and before the first success. */
 export interface ExcusedFailure {
   readonly cause: string;
-  /** When failures begin to count. */
+  /** The end of the grace period. */
   readonly untilMs: number;
 }
 
-/** Kept in memory only: after a restart every instance is asked again. */
+/** Kept only in memory. After a restart, every instance is checked again. */
 export interface HealthState {
-  /** By instance, then by the check's place in the app's healthChecks. */
+  /** Keyed by instance ID, then by the index in the app's `healthChecks`. */
   readonly results: Map<string, Map<number, HealthResult>>;
-  /** By instance, of those only that the running deployments wait for, or have waited for; then by the check's place. */
+  /** Keyed by instance ID, then by check index. Contains only instances that an active deployment waits for or has waited for. */
   readonly readiness: Map<string, Map<number, ReadinessResult>>;
-  /** By instance, the last one of any of its checks. */
+  /** The last ignored failure of each instance. */
   readonly excused: Map<string, ExcusedFailure>;
-  /** When Marathon began to watch an instance: the grace period counts from here. */
+  /** When Marathon started checking each instance, which is when its grace period starts. */
   readonly watchedSinceMs: Map<string, number>;
-  /** At most --max_concurrent_marathon_health_checks. */
+  /** Limited by --max_concurrent_marathon_health_checks. */
   readonly inFlight: Map<string, PendingProbe>;
-  /** One for each check at most: a check that still waits is not asked for twice. */
+  /** Queued probes, at most one per check. */
   readonly waiting: Map<string, PendingProbe>;
 }
 
 export interface PendingProbe {
   readonly purpose: "health" | "readiness";
   readonly instanceId: string;
-  /** The answer counts only while the instance still has this task. */
+  /** The result is ignored if the instance no longer has this task. */
   readonly taskId: string;
   readonly index: number;
   readonly effect: Omit<ProbeEffect, "kind">;

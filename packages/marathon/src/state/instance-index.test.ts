@@ -25,16 +25,16 @@ const someInstance = fc.record({
   reservation: fc.constantFrom(undefined, {} as Reservation),
 });
 
-/** An instance is set, a number deleted. */
+/** Each change is an instance to set, or the number of an instance to delete. */
 const changes = fc.array(fc.oneof(someInstance, fc.integer({ min: 0, max: 9 })), { maxLength: 60 });
 
-test("the tally of an app is what counting its instances gives, after any changes", () => {
+test("keeps each app's tally equal to a full count after any sequence of changes", () => {
   fc.assert(
     fc.property(changes, (all) => {
       const index = new InstanceIndex();
       for (const change of all) {
         if (typeof change === "number") index.delete(`i${change}`);
-        // An id stays with its app: even ones are of one, odd ones of the other.
+        // An instance never changes its app, so derive the app from the ID.
         else index.set({ ...change, appId: Number(change.id.slice(1)) % 2 === 0 ? "/even" : "/odd" } as Instance);
       }
       for (const appId of ["/even", "/odd"]) {

@@ -1,6 +1,6 @@
 import { counts, type Instance, isHealthy, isLeaving, isOnItsWay, isScheduled, isUnreachable } from "../model/instance.ts";
 
-/** How many of an app's instances are so. */
+/** Counts of an app's instances by state. */
 export interface Tally {
   /** {@link isScheduled} */
   scheduled: number;
@@ -8,16 +8,16 @@ export interface Tally {
   counted: number;
   /** {@link isLeaving} */
   leaving: number;
-  /** Counted, and healthy as far as they have shown it. */
+  /** Counted, running, and reported healthy. */
   healthy: number;
-  /** Counted, running, and not known to be sick. */
+  /** Counted, running, and not reported unhealthy. */
   notSick: number;
   /** {@link isOnItsWay} */
   staged: number;
   running: number;
-  /** Running, and its checks say so. */
+  /** Running and reported healthy. */
   shownHealthy: number;
-  /** Running, and its checks say that it is not healthy. */
+  /** Running and reported unhealthy. */
   shownSick: number;
   /** {@link isUnreachable} */
   unreachable: number;
@@ -36,7 +36,10 @@ const nothing: Readonly<Tally> = {
   unreachable: 0,
 };
 
-/** The instances of one app. An app of thousands is compared with what is wanted at every status update: so they are not counted then. */
+/**
+ * The instances of one app. The tally is maintained incrementally, because it is read on every status update and an app may have
+ * thousands of instances.
+ */
 interface OfApp {
   readonly byId: Map<string, Instance>;
   /** {@link InstanceIndex.unboundOf} */
@@ -44,10 +47,10 @@ interface OfApp {
   readonly tally: Tally;
 }
 
-/** All instances, by id and by app. */
+/** All instances, indexed by ID and by app. */
 export class InstanceIndex {
   readonly #byId = new Map<string, Instance>();
-  /** How many of a role have data on agents that cannot be reached. */
+  /** For each role, the number of unreachable instances with persistent volumes. */
   readonly #awaited = new Map<string, number>();
   readonly #byApp = new Map<string, OfApp>();
 
@@ -63,7 +66,7 @@ export class InstanceIndex {
     return [...(this.#byApp.get(appId)?.byId.values() ?? [])];
   }
 
-  /** How many of an app are so: looks at all of them. */
+  /** Counts an app's matching instances in linear time. */
   countWhere(appId: string, isSo: (instance: Instance) => boolean): number {
     let count = 0;
     for (const instance of this.#byApp.get(appId)?.byId.values() ?? []) if (isSo(instance)) count++;
@@ -74,12 +77,12 @@ export class InstanceIndex {
     return this.#byApp.get(appId)?.byId.size ?? 0;
   }
 
-  /** Of this moment. Looks at nothing, however many there are. */
+  /** Returns an app's current counts in constant time. */
   tallyOf(appId: string): Readonly<Tally> {
     return this.#byApp.get(appId)?.tally ?? nothing;
   }
 
-  /** Those that are scheduled, and bound to no agent by their data: who waits longest comes first. */
+  /** Returns the scheduled instances that no reservation binds to an agent, longest waiting first. */
   unboundOf(appId: string): readonly Instance[] {
     return [...(this.#byApp.get(appId)?.unbound.values() ?? [])];
   }
@@ -88,7 +91,7 @@ export class InstanceIndex {
     return this.#byId.values();
   }
 
-  /** Apps that have instances, whether they are still defined or not. */
+  /** Returns the IDs of all apps that have instances, including apps that are no longer defined. */
   appIds(): IterableIterator<string> {
     return this.#byApp.keys();
   }
@@ -118,7 +121,10 @@ export class InstanceIndex {
     if (siblings.byId.size === 0) this.#byApp.delete(instance.appId);
   }
 
-  /** Roles of instances with data whose agents cannot be reached. Such an agent may come back as another one, and show their data in an offer. */
+  /**
+   * Returns the roles of unreachable instances with persistent volumes. Their agent may return under a new ID and offer those
+   * volumes.
+   */
   awaitedRoles(): IterableIterator<string> {
     return this.#awaited.keys();
   }

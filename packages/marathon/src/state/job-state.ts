@@ -14,34 +14,40 @@ export interface JobState {
   readonly agenda: Agenda;
 }
 
-/** When schedules are to be looked at. */
+/** The state of the cron scheduler. */
 export interface Agenda {
-  /** By job, when the first of its schedules is due. Jobs without one are not in it. */
+  /** For each job, when its next run is due. Jobs without an upcoming run have no entry. */
   readonly nextMs: Map<string, number>;
-  /** Jobs whose time has come: each step sees to a few of them. */
+  /** Jobs that are due. Each step processes a few of them. */
   readonly due: Set<string>;
-  /** When the timer rings, by the core's clock. All other times here are the machine's. */
+  /** When the timer fires, on the core's clock. All other times here are wall clock times. */
   wakeAtMs: number;
-  /** How far the machine's clock is ahead of the core's. */
+  /** How far the wall clock is ahead of the core's clock. */
   aheadMs: number;
 }
 
-/** What the machine's clock says: schedules are for people, who look at that one. */
+/** Returns the wall clock time, which job schedules follow. */
 export function wallMs({ jobs }: { readonly jobs: Pick<JobState, "agenda"> }, nowMs: number): number {
   return nowMs + jobs.agenda.aheadMs;
 }
 
-/** How far a job's schedules are. They are written with each run: the history, which is larger, is not. */
+/**
+ * The progress of a job's schedules. It is stored separately from the larger history, because it is written whenever a run
+ * starts.
+ */
 export interface JobMarks {
   readonly jobId: string;
   readonly lastStartAtMs?: number;
-  /** By schedule: everything that was due until then has been started or skipped. */
+  /** For each schedule, the time up to which all due runs have been started or skipped. */
   readonly doneUntilMs: Readonly<Record<string, number>>;
-  /** The last run that was due and not started. */
+  /** The last run that was due but not started. */
   readonly skipped?: { readonly dueAtMs: number; readonly why: SkipReason };
 }
 
-/** Nobody led until its deadline; the run before was not over, and the schedule forbids two; the job has as many runs as it may. */
+/**
+ * `missed`: there was no leader before the run's start deadline. `forbidden`: the previous run was still active and the schedule
+ * forbids concurrent runs. `tooMany`: the job has reached the limit on concurrent runs.
+ */
 export type SkipReason = "missed" | "forbidden" | "tooMany";
 
 export function newJobState(): JobState {
@@ -57,7 +63,7 @@ export function historyOf({ histories }: JobState, jobId: string): JobHistory {
   return histories.get(jobId) ?? newHistory(jobId);
 }
 
-/** @param all what the store has under a prefix */
+/** @param all returns the stored records under a key prefix */
 export function recoverJobs(all: <T>(prefix: string) => T[], config: MarathonConfig): JobState {
   const state: JobState = {
     ...newJobState(),
@@ -68,7 +74,7 @@ export function recoverJobs(all: <T>(prefix: string) => T[], config: MarathonCon
   for (const run of all<JobRun>("job-runs/").sort((a, b) => a.createdAtMs - b.createdAtMs)) {
     state.runs.set({ run, spec: specOfRun(run, config) });
   }
-  // All schedules are due at once: what that means is found out slice by slice.
+  // Mark all scheduled jobs as due. Later steps work out in slices which runs really are.
   for (const [id, { schedules }] of state.jobs) if (schedules.length > 0) state.agenda.due.add(id);
   return state;
 }

@@ -1,15 +1,15 @@
 import type { Instance } from "../model/instance.ts";
 
 /**
- * Kills are asked for again until the task is known to be gone. At most `killChunkSize` are in flight; the rest wait in line, which
- * is bounded by the number of instances (and of unknown tasks that agents report).
+ * Kills are retried until the task is known to be gone. At most `killChunkSize` are in flight. The queue for the rest is limited
+ * by the number of instances and unknown tasks.
  */
 export interface KillState {
-  /** Instance or unknown task ids, in the order of asking. */
+  /** The IDs of instances or unknown tasks, in request order. */
   readonly waiting: Set<string>;
-  /** When the last KILL was sent. */
+  /** For each ID, when the last KILL was sent. */
   readonly inFlight: Map<string, number>;
-  /** Of the present or last subscription. */
+  /** When the current or most recent subscription started. */
   subscribedAtMs: number;
 }
 
@@ -17,7 +17,7 @@ export function newKillState(): KillState {
   return { waiting: new Set(), inFlight: new Map(), subscribedAtMs: 0 };
 }
 
-/** A kill was asked for, or the task says that it is ending. */
+/** Whether a kill was requested or the task reports TASK_KILLING. */
 export function isBeingKilled(kills: KillState, { id, condition }: Instance): boolean {
   return condition === "Killing" || isAskedFor(kills, id);
 }

@@ -15,58 +15,61 @@ import type { QueueEntry } from "./queue-entry.ts";
 import type { ReviveState } from "./revive-state.ts";
 import type { VolumeState } from "./volume-state.ts";
 
-/** Everything that Marathon knows. Owned by the core, mutated inside `step` only; records in the collections are immutable. */
+/**
+ * The complete state of Marathon. The core owns it and mutates it only inside `step`. The records in its collections are
+ * immutable.
+ */
 export interface MarathonState {
   readonly config: MarathonConfig;
   readonly random: Random;
   root: Root;
-  /** Versions of each app, oldest first; bounded. */
+  /** The most recent versions of each app, oldest first. */
   readonly versions: Map<string, Map<string, App>>;
-  /** By app. */
+  /** Keyed by app ID. */
   readonly healthyVersions: Map<string, HealthyVersions>;
   /** The root version at which `healthyVersions` began. The health of configurations up to this version may be unknown. */
   readonly healthRecordedAfter: string;
-  /** What each root version changed, oldest first; bounded. */
+  /** The changes of the most recent root versions, oldest first. */
   readonly rootVersions: RootVersion[];
   readonly instances: InstanceIndex;
   readonly volumes: VolumeState;
   readonly jobs: JobState;
-  /** By name. */
+  /** Keyed by secret name. */
   readonly secrets: Map<string, StoredSecret>;
   readonly deployments: DeploymentIndex;
-  /** Launch queue: one entry for each app that has had something to launch. */
+  /** The launch queue, with one entry for each app that has had something to launch. */
   readonly queue: Map<string, QueueEntry>;
-  /** By app with `onEveryAgent`. */
+  /** One entry for each app with `onEveryAgent`. */
   readonly coverage: Map<string, Coverage>;
   readonly failures: Map<string, TaskFailure>;
   /** The status reason of each entry of `failures`. It is kept apart and not stored, because clients reject unknown fields in `lastTaskFailure`. */
   readonly failureReasons: Map<string, string | undefined>;
-  /** Addresses that events are posted to, besides those of a flag. */
+  /** The callback URLs that clients have registered. URLs from the command line are not included. */
   readonly callbackUrls: Set<string>;
-  /** By app, what the last change of its definition had that nobody knows. */
+  /** For each app, the unknown fields in the last change to its definition. */
   readonly unknownFields: Map<string, UnknownFields>;
   readonly health: HealthState;
   readonly kills: KillState;
   readonly revive: ReviveState;
   readonly counters: Counters;
-  /** Offers not looked at yet: a step looks at some and leaves the rest for the next. */
+  /** Offers that are waiting to be matched. Each step matches only a limited number. */
   readonly offers: Map<string, Offer>;
-  /** The one that a step has compared with some of the apps that wait, and where it goes on. */
+  /** An offer that has been matched against only some of the waiting apps, and the app to continue with. */
   halfTried: { readonly offerId: string; readonly nextApp: string } | undefined;
-  /** Apps that a step has touched and left for a later one, longest waiting first. */
+  /** Touched apps that were deferred to a later step, longest waiting first. */
   readonly unsettledApps: Set<string>;
   launchTokens: number;
   isSubscribed: boolean;
-  /** Has this framework id ever been confirmed by a master in this life? Tells registered from re-registered. */
+  /** Whether a master has accepted a subscription since this core started. */
   hasRegistered: boolean;
   frameworkId: string | undefined;
   masterUrl: string | undefined;
-  /** Region of the leading master. */
+  /** The region of the leading master. */
   homeRegion: string | undefined;
-  /** Roles named in the last SUBSCRIBE or UPDATE_FRAMEWORK. */
+  /** The roles sent in the last SUBSCRIBE or UPDATE_FRAMEWORK. */
   subscribedRoles: readonly string[];
   startedAtMs: number;
-  /** That have been done: what is seen between two of them is the same. */
+  /** The number of steps so far. The state is unchanged as long as this number is. */
   steps: number;
 }
 
@@ -86,11 +89,11 @@ export interface HealthyVersions {
 
 export interface UnknownFields {
   readonly appId: string;
-  /** A sentence for each. */
+  /** One warning for each field. */
   readonly texts: readonly string[];
 }
 
-/** The last task of an app that failed. Times are Marathon timestamps. */
+/** The last task failure of an app. Times are Marathon timestamps. */
 export interface TaskFailure {
   readonly appId: string;
   readonly host: string;
@@ -100,6 +103,6 @@ export interface TaskFailure {
   readonly timestamp: string;
   readonly version: string;
   readonly slaveId?: string;
-  /** Only of a pod: clients of apps know no such key. */
+  /** Set only for pods, because clients do not expect this field for apps. */
   readonly startedAt?: string;
 }

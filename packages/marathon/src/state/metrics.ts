@@ -17,7 +17,7 @@ const taskStates: readonly TaskState[] = [
   "TASK_UNKNOWN",
 ];
 
-/** As Marathon calls them, without the prefix and the type at the end. */
+/** Apache Marathon's metric names, without the prefix and the type suffix. */
 const names = [
   "deployments",
   "deployments.dismissed",
@@ -36,9 +36,9 @@ const names = [
   "tasks.launched",
 ] as const;
 
-/** Counters behind GET /metrics, since this Marathon leads. */
+/** The counters of GET /metrics. They start at 0 when this process becomes the leader. */
 export type Counters = Record<(typeof names)[number], number> & {
-  /** Of status updates, by what they say. */
+  /** The number of status updates for each task state. */
   readonly byTaskState: Map<TaskState, number>;
 };
 
@@ -47,13 +47,13 @@ export function newCounters(): Counters {
   return { ...zeros, byTaskState: new Map(taskStates.map((state) => [state, 0])) };
 }
 
-/** By their names in metrics. */
+/** Returns the counters keyed by metric name. */
 export function countersByName({ byTaskState, ...counters }: Counters): Record<string, number> {
   const updates = [...byTaskState].map(([state, count]) => [
     `mesos.task-updates.${state.toLowerCase().replaceAll("_", "-")}`,
     count,
   ]);
-  // Mesolite's first release said "deployments.started": somebody's dashboard may.
+  // Mesolite's first release used the name "deployments.started", which dashboards may still use.
   return { ...counters, "deployments.started": counters.deployments, ...Object.fromEntries(updates) };
 }
 

@@ -1,22 +1,22 @@
 import type { Offer } from "@mesolite/wire";
 import type { Mismatch, MismatchReason } from "../model/mismatch.ts";
 
-/** An offer that an app could not use, and everything that was wrong with it. */
+/** An offer that an app could not use, with all the reasons. */
 export interface UnusedOffer {
   readonly offer: Offer;
   readonly mismatches: readonly Mismatch[];
   readonly atMs: number;
 }
 
-/** What became of the offers looked at since the last launch attempt began. Mutable: it changes with every offer. */
+/** Offer statistics since the app started waiting to launch. Mutated in place, because they change with every offer. */
 export interface OfferStats {
   processed: number;
   unused: number;
   lastUnusedAtMs?: number;
   lastUsedAtMs?: number;
-  /** First reason of each unused offer. */
+  /** The number of unused offers, by their first mismatch reason. */
   readonly declined: Map<MismatchReason, number>;
-  /** The last unused offer of each agent, newest last; bounded. */
+  /** The last unused offer of each agent, newest last. Limited to `maxUnusedOffers` agents. */
   readonly lastOffers: Map<string, UnusedOffer>;
 }
 
@@ -24,7 +24,7 @@ export function newOfferStats(): OfferStats {
   return { processed: 0, unused: 0, declined: new Map(), lastOffers: new Map() };
 }
 
-/** Agents of which the last unused offer is kept for each app; the oldest goes first. */
+/** The number of agents whose last unused offer is kept for each app. The oldest entry is evicted first. */
 const maxUnusedOffers = 32;
 
 export function recordUnused(stats: OfferStats, offer: Offer, mismatches: readonly Mismatch[], nowMs: number): void {

@@ -1,16 +1,16 @@
 import type { OfferStats } from "./offer-stats.ts";
 import type { App } from "../runspec/app/app.ts";
 
-/** What the launch queue remembers of one app. */
+/** The launch queue's state for one app. */
 export interface QueueEntry {
   readonly appId: string;
-  /** When the app began to wait. */
+  /** When the app started waiting. */
   readonly sinceMs: number;
-  /** Instances that want a task. */
+  /** The number of instances that are waiting for a task. */
   readonly scheduled: number;
-  /** Those of them that the over-capacity leaves room for. */
+  /** How many of them the over-capacity limit allows to launch. */
   readonly launchable: number;
-  /** Configuration that was last asked for. */
+  /** The configuration version of the most recently queued launches. */
   readonly configVersion: string;
   /** While an update is held: the definitions that scheduled instances are launched from, the stable one first. */
   readonly specs?: readonly App[] | undefined;
@@ -20,11 +20,11 @@ export interface QueueEntry {
   readonly stats: OfferStats;
 }
 
-/** Belongs to one configuration of the app: another configuration starts without delay. */
+/** The backoff of one configuration of an app. A different configuration starts without a delay. */
 export interface Backoff {
   readonly configVersion: string;
   readonly delayMs: number;
   readonly untilMs: number;
-  /** How many launches have failed without a good while between them. */
+  /** The number of failed launches since the backoff last expired or was reset. */
   readonly failures: number;
 }

@@ -1,13 +1,13 @@
 export interface ReviveState {
   readonly suppressed: Set<string>;
-  /** Roles in which nothing waits, and that are offered all the same. */
+  /** Roles that have nothing to launch but still receive offers, in order to discover new agents. */
   readonly watched: Set<string>;
-  /** Roles whose declined offers are wanted back. */
+  /** Roles that need a REVIVE. */
   readonly due: Set<string>;
-  /** Roles revived last: they are revived once more after the interval, in case offers were under way when we asked. */
+  /** The roles of the last REVIVE. It is repeated once after the interval, in case offers were in flight when it was sent. */
   readonly repeat: Set<string>;
   lastAtMs: number;
-  /** Offers went back because no launch token was left: they are wanted as soon as there is one. */
+  /** Offers were declined because the launch tokens ran out. Revive as soon as a token is available. */
   lackedTokens: boolean;
 }
 

@@ -2,12 +2,15 @@ import type { Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { MarathonState } from "./marathon-state.ts";
 
-/** What instances are launched from: the definition of an app, or that of a run of a job. */
+/** Returns the definition that instances are launched from, for an app or a job run. */
 export function specOf({ root, jobs }: Pick<MarathonState, "root" | "jobs">, id: string): App | undefined {
   return root.apps.get(id) ?? jobs.runs.get(id)?.spec;
 }
 
-/** The definition that an instance's task was made from; the present one stands in for a version that is no longer kept. */
+/**
+ * Returns the definition that an instance's task was launched from, or the current definition if that version is no longer
+ * stored.
+ */
 export function definitionOf(state: Pick<MarathonState, "root" | "jobs" | "versions">, instance: Instance): App | undefined {
   const present = specOf(state, instance.appId);
   if (present?.version === instance.runSpecVersion) return present;

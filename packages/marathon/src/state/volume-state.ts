@@ -23,11 +23,11 @@ export type RetentionReason = "appRemoved" | "restored" | "imported" | "discover
 /** Volumes without an owner. They stay until a client deletes them, or until their app needs another instance. */
 export interface RetainedVolumes extends InstanceVolumes {
   readonly reason: RetentionReason;
-  /** The instance number, if the app numbered its instances. */
+  /** The instance number, if the app had `instanceNumbers`. */
   readonly number?: number | undefined;
   /** At least the incarnation of the last task, so that the next task gets a new id. */
   readonly incarnation: number;
-  /** When the data was last in use. 0 if that is unknown, so that data of a known age is reused first. */
+  /** When the data was last in use, or 0 if unknown, so that data of a known age is reused first. */
   readonly stoppedAtMs: number;
   /** The CPU, memory and ports of the instance have been unreserved. */
   readonly isTrimmed?: boolean;
@@ -71,11 +71,11 @@ export interface VolumeState {
    * other roles, so each entry expires. Not stored.
    */
   readonly cleanups: Map<string, { readonly role: string; readonly agentId: string; readonly untilMs: number }>;
-  /** Reservations that were given back after the last poll was sent. Its result may still list them. */
+  /** Reservations that were released after the last poll was sent. Its result may still list them. */
   readonly releasedSincePoll: Set<string>;
   /** UUIDs of volumes that the master did not list although their agent was connected. Only reported, never acted on. Not stored. */
   readonly missing: Set<string>;
-  /** The master is polled often after this time, and then less and less often. */
+  /** The start of the polling backoff. The poll interval grows with the time since then. */
   pollSinceMs: number;
   /** When the last poll was sent. */
   polledAtMs: number;

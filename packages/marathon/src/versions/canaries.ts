@@ -14,7 +14,7 @@ export function isPromoted({ isPromoted: all, promoted, isReturn }: DeploymentPl
   return (all ?? isReturn ?? promoted?.[appId]) === true;
 }
 
-/** How many instances are replaced before the deployment pauses. Returns undefined if all are replaced without a pause. */
+/** Returns how many instances are replaced before the deployment pauses, or undefined if all are replaced without a pause. */
 export function canariesOf(plan: DeploymentPlan, { id, instances, upgradeStrategy, versionInfo }: App): number | undefined {
   const canaries = upgradeStrategy.canary?.instances;
   if (canaries === undefined || isPromoted(plan, id)) return undefined;
@@ -60,7 +60,10 @@ export function nextSpec(state: MarathonState, app: App): App {
   return held && state.instances.countWhere(app.id, isCanary) >= held.canaries ? held.stable : app;
 }
 
-/** What a new plan inherits from the deployments that it cancels, so that a forced change neither promotes canaries nor undoes a promotion. */
+/**
+ * Returns the state that a new plan inherits from the deployments that it cancels, so that a forced change neither promotes
+ * canaries nor undoes a promotion.
+ */
 export function inheritedRollouts(
   state: MarathonState,
   cancelled: readonly Deployment[],

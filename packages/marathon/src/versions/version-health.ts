@@ -7,7 +7,7 @@ import type { HealthyVersions, MarathonState } from "../state/marathon-state.ts"
 import { storeKeys } from "../store-keys.ts";
 import { setTimer, type Turn } from "../turn.ts";
 
-/** An instance that crashes at startup is running for a moment each time. It is steady once it has run for this long. */
+/** An instance counts as steady once it has run for this long. One that crashes at startup also reaches Running briefly. */
 export const steadyMs = 10_000;
 
 /** `unknown`: the version was never started, or it is older than the records. */
@@ -24,7 +24,7 @@ export function healthOf(state: HealthView, app: App): VersionHealth {
   return [app, ...(state.versions.get(app.id)?.values() ?? [])].some(wasStarted) ? "never" : "unknown";
 }
 
-/** The stored versions that have been healthy, the one that was current last first. */
+/** Returns the stored versions that have been healthy, most recently deployed first. */
 export function healthyVersionsOf({ versions, healthyVersions }: HealthView, appId: string): readonly App[] {
   return (healthyVersions.get(appId)?.versions ?? []).flatMap(({ version }) => versions.get(appId)?.get(version) ?? []).reverse();
 }

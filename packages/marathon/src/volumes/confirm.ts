@@ -2,14 +2,14 @@ import type { TaskStatus } from "@mesolite/wire";
 import type { Condition } from "../model/condition.ts";
 import type { Instance } from "../model/instance.ts";
 
-/** An agent that has had such a task has had the reservation before it. */
+/** If a task reaches one of these conditions, its agent has already applied the reservation. */
 const seenByAgent: ReadonlySet<Condition> = new Set<Condition>(["Starting", "Running", "Killing", "Finished", "Failed"]);
 
-/** The instance, which knows from the first answer of its agent on that what is to be kept for it is there. */
+/** Marks an instance's reservation and volumes as confirmed once its agent has reported the task. */
 export function withReservation(instance: Instance, { uuid }: TaskStatus): Instance {
   const { reservation, condition } = instance;
   if (!reservation || (reservation.isConfirmed && !reservation.volumes.some(({ isPending }) => isPending))) return instance;
-  // A task that never left the master may be killed there: such an answer has no uuid.
+  // The master can kill a task that never reached the agent. Such an update has no UUID.
   const isSeen = seenByAgent.has(condition) || (condition === "Killed" && !!uuid?.length);
   if (!isSeen) return instance;
   const volumes = reservation.volumes.map((volume) => ({ ...volume, isPending: undefined }));
@@ -17,8 +17,8 @@ export function withReservation(instance: Instance, { uuid }: TaskStatus): Insta
 }
 
 /**
- * Whether an instance whose task has ended has nowhere to go: its agent is gone for good, or nobody knows whether it ever had a reservation.
- * Another instance takes its place. If its volumes turn out to exist, they are retained.
+ * Whether a terminated instance cannot be relaunched on its reservation, because the agent is marked gone or the reservation was
+ * never confirmed. A new instance replaces it. If its volumes turn out to exist, they are retained.
  */
 export function hasLostItsPlace({ reservation }: Instance, status: TaskStatus): boolean {
   return reservation !== undefined && (!reservation.isConfirmed || isAgentGone(status));

@@ -5,15 +5,15 @@ import { type Holder, holderOf, type KeptVolume, persistenceIdOf, reservationLab
 import type { App } from "../runspec/app/app.ts";
 import type { LocalVolume } from "../runspec/app/resident.ts";
 
-/** For whom something is reserved, and in whose name. */
+/** The instance that resources are reserved for, and the principal that reserves them. */
 export interface Claim extends Holder {
   readonly principal?: string | undefined;
 }
 
 /**
- * What turns the resources of a match into those of an instance with data: all of them are reserved for it, ports too, and its volumes are
- * made. The match then has what the task takes of that.
- * @param volumes one for each disk of the match, in its order
+ * Builds the operations that reserve all matched resources for an instance, including ports, and create its volumes. The returned
+ * match refers to the reserved resources.
+ * @param volumes one for each disk of the match, in the same order
  */
 export function reserveFor(
   app: App,
@@ -39,8 +39,8 @@ export function reserveFor(
 }
 
 /**
- * An app may want more or less than when its instance was first launched, or somebody has taken of what was kept: what is missing is reserved, and
- * what is too much is given back.
+ * Adjusts an existing reservation: reserves what is missing and unreserves the surplus. The app's requirements may have changed
+ * since the first launch, or an operator may have unreserved some resources.
  */
 export function refit(
   app: App,

@@ -10,21 +10,21 @@ import type { Turn } from "../turn.ts";
 
 type Owners = Pick<MarathonState, "volumes" | "instances">;
 
-/** The retained volumes that an app with the same id can use: those at its paths. Their size and type do not matter. */
+/** Returns the retained volumes that an app with the same ID can use, matched by container path. Size and type are ignored. */
 export function usableBy(app: App, { role, volumes }: RetainedVolumes): readonly KeptVolume[] {
   const paths = localVolumesOf(app).map(({ containerPath }) => containerPath);
-  // Of two volumes at one path, the later one was used last.
+  // If two volumes have the same path, the later one was used most recently.
   return role === app.role ? paths.flatMap((path) => volumes.findLast(({ containerPath }) => containerPath === path) ?? []) : [];
 }
 
-/** The retained volumes that the next instances of an app get. */
+/** Returns the retained volumes that the next instances of an app will use. */
 export function reusableVolumes({ volumes, instances }: Owners, app: App): readonly RetainedVolumes[] {
   if (volumes.retained.size === 0 || !isResident(app)) return [];
   const usable = volumes.retained.ofApp(app.id).map((kept) => ({ ...kept, volumes: usableBy(app, kept) }));
   return usable.filter((kept) => kept.volumes.length > 0 && !instances.get(kept.instanceId));
 }
 
-/** The suspended instance that retained volumes become. It has the id that the labels of the reservation name. */
+/** Converts retained volumes to a suspended instance, with the ID from the reservation's labels. */
 export function instanceOfRetained(app: App, kept: RetainedVolumes, nowMs: number): Instance {
   const { instanceId: id, frameworkId, volumes, agent, incarnation, stoppedAtMs } = kept;
   return {

@@ -40,7 +40,9 @@ function isOwn({ frameworkId, instances, volumes }: MarathonState, { instanceId,
   );
 }
 
-/** Called when an offer arrives, before any instance is placed: an app must reuse its volumes instead of creating new ones. */
+/**
+ * Called when an offer arrives, before any instance is placed, so that an app reuses its volumes instead of creating new ones.
+ */
 export function discoverInOffer(turn: Turn, offer: Offer): void {
   for (const held of ownReservations(turn.state, offer.resources)) discoverVolumes(turn, held, agentOfOffer(offer));
 }
@@ -57,19 +59,20 @@ export function discoverVolumes(turn: Turn, held: HeldResources, agent: AgentInf
   const complete = known?.agent.agentId === agent.agentId ? known.volumes.filter(({ sizeMiB }) => sizeMiB !== undefined) : [];
   if (volumesExcept(unowned, complete).length === 0) return;
   const record = { instanceId, appId: appIdOfTask(instanceId), frameworkId, role, agent, volumes: unowned, sinceMs: turn.nowMs };
-  // The last incarnation is unknown. The time in minutes is larger than it, so the next task does not get the id of an earlier one.
+  // The last incarnation is unknown. The current time in minutes is certainly larger, so the next task does not reuse an earlier
+  // task ID.
   const incarnation = Math.floor(turn.nowMs / 60_000);
   retain(turn, { ...record, reason: "discovered", number, incarnation, stoppedAtMs: 0 });
 }
 
-/** The part of a reservation that Marathon must give back. */
+/** Returns the part of a reservation that Marathon must release. */
 export function unwantedResources(state: MarathonState, { instanceId, resources }: HeldResources): readonly Resource[] {
   const reservation = state.instances.get(instanceId)?.reservation;
   const deleted = volumesExcept(state.volumes.deletions.get(instanceId)?.volumes ?? [], reservation?.volumes);
   return resources.filter((resource) => (isPersistentVolume(resource) ? hasVolume(deleted, volumeOf(resource)) : !reservation));
 }
 
-/** The operations that give back the unwanted reservations of an offer. */
+/** Returns the operations that release the unwanted reservations in an offer. */
 export function releaseFrom(turn: Turn, offer: Offer): readonly Offer_Operation[] {
   return ownReservations(turn.state, offer.resources).flatMap((held) => {
     const unwanted = unwantedResources(turn.state, held);

@@ -19,7 +19,7 @@ const offer: Offer = {
   resources: [scalar("cpus", 1), scalar("mem", 64), scalar("disk", 100), { ...scalar("disk", 500), disk: { source } }],
 };
 
-it("reserves a disk of its own as a whole, and gives it back as what it was", () => {
+it("reserves a whole MOUNT disk and releases it in its original form", () => {
   const volumes = [
     { containerPath: "log", persistent: { size: 10 } },
     { containerPath: "data", persistent: { type: "mount", size: 200 } },
@@ -45,7 +45,7 @@ it("reserves a disk of its own as a whole, and gives it back as what it was", ()
     [500, "db#data#u1", source],
   ]);
   expect(made.match.resources).toEqual(expect.arrayContaining([...created]));
-  // Another instance finds no such disk in the rest.
+  // The rest of the offer has no such disk for another instance.
   expect(matchOffer(app.value, offer, pool, [], context)).toMatchObject({
     ok: false,
     mismatches: expect.arrayContaining([{ reason: "InsufficientDisk", wanted: 200, available: 0 }]),

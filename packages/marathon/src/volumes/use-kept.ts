@@ -20,13 +20,13 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
 import { addVolumes, newVolumes, refit, reserveFor } from "./reserve-operations.ts";
 
-/** An instance that waits for a task, and what the task may use of an offer. */
+/** An instance that is waiting for a task, and the part of an offer that the task may use. */
 export interface Start {
   readonly instance: Instance;
   readonly pool: OfferPool;
 }
 
-/** Instances of an app that could go on with their data: an offer shows all that is kept for them. */
+/** Returns the app's scheduled instances whose confirmed volumes are all in this offer. */
 export function startsOnKept({ instances }: MarathonState, app: App, offer: Offer, others: OfferPool): readonly Start[] {
   const ids = new Set((offer.resources ?? []).flatMap((resource) => holderOf(resource)?.instanceId ?? []));
   return [...ids].flatMap((id): Start[] => {
@@ -35,7 +35,7 @@ export function startsOnKept({ instances }: MarathonState, app: App, offer: Offe
     const { volumes } = instance.reservation;
     const pool = new OfferPool(offer, { instanceId: id, volumes, others });
     if (volumesExcept(confirmedVolumes(volumes), volumesIn(pool)).length > 0) return [];
-    // An instance keeps its ports. One that reuses retained volumes has none reserved, or those of an older definition.
+    // An instance keeps its reserved ports. One that reuses retained volumes may have none, or those of an older definition.
     const hasPorts = matchPorts(portsOf(app), pool.portRanges(new Set([app.role])), new Random(0)).ok;
     if (!hasPorts) pool.addPortsOf(others);
     return [{ instance, pool }];
@@ -47,8 +47,8 @@ function volumesIn({ volumes }: OfferPool): readonly KeptVolume[] {
 }
 
 /**
- * Volumes are offered when nobody uses them: a task that had them and cannot be reached has ended. So an instance goes on whose agent has come back
- * as another one, of which nobody would tell what became of the task.
+ * Marks unreachable instances as Gone if their volumes are offered, because only unused volumes are offered. If an agent returns
+ * under a new ID, no status update reports what happened to its tasks.
  */
 export function endUnreachable(turn: Turn, offer: Offer): void {
   const { instances } = turn.state;
@@ -59,7 +59,10 @@ export function endUnreachable(turn: Turn, offer: Offer): void {
   }
 }
 
-/** What it takes to run a task where its data is: on the first launch the place is made, later it is fitted to what the app wants by now. */
+/**
+ * The operations and resources needed to launch a task on its persistent volumes. The first launch creates the reservation, and
+ * later launches adjust it to the app's current requirements.
+ */
 export interface Home {
   readonly operations: readonly Offer_Operation[];
   readonly match: Match;
