@@ -1,4 +1,4 @@
-// Runs every benchmark once at a small size, so that a change to the product cannot break one unnoticed. No figure is judged.
+// Runs every benchmark once at a small size, so that a product change cannot break one unnoticed. The results are not checked.
 import { expect, test } from "vitest";
 import { names } from "../../bench/names.mjs";
 import { need } from "../support/needs.ts";

@@ -1,5 +1,5 @@
-// Three ZooKeeper servers, three masters, three Marathons and two agents under load, killed, stopped and cut off at random.
-// The whole, ten minutes: `npm run chaos -- --minutes 10 --seed N`.
+// Runs three ZooKeeper servers, three masters, three Marathons and two agents under load, and kills, pauses and partitions them
+// at random. For the full run, use `npm run chaos -- --minutes 10 --seed N`.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,8 +12,8 @@ import { summarize } from "./summary.ts";
 // scripts/chaos.mjs sets these for a longer run.
 const minutes = Number(process.env["CHAOS_MINUTES"] ?? 1.1);
 const seed = Number(process.env["CHAOS_SEED"] ?? Math.floor(Math.random() * 1e6));
-const isWhole = process.env["CHAOS_MINUTES"] !== undefined;
-const load = isWhole ? { scaledApps: 10, mostInstances: 40 } : { scaledApps: 4, mostInstances: 14 };
+const isFullRun = process.env["CHAOS_MINUTES"] !== undefined;
+const load = isFullRun ? { scaledApps: 10, maxInstances: 40 } : { scaledApps: 4, maxInstances: 14 };
 
 // No retry: a failure here is usually a race, which a second run would hide.
 const options = { timeout: minutes * 60_000 + 240_000, retry: 0 };
@@ -23,21 +23,21 @@ test("no data is lost when daemons are killed, paused or partitioned", options, 
   const requested = process.env["CHAOS_KEEP"];
   const keep = requested ?? mkdtempSync(join(tmpdir(), `mesolite-chaos-logs-${seed}-`));
   context.onTestFailed(() => console.log(`The history and logs of seed ${seed} are in ${keep}`));
-  const { history, deaths, settledMs } = await runChaos({
+  const { history, unexpectedExits, settledMs } = await runChaos({
     seed,
     faultsMs: minutes * 60_000,
-    calmMs: 90_000,
+    settleTimeoutMs: 90_000,
     ...load,
     log: (line) => console.log(line),
     keep,
   });
   const { lines, violations, total } = summarize(history, { failoverMs: sessionMs + 2_000 }, seed);
   const settled = settledMs === undefined ? "never settled" : `settled after ${settledMs} ms`;
-  const report = [...lines, settled, ...violations, ...deaths, total].join("\n");
+  const report = [...lines, settled, ...violations, ...unexpectedExits, total].join("\n");
   console.log(report);
   const file = process.env["CHAOS_REPORT"];
   if (file !== undefined) writeFileSync(file, `${report}\n`);
-  expect([...violations, ...deaths]).toEqual([]);
+  expect([...violations, ...unexpectedExits]).toEqual([]);
   expect(settledMs).toBeDefined();
   if (requested === undefined) rmSync(keep, { recursive: true });
 });

@@ -1,4 +1,4 @@
-// A whole cluster, each process on a host of its own, and what can be done to it.
+// A full cluster with each process on its own host, and the controls for injecting faults.
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { repository } from "../support/program.ts";
@@ -18,8 +18,8 @@ export interface Member {
   start(): void;
   signal(signal: NodeJS.Signals): void;
   setLink(up: boolean): void;
-  /** How it ended when nobody ended it. */
-  readonly deaths: readonly string[];
+  /** A report for each unexpected exit. */
+  readonly unexpectedExits: readonly string[];
 }
 
 export interface ChaosCluster {
@@ -27,9 +27,9 @@ export interface ChaosCluster {
   readonly loadHost: Host;
   readonly folder: string;
   addresses(role: Role): string[];
-  /** Kills every process that it started, and takes the hosts away. Tasks are others' to end. */
+  /** Kills every process that the cluster started and removes the hosts. The caller must kill the tasks. */
   remove(): Promise<void>;
-  /** Takes the hosts away, whatever still runs there. */
+  /** Removes the hosts, even if processes still run on them. */
   removeHosts(): void;
 }
 
@@ -136,7 +136,7 @@ function member({ role, host, folder, run, command }: MemberParts): Member & { e
   let child: ChildProcess | undefined;
   // On a busy machine a killed process may exit only after its successor has started.
   const killed = new WeakSet<ChildProcess>();
-  const deaths: string[] = [];
+  const unexpectedExits: string[] = [];
   const start = (): void => {
     const [program = "", ...words] = host.prefix;
     const log = openSync(`${folder}/log`, "a");
@@ -148,7 +148,7 @@ function member({ role, host, folder, run, command }: MemberParts): Member & { e
       if (killed.has(started)) return;
       // The report quotes the log, because the files of a CI run may be gone when the failure is read.
       const tail = readFileSync(`${folder}/log`, "utf8").trimEnd().split("\n").slice(-15).join("\n  ");
-      deaths.push(`${role} ${host.ip} exited unexpectedly with ${code ?? signal}; its log ends with:\n  ${tail}`);
+      unexpectedExits.push(`${role} ${host.ip} exited unexpectedly with ${code ?? signal}; its log ends with:\n  ${tail}`);
     });
   };
   const signal = (name: NodeJS.Signals): void => {
@@ -162,7 +162,7 @@ function member({ role, host, folder, run, command }: MemberParts): Member & { e
     start,
     signal,
     setLink: (up) => host.setLink(up),
-    deaths,
+    unexpectedExits,
     end: async () => {
       if (hasEnded()) return;
       const ended = new Promise((resolve) => child?.once("exit", resolve));

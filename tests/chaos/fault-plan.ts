@@ -1,20 +1,23 @@
-// Which faults, in which order, from a seed.
+// Generates the sequence of faults from a seed.
 import type { FaultKind, Role } from "./history.ts";
 
 export interface PlannedFault {
   readonly role: Role;
   readonly fault: FaultKind;
-  /** Which of the role's hosts, when it is not the leader: an index to be taken modulo their number. */
+  /** Selects the host when the target is not the leader. It is an index modulo the role's number of hosts. */
   readonly pick: number;
-  /** From the last fault's beginning to this one's. */
+  /** The delay between the start of the previous fault and the start of this one. */
   readonly afterMs: number;
-  readonly lastsMs: number;
+  readonly durationMs: number;
 }
 
 const roles: readonly Role[] = ["master", "marathon", "agent", "zookeeper"];
 const kinds: readonly FaultKind[] = ["kill", "pause", "cut"];
 
-/** Endless. Every twelve in a row are all pairs of a role and a kind, shuffled. Who is silent is so for longer than its session. */
+/**
+ * An infinite sequence. Each batch of twelve contains every combination of role and fault kind in random order. Pauses and
+ * partitions last longer than the session timeout.
+ */
 export function* faultPlan(seed: number, sessionMs: number): Generator<PlannedFault, never> {
   const random = generator(seed);
   const below = (limit: number): number => Math.floor(random() * limit);
@@ -23,8 +26,8 @@ export function* faultPlan(seed: number, sessionMs: number): Generator<PlannedFa
     while (deck.length > 0) {
       const [card] = deck.splice(below(deck.length), 1);
       if (!card) continue;
-      const lastsMs = card.fault === "kill" ? 500 + below(2500) : sessionMs + 1000 + below(2000);
-      yield { ...card, pick: below(6), afterMs: 1500 + below(2000), lastsMs };
+      const durationMs = card.fault === "kill" ? 500 + below(2500) : sessionMs + 1000 + below(2000);
+      yield { ...card, pick: below(6), afterMs: 1500 + below(2000), durationMs };
     }
   }
 }

@@ -1,31 +1,34 @@
-// What a chaos run records. Times are milliseconds since the epoch, of one machine's clock.
+// The events that a chaos run records. Times are milliseconds since the epoch, all from the same machine's clock.
 
 export type Role = "master" | "marathon" | "agent" | "zookeeper";
 export type FaultKind = "kill" | "pause" | "cut";
-/** Daemons of which one leads. */
+/** A set of daemons that elects a leader. */
 export type Group = "master" | "marathon";
 
-/** One write to Marathon's REST API, as its sender saw it. */
+/** One write to Marathon's REST API, as the client saw it. */
 export interface Write {
   readonly kind: "write";
   readonly app: string;
-  /** What the app is to be: `instances:3`, `mark:17` (a label), `absent`. */
+  /** The requested state of the app: `instances:3`, `mark:17` (a label) or `absent`. */
   readonly value: string;
   readonly startedMs: number;
   readonly endedMs: number;
-  /** Done: answered 2xx. Refused: surely not done. Unknown: no answer, or one that leaves it open; it may still happen later. */
+  /**
+   * `done`: the response was 2xx. `refused`: the write was definitely not applied. `unknown`: the response was missing or
+   * inconclusive, and the write may still be applied later.
+   */
   readonly outcome: "done" | "refused" | "unknown";
-  /** X-Marathon-Leader of the answer: `http://host:port`. */
+  /** The X-Marathon-Leader response header: `http://host:port`. */
   readonly leader?: string;
 }
 
 export type ChaosEvent =
   | Write
-  /** Who the election's nodes say leads; undefined: nobody. */
+  /** The leader according to the election znodes. The fields are undefined if there is no leader. */
   | { readonly kind: "leader"; readonly group: Group; readonly node?: string; readonly host?: string; readonly atMs: number }
-  /** Somebody else than before answers requests by itself. */
+  /** A host has started to serve requests as the leader. */
   | { readonly kind: "serves"; readonly group: Group; readonly host: string; readonly atMs: number }
-  /** The store's node `writes`: its version counts the writes, and its data names the election node of who made the last one. */
+  /** The store's `writes` znode. Its version counts the writes, and its data names the election znode of the last writer. */
   | {
       readonly kind: "stored";
       readonly group: Group;
@@ -46,23 +49,23 @@ export type ChaosEvent =
       readonly role: Role;
       readonly fault: FaultKind;
       readonly host: string;
-      /** It led its group at that moment. */
+      /** Whether the host was the leader of its group at that moment. */
       readonly led: boolean;
       readonly atMs: number;
     }
   | { readonly kind: "healed"; readonly role: Role; readonly host: string; readonly atMs: number }
-  /** A batch task did its work to the end: it left its file. */
+  /** A batch task completed its work and wrote its marker file. */
   | { readonly kind: "worked"; readonly taskId: string }
   | Status
   | { readonly kind: "zookeeper"; readonly host: string; readonly mode: string; readonly atMs: number };
 
-/** What Marathon and the master say, asked in the calm after the faults. */
+/** The state that Marathon and the master report after fault injection has stopped. */
 export interface Status {
   readonly kind: "status";
   readonly apps: readonly AppStatus[];
   readonly deployments: number;
   readonly agents: number;
-  /** Batch tasks without a final update. */
+  /** The number of batch tasks without a terminal status update. */
   readonly pending: number;
   readonly atMs: number;
 }
@@ -75,7 +78,7 @@ export interface AppStatus {
   readonly taskIds: readonly string[];
 }
 
-/** Apps that are never changed, and how many instances each has. */
+/** Apps that are never changed, with their instance counts. */
 export const steadyApps: Readonly<Record<string, number>> = {
   "/chaos/steady-1": 1,
   "/chaos/steady-2": 1,

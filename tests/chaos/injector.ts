@@ -1,4 +1,4 @@
-// Does the faults of a plan to a cluster, and what a supervisor would: starts again what was killed.
+// Injects the faults of a plan into a cluster, and restarts killed processes as a supervisor would.
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ChaosCluster, type Member, sessionMs } from "./cluster.ts";
 import { faultPlan, type PlannedFault } from "./fault-plan.ts";
@@ -11,26 +11,26 @@ export interface InjectorParts {
   readonly history: ChaosEvent[];
 }
 
-/** Of all roles together. Of one role never more than one host at a time: a majority of ZooKeeper stays. */
-const mostAtATime = 2;
+/** The limit across all roles. Each role has at most one faulty host at a time, so ZooKeeper keeps its quorum. */
+const maxConcurrentFaults = 2;
 const recoveryMs = 2_000;
 
-/** Resolves when the time is over and everything is healed. */
+/** Resolves when the time is up and every fault has been healed. */
 export async function injectFaults(parts: InjectorParts): Promise<void> {
   const active = new Map<string, Promise<void>>();
   const plan = faultPlan(parts.seed, sessionMs);
   for (;;) {
     const { value: planned } = plan.next();
     await sleep(planned.afterMs);
-    while (active.has(planned.role) || active.size >= mostAtATime) await Promise.race(active.values());
+    while (active.has(planned.role) || active.size >= maxConcurrentFaults) await Promise.race(active.values());
     if (Date.now() >= parts.untilMs) break;
-    const done = harm(parts, planned).finally(() => active.delete(planned.role));
+    const done = injectFault(parts, planned).finally(() => active.delete(planned.role));
     active.set(planned.role, done);
   }
   await Promise.all(active.values());
 }
 
-async function harm({ cluster, history }: InjectorParts, planned: PlannedFault): Promise<void> {
+async function injectFault({ cluster, history }: InjectorParts, planned: PlannedFault): Promise<void> {
   const { role, fault } = planned;
   const leader = role === "master" || role === "marathon" ? leaderOf(history, role) : undefined;
   const all = cluster.members.filter((one) => one.role === role);
@@ -40,10 +40,10 @@ async function harm({ cluster, history }: InjectorParts, planned: PlannedFault):
   const sinceMs = Date.now();
   history.push({ kind: "fault", role, fault, host, led: host === leader, atMs: sinceMs });
   begin(member, fault);
-  await sleep(planned.lastsMs);
+  await sleep(planned.durationMs);
   finish(member, fault);
-  await recovered(history, member);
-  if (host === leader) await takenOver(history, member, sinceMs);
+  await waitForRecovery(history, member);
+  if (host === leader) await waitForFailover(history, member, sinceMs);
   history.push({ kind: "healed", role, host, atMs: Date.now() });
 }
 
@@ -59,8 +59,8 @@ function finish(member: Member, fault: PlannedFault["fault"]): void {
   else member.setLink(true);
 }
 
-/** The next fault of a role waits until this one's victim is back: a ZooKeeper server must be part of the majority again. */
-async function recovered(history: readonly ChaosEvent[], { role, address }: Member): Promise<void> {
+/** The next fault for a role waits until the affected host has recovered. A ZooKeeper server must have rejoined the quorum. */
+async function waitForRecovery(history: readonly ChaosEvent[], { role, address }: Member): Promise<void> {
   const sinceMs = Date.now();
   await sleep(recoveryMs);
   if (role !== "zookeeper") return;
@@ -69,14 +69,17 @@ async function recovered(history: readonly ChaosEvent[], { role, address }: Memb
   while (!serves() && Date.now() < sinceMs + 30_000) await sleep(250);
 }
 
-/** Who was killed and is back is still the leader by its old session: the next fault is for whoever comes after. */
-async function takenOver(history: readonly ChaosEvent[], { role, address }: Member, sinceMs: number): Promise<void> {
+/**
+ * Waits for another host to take over. A restarted leader still holds the leadership through its old session, and the next fault
+ * should hit its successor.
+ */
+async function waitForFailover(history: readonly ChaosEvent[], { role, address }: Member, sinceMs: number): Promise<void> {
   const serves = (): boolean =>
     eventsOf(history, "serves").some(({ group, host, atMs }) => group === role && host !== address && atMs > sinceMs);
   while (!serves() && Date.now() < sinceMs + 30_000) await sleep(250);
 }
 
-/** By the election, if that one also serves by now. */
+/** Returns the elected leader, but only if it is already serving requests. */
 function leaderOf(history: readonly ChaosEvent[], group: Group): string | undefined {
   const elected = eventsOf(history, "leader").findLast((event) => event.group === group)?.host;
   const serving = eventsOf(history, "serves").findLast((event) => event.group === group)?.host;

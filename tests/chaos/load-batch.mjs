@@ -1,15 +1,15 @@
-// A batch framework: short tasks, each of which leaves a file when its work is done.
+// A batch framework. It runs short tasks, each of which writes a marker file when its work is done.
 import { ZkMembership, ZkSessions } from "../../packages/coordination/dist/index.js";
 import { masterLocator } from "../../packages/net/dist/index.js";
 import { Scheduler, task } from "../../packages/sdk/dist/index.js";
 
 const final = /^TASK_(FINISHED|FAILED|KILLED|ERROR|LOST|DROPPED|GONE|UNKNOWN)$/;
-const mostPending = 8;
+const maxPending = 8;
 const reconcileEveryMs = 4_000;
-/** Of tasks that went on their way longer ago. */
+/** Only tasks that were launched longer ago than this are reconciled. */
 const reconcileAfterMs = 10_000;
 
-export async function runBatch({ settings, say, isCalm, newId }) {
+export async function runBatch({ settings, emit, isCalm, newId }) {
   const { zookeepers, sessionMs, worked, run } = settings;
   const sessions = new ZkSessions({ address: `zk://${zookeepers.join(",")}/mesos`, sessionTimeoutMs: sessionMs, log: () => {} });
   const locator = masterLocator("zk://masters", { readFile: () => "", watchOf: () => new ZkMembership({ sessions }) });
@@ -18,7 +18,7 @@ export async function runBatch({ settings, say, isCalm, newId }) {
 
   const launch = (offer) => {
     const nowMs = Date.now();
-    if (isCalm() || pending.size >= mostPending || nowMs < nextLaunchMs) {
+    if (isCalm() || pending.size >= maxPending || nowMs < nextLaunchMs) {
       void scheduler.decline(offer, { refuseMs: 500 });
       return;
     }
@@ -32,9 +32,9 @@ export async function runBatch({ settings, say, isCalm, newId }) {
       memMiB: 8,
       env: { CHAOS_RUN: run, CHAOS_BATCH: id },
     });
-    // Said before it is sent: what is sent may run, whatever becomes of the answer.
+    // Record the launch before sending it, because the task may run even if the response is lost.
     pending.set(id, { sinceMs: nowMs, agentId: offer.agent_id });
-    say({ kind: "launched", taskId: id, atMs: nowMs });
+    emit({ kind: "launched", taskId: id, atMs: nowMs });
     void scheduler.launch(offer, [wanted], { refuseMs: 300 });
   };
 
@@ -43,10 +43,10 @@ export async function runBatch({ settings, say, isCalm, newId }) {
     framework: { name: "batch", user: "root", failoverTimeoutMs: 3_600_000, checkpoint: true },
     onOffers: (offers) => offers.forEach(launch),
     onUpdate: ({ task_id, state }) => {
-      say({ kind: "update", taskId: task_id.value, state, atMs: Date.now() });
+      emit({ kind: "update", taskId: task_id.value, state, atMs: Date.now() });
       if (final.test(state)) pending.delete(task_id.value);
     },
-    onError: (message) => say({ kind: "refused", message }),
+    onError: (message) => emit({ kind: "refused", message }),
     minBackoffMs: 100,
     maxBackoffMs: 1_000,
   });

@@ -1,4 +1,5 @@
-// Who leads, by the election's nodes; who serves, by asking; who wrote last, by the stores' own count; which ZooKeeper servers are up.
+// Polls the election znodes for the leader, the HTTP endpoints for the host that serves, the stores for the last writer, and the
+// ZooKeeper servers for their status.
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ZkSessions } from "../../packages/coordination/dist/index.js";
@@ -7,29 +8,29 @@ const groups = {
   master: { election: "/mesos", writes: "/mesos/registry/writes", candidate: /^json\.info_(\d+)$/ },
   marathon: { election: "/marathon/leader", writes: "/marathon/state/writes", candidate: /^member_(\d+)$/ },
 };
-const lookEveryMs = 200;
+const pollIntervalMs = 200;
 
-export function watchLeaders({ settings, say }) {
+export function watchLeaders({ settings, emit }) {
   const { zookeepers, masters, marathons, sessionMs } = settings;
   const sessions = new ZkSessions({ address: `zk://${zookeepers.join(",")}/`, sessionTimeoutMs: sessionMs, log: () => {} });
-  for (const [group, nodes] of Object.entries(groups)) void watchGroup({ group, nodes, sessions, say });
-  const tell = tellOfChange(say);
+  for (const [group, nodes] of Object.entries(groups)) void watchGroup({ group, nodes, sessions, emit });
+  const report = changeReporter(emit);
   for (const host of masters)
     void probe(
       () => leads(`http://${host}/slaves`),
-      () => tell("master", host),
+      () => report("master", host),
     );
   for (const host of marathons) {
     const isOwn = (response) => response.headers.get("x-marathon-leader") === `http://${host}`;
     void probe(
       () => leads(`http://${host}/v2/leader`, isOwn),
-      () => tell("marathon", host),
+      () => report("marathon", host),
     );
   }
-  for (const host of zookeepers) void watchServer(host, say);
+  for (const host of zookeepers) void watchServer(host, emit);
 }
 
-async function watchGroup({ group, nodes, sessions, say }) {
+async function watchGroup({ group, nodes, sessions, emit }) {
   let lastNode = "";
   let lastVersion = -1;
   for (;;) {
@@ -40,19 +41,19 @@ async function watchGroup({ group, nodes, sessions, say }) {
       const [first] = names.sort((a, b) => number(a) - number(b));
       if (first !== lastNode) {
         const data = first && Buffer.from((await client.getData(`${nodes.election}/${first}`)).data).toString();
-        say({ kind: "leader", group, node: first, host: data && hostOf(group, data), atMs: Date.now() });
+        emit({ kind: "leader", group, node: first, host: data && hostOf(group, data), atMs: Date.now() });
         lastNode = first;
       }
       const { data, stat } = await client.getData(nodes.writes);
       if (stat.version !== lastVersion && data.length > 0) {
         lastVersion = stat.version;
         const [writer] = Buffer.from(data).toString().split(" ");
-        say({ kind: "stored", group, version: stat.version, writer, atMs: Date.now() });
+        emit({ kind: "stored", group, version: stat.version, writer, atMs: Date.now() });
       }
     } catch {
-      // No server, or no node yet: looks again.
+      // No server is reachable or the znode does not exist yet. Retry on the next poll.
     }
-    await sleep(lookEveryMs);
+    await sleep(pollIntervalMs);
   }
 }
 
@@ -62,20 +63,20 @@ function hostOf(group, data) {
   return `${address.ip}:${address.port}`;
 }
 
-/** Says who serves when it is another than the last time, or when there was a gap. */
-function tellOfChange(say) {
+/** Reports the serving host when it changes, or after a gap in service. */
+function changeReporter(emit) {
   const last = {};
   return (group, host) => {
     const atMs = Date.now();
-    if (last[group]?.host !== host || atMs - last[group].atMs > 2_000) say({ kind: "serves", group, host, atMs });
+    if (last[group]?.host !== host || atMs - last[group].atMs > 2_000) emit({ kind: "serves", group, host, atMs });
     last[group] = { host, atMs };
   };
 }
 
-async function probe(look, onYes) {
+async function probe(check, onSuccess) {
   for (;;) {
-    if (await look().catch(() => false)) onYes();
-    await sleep(lookEveryMs);
+    if (await check().catch(() => false)) onSuccess();
+    await sleep(pollIntervalMs);
   }
 }
 
@@ -85,22 +86,22 @@ async function leads(url, isOwn = () => true) {
   return response.status === 200 && isOwn(response);
 }
 
-async function watchServer(address, say) {
+async function watchServer(address, emit) {
   const [host, port] = address.split(":");
   for (;;) {
     const mode = await modeOf(host, Number(port));
-    if (mode) say({ kind: "zookeeper", host: address, mode, atMs: Date.now() });
+    if (mode) emit({ kind: "zookeeper", host: address, mode, atMs: Date.now() });
     await sleep(1_000);
   }
 }
 
 function modeOf(host, port) {
   return new Promise((resolve) => {
-    let answer = "";
+    let reply = "";
     const socket = connect(port, host, () => socket.write("srvr"));
     socket.setTimeout(1_000, () => socket.destroy());
-    socket.on("data", (chunk) => (answer += chunk));
+    socket.on("data", (chunk) => (reply += chunk));
     socket.on("error", () => {});
-    socket.on("close", () => resolve(/^Mode: (\w+)$/m.exec(answer)?.[1]));
+    socket.on("close", () => resolve(/^Mode: (\w+)$/m.exec(reply)?.[1]));
   });
 }

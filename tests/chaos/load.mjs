@@ -1,5 +1,5 @@
-// The load of a chaos run, and the eyes on it: a process of its own on a host of its own, which is never harmed.
-// Argument: the run's settings as JSON. Says what happens as one JSON object a line; reads "calm" and "end" on stdin.
+// The load generator and monitor of a chaos run. It runs on its own host, which gets no faults. The argument is the run's
+// settings as JSON. It prints one JSON event per line, and reads the commands "calm" and "end" from stdin.
 import { randomUUID } from "node:crypto";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -7,8 +7,8 @@ import { runBatch } from "./load-batch.mjs";
 import { watchLeaders } from "./load-watch.mjs";
 
 const settings = JSON.parse(process.argv[2]);
-const { marathons, masters, run, scaledApps, mostInstances, steadyApps } = settings;
-const say = (event) => process.stdout.write(`${JSON.stringify(event)}\n`);
+const { marathons, masters, run, scaledApps, maxInstances, steadyApps } = settings;
+const emit = (event) => process.stdout.write(`${JSON.stringify(event)}\n`);
 const sleepCommand = "exec sleep 100000";
 let calm = false;
 const isCalm = () => calm;
@@ -17,7 +17,7 @@ let marks = 0;
 const pick = (list) => list[Math.floor(Math.random() * list.length)];
 const pause = (fromMs, toMs) => sleep(fromMs + Math.random() * (toMs - fromMs));
 
-/** One write to any of the Marathons. */
+/** Sends one write to a random Marathon instance. */
 async function write(method, app, value, body) {
   const startedMs = Date.now();
   const url = `http://${pick(marathons)}/v2/apps${app}?force=true`;
@@ -33,7 +33,7 @@ async function write(method, app, value, body) {
   } catch (error) {
     if (error.cause?.code === "ECONNREFUSED") outcome = "refused";
   }
-  say({ kind: "write", app, value, startedMs, endedMs: Date.now(), outcome, leader });
+  emit({ kind: "write", app, value, startedMs, endedMs: Date.now(), outcome, leader });
   return outcome;
 }
 
@@ -46,7 +46,7 @@ const definition = (instances, mark) => ({
   ...(mark === undefined ? {} : { labels: { mark } }),
 });
 
-/** An app that must be there before the faults begin. */
+/** Creates an app that must exist before fault injection starts. */
 async function create(app, instances) {
   while ((await write("PUT", app, `instances:${instances}`, definition(instances))) !== "done") await sleep(500);
 }
@@ -55,12 +55,12 @@ async function scale(app) {
   await create(app, 3);
   while (!isCalm()) {
     await pause(1_500, 4_000);
-    const instances = Math.floor(Math.random() * (mostInstances + 1));
+    const instances = Math.floor(Math.random() * (maxInstances + 1));
     if (!isCalm()) await write("PUT", app, `instances:${instances}`, { instances });
   }
 }
 
-/** Changes a label of an app without instances: many writes, each of which can be told from the others. */
+/** Changes a label of an app without instances, which produces many distinguishable writes. */
 async function mark(app) {
   while (!isCalm()) {
     const value = `${++marks}`;
@@ -86,13 +86,13 @@ const json = async (url) => {
   return response.json();
 };
 
-async function tellStatus(batch) {
+async function reportStatus(batch) {
   const marathon = pick(marathons);
   try {
     const { apps } = await json(`http://${marathon}/v2/apps?embed=apps.tasks`);
     const deployments = await json(`http://${marathon}/v2/deployments`);
     const { slaves } = await json(`http://${pick(masters)}/slaves`);
-    say({
+    emit({
       kind: "status",
       apps: apps.map(({ id, instances, tasksRunning, labels, tasks }) => ({
         id,
@@ -107,7 +107,7 @@ async function tellStatus(batch) {
       atMs: Date.now(),
     });
   } catch {
-    // Asked again in a moment; a run that never settles says so in the end.
+    // The next poll retries. A run that never settles is reported at the end.
   }
 }
 
@@ -117,22 +117,22 @@ const end = new Promise((resolve) => {
     if (line === "end") resolve();
   });
 });
-watchLeaders({ settings, say });
-const batch = await runBatch({ settings, say, isCalm, newId: randomUUID });
+watchLeaders({ settings, emit });
+const batch = await runBatch({ settings, emit, isCalm, newId: randomUUID });
 for (const [app, instances] of Object.entries(steadyApps)) await create(app, instances);
 const workers = [
   ...Array.from({ length: scaledApps }, (_, i) => scale(`/chaos/scaled-${i + 1}`)),
   ...["a", "b", "c"].map((name) => mark(`/chaos/register-${name}`)),
   createAndDelete("/chaos/fleeting"),
 ];
-say({ kind: "ready" });
+emit({ kind: "ready" });
 await Promise.all(workers);
-const telling = (async () => {
+const reporting = (async () => {
   for (;;) {
-    await tellStatus(batch);
+    await reportStatus(batch);
     await sleep(1_000);
   }
 })();
-await Promise.race([end, telling]);
+await Promise.race([end, reporting]);
 await Promise.race([batch.end(), sleep(5_000)]);
 process.exit(0);

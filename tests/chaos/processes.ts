@@ -1,4 +1,4 @@
-// The tasks' processes of a run, found by their environment.
+// Finds the task processes of a run by their environment.
 import { readdirSync, readFileSync } from "node:fs";
 
 interface TaskProcess {
@@ -6,7 +6,7 @@ interface TaskProcess {
   readonly env: ReadonlyMap<string, string>;
 }
 
-/** Every process whose environment says CHAOS_RUN=`run`. */
+/** Returns every process whose environment contains CHAOS_RUN=`run`. */
 function processesOf(run: string): TaskProcess[] {
   const found: TaskProcess[] = [];
   for (const name of readdirSync("/proc")) {
@@ -20,13 +20,13 @@ function processesOf(run: string): TaskProcess[] {
       const env = new Map(pairs);
       if (env.get("CHAOS_RUN") === run) found.push({ pid: Number(name), env });
     } catch {
-      // It ended while we looked.
+      // The process exited during the scan.
     }
   }
   return found;
 }
 
-/** Each task once, however many processes it has. */
+/** Lists each task once, even if it has several processes. */
 export function runningTasks(run: string): { readonly taskId: string; readonly app: string }[] {
   const tasks = new Map<string, string>();
   for (const { env } of processesOf(run)) {
@@ -38,14 +38,17 @@ export function runningTasks(run: string): { readonly taskId: string; readonly a
   return [...tasks].map(([taskId, app]) => ({ taskId, app }));
 }
 
-/** Ends all that is left of a run. @returns how many processes there were */
+/**
+ * Kills all remaining processes of a run.
+ * @returns the number of processes found
+ */
 export function killLeftovers(run: string): number {
   const left = processesOf(run);
   for (const { pid } of left) {
     try {
       process.kill(pid, "SIGKILL");
     } catch {
-      // It ended meanwhile.
+      // The process has already exited.
     }
   }
   return left.length;

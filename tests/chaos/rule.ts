@@ -1,7 +1,7 @@
 import type { ChaosEvent } from "./history.ts";
 
 export interface Verdict {
-  /** How many single facts were looked at. */
+  /** The number of individual checks performed. */
   readonly checks: number;
   readonly violations: readonly string[];
 }
@@ -9,6 +9,6 @@ export interface Verdict {
 export type Rule = (history: readonly ChaosEvent[], limits: Limits) => Verdict;
 
 export interface Limits {
-  /** From the old leader's death until another serves. */
+  /** The maximum time from the old leader's failure until a new leader serves. */
   readonly failoverMs: number;
 }

@@ -1,4 +1,4 @@
-// A peaceful history passes every rule; for each rule there are forged histories that it rejects.
+// A healthy history passes every rule. Each rule also has forged histories that it must reject.
 import { describe, expect, test } from "vitest";
 import { faultPlan } from "./fault-plan.ts";
 import { type ChaosEvent, eventsOf, type Status, steadyApps, type Write } from "./history.ts";
@@ -43,7 +43,7 @@ function statusOf(scaledIds: readonly string[]): Status {
   return { kind: "status", apps: [...list, register], deployments: 0, agents: 2, pending: 0, atMs: 9_000 };
 }
 
-const peace: readonly ChaosEvent[] = [
+const healthy: readonly ChaosEvent[] = [
   { kind: "leader", group: "marathon", node: "member_1", host: a, atMs: 1 },
   { kind: "serves", group: "marathon", host: a, atMs: 10 },
   ...Object.entries(steadyApps).map(([app, count]) => write(app, `instances:${count}`, 20)),
@@ -67,9 +67,9 @@ const peace: readonly ChaosEvent[] = [
   processes(9_100, "s1"),
 ];
 
-const without = (gone: (event: ChaosEvent) => boolean): ChaosEvent[] => peace.filter((event) => !gone(event));
-/** The last look at processes, and what Marathon says of them, replaced. */
-const ending = (status: Status, last: ChaosEvent): ChaosEvent[] => [...peace.slice(0, -2), status, last];
+const without = (gone: (event: ChaosEvent) => boolean): ChaosEvent[] => healthy.filter((event) => !gone(event));
+/** Returns the healthy history with its final status and process snapshot replaced. */
+const ending = (status: Status, last: ChaosEvent): ChaosEvent[] => [...healthy.slice(0, -2), status, last];
 const extra = {
   kind: "processes",
   tasks: [...steady, ...scaled("s1"), { app: "/chaos/steady-1", taskId: "second" }],
@@ -81,11 +81,11 @@ const later = (status: Status, change: (app: Status["apps"][number]) => Status["
   apps: status.apps.map(change),
 });
 
-/** By rule: what was forged, and the history. */
+/** The forged histories, keyed by rule and then by description. */
 const forged: Readonly<Record<string, Readonly<Record<string, readonly ChaosEvent[]>>>> = {
   "no task is killed without a reason": {
     "a steady task vanishes and another takes its place": [
-      ...peace.slice(0, -2),
+      ...healthy.slice(0, -2),
       later(statusOf(["s1"]), (app) => (app.id === "/chaos/steady-2" ? { ...app, taskIds: ["again"] } : app)),
       { kind: "processes", tasks: [...restarted, ...scaled("s1")], atMs: 9_100 },
     ],
@@ -110,9 +110,9 @@ const forged: Readonly<Record<string, Readonly<Record<string, readonly ChaosEven
   },
   "no instance runs twice": {
     "an app of one instance has two": [
-      ...peace.slice(0, 8),
+      ...healthy.slice(0, 8),
       extra,
-      ...peace.slice(8, -2),
+      ...healthy.slice(8, -2),
       later(statusOf(["s1"]), (app) => (app.id === "/chaos/steady-1" ? { ...app, taskIds: ["/chaos/steady-1.0"] } : app)),
       processes(9_100, "s1"),
     ],
@@ -126,8 +126,8 @@ const forged: Readonly<Record<string, Readonly<Record<string, readonly ChaosEven
     "nobody looked": without((event) => event.kind === "processes"),
   },
   "no deposed leader writes": {
-    "the store has a write of the first term after one of the second": [...peace, stored(6, 1)],
-    "the old leader acknowledges again, unelected": [...peace, write("/register", "mark:2", 6_300, { leader: `http://${a}` })],
+    "the store has a write of the first term after one of the second": [...healthy, stored(6, 1)],
+    "the old leader acknowledges again, unelected": [...healthy, write("/register", "mark:2", 6_300, { leader: `http://${a}` })],
   },
   "every update is delivered": {
     "a launched task's end is never told": without((event) => event.kind === "update" && event.taskId === "t2"),
@@ -137,10 +137,10 @@ const forged: Readonly<Record<string, Readonly<Record<string, readonly ChaosEven
     ],
   },
   "a batch task that runs comes to its end": {
-    "it ran, and failed half-way": [...peace, update("t2", "TASK_RUNNING")],
+    "it ran, and failed half-way": [...healthy, update("t2", "TASK_RUNNING")],
   },
   "a new leader serves in time": {
-    "it came a second too late": peace.map((event) => {
+    "it came a second too late": healthy.map((event) => {
       if (event.kind === "serves" && event.host === b) return { ...event, atMs: 8_000 };
       return event.kind === "write" && event.leader === `http://${b}` ? { ...event, endedMs: 8_100 } : event;
     }),
@@ -153,11 +153,11 @@ const forged: Readonly<Record<string, Readonly<Record<string, readonly ChaosEven
 const violationsOf = (name: string, history: readonly ChaosEvent[]): readonly string[] =>
   rules[name]?.(history, limits).violations ?? ["no such rule"];
 
-describe("the rules of a chaos run", () => {
-  test("each has forged histories", () => expect(Object.keys(forged).sort()).toEqual(Object.keys(rules).sort()));
+describe("chaos rules", () => {
+  test("every rule has forged histories", () => expect(Object.keys(forged).sort()).toEqual(Object.keys(rules).sort()));
 
-  test.for(Object.keys(rules))("a peaceful history passes: %s", (name) => {
-    const verdict = rules[name]?.(peace, limits);
+  test.for(Object.keys(rules))("a healthy history passes: %s", (name) => {
+    const verdict = rules[name]?.(healthy, limits);
     expect(verdict?.violations).toEqual([]);
     expect(verdict?.checks).toBeGreaterThan(0);
   });
@@ -169,16 +169,16 @@ describe("the rules of a chaos run", () => {
     expect(violationsOf(rule, history)).not.toEqual([]);
   });
 
-  test("an unknown write may have happened, or not", () => {
+  test("a write with an unknown outcome may or may not be applied", () => {
     const maybe = write("/register", "mark:3", 6_200, { outcome: "unknown" });
     const happened = later(statusOf(["s1"]), (app) => (app.id === "/register" ? { ...app, mark: "3" } : app));
     const rule = "no acknowledged write is lost";
-    expect(violationsOf(rule, [...peace, maybe])).toEqual([]);
+    expect(violationsOf(rule, [...healthy, maybe])).toEqual([]);
     expect(violationsOf(rule, [...ending(happened, processes(9_100, "s1")), maybe])).toEqual([]);
     expect(violationsOf(rule, ending(happened, processes(9_100, "s1")))).not.toEqual([]);
   });
 
-  test("a takeover while a ZooKeeper server is down is not measured", () => {
+  test("a failover while a ZooKeeper server is down is not measured", () => {
     const outage: ChaosEvent = {
       kind: "fault",
       role: "zookeeper",
@@ -187,11 +187,11 @@ describe("the rules of a chaos run", () => {
       led: false,
       atMs: 2_000,
     };
-    expect(rules["a new leader serves in time"]?.([...peace, outage], limits).checks).toBe(0);
+    expect(rules["a new leader serves in time"]?.([...healthy, outage], limits).checks).toBe(0);
   });
 });
 
-test("a seed says which faults come; every twelve are all of them, and who is silent is so for longer than its session", () => {
+test("the fault plan is deterministic, covers all twelve faults per batch, and makes pauses and partitions outlast the session", () => {
   const take = (seed: number) => {
     const plan = faultPlan(seed, 4_000);
     return Array.from({ length: 24 }, () => plan.next().value);
@@ -200,10 +200,10 @@ test("a seed says which faults come; every twelve are all of them, and who is si
   expect(take(8)).not.toEqual(take(7));
   for (const dozen of [take(7).slice(0, 12), take(7).slice(12)])
     expect(new Set(dozen.map(({ role, fault }) => `${role} ${fault}`)).size).toBe(12);
-  for (const { fault, lastsMs } of take(7)) expect(fault === "kill" || lastsMs > 4_000).toBe(true);
+  for (const { fault, durationMs } of take(7)) expect(fault === "kill" || durationMs > 4_000).toBe(true);
 });
 
-test("the peaceful history has every kind of event that the rules look at", () => {
+test("the healthy history has every kind of event that the rules use", () => {
   for (const kind of [
     "write",
     "leader",
@@ -216,5 +216,5 @@ test("the peaceful history has every kind of event that the rules look at", () =
     "status",
     "worked",
   ] as const)
-    expect(eventsOf(peace, kind).length).toBeGreaterThan(0);
+    expect(eventsOf(healthy, kind).length).toBeGreaterThan(0);
 });

@@ -1,14 +1,15 @@
-// What must hold for a history, whatever was done to the cluster. Pure: each rule has a forged history that it rejects, in the test.
+// Invariants that must hold for a history, whatever faults were injected. The rules are pure functions, and the tests check each
+// against forged histories.
 import { type ChaosEvent, eventsOf, type Group, steadyApps, type Write } from "./history.ts";
 import type { Rule, Verdict } from "./rule.ts";
 import { updateRules } from "./update-rules.ts";
 
-/** All of them, by the promise that they check. */
+/** All rules, keyed by the guarantee that they check. */
 export const rules: Readonly<Record<string, Rule>> = {
   "no task is killed without a reason": killedForAReason,
   "no acknowledged write is lost": acknowledgedWritesHold,
   "no instance runs twice": noInstanceTwice,
-  "in calm exactly what is wanted runs": exactlyWantedInCalm,
+  "in calm exactly what is wanted runs": convergesAfterFaults,
   "no deposed leader writes": noDeposedWriter,
   ...updateRules,
   "a new leader serves in time": (history, limits) => {
@@ -22,7 +23,9 @@ export const rules: Readonly<Record<string, Rule>> = {
   },
 };
 
-/** Steady apps are never changed: none of their tasks may ever end. Others lose at most as many as their writes take away. */
+/**
+ * Steady apps are never changed, so none of their tasks may exit. Other apps may lose only as many tasks as their writes removed.
+ */
 function killedForAReason(history: readonly ChaosEvent[]): Verdict {
   const seen = new Map<string, Set<string>>();
   const ended = new Map<string, Set<string>>();
@@ -32,26 +35,29 @@ function killedForAReason(history: readonly ChaosEvent[]): Verdict {
     for (const { app, taskId } of tasks) if (app !== "batch") setOf(seen, app).add(taskId);
   }
   const violations = [...ended].flatMap(([app, ids]) => {
-    const explained = app in steadyApps ? 0 : takenAway(writesOf(history, app));
+    const explained = app in steadyApps ? 0 : maxRemovedInstances(writesOf(history, app));
     return ids.size <= explained ? [] : [`${app}: ${ids.size} tasks ended, ${explained} were taken away: ${[...ids].join(" ")}`];
   });
   return { checks: [...seen.values()].reduce((sum, ids) => sum + ids.size, 0), violations };
 }
 
-/** The most instances that the writes can have ended, whichever of the unknown ones happened. */
-function takenAway(writes: readonly Write[]): number {
+/**
+ * Returns the maximum number of instances that the writes can have removed, whichever writes with an unknown outcome were
+ * applied.
+ */
+function maxRemovedInstances(writes: readonly Write[]): number {
   let highest = 0;
   let taken = 0;
   for (const write of writes.filter(({ outcome }) => outcome !== "refused")) {
     const wanted = instancesOf(write.value);
     taken += Math.max(0, highest - wanted);
-    // What an unknown write did not take away, the next one may.
+    // If a write with an unknown outcome was not applied, the next write may remove those instances.
     highest = write.outcome === "done" ? wanted : Math.max(highest, wanted);
   }
   return taken;
 }
 
-/** What is there at the end is the last acknowledged write, or one whose outcome its sender never learnt. */
+/** The final state must match the last acknowledged write, or a write with an unknown outcome. */
 function acknowledgedWritesHold(history: readonly ChaosEvent[]): Verdict {
   const status = eventsOf(history, "status").at(-1);
   const apps = [...new Set(eventsOf(history, "write").map(({ app }) => app))];
@@ -68,8 +74,8 @@ function acknowledgedWritesHold(history: readonly ChaosEvent[]): Verdict {
 }
 
 /**
- * At no moment has a steady app more processes than it wants. One that is scaled down and up again may: its new instances need not wait
- * for those that are being killed.
+ * A steady app never runs more tasks than it has instances. An app that is scaled down and up again may, because its new
+ * instances do not wait for the ones being killed.
  */
 function noInstanceTwice(history: readonly ChaosEvent[]): Verdict {
   const violations: string[] = [];
@@ -79,15 +85,17 @@ function noInstanceTwice(history: readonly ChaosEvent[]): Verdict {
       checks += 1;
       const writes = writesOf(history, app).filter(({ outcome, startedMs }) => outcome !== "refused" && startedMs <= atMs);
       const wanted = Math.max(0, ...writes.map(({ value }) => instancesOf(value)));
-      const most = steadyApps[app] ?? wanted + takenAway(writes);
-      if (ids.size > most) violations.push(`${app}: ${ids.size} instances at ${atMs}, at most ${most} may`);
+      const limit = steadyApps[app] ?? wanted + maxRemovedInstances(writes);
+      if (ids.size > limit) violations.push(`${app}: ${ids.size} instances at ${atMs}, at most ${limit} may`);
     }
   }
   return { checks, violations };
 }
 
-/** Settled, the processes on the hosts are those that Marathon names, and as many as it wants. */
-function exactlyWantedInCalm(history: readonly ChaosEvent[]): Verdict {
+/**
+ * Once the cluster has settled, the running tasks must be exactly those that Marathon lists, and must match the instance counts.
+ */
+function convergesAfterFaults(history: readonly ChaosEvent[]): Verdict {
   const status = eventsOf(history, "status").at(-1);
   const last = eventsOf(history, "processes").at(-1);
   if (!status || !last) return { checks: 1, violations: ["nothing was asked in the calm"] };
@@ -108,7 +116,7 @@ function exactlyWantedInCalm(history: readonly ChaosEvent[]): Verdict {
   return { checks: status.apps.length, violations };
 }
 
-/** The store's writers come in the order of their terms; and who acknowledges again after another did was elected again. */
+/** Writes to the store must be ordered by term. A former leader may acknowledge writes again only after it is re-elected. */
 function noDeposedWriter(history: readonly ChaosEvent[]): Verdict {
   const violations: string[] = [];
   const stored = eventsOf(history, "stored");
@@ -133,7 +141,7 @@ function returnsUnelected(history: readonly ChaosEvent[], done: readonly Write[]
   for (const write of done) {
     const { leader = "" } = write;
     const own = lastOf.get(leader);
-    // Only what came strictly after the other's acknowledgement tells an order.
+    // Two writes are ordered only if one started strictly after the other was acknowledged.
     if (own && previous && previous.leader !== leader && write.startedMs > previous.endedMs && previous.startedMs > own.endedMs) {
       const elected = elections.some(
         ({ host, atMs }) => `http://${host}` === leader && atMs > own.startedMs && atMs < write.endedMs + 5_000,
@@ -149,17 +157,20 @@ function returnsUnelected(history: readonly ChaosEvent[], done: readonly Write[]
 export interface Failover {
   readonly group: Group;
   readonly host: string;
-  /** NaN: nobody served before the run ended. */
+  /** NaN if no leader served before the run ended. */
   readonly tookMs: number;
 }
 
-/** From each leader's death (or silence) to the first answer of another. Not while a ZooKeeper server was down: its own election adds. */
+/**
+ * Measures the time from each leader's failure to the first response of a new leader. Failovers during a ZooKeeper server outage
+ * are excluded, because ZooKeeper's own election adds time.
+ */
 export function failovers(history: readonly ChaosEvent[]): Failover[] {
   const outages = eventsOf(history, "fault").filter(({ role }) => role === "zookeeper");
   const ends = eventsOf(history, "healed").filter(({ role }) => role === "zookeeper");
   return eventsOf(history, "fault").flatMap(({ role, host, led, atMs }) => {
     if (!led || (role !== "master" && role !== "marathon")) return [];
-    const untilMs = firstAnswerMs(history, role, host, atMs);
+    const untilMs = firstResponseMs(history, role, host, atMs);
     const overlaps = outages.some((outage) => {
       const healedMs = ends.find((end) => end.host === outage.host && end.atMs > outage.atMs)?.atMs ?? Number.POSITIVE_INFINITY;
       return outage.atMs < untilMs && healedMs > atMs;
@@ -168,14 +179,14 @@ export function failovers(history: readonly ChaosEvent[]): Failover[] {
   });
 }
 
-/** Of another than `host`: to one who looked, or to a write. */
-function firstAnswerMs(history: readonly ChaosEvent[], group: Group, host: string, sinceMs: number): number {
-  const looks = eventsOf(history, "serves").filter((event) => event.group === group && event.host !== host);
+/** Returns the time of the first response, to a probe or a write, from a host other than `host`. */
+function firstResponseMs(history: readonly ChaosEvent[], group: Group, host: string, sinceMs: number): number {
+  const probes = eventsOf(history, "serves").filter((event) => event.group === group && event.host !== host);
   const writes = eventsOf(history, "write").filter(
     ({ outcome, leader }) => outcome === "done" && leader !== undefined && leader !== `http://${host}`,
   );
-  const answers = [...looks.map(({ atMs }) => atMs), ...(group === "marathon" ? writes.map(({ endedMs }) => endedMs) : [])];
-  return Math.min(...answers.filter((atMs) => atMs > sinceMs));
+  const responses = [...probes.map(({ atMs }) => atMs), ...(group === "marathon" ? writes.map(({ endedMs }) => endedMs) : [])];
+  return Math.min(...responses.filter((atMs) => atMs > sinceMs));
 }
 
 function writesOf(history: readonly ChaosEvent[], app: string): Write[] {

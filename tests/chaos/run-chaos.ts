@@ -1,4 +1,4 @@
-// One chaos run: a cluster, its load, faults, calm, and what the rules say about it.
+// One chaos run: starts a cluster and its load, injects faults, waits for quiescence and returns the history.
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -17,18 +17,18 @@ export interface ChaosOptions {
   /** How long faults are injected. */
   readonly faultsMs: number;
   /** How long the cluster may take to settle afterwards. */
-  readonly calmMs: number;
+  readonly settleTimeoutMs: number;
   readonly scaledApps: number;
-  readonly mostInstances: number;
+  readonly maxInstances: number;
   readonly log: (line: string) => void;
-  /** Where history and logs are copied when the run is over. */
+  /** The directory that the history and logs are copied to after the run. */
   readonly keep: string;
 }
 
 export interface ChaosRun {
   readonly history: readonly ChaosEvent[];
-  /** Programs that ended though nobody ended them. */
-  readonly deaths: readonly string[];
+  /** Reports of daemons that exited unexpectedly. */
+  readonly unexpectedExits: readonly string[];
   readonly settledMs: number | undefined;
 }
 
@@ -37,7 +37,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosRun> {
   const run = `chaos-${randomBytes(6).toString("hex")}`;
   let cluster: ChaosCluster | undefined;
   let load: ChildProcess | undefined;
-  // A run that is broken off leaves nothing behind.
+  // Clean up even if the run is interrupted.
   const sweep = (): void => {
     killLeftovers(run);
     cluster?.removeHosts();
@@ -79,25 +79,25 @@ async function execute(
   const ended = new Promise<never>((_, reject) => {
     load.once("exit", (code) => reject(new Error(`the load ended by itself with ${code}; what it said stands above`)));
   });
-  ended.catch(() => {}); // It also ends when it is told to.
+  ended.catch(() => {}); // The load process also exits on request.
   await Promise.race([eventually("the cluster is up and the load has begun", () => ready, 90_000), ended]);
   log(`cluster and load are up after ${Date.now() - beganMs} ms; faults of seed ${options.seed} begin`);
-  const looking = setInterval(() => history.push({ kind: "processes", tasks: runningTasks(run), atMs: Date.now() }), 700);
+  const polling = setInterval(() => history.push({ kind: "processes", tasks: runningTasks(run), atMs: Date.now() }), 700);
   try {
     await injectFaults({ cluster, seed: options.seed, untilMs: Date.now() + options.faultsMs, history });
     const calmFromMs = Date.now();
     log("calm");
     load.stdin?.write("calm\n");
-    const settled = await eventually("settled", () => isSettled(history, calmFromMs), options.calmMs).then(
+    const settled = await eventually("settled", () => isSettled(history, calmFromMs), options.settleTimeoutMs).then(
       () => true,
       () => false,
     );
     if (load.exitCode !== null) throw new Error(`the load ended by itself with ${load.exitCode}`);
     for (const taskId of readdirSync(`${cluster.folder}/worked`)) history.push({ kind: "worked", taskId });
-    const deaths = cluster.members.flatMap((member) => member.deaths);
-    return { history, deaths, settledMs: settled ? Date.now() - calmFromMs : undefined };
+    const unexpectedExits = cluster.members.flatMap((member) => member.unexpectedExits);
+    return { history, unexpectedExits, settledMs: settled ? Date.now() - calmFromMs : undefined };
   } finally {
-    clearInterval(looking);
+    clearInterval(polling);
     load.stdin?.write("end\n");
     await Promise.race([new Promise((resolve) => load.once("exit", resolve)), sleep(5_000)]);
   }
@@ -109,7 +109,7 @@ function startLoad(options: ChaosOptions, cluster: ChaosCluster, run: string): C
     sessionMs,
     steadyApps,
     scaledApps: options.scaledApps,
-    mostInstances: options.mostInstances,
+    maxInstances: options.maxInstances,
     worked: `${cluster.folder}/worked`,
     zookeepers: cluster.addresses("zookeeper"),
     masters: cluster.addresses("master"),
@@ -123,7 +123,7 @@ function startLoad(options: ChaosOptions, cluster: ChaosCluster, run: string): C
   });
 }
 
-/** What was asked after the calm began says that nothing is left to do, and the processes agree. */
+/** Whether a status taken after the faults stopped shows no pending work, and the running processes match it. */
 function isSettled(history: readonly ChaosEvent[], calmFromMs: number): boolean {
   const status = history.findLast((event): event is Status => event.kind === "status");
   if (!status || status.atMs < calmFromMs + 2_000) return false;

@@ -3,10 +3,10 @@ import { failovers, rules } from "./rules.ts";
 import type { Limits } from "./rule.ts";
 
 export interface Summary {
-  /** One for each rule, then what was measured. */
+  /** One line per rule, followed by the measurements. */
   readonly lines: readonly string[];
   readonly violations: readonly string[];
-  /** The whole in one line. */
+  /** A one-line summary. */
   readonly total: string;
 }
 
@@ -29,9 +29,9 @@ export function summarize(history: readonly ChaosEvent[], limits: Limits, seed: 
 function measured(history: readonly ChaosEvent[]): string[] {
   const writes = eventsOf(history, "write");
   const count = (outcome: string): number => writes.filter((write) => write.outcome === outcome).length;
-  const most = Math.max(0, ...eventsOf(history, "processes").map(({ tasks }) => tasks.length));
+  const peak = Math.max(0, ...eventsOf(history, "processes").map(({ tasks }) => tasks.length));
   return [
-    `writes: ${count("done")} done, ${count("refused")} refused, ${count("unknown")} unknown; batch tasks: ${eventsOf(history, "launched").length}; most tasks at a time: ${most}`,
+    `writes: ${count("done")} done, ${count("refused")} refused, ${count("unknown")} unknown; batch tasks: ${eventsOf(history, "launched").length}; most tasks at a time: ${peak}`,
     ...(["master", "marathon"] as const).map((group) => {
       const times = failovers(history).filter((one) => one.group === group);
       return `a new ${group} served after (ms): ${times.map(({ tookMs }) => tookMs).join(" ") || "not measured"}`;

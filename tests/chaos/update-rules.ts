@@ -2,12 +2,12 @@ import { isTerminal, type TaskState } from "@mesolite/wire";
 import { type ChaosEvent, eventsOf } from "./history.ts";
 import type { Rule } from "./rule.ts";
 
-/** A task is over, or the answer is that it is not known. */
+/** Whether the state is terminal or TASK_UNKNOWN. */
 function isFinal(state: string): boolean {
   return isTerminal(state as TaskState) || state === "TASK_UNKNOWN";
 }
 
-/** What a batch framework hears of its tasks. */
+/** Rules for the status updates that the batch framework receives. */
 export const updateRules: Readonly<Record<string, Rule>> = {
   "every update is delivered": (history) => {
     const states = statesOf(history);
@@ -26,7 +26,7 @@ export const updateRules: Readonly<Record<string, Rule>> = {
   "a batch task that runs comes to its end": (history) => {
     const states = statesOf(history);
     const worked = new Set(eventsOf(history, "worked").map(({ taskId }) => taskId));
-    const ran = [...states].filter(([, told]) => told.has("TASK_RUNNING")).map(([id]) => id);
+    const ran = [...states].filter(([, received]) => received.has("TASK_RUNNING")).map(([id]) => id);
     return {
       checks: ran.length,
       violations: ran
@@ -39,8 +39,8 @@ export const updateRules: Readonly<Record<string, Rule>> = {
 function statesOf(history: readonly ChaosEvent[]): Map<string, Set<string>> {
   const states = new Map<string, Set<string>>();
   for (const { taskId, state } of eventsOf(history, "update")) {
-    const told = states.get(taskId) ?? new Set<string>();
-    states.set(taskId, told.add(state));
+    const received = states.get(taskId) ?? new Set<string>();
+    states.set(taskId, received.add(state));
   }
   return states;
 }

@@ -1,4 +1,4 @@
-// A file that is uploaded to Marathon, and an app that brings it along.
+// Uploads a file to Marathon and runs an app that fetches it.
 import { existsSync, readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
@@ -23,7 +23,7 @@ afterAll(async () => {
   scratch.remove();
 });
 
-test("an app fetches what was uploaded from where the answer says", async () => {
+test("an app fetches an upload from the URL in the response", async () => {
   const form = new FormData();
   form.append("file", new Blob(["echo it runs"]), "greet.sh");
   const uploaded = await fetch(`${marathon}/v2/artifacts`, { method: "POST", body: form });

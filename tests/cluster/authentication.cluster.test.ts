@@ -1,4 +1,4 @@
-// A master that lets in only who knows a secret, over libprocess.
+// Tests a master that requires authentication over libprocess.
 import { writeFileSync } from "node:fs";
 import { listRecordings, openRecording } from "@mesolite/runtime";
 import { task } from "@mesolite/sdk";
@@ -41,13 +41,13 @@ async function newDriver(manner: Manner): Promise<OldDriver> {
   return driver;
 }
 
-test("an agent with the right secret runs tasks, also after another master has taken over", async () => {
+test("an agent with the correct secret runs tasks, also after a master failover", async () => {
   const runOne = async (): Promise<void> => {
     const framework = await TestFramework.start(cluster.masterAddress, "on-v1");
     try {
       await framework.reaches(await framework.launch({ name: "short", command: "exit 0" }), "TASK_FINISHED");
     } finally {
-      framework.scheduler.stop(); // Or it would keep what it is offered.
+      framework.scheduler.stop(); // Otherwise the framework would hold on to its offers.
     }
   };
   await runOne();
@@ -58,7 +58,7 @@ test("an agent with the right secret runs tasks, also after another master has t
 test.each([
   ["a wrong secret", "agent s3cred", "refused authentication: wrong principal or secret (--credential)"],
   ["no secret", undefined, "is not authenticated. Start the agent with --credential=FILE"],
-])("an agent with %s is refused, and says so in one line", async (name, credential, expected) => {
+])("an agent with %s is rejected and logs the reason once", async (name, credential, expected) => {
   const scratch = scratchFolder("stranger");
   const agent: Program = start("mesos-agent", [
     `--work_dir=${scratch.path}/agent`,
@@ -74,7 +74,7 @@ test.each([
   ]);
   try {
     await agent.says(expected);
-    await new Promise((resolve) => setTimeout(resolve, 1_500)); // Several attempts.
+    await new Promise((resolve) => setTimeout(resolve, 1_500)); // Allow time for several attempts.
     expect(agent.output().split(expected)).toHaveLength(2);
     const { slaves } = await json<{ slaves: unknown[] }>(`http://${cluster.masterAddress}/state`);
     expect(slaves).toHaveLength(1);
@@ -85,7 +85,7 @@ test.each([
 });
 
 describe.each<Manner>(["calls", "messages"])("a driver that sends %s", (manner) => {
-  test("is refused without the right secret, and launches a task with it", async () => {
+  test("is rejected without the correct secret, and launches a task with it", async () => {
     const driver = await newDriver(manner);
     await expect(driver.register("locked", "spark")).rejects.toThrow(`Framework at ${driver.pid} is not authenticated`);
     expect(await driver.authenticate("spark", "wrong")).toBe("AuthenticationFailed");
@@ -102,7 +102,7 @@ describe.each<Manner>(["calls", "messages"])("a driver that sends %s", (manner) 
 
 const anySecret = /s3cret|s3cred|p4ssword/;
 
-test("no secret is in a log, in /flags or in /state", async () => {
+test("no secret appears in the logs, /flags or /state", async () => {
   const pages = [cluster.masterAddress, cluster.agentAddress].flatMap((address) => [
     `http://${address}/flags`,
     `http://${address}/state`,
@@ -113,7 +113,7 @@ test("no secret is in a log, in /flags or in /state", async () => {
   expect(all).not.toMatch(anySecret);
 });
 
-test("a recording replays without the secrets, and has none", async () => {
+test("a recording contains no secrets and replays without them", async () => {
   await cluster.master.stop();
   const { output, status } = await runProgram("mesolite", ["replay", records]);
   expect(output).toContain("The state matches the recording");

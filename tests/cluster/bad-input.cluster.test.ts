@@ -9,7 +9,7 @@ import { json } from "../support/http.ts";
 import { runProgram, start } from "../support/program.ts";
 import { freePorts, scratchFolder } from "../support/scratch.ts";
 
-describe("a program that can't start says why in one sentence, and leaves nothing behind", () => {
+describe("a program that cannot start prints a one-line error and cleans up", () => {
   const scratch = scratchFolder("refused");
   const work = `--work_dir=${scratch.path}/work`;
   const master = ["--ip=127.0.0.1", "--port=0", work];
@@ -109,14 +109,14 @@ describe("a program that can't start says why in one sentence, and leaves nothin
     ["a foreign address", "mesos-master", ["--ip=192.0.2.1", "--port=0", work], /--ip/],
     ["an unknown flag of Marathon", "marathon", [...marathon, "--framwork_name", "x"], /framwork_name.*framework_name/s],
     ["a data_dir that is a file", "marathon", [...marathon.slice(0, -1), `${scratch.path}/file/x`], /--data_dir=.*file/],
-  ])("%s", async (_name, program, args, sentence) => {
+  ])("%s", async (_name, program, args, expectedError) => {
     const { status, output } = await runProgram(program, args, { timeoutMs: 15_000 });
-    expect(output).toMatch(sentence);
-    expect(output).not.toMatch(/\n {4}at /); // No stack.
+    expect(output).toMatch(expectedError);
+    expect(output).not.toMatch(/\n {4}at /); // No stack trace.
     expect(status).toBeGreaterThan(0);
   });
 
-  test("Marathon's own exit status for a bad flag and for a taken port", async () => {
+  test("Marathon uses its own exit statuses for an invalid flag and a port in use", async () => {
     expect((await runProgram("marathon", [...marathon, "--nonsense"])).status).toBe(112);
     const server = createServer().listen(0, "127.0.0.1");
     await new Promise((resolve) => server.once("listening", resolve));
@@ -127,7 +127,7 @@ describe("a program that can't start says why in one sentence, and leaves nothin
     expect(taken.output).toContain("--http_port");
   });
 
-  test("a master on a taken port", async () => {
+  test("a master fails to start on a port that is in use", async () => {
     const server = createServer().listen(0, "127.0.0.1");
     await new Promise((resolve) => server.once("listening", resolve));
     const { port } = server.address() as { port: number };
@@ -135,20 +135,20 @@ describe("a program that can't start says why in one sentence, and leaves nothin
     server.close();
     expect(taken.status).toBe(1);
     expect(taken.output).toContain("--port");
-    // Its store was closed again: another master may use the directory at once.
+    // The failed master closed its store, so another master can use the directory immediately.
     const next = start("mesos-master", master);
     await next.says("leads at");
     expect(await next.stop()).toBe(0);
   });
 
-  test("help and version", async () => {
+  test("--help and --version work", async () => {
     expect(await runProgram("mesos-master", ["--version"])).toEqual({ status: 0, output: "mesos 1.12.0\n" });
     const help = await runProgram("mesos-agent", ["--help"]);
     expect(help.status).toBe(0);
     expect(help.output).toContain("--containerizers=VALUE");
   });
 
-  test("an agent and a Marathon without a master keep trying, with one line", async () => {
+  test("an agent and a Marathon without a master keep retrying and log it once", async () => {
     const [port] = await freePorts(1);
     const lonely = start("mesos-agent", [
       ...agent.filter((a) => !a.startsWith("--master")),
@@ -174,7 +174,7 @@ describe("a program that can't start says why in one sentence, and leaves nothin
   });
 });
 
-describe("bad requests get the documented 4xx, and nothing breaks", () => {
+describe("invalid requests get the documented 4xx status and break nothing", () => {
   let cluster: TestCluster;
   let framework: TestFramework;
 
@@ -214,7 +214,7 @@ describe("bad requests get the documented 4xx, and nothing breaks", () => {
     expect((await fetch(`http://${cluster.masterAddress}/health`)).status).toBe(200);
   });
 
-  test("garbage on the port, and damaged libprocess messages", async () => {
+  test("the master survives garbage bytes and corrupt libprocess messages", async () => {
     const [host = "", port = ""] = cluster.masterAddress.split(":");
     const say = (bytes: string): Promise<void> =>
       new Promise((resolve) => {
@@ -234,7 +234,7 @@ describe("bad requests get the documented 4xx, and nothing breaks", () => {
     expect(isAlive(cluster.master.pid)).toBe(true);
   });
 
-  test("a bad task id in ACCEPT is a TASK_ERROR", async () => {
+  test("an invalid task ID in ACCEPT results in TASK_ERROR", async () => {
     for (const id of ["../../etc", "a/b", "..", "x".repeat(300)]) {
       await framework.launch({ name: "bad", id, command: "true" });
       const status = await framework.reaches(id, "TASK_ERROR");
@@ -242,7 +242,7 @@ describe("bad requests get the documented 4xx, and nothing breaks", () => {
     }
   });
 
-  test("no read outside the sandbox, by path or by link", async () => {
+  test("files outside the sandbox cannot be read by path or symlink", async () => {
     const id = await framework.launch({
       name: "links",
       command: "ln -s /etc etc; ln -s /etc/passwd passwd; echo mine > mine; sleep 1000",
@@ -274,7 +274,7 @@ describe("bad requests get the documented 4xx, and nothing breaks", () => {
     await framework.reaches(id, "TASK_KILLED");
   });
 
-  test("a URI that does not exist fails with the reason", async () => {
+  test("a task with an unreachable URI fails and reports the reason", async () => {
     const [port] = await freePorts(1);
     const uri = `http://127.0.0.1:${port}/nothing.tar.gz`;
     const id = await framework.launch({ name: "nofile", command: "true", uris: [uri] });
@@ -283,7 +283,7 @@ describe("bad requests get the documented 4xx, and nothing breaks", () => {
     expect(status.message).toContain(uri);
   });
 
-  test("a sandbox named by a strange but legal task id is served", async () => {
+  test("the sandbox of a task with an unusual but valid ID is served", async () => {
     const id = "a task:with (odd) names";
     mkdirSync(`${cluster.folder}/odd`, { recursive: true });
     symlinkSync("/etc", `${cluster.folder}/odd/link`);
@@ -296,7 +296,7 @@ describe("bad requests get the documented 4xx, and nothing breaks", () => {
   });
 });
 
-test("Marathon goes on answering whoever sends too much, reads nothing or never answers", async () => {
+test("Marathon stays responsive when peers send too much, read nothing or never respond", async () => {
   const scratch = scratchFolder("marathon-input");
   const silent = createServer((socket) => void socket.on("error", () => {})).listen(0, "127.0.0.1");
   await once(silent, "listening");
@@ -314,22 +314,22 @@ test("Marathon goes on answering whoever sends too much, reads nothing or never 
   };
   try {
     await marathon.says("Marathon listens");
-    const deaf = connect(port, "127.0.0.1")
+    const stalledClient = connect(port, "127.0.0.1")
       .pause()
       .on("error", () => {});
-    deaf.write("GET /v2/events HTTP/1.1\r\nHost: x\r\nAccept: text/event-stream\r\n\r\n");
+    stalledClient.write("GET /v2/events HTTP/1.1\r\nHost: x\r\nAccept: text/event-stream\r\n\r\n");
     const megabytes = "x".repeat(10 * 2 ** 20);
     expect(await post("/v2/apps", JSON.stringify({ id: "/a", cmd: megabytes }))).toBe(413);
     expect(await post("/v2/groups", megabytes)).toBe(400);
     expect(await post("/v2/groups", "[".repeat(1000))).toBe(400);
     expect((await fetch(`${url}/v2/apps?label=${",".repeat(8000)}`)).status).toBe(422);
-    // Each of them is told to both in an event of its size.
+    // Each app produces an event of its own size for both subscribers.
     const cmd = "x".repeat(500_000);
     for (let i = 0; i < 60; i++) expect(await post("/v2/apps", JSON.stringify({ id: `/a${i}`, cmd, instances: 0 }))).toBe(201);
     await marathon.says("Closed the event stream of 127.0.0.1: the client reads too slowly");
     await marathon.says(`Failed to post events to ${target}: `);
     expect(await (await fetch(`${url}/ping`)).text()).toBe("pong");
-    deaf.destroy();
+    stalledClient.destroy();
   } finally {
     await marathon.stop();
     silent.close();

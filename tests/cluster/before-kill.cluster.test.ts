@@ -1,4 +1,4 @@
-// A command that runs in an app's instance before it is killed, on `mesolite up`.
+// Tests the command that runs in an app instance before it is killed, using `mesolite up`.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
@@ -32,7 +32,7 @@ afterAll(async () => {
   scratch.remove();
 });
 
-/** What the app and its command note, in this order. */
+/** Returns the lines that the app and its command have written, in order. */
 const noted = (id: string): string => (existsSync(`${scratch.path}/${id}`) ? readFileSync(`${scratch.path}/${id}`, "utf8") : "");
 
 async function notes(id: string, wanted: RegExp): Promise<void> {
@@ -59,7 +59,7 @@ async function scaleToNone(id: string): Promise<void> {
   expect(answer.status).toBe(200);
 }
 
-test("it runs first, with the instance's variables, and says in its sandbox what it has to say", async () => {
+test("the command runs before the kill, gets the instance's environment and logs to the sandbox", async () => {
   await run("web", { cmd: `echo left $PORT0 >> ${scratch.path}/web; echo I take my leave; exit 3` });
   await scaleToNone("web");
   await notes("web", /^(\d+)\nleft \1\nended\n$/);
@@ -70,7 +70,7 @@ test("it runs first, with the instance's variables, and says in its sandbox what
   expect((await runProgram("mesolite", ["logs", "/web"], { env })).output).toMatch(/I take my leave/);
 });
 
-test("it comes to its end also when the whole cluster is started anew meanwhile", async () => {
+test("the command completes even if the whole cluster restarts while it runs", async () => {
   const [file, go] = [`${scratch.path}/slow`, `${scratch.path}/go`];
   const cmd = `echo leaving >> ${file}; while [ ! -e ${go} ]; do sleep 0.1; done; echo left >> ${file}`;
   await run("slow", { cmd, timeoutSeconds: 600 });

@@ -1,4 +1,4 @@
-// What a daemon's lines are written to may end before the daemon does: a terminal, a log collector, the space on a disk.
+// A daemon's output can break while it is running: a terminal closes, a log collector exits or a disk fills up.
 import { afterEach, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { type Program, repository, start } from "../support/program.ts";
@@ -30,14 +30,14 @@ async function serves(program: Program, url: string): Promise<void> {
 test.each([
   ["a full disk", "2>/dev/full"],
   ["a reader that has ended", "2> >(exec true)"],
-])("mesos-master with stderr to %s serves, and ends in good order", async (_name, redirection) => {
+])("mesos-master with stderr to %s serves requests and exits cleanly", async (_name, redirection) => {
   const [port = 0] = await freePorts(1);
   const master = bash(`mesos-master --registry=in_memory --ip=127.0.0.1 --port=${port} --no-hostname_lookup ${redirection}`);
   await serves(master, `http://127.0.0.1:${port}/health`);
   expect(await master.stop()).toBe(0);
 });
 
-test("mesolite up with nowhere to write to serves, and ends in good order", async () => {
+test("mesolite up with unwritable output serves requests and exits cleanly", async () => {
   const scratch = scratchFolder("broken-output");
   cleanups.push(() => scratch.remove());
   const [master, agent, marathon] = await freePorts(3);

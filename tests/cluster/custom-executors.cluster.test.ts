@@ -1,4 +1,4 @@
-// Programs that frameworks bring, as processes that an agent starts, and that outlive it.
+// Tests custom executors as real processes that an agent starts and that survive its restart.
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
@@ -39,7 +39,7 @@ afterAll(async () => {
   scratch.remove();
 });
 
-/** Over the v1 API. Each task runs until the file named by its data exists. */
+/** An executor that uses the v1 API. Each task runs until the file named in its data exists. */
 function sdkExecutor(): string {
   const path = `${cluster.folder}/executor.mjs`;
   writeFileSync(
@@ -65,7 +65,7 @@ const executors: [string, () => string][] = [
 describe.each(executors)("%s", (_name, command) => {
   const executor = () => ({ id: `e${executors.findIndex((one) => one[1] === command)}`, command: command() });
 
-  test("runs several tasks in one process, and goes on while its agent is killed and started again", async () => {
+  test("runs several tasks in one process and survives an agent restart", async () => {
     const [first = "", second = "", third = ""] = ["a", "b", "c"].map((name) => `${cluster.folder}/${executor().id}.${name}`);
     const a = await framework.launch({ name: "a", executor: executor(), data: first });
     const b = await framework.launch({ name: "b", executor: executor(), data: second });
@@ -92,7 +92,7 @@ describe.each(executors)("%s", (_name, command) => {
   });
 });
 
-/** Launches a container within its own, over HTTP or over the agent's socket, and tells what its agent answers. */
+/** An executor that launches a nested container, over HTTP or the agent's socket, and reports the agent's responses. */
 function nestingExecutor(): string {
   const path = `${cluster.folder}/nesting.mjs`;
   writeFileSync(
@@ -125,7 +125,7 @@ function nestingExecutor(): string {
   return `${node} ${path}`;
 }
 
-test.each(["http", "socket"])("an executor launches containers within its own with its token, over %s", async (way) => {
+test.each(["http", "socket"])("an executor launches nested containers with its token, over %s", async (way) => {
   const id = await framework.launch({ name: way, executor: { id: "nesting", command: nestingExecutor() }, data: way });
   const { data } = await framework.reaches(id, "TASK_FINISHED");
   expect(JSON.parse(new TextDecoder().decode(data))).toEqual([
@@ -138,24 +138,24 @@ test.each(["http", "socket"])("an executor launches containers within its own wi
 
 const beginOfTokens = Buffer.from('{"alg":"HS256"').toString("base64url").slice(0, -1);
 
-test("nobody but the executor learns its token", async () => {
+test("the token is disclosed only to the executor", async () => {
   const texts = await Promise.all(
     ["state", "flags", "containers"].map(async (path) => (await fetch(`http://${cluster.agentAddress}/${path}`)).text()),
   );
   expect([...texts, cluster.agent.output(), cluster.master.output()].join("")).not.toContain(beginOfTokens);
   const found = spawnSync("grep", ["-rl", beginOfTokens, cluster.folder], { encoding: "utf8" });
-  const launchScripts = /^.*\/run\/.*\n/gm; // For the agent's user alone, like everything that tasks have in their environment.
+  const launchScripts = /^.*\/run\/.*\n/gm; // Only the agent's user can read these, like everything else in a task's environment.
   expect(found.stdout.replace(launchScripts, "")).toBe("");
 });
 
-describe("an executor that is no good", () => {
+describe("a faulty executor", () => {
   const bad: [string, string, RegExp][] = [
     ["is not there", "/no/such/program", /status 127/],
     ["ends before it has said anything", "exit 3", /status 3/],
     ["never says anything", "sleep 1000", /did not subscribe within 10 s/],
   ];
 
-  test.each(bad)("%s: its task fails, with the reason", async (_name, command, message) => {
+  test.each(bad)("%s: its task fails and reports the reason", async (_name, command, message) => {
     const id = await framework.launch({ name: "bad", executor: { id: "bad", command }, data: "" });
     const failed = await framework.reaches(id, "TASK_FAILED");
     expect(failed.message).toMatch(message);
@@ -173,7 +173,7 @@ describe("a task group", () => {
     { name: "disk", type: "SCALAR", scalar: { value: 32 } },
   ] as const;
 
-  test("outlives its agent, and ends whole when one of its tasks fails", async () => {
+  test("survives an agent restart, and is killed entirely when one of its tasks fails", async () => {
     const executor = { type: "DEFAULT", executor_id: { value: "group" }, resources } as const;
     const go = `${cluster.folder}/go`;
     const commands = [`while [ ! -e ${go} ]; do sleep 0.1; done; exit 7`, "sleep 1000", "sleep 1000"];
@@ -189,7 +189,7 @@ describe("a task group", () => {
       expect((await framework.reaches(id, "TASK_KILLED")).message).toContain("of its group ended with TASK_FAILED");
   });
 
-  test("shares a directory among its tasks, and keeps what each has printed", async () => {
+  test("shares a directory among its tasks and keeps each task's output", async () => {
     const executor = { type: "DEFAULT", executor_id: { value: "sharing" }, resources } as const;
     const sandbox_path = { type: "PARENT", path: "shared" } as const;
     const volumes = [{ mode: "RW", container_path: "data", source: { type: "SANDBOX_PATH", sandbox_path } }] as const;

@@ -81,7 +81,7 @@ test("apply names the stuck app, and its rollback leaves the database running", 
   expect([await states("/v"), rows("v")]).toEqual([["in-use"], [1]]);
 });
 
-test("a group update retains a volume, and the app gets it back", async () => {
+test("a group update retains a volume, and the recreated app reuses it", async () => {
   expect((await mesolite("apply", file("v.json", { id: "/v", apps: [] }))).output).toMatch(
     /retains volume "data" on \S+ \(10 MiB/,
   );
@@ -107,7 +107,7 @@ test("an older copy of the store retains a newer volume and frees its CPU", asyn
   expect([await states("/orders"), rows("orders")]).toEqual([["retained"], [1]]);
 });
 
-test("on a terminal the CLI asks before it deletes data, and in a script it does not", async () => {
+test("the CLI prompts before deleting data on a terminal, but not in a script", async () => {
   const [{ id }] = JSON.parse((await mesolite("volumes", "/orders", "--json")).output) as [{ id: string }];
   expect(onTerminal(`volumes delete ${id.slice(0, 8)}`, "")).toContain("Nothing was deleted");
   expect(onTerminal("remove -r /v", "n")).toContain("Nothing was deleted");

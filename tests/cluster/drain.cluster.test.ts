@@ -23,7 +23,7 @@ describe("mesolite drain", () => {
     scratch.remove();
   });
 
-  test("empties an agent, whose tasks Marathon starts on the other one; undrain gives it tasks again", async () => {
+  test("drain moves an agent's tasks to the other agent, and undrain lets it run tasks again", async () => {
     const [masterPort, agentPort, , marathonPort] = await freePorts(4);
     const ports = ["--master-port", `${masterPort}`, "--agent-port", `${agentPort}`, "--marathon-port", `${marathonPort}`];
     running = start("mesolite", ["up", "--dir", dir, ...ports, "--agents", "2", "--resources", "cpus:2;mem:512"]);

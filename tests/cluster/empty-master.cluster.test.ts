@@ -1,4 +1,5 @@
-// Migration from other masters, whose registry can't be read, to a master with an empty one. Runs the commands in docs/operations/migration.md.
+// Tests migration from masters whose registry cannot be read to a master with an empty registry. Runs the commands in
+// docs/operations/migration.md.
 import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { isAlive, registered, startCluster } from "../support/cluster.ts";

@@ -1,4 +1,4 @@
-/** `mesolite exec` as people type it, in a command's container and in a Docker one. */
+/** Runs `mesolite exec` as a user would, against a command container and a Docker container. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -25,18 +25,18 @@ afterAll(async () => {
   await cluster?.stop();
 });
 
-interface Said {
+interface Output {
   readonly stdout: string;
   readonly stderr: string;
   readonly status: number | null;
 }
 
-/** Runs a program and types, each line half a second after the one before. */
-async function run(program: string, args: readonly string[], typed: readonly string[]): Promise<Said> {
+/** Runs a program and sends it the input lines, half a second apart. */
+async function run(program: string, args: readonly string[], typed: readonly string[]): Promise<Output> {
   const env = { ...process.env, MESOLITE_MASTER: cluster.masterAddress, TERM: "vt220" };
   const child = spawn(program, args, { env, stdio: "pipe" });
-  const said = { stdout: "", stderr: "" };
-  for (const stream of ["stdout", "stderr"] as const) child[stream].on("data", (chunk) => (said[stream] += String(chunk)));
+  const result = { stdout: "", stderr: "" };
+  for (const stream of ["stdout", "stderr"] as const) child[stream].on("data", (chunk) => (result[stream] += String(chunk)));
   const closed = once(child, "close");
   for (const line of typed) {
     await sleep(1500);
@@ -44,31 +44,31 @@ async function run(program: string, args: readonly string[], typed: readonly str
   }
   child.stdin.end();
   const [status] = (await closed) as [number | null];
-  return { ...said, status };
+  return { ...result, status };
 }
 
 const mesolite = `${repository}/bin/mesolite`;
 const exec = (args: readonly string[], typed: readonly string[] = []) => run(mesolite, ["exec", ...args], typed);
 
-/** The same by somebody who sits at a terminal. */
+/** Runs `mesolite exec` on a pseudo-terminal. */
 const onTerminal = (command: string, typed: readonly string[]) =>
   run("/usr/bin/script", ["-q", "-e", "-c", `stty rows 31 columns 99; ${mesolite} exec ${command}`, "/dev/null"], typed);
 
-test("a command's output and status are passed on", async () => {
-  const said = await exec(["place", "--", "sh", "-c", 'echo "out $0"; echo err >&2; cat; exit 7', "it's"]);
-  expect(said).toEqual({ stdout: "out it's\n", stderr: "err\n", status: 7 });
+test("forwards the command's output and exit status", async () => {
+  const result = await exec(["place", "--", "sh", "-c", 'echo "out $0"; echo err >&2; cat; exit 7', "it's"]);
+  expect(result).toEqual({ stdout: "out it's\n", stderr: "err\n", status: 7 });
 });
 
-test("options after the task's name are the command's", async () => {
+test("passes options after the task name to the command", async () => {
   expect(await exec(["place", "echo", "-t", "--help"])).toMatchObject({ stdout: "-t --help\n", status: 0 });
 });
 
-test("-i passes on a pipe, to its end", async () => {
+test("-i forwards piped input until EOF", async () => {
   const text = `${"x".repeat(99_999)}\n`.repeat(20);
   expect(await exec(["-i", "place", "--", "wc", "-c"], [text])).toEqual({ stdout: "2000000\n", stderr: "", status: 0 });
 });
 
-test("-it is a shell on a terminal", async () => {
+test("-it opens a shell on a terminal", async () => {
   const { stdout, status } = await onTerminal("-it place -- sh", [
     "PS1=; stty size; echo $TERM\n",
     "sleep 100\n",
@@ -85,20 +85,20 @@ test.each([
   [["place"], "missing required argument"],
   [["place", "--"], "mesolite exec -it place -- sh"],
   [["--master=127.0.0.1:1", "--marathon=127.0.0.1:1", "place", "true"], "--master"],
-])("exec %j says what is wrong", async (args, sentence) => {
+])("exec %j prints an error", async (args, expectedError) => {
   const { stderr, status } = await exec(args);
-  expect(stderr).toContain(sentence);
+  expect(stderr).toContain(expectedError);
   expect(status).toBe(1);
 });
 
-test("a program that is not there ends with 127", async () => {
+test("exits with 127 if the program does not exist", async () => {
   expect(await exec(["place", "--", "no-such-program"])).toMatchObject({
     stderr: expect.stringMatching(/^sh: .*no-such-program/),
     status: 127,
   });
 });
 
-test("in a task of a group it is that task's place", async () => {
+test("runs in the container of the selected task of a task group", async () => {
   const resource = (name: string, value: number) => ({ name, type: "SCALAR", scalar: { value } }) as const;
   const resources = [resource("cpus", 0.1), resource("mem", 32), resource("disk", 1)];
   const of = (name: string) => task({ name, command: "exec sleep 3600", env: { NAME: name }, memMiB: 32 });
@@ -110,7 +110,7 @@ test("in a task of a group it is that task's place", async () => {
   await framework.kill(first);
 });
 
-test("containers that stand alone are listed, explained, and places as well", async () => {
+test("standalone containers can be listed, explained and used with exec", async () => {
   const launch_container = { container_id: { value: "backup" }, command: { value: "exec sleep 3600" } };
   const call = (body: object) =>
     fetch(`http://${cluster.agentAddress}/api/v1`, { method: "POST", headers, body: JSON.stringify(body) });
@@ -120,12 +120,12 @@ test("containers that stand alone are listed, explained, and places as well", as
   const listed = async (...options: readonly string[]) => (await run(mesolite, ["ps", ...options], [])).stdout;
   expect(await listed("--standalone")).toMatch(/\n- +backup +backup +running +- +- +127\.0\.0\.1 +-\n/);
   expect(await listed()).not.toContain("backup");
-  const marathon = `--marathon=${cluster.agentAddress}`; // None: it knows no app.
+  const marathon = `--marathon=${cluster.agentAddress}`; // This is not a Marathon, so it has no apps.
   expect((await run(mesolite, ["explain", marathon, "backup"], [])).stderr).toContain("backup is a standalone container");
   await call({ type: "KILL_CONTAINER", kill_container: { container_id: launch_container.container_id } });
 });
 
-test("in a Docker container the shell is the image's", async (context) => {
+test("uses the image's shell in a Docker container", async (context) => {
   need(context, "engine");
   const image = "mesolite-test/exec:1";
   importShellImage(socket, image);

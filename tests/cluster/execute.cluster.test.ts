@@ -11,7 +11,7 @@ beforeAll(async () => {
 
 afterAll(() => cluster?.stop());
 
-test("mesos-execute runs a command and ends with its success", async () => {
+test("mesos-execute runs a command and succeeds if it does", async () => {
   const { status, output } = await runProgram("mesos-execute", [
     `--master=${cluster.masterAddress}`,
     "--name=x",
@@ -21,7 +21,7 @@ test("mesos-execute runs a command and ends with its success", async () => {
   expect(status).toBe(0);
 });
 
-test("mesos-execute ends with its failure", async () => {
+test("mesos-execute fails if the command fails", async () => {
   const { status, output } = await runProgram("mesos-execute", [
     `--master=${cluster.masterAddress}`,
     "--name=x",
@@ -31,7 +31,7 @@ test("mesos-execute ends with its failure", async () => {
   expect(status).toBe(1);
 });
 
-test("mesos-execute ends when there is no master, and names the flag and the address", async () => {
+test("mesos-execute fails without a master, and names the flag and the address", async () => {
   const [port] = await freePorts(1);
   const { status, output } = await runProgram("mesos-execute", [`--master=127.0.0.1:${port}`, "--name=x", "--command=true"]);
   expect(status).not.toBe(0);

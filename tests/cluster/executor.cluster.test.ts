@@ -1,4 +1,4 @@
-/** The executor of docs/frameworks/executors.md, as the process that an agent makes of it. */
+/** Runs the example executor from docs/frameworks/executors.md as a process, the way an agent starts it. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { task } from "@mesolite/sdk";
@@ -10,7 +10,7 @@ import { freePorts, scratchFolder } from "../support/scratch.ts";
 const scratch = scratchFolder("executor");
 afterAll(() => scratch.remove());
 
-/** As somebody has it who installed the package. */
+/** Writes the example to a file, with its SDK import resolved to the built package. */
 function fetcher(): string {
   const page = readFileSync(`${repository}/docs/frameworks/executors.md`, "utf8");
   const example = /```js\n(import[^]*?)```/.exec(page)?.[1] ?? "";
@@ -19,7 +19,7 @@ function fetcher(): string {
   return path;
 }
 
-test("a process runs tasks, finds its agent again, and ends when it is told to", async () => {
+test("the executor runs tasks, reconnects to its agent and exits on shutdown", async () => {
   const server = createServer((request, response) => response.writeHead(request.url === "/" ? 200 : 404).end("a page"));
   const [port] = await freePorts(1);
   await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));
@@ -41,7 +41,7 @@ test("a process runs tasks, finds its agent again, and ends when it is told to",
   }
 });
 
-test("a process whose agent is gone for good says so", async () => {
+test("the executor reports when its agent is permanently gone", async () => {
   const agent = await startFakeAgent(undefined, { MESOS_CHECKPOINT: "0" });
   const program = start(process.execPath, [fetcher()], { env: agent.env });
   const idle = agent.launch(task({ name: "page", data: "no address" }));
@@ -51,7 +51,7 @@ test("a process whose agent is gone for good says so", async () => {
   expect(program.output()).toContain(`lost the connection to the agent at http://${agent.env["MESOS_AGENT_ENDPOINT"]}`);
 });
 
-test("without an agent it says who starts executors", async () => {
+test("without an agent, the executor explains how executors are started", async () => {
   const { status, output } = await runProgram(process.execPath, [fetcher()]);
   expect({ status, output }).toMatchObject({ status: 1, output: expect.stringMatching(/^MESOS_FRAMEWORK_ID is not set: /) });
 });

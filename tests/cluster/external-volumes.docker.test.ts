@@ -1,4 +1,4 @@
-// Apps in Docker containers whose data is on a volume of a driver of Docker's, and what they run before they are killed.
+// Tests Docker apps that keep their data on a Docker volume driver's volume, including their pre-kill commands.
 import { expect, test } from "vitest";
 import { docker, importShellImage } from "../docker/image.ts";
 import { addNetns, type Netns } from "../docker/netns.ts";
@@ -26,7 +26,7 @@ afterAll(async () => {
   netns?.remove();
 });
 
-/** What the app's containers have written to the volume. */
+/** Returns what the app's containers have written to the volume. */
 function written(): string {
   const mounted = ["run", "--rm", "--network", "none", "-v", "ledger:/ledger", image, "/bin/sh", "-c", "cat /ledger/lines"];
   return docker(engine!.socket, ...mounted);
@@ -36,7 +36,7 @@ async function writes(wanted: RegExp): Promise<void> {
   await eventually(`the volume has ${wanted}`, () => wanted.test(written()));
 }
 
-test("the next instance finds what the last one has written, its command before the kill included", async () => {
+test("a new instance sees the data written by the previous instance and its pre-kill command", async () => {
   const external = { name: "ledger", provider: "dvdi", options: { "dvdi/driver": "local" } };
   const container = { type: "DOCKER", docker: { image }, volumes: [{ containerPath: "/ledger", mode: "RW", external }] };
   const cmd = "echo begun >> /ledger/lines; trap 'echo ended >> /ledger/lines; exit 0' TERM; while :; do sleep 0.1; done";

@@ -1,4 +1,4 @@
-// Two frameworks that want everything share a real cluster by their dominant shares.
+// Two greedy frameworks share a real cluster according to their dominant shares.
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { placeTasks, Scheduler, task, type TaskOptions } from "@mesolite/sdk";
@@ -9,8 +9,9 @@ import { json } from "../support/http.ts";
 import { type Program, runProgram, start } from "../support/program.ts";
 import { freePorts } from "../support/scratch.ts";
 
-// Two agents of 6 cpus and 2,048 MB. One framework's tasks take a cpu and next to no memory: its dominant share is that of cpus. The other's
-// take a cpu and an eighth of all memory. Cpus run out first, so every task that ends leaves room for either.
+// There are two agents with 6 CPUs and 2,048 MB each. One framework's tasks use one CPU and almost no memory, so CPU is its
+// dominant resource. The other's tasks use one CPU and an eighth of the total memory. CPUs run out first, so every finished task
+// frees capacity for either framework.
 const resources = "--resources=cpus:6;mem:2048";
 const total = { cpus: 12, mem: 4096 };
 
@@ -29,7 +30,7 @@ beforeAll(async () => {
   ];
   second = start("mesos-agent", secondFlags);
   await registered(cluster.masterAddress, 2);
-  // The first has the cluster to itself for a moment.
+  // The first framework briefly has the whole cluster to itself.
   await startGreedy("cpus", { name: "cpus", cpus: 1, memMiB: 32 });
   await sleep(1_000);
   await startGreedy("memory", { name: "memory", cpus: 1, memMiB: 512 });
@@ -42,7 +43,7 @@ afterAll(async () => {
   await cluster?.stop();
 });
 
-/** Takes what it is offered, as often as a task fits, for tasks that last a second or so. */
+/** Starts a framework that fills every offer with tasks that run for about a second. */
 async function startGreedy(role: string, options: TaskOptions): Promise<void> {
   const scheduler = new Scheduler({
     master: cluster.masterAddress,
@@ -87,18 +88,18 @@ async function dominantShares(lengthMs: number): Promise<{ cpus: number; memory:
 
 function expectRatio(shares: { cpus: number; memory: number; idleCpus: number }, ratio: number): void {
   const said = JSON.stringify(shares);
-  // They do want everything: without that, equal shares would prove nothing.
+  // Check that the frameworks saturate the cluster. Otherwise equal shares would prove nothing.
   expect(shares.idleCpus, said).toBeLessThan(total.cpus / 4);
   expect(shares.cpus / shares.memory, said).toBeGreaterThan(ratio * 0.85);
   expect(shares.cpus / shares.memory, said).toBeLessThan(ratio * 1.15);
 }
 
-test("to equal dominant shares", async () => {
+test("the frameworks converge to equal dominant shares", async () => {
   await sleep(4_000);
   expectRatio(await dominantShares(8_000), 1);
 });
 
-test("to 2:1 under weights 2:1", async () => {
+test("the shares converge to 2:1 with weights of 2:1", async () => {
   const weight_infos = [
     { role: "memory", weight: 1 },
     { role: "cpus", weight: 2 },
