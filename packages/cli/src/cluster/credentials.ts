@@ -1,5 +1,5 @@
 /**
- * Credentials for the servers of a cluster. They are stored in URLs, so that each server can have its own. `shownUrl` removes
+ * Credentials for the servers of a cluster. They are stored in URLs, so that each server can have its own. `displayUrl` removes
  * them for display.
  */
 
