@@ -9,8 +9,8 @@ import { checkWanted, countAwaited } from "./invariants/wanted-apps.ts";
 import type { World } from "./world.ts";
 
 /**
- * What must hold when nothing has gone wrong for a while.
- * @param upToDate apps all of whose instances must run the present definition
+ * Checks the invariants that must hold at quiescence.
+ * @param upToDate apps whose instances must all run the current definition
  */
 export function checkSettled(world: World, upToDate: ReadonlySet<string>): void {
   const { watch, agents } = world;
@@ -56,7 +56,7 @@ export function resolveLostData(world: World): void {
     marathon.wipeLostInstances((instanceId, agentId) => !agentIds.has(agentId) && !kept.has(instanceId));
 }
 
-/** Instances of Marathon that wait for agents which will not come back. */
+/** Counts the Marathon instances that are waiting for agents that will never return. */
 export function countInVain(world: World): number {
   const { marathon } = world.leadingMarathon ?? {};
   const agentIds = agentIdsOf(world);
@@ -79,7 +79,7 @@ function checkMarathon(world: World, upToDate: ReadonlySet<string>, agentIds: Re
   checkHomes(marathon.state, machines, isGone);
 }
 
-/** Of the frameworks that are there, as they know themselves. */
+/** Yields the IDs of the live frameworks, as the frameworks themselves know them. */
 function* frameworkIds({ frameworks, keeper, leadingMarathon }: World): Iterable<string> {
   for (const { frameworkId } of frameworks) if (frameworkId !== undefined) yield frameworkId;
   if (keeper?.frameworkId !== undefined) yield keeper.frameworkId;

@@ -1,7 +1,7 @@
 export { type Batch, mergeBatches, rareCells, runSeeds, summarise } from "./batch.ts";
 export { runSeed, SeedFailure, type SeedReport } from "./run-seed.ts";
 export { type Shape, World } from "./world.ts";
-// What test clusters of the SDK are made of.
+// Building blocks for the SDK's test clusters.
 export { AgentNode } from "./nodes/agent-node.ts";
 export { EventQueue } from "./platform/event-queue.ts";
 export type { ScriptOf } from "./containers/scripted-host.ts";

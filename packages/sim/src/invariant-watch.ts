@@ -26,7 +26,10 @@ import type { Operators } from "./workloads/operators.ts";
 
 const nothing: Resources = [];
 
-/** Looks at a world after every step of its daemons, with what it has to remember for that. @throws Violation from everything that it is told */
+/**
+ * Checks the invariants after every step of a world's daemons, and keeps the history that the checks need. Its methods throw a
+ * Violation when an invariant is broken.
+ */
 export class InvariantWatch {
   readonly history = new UpdateHistory();
   readonly stored = new StoredUpdates();
@@ -44,10 +47,13 @@ export class InvariantWatch {
   readonly #overdue = new Map<MarathonNode, OverdueDeployments>();
   readonly #registry = new RegistryWrites();
   readonly #overbooked = new OverbookedAgents();
-  /** By the master's state: agents whose books were wrong after its last step, for a reason. They may stay so until they are right again. */
+  /**
+   * Per master state, the agents whose resource accounting was wrong for a known reason after the last step. They stay exempt
+   * until it is correct again.
+   */
   readonly #spared = new WeakMap<object, ReadonlySet<string>>();
 
-  /** @param total what the machine has */
+  /** @param total the machine's total resources */
   agentStepped(node: AgentNode, total: Amounts, all: readonly AgentNode[]): void {
     const held = node.host.busy().filter(({ frameworkId }) => !this.#removedFrameworks.has(frameworkId));
     checkMachine(node.process.name, total, held);
@@ -57,7 +63,7 @@ export class InvariantWatch {
     checkOnce(machines, this.#removedFrameworks);
   }
 
-  /** Something of a master is about to be seen by others. */
+  /** Called before a master performs an externally visible effect. */
   masterActs({ contender, master }: MasterNode): void {
     contender?.checkLeads();
     if (master) this.#registry.acted(master.state);
@@ -114,7 +120,7 @@ export class InvariantWatch {
     overdue.stepped(state, nowMs);
   }
 
-  /** Called after a step of the Marathon that leads. A deposed one may still take steps, which have no effect. */
+  /** Called after a step of the leading Marathon. A deposed Marathon may still take steps, but they have no effect. */
   leaderStepped(state: MarathonState, event: MarathonEvent): void {
     const ids = taskIds(state);
     this.#canaries.stepped(state, event, event.kind === "started" ? ids : this.#leaderTaskIds);
@@ -131,7 +137,7 @@ export class InvariantWatch {
     this.history.mayBeReused(this.#launchedTaskIds);
   }
 
-  /** Listeners hear that a deployment is under way. */
+  /** Called when Marathon announces to event subscribers that a deployment is in progress. */
   deploying({ marathon }: MarathonNode, id: string): void {
     if (marathon) this.#deployments.announced(id, marathon.state);
   }
@@ -142,7 +148,7 @@ export class InvariantWatch {
     if (state !== undefined && !this.history.isReusable(taskId.value)) this.#ends.acknowledged(taskId.value, state);
   }
 
-  /** In calm: see `StoredUpdates`. */
+  /** Runs at quiescence; see `StoredUpdates`. */
   checkStored(isAway: (frameworkId: string) => boolean): void {
     this.stored.checkDelivered(
       (status) => this.history.wasTold(status) || this.history.isSilent(status),
@@ -150,7 +156,7 @@ export class InvariantWatch {
     );
   }
 
-  /** By any master, at any time. */
+  /** Returns whether any master has ever removed the framework. */
   wasRemoved(frameworkId: string): boolean {
     return this.#removedFrameworks.has(frameworkId);
   }

@@ -3,65 +3,65 @@ import type { executor, TaskInfo, TaskState, TaskStatus } from "@mesolite/wire";
 import type { EventQueue } from "../platform/event-queue.ts";
 import type { ExecutorBehavior } from "./executor-manners.ts";
 
-/** What an executor has said, or was told, without having heard an acknowledgement. */
+/** The tasks and status updates of an executor that the agent has not acknowledged yet. */
 export interface Unacknowledged {
   readonly tasks: readonly TaskInfo[];
   readonly updates: readonly TaskStatus[];
 }
 
-/** An executor's way to its agent: a stream of the v1 API, or an old driver. What is said without a connection is lost. */
+/** An executor's connection to its agent: a v1 API stream or a legacy driver. Messages sent while disconnected are lost. */
 export interface ExecutorLink {
-  /** For the first time or again; answered by SUBSCRIBED, or by `disconnected`. */
+  /** Subscribes or resubscribes. The result is either a SUBSCRIBED event or a call to `disconnected`. */
   subscribe(unacknowledged: Unacknowledged): void;
-  /** A refused one is answered by `refused`; so are those that were sent right after it. */
+  /** If the agent rejects the update, `refused` is called, and likewise for the updates that were sent right after it. */
   update(status: TaskStatus): void;
   speak(data: Uint8Array): void;
-  /** Closes the connection, so that a new one may follow. An old driver can't do that by itself. */
+  /** Closes the connection so that the executor reconnects. This does nothing for a legacy driver. */
   leave(): void;
-  /** The process has ended. */
+  /** Called when the process has exited. */
   end(): void;
 }
 
-/** Whose process it is, and what it may ask of its machine. */
+/** The dependencies of an executor process. */
 export interface ExecutorProcessParts {
   readonly queue: EventQueue;
   readonly random: Random;
   readonly manners: ExecutorBehavior;
   readonly exit: (exit: Exit) => void;
-  /** Ids of all tasks of the machine, whoever runs them. */
+  /** Returns the IDs of all tasks on the machine, including those of other executors. */
   readonly neighbours: () => readonly string[];
-  /** The agent has acknowledged what the process said of a task of its own. */
+  /** Called when the agent acknowledges a status update for one of this executor's own tasks. */
   readonly acknowledged: (status: TaskStatus) => void;
 }
 
 interface Task {
   readonly info: TaskInfo;
-  /** The tasks that were launched with it: they end together. */
+  /** The tasks of the same task group. If one fails or is killed, the others are killed. */
   readonly group: readonly string[];
   isOver: boolean;
 }
 
-/** As long as the agent's flag `--recovery_timeout` of the simulated machines: then an executor gives its agent up. */
+/** The `--recovery_timeout` of the simulated agents. An executor exits after being disconnected for this long. */
 export const recoveryTimeoutMs = 60_000;
 const repeatMs = 10_000;
 
 /**
- * The process of an executor that a framework brought. It runs several tasks, each for as long as its `data` says (`finish MS`, `fail MS`,
- * `run`), tells of them until it is acknowledged, and outlives its agent. Its manners say what goes wrong with it.
+ * Simulates a custom executor. It runs each task according to the script in its `data` (`finish MS`, `fail MS`, `run`), retries
+ * status updates until they are acknowledged, and survives agent restarts. Its `ExecutorBehavior` determines how it misbehaves.
  */
 export class ExecutorProcess {
   readonly #parts: ExecutorProcessParts;
   readonly #link: ExecutorLink;
   readonly #tasks = new Map<string, Task>();
-  /** Tasks of which no update has been acknowledged. */
+  /** Tasks for which no update has been acknowledged yet. */
   readonly #unseen = new Set<string>();
-  /** By uuid, in the order in which they were said. */
+  /** Unacknowledged updates by UUID, in the order in which they were created. */
   readonly #untold = new Map<string, TaskStatus>();
   #isConnected = false;
   #isBehind = false;
   #isEnding = false;
   #hasEnded = false;
-  /** Grows with everything that happens to the connection. */
+  /** Incremented on every connect and disconnect, to invalidate earlier recovery timeouts. */
   #connections = 0;
 
   constructor(parts: ExecutorProcessParts, connect: (self: ExecutorProcess) => ExecutorLink) {
@@ -76,12 +76,12 @@ export class ExecutorProcess {
     this.#watchIdleness();
   }
 
-  /** Ids of the tasks that run in it. */
+  /** The IDs of the running tasks. */
   get running(): readonly string[] {
     return [...this.#tasks].filter(([, { isOver }]) => !isOver).map(([id]) => id);
   }
 
-  /** The agent has something to say. */
+  /** Handles an event from the agent. */
   hear(event: executor.Event): void {
     if (this.#hasEnded) return;
     switch (event.type) {
@@ -111,7 +111,7 @@ export class ExecutorProcess {
     }
   }
 
-  /** The connection is gone, or there was none: it tries again until it gives its agent up. */
+  /** Handles a lost connection or a failed attempt to connect. The executor retries until the recovery timeout expires. */
   disconnected(): void {
     if (this.#hasEnded) return;
     if (this.#isConnected) this.#giveUpLater();
@@ -119,7 +119,7 @@ export class ExecutorProcess {
     this.#after(100 + this.#parts.random.int(1_900), () => this.#isConnected || this.#subscribe());
   }
 
-  /** The agent does not take an update now: all that wait are said again in their order, and nothing before. */
+  /** Handles a rejected update. The executor stops sending, and after a delay resends all pending updates in order. */
   refused(): void {
     if (this.#isBehind) return;
     this.#isBehind = true;
@@ -129,20 +129,20 @@ export class ExecutorProcess {
     });
   }
 
-  /** An old driver can only wait for its agent to come back, which then asks for this. */
+  /** Handles the reconnect request of a restarted agent. A legacy driver never reconnects on its own. */
   reconnect(): void {
     if (!this.#hasEnded) this.#subscribe();
   }
 
-  /** The connection of an old driver is gone. */
+  /** Handles the lost connection of a legacy driver. */
   abandoned(): void {
     if (this.#hasEnded) return;
-    if (!this.#isConnected) return this.#exit({ kind: "exited", code: 1 }); // It has never got as far as being remembered.
+    if (!this.#isConnected) return this.#exit({ kind: "exited", code: 1 }); // The executor never registered, so the agent will not ask it to reconnect.
     this.#isConnected = false;
     this.#giveUpLater();
   }
 
-  /** SHUTDOWN of its agent, or SIGTERM: its tasks end, then it does. */
+  /** Handles SHUTDOWN or SIGTERM: kills all tasks, then exits. */
   terminate(): void {
     if (this.#isEnding || this.#hasEnded || this.#parts.manners.hangsInShutdown) return;
     this.#isEnding = true;
@@ -150,7 +150,7 @@ export class ExecutorProcess {
     this.#after(this.#parts.random.int(2_000), () => this.#exit({ kind: "exited", code: 0 }));
   }
 
-  /** The process is no more, by whatever means. */
+  /** Called when the process has exited, for any reason. */
   ended(): void {
     this.#hasEnded = true;
     this.#link.end();
@@ -237,7 +237,7 @@ export class ExecutorProcess {
     if (!this.#hasEnded) this.#parts.exit(exit);
   }
 
-  /** While the process lives. */
+  /** Schedules an action that is skipped if the process has exited by then. */
   #after(delayMs: number, act: () => void): void {
     this.#parts.queue.after(delayMs, () => this.#hasEnded || act());
   }

@@ -4,11 +4,11 @@ import type { executor } from "@mesolite/wire";
 import type { EventQueue } from "../platform/event-queue.ts";
 import type { ExecutorLink, ExecutorProcess } from "./executor-process.ts";
 
-/** The agent of the machine, as its daemon would feed it. */
+/** Access to the machine's agent, equivalent to what the real daemon's HTTP layer has. */
 export interface AgentDoor {
   /** Changes when the process restarts; undefined while it is down. */
   incarnation(): number | undefined;
-  /** Undefined until it has begun. */
+  /** Returns undefined until the agent has started. */
   state(): AgentState | undefined;
   deliver(event: AgentEvent): void;
 }
@@ -21,15 +21,15 @@ export interface ExecutorIds {
 interface Stream {
   readonly id: string;
   readonly process: ExecutorProcess;
-  /** When what was sent last arrives. */
+  /** The arrival time of the most recently sent event. */
   lastArrivalMs: number;
 }
 
 type Call = Omit<executor.Call, "framework_id" | "executor_id">;
 
 /**
- * HTTP between an agent and the executors of its machine: a call arrives or fails, in order; a stream delivers in order until it breaks,
- * and then both sides notice.
+ * Simulates HTTP between an agent and the executors on its machine. Calls arrive or fail in order. A stream delivers events in
+ * order until it breaks, and then both sides are notified.
  */
 export class ExecutorStreams {
   readonly #queue: EventQueue;
@@ -43,12 +43,12 @@ export class ExecutorStreams {
     this.#agent = agent;
   }
 
-  /** The way to the agent for one process. */
+  /** Creates the link to the agent for one executor process. */
   connect(process: ExecutorProcess, { frameworkId, executorId }: ExecutorIds): ExecutorLink {
     const ids = { frameworkId, executorId };
     let lastArrivalMs = 0;
     let refusals = 0;
-    /** `act` when the agent takes the call; else the process hears of it, if it wants to. */
+    /** Runs `act` if the agent accepts the call, and `failed` otherwise. */
     const call = (made: Call, act: () => void, failed: () => void = () => {}): void => {
       lastArrivalMs = Math.max(lastArrivalMs, this.#queue.nowMs + 1 + this.#random.int(4));
       this.#queue.at(lastArrivalMs, () => {
@@ -89,17 +89,17 @@ export class ExecutorStreams {
     };
   }
 
-  /** The agent's `sendToExecutor`. */
+  /** Performs the agent's `sendToExecutor` effect. */
   send(streamId: string, event: executor.Event): void {
     this.#onStream(streamId, ({ process }) => process.hear(event));
   }
 
-  /** The agent's `closeExecutorStream`. */
+  /** Performs the agent's `closeExecutorStream` effect. */
   close(streamId: string): void {
     this.#onStream(streamId, (stream) => this.#break(stream));
   }
 
-  /** Both sides notice; so they do when the agent's process has ended. */
+  /** Breaks all streams and notifies both sides. Also called when the agent process exits. */
   breakAll(): void {
     for (const stream of this.#streams.values()) this.#break(stream);
   }
@@ -110,7 +110,7 @@ export class ExecutorStreams {
     return id;
   }
 
-  /** In order; nothing arrives on a stream that is over. */
+  /** Delivers in order, and drops anything that would arrive after the stream has closed. */
   #onStream(streamId: string, arrive: (stream: Stream) => void): void {
     const stream = this.#streams.get(streamId);
     if (!stream) return;

@@ -7,7 +7,7 @@ const group = { containerId: "group", command: { kind: "none" } } as ContainerSp
 const member = (containerId: string, value = "run", parent = "group") =>
   ({ containerId, parent, command: { kind: "shell", value } }) as ContainerSpec;
 
-/** A machine with these containers, each launched when the one before it runs, and what its agent hears. */
+/** Launches these containers one after the other, and records the events that the agent receives. */
 function machine(...specs: readonly ContainerSpec[]) {
   const queue = new EventQueue(0);
   const heard: string[] = [];
@@ -26,7 +26,7 @@ function machine(...specs: readonly ContainerSpec[]) {
   return { host, heard, run };
 }
 
-test("what is nested ends before the container around it, whoever ends that", () => {
+test("nested containers terminate before their parent, whether it is killed or destroyed", () => {
   for (const end of ["kill", "destroy"] as const) {
     const { host, heard, run } = machine(group, member("a"), member("b"));
     if (end === "kill") host.kill("group", "SIGTERM");
@@ -38,7 +38,7 @@ test("what is nested ends before the container around it, whoever ends that", ()
   }
 });
 
-test("a container without a command goes on without the nested ones, and takes no more when it is over", () => {
+test("a container without a command outlives its nested containers, and rejects new ones after it is killed", () => {
   const { host, heard, run } = machine(group, member("a", "finish 5"));
   expect(host.alive()).toEqual([group]);
   host.kill("group", "SIGKILL");
@@ -47,7 +47,7 @@ test("a container without a command goes on without the nested ones, and takes n
   expect(heard).toEqual(["group started", "a started", "a exited", "group signaled", "late failed"]);
 });
 
-test("a restarted agent finds what it knows, and the rest is ended with all that is nested in it", () => {
+test("recovery returns the known containers, and kills unknown ones along with their nested containers", () => {
   const { host } = machine(group, member("a"), { ...member("b"), parent: undefined } as unknown as ContainerSpec);
   expect(host.recover([member("a")])).toEqual([
     { containerId: "a", state: { kind: "exited", exit: { kind: "signaled", signal: 9 } } },

@@ -2,7 +2,7 @@ import type { ContainerSpec, Exit, Limitation, Random, RecoveredContainer } from
 import type { EventQueue } from "../platform/event-queue.ts";
 import { isExecutor } from "./executor-container.ts";
 
-/** What happened to a container, told to the agent that is up at that moment. */
+/** Receives container events on behalf of the agent process that is currently running. */
 export interface HostListener {
   started(containerId: string): void;
   exited(containerId: string, exit: Exit, limitation: Limitation | undefined): void;
@@ -10,51 +10,60 @@ export interface HostListener {
 }
 
 interface Container {
-  /** With the resources that it has now. */
+  /** The spec, updated with the container's current resources. */
   spec: ContainerSpec;
   phase: "launching" | "running" | "exited";
   exit: Exit;
   limitation: Limitation | undefined;
   program: Program | undefined;
   isResized: boolean;
-  /** One without a command was killed, and ends with the last of its nested ones. */
+  /** The signal that killed a container without a command. Such a container exits when its last nested container does. */
   killedBy: number | undefined;
 }
 
-/** A task, whoever runs it. */
+/** A running task, in its own container or in an executor. */
 export type RunningTask = Pick<ContainerSpec, "taskId" | "frameworkId" | "environment">;
 
-/** What runs in a container instead of a script. */
+/** A simulated program that runs in a container instead of a script. */
 export interface Program {
-  /** SIGTERM. */
+  /** Handles SIGTERM. */
   terminate(): void;
-  /** The container is over. */
+  /** Called when the container has exited. */
   ended(): void;
   tasks(): readonly RunningTask[];
 }
 
-/** The words of what a container does; see {@link ScriptedHost}. */
+/** Returns a container's script as a list of words; see {@link ScriptedHost}. */
 export type ScriptOf = (spec: ContainerSpec) => readonly string[];
 
 interface HostOptions {
   readonly scriptOf?: ScriptOf | undefined;
-  /** How much longer than usual a launch takes. */
+  /** Returns the extra delay for a launch. */
   readonly extraLaunchMs?: () => number;
-  /** Whether a launch fails, whatever its script says. */
+  /** Returns whether a launch fails regardless of its script. */
   readonly failsToStart?: (spec: ContainerSpec) => boolean;
-  /** The program of a container that has just started; undefined: it follows its script. */
+  /** Returns the program for a newly started container, or undefined if the container follows its script. */
   readonly programOf?: (spec: ContainerSpec, script: readonly string[], exit: (exit: Exit) => void) => Program | undefined;
 }
 
 /**
- * A machine whose containers follow a script, by default their command, and outlive the agent:
- * `run` (until killed), `finish MS`, `fail MS CODE`, `oom MS` (over its memory), `stubborn` (ignores SIGTERM), `drain MS` (needs that long after SIGTERM), `burst MS` (then goes over its memory), `hang` (a launch without
- * end), `broken` (a launch that fails). Launching takes a while, as a fetch does; an agent's crash during it means that the command never
- * started. Containers may be nested in others, and end with them; one without a command stays until it is ended.
+ * A simulated machine whose containers survive agent restarts. Each container follows a script, which defaults to its command:
+ *
+ * - `run`: runs until it is killed
+ * - `finish MS`, `fail MS CODE`: exits after MS
+ * - `oom MS`: exceeds its memory limit after MS
+ * - `stubborn`: ignores SIGTERM
+ * - `drain MS`: exits MS after SIGTERM
+ * - `burst MS`: exceeds its memory limit MS after SIGTERM
+ * - `hang`: the launch never completes
+ * - `broken`: the launch fails
+ *
+ * A launch takes time, like a real fetch. If the agent crashes during a launch, the command never starts. Nested containers
+ * terminate with their parent. A container without a command exists until it is killed.
  */
 export class ScriptedHost {
   readonly containers = new Map<string, Container>();
-  /** Containers that a reboot ended, and nobody recorded how. */
+  /** Containers that were lost in a reboot, without a recorded exit status. */
   readonly #lost = new Set<string>();
   readonly #queue: EventQueue;
   readonly #random: Random;
@@ -126,7 +135,7 @@ export class ScriptedHost {
     );
   }
 
-  /** Ends what still runs, the nested ones first, and forgets it. */
+  /** Kills a container if it is still running, nested containers first, and removes it. */
   destroy(containerId: string): void {
     const container = this.containers.get(containerId);
     if (!container) return;
@@ -143,12 +152,12 @@ export class ScriptedHost {
     container.spec = { ...container.spec, cpus: size.cpus, memMiB: size.memMiB };
   }
 
-  /** The agent's process ended: launches that had not started will not start. */
+  /** Cancels all launches in progress, because the agent process has exited. */
   agentCrashed(): void {
     for (const [id, container] of this.containers) if (container.phase === "launching") this.containers.delete(id);
   }
 
-  /** The machine went down: all its containers end, and what was known of those that had ended is gone. */
+  /** Simulates a reboot: all containers terminate, and all recorded exit statuses are lost. */
   reboot(): void {
     for (const [id, container] of this.containers) {
       if (container.phase !== "launching") this.#lost.add(id);
@@ -158,7 +167,7 @@ export class ScriptedHost {
     this.containers.clear();
   }
 
-  /** What a restarted agent finds of the containers it remembers; others of this machine are ended. */
+  /** Returns the state of the containers that a restarted agent has checkpointed, and kills all other containers. */
   recover(specs: readonly ContainerSpec[]): { containerId: string; state: RecoveredContainer }[] {
     const wanted = new Set(specs.map((spec) => spec.containerId));
     for (const [id, container] of this.containers) if (!wanted.has(id)) this.#stop(container);
@@ -166,7 +175,7 @@ export class ScriptedHost {
     return specs.map(({ containerId }) => ({ containerId, state: this.#found(containerId) }));
   }
 
-  /** Kills a container with what is nested in it, and nobody hears of it. */
+  /** Kills a container and its nested containers without notifying the listener. */
   #stop(container: Container): void {
     for (const nested of this.#nestedIn(container.spec.containerId)) this.#stop(nested);
     if (container.phase !== "running") return;
@@ -179,7 +188,7 @@ export class ScriptedHost {
     return this.#running().map(({ spec }) => spec);
   }
 
-  /** What runs here, in containers of its own or in those of executors. */
+  /** Returns all running tasks, whether in their own containers or in executors. */
   tasks(): readonly RunningTask[] {
     const tasks: RunningTask[] = [];
     for (const { spec, program } of this.#running())
@@ -210,8 +219,8 @@ export class ScriptedHost {
   }
 
   /**
-   * The containers that use what they were given. An executor has no tasks before its agent has first fitted its container to them: it may
-   * have started with the room of some that were killed meanwhile.
+   * Returns the containers whose resources count as used. An executor is excluded until the agent first resizes its container or
+   * nests a container in it, because it may have started with the resources of tasks that have since been killed.
    */
   busy(): ContainerSpec[] {
     const isUsed = ({ spec, isResized }: Container): boolean =>

@@ -10,13 +10,13 @@ import type { SimEnsemble } from "./sim-ensemble.ts";
 import { type SessionFaults, SimSession } from "./sim-session.ts";
 import { SimStore } from "./sim-store.ts";
 
-/** A place in the ensemble for the daemons of one kind. */
+/** The election group and store of one kind of daemon in the ensemble. */
 export interface Group {
   readonly ensemble: SimEnsemble;
   readonly faults: SessionFaults;
-  /** Where candidates stand. */
+  /** The node under which candidates register. */
   readonly path: string;
-  /** Where the leader keeps its state. */
+  /** The node under which the leader stores its state. */
   readonly root: string;
   readonly isCut: (address: string) => { readonly there: boolean; readonly back: boolean };
 }
@@ -27,14 +27,14 @@ export interface ContenderParts {
   readonly random: Random;
   readonly clockRate: number;
   readonly address: string;
-  /** It was elected, and has read what the last leader left. */
+  /** Called when the daemon has been elected and has loaded the previous leader's state. */
   readonly begin: (term: Term) => void;
-  /** It was deposed: the term's core is to be forgotten. */
+  /** Called when the daemon loses leadership. The term's core must be discarded. */
   readonly end: () => void;
   readonly note: (text: string) => void;
 }
 
-/** Makes a group in an ensemble that has none. */
+/** Creates the nodes of a new group in the ensemble. */
 export function newGroup(name: string, ensemble: SimEnsemble, faults: SessionFaults, isCut: Group["isCut"]): Group {
   const [path, root] = [`/${name}`, `/${name}-state`];
   for (const node of [path, root])
@@ -43,18 +43,18 @@ export function newGroup(name: string, ensemble: SimEnsemble, faults: SessionFau
 }
 
 /**
- * A daemon that contends for leadership for as long as it lives, as the real one: elected, it begins a term; deposed, it ends the term in
- * the same process and contends again.
+ * A daemon that contends for leadership for as long as it runs, like the real daemons. It begins a term when it is elected. When
+ * it loses leadership, it ends the term without exiting and contends again.
  */
 export class Contender {
   readonly #parts: ContenderParts;
-  /** What its node holds: the address. */
+  /** The data of the candidate node, which is the daemon's address. */
   readonly #data: Uint8Array;
   #life: { readonly program: Stoppable; readonly session: SimSession } | undefined;
   #candidacy: SimCandidacy | undefined;
   #store: SimStore | undefined;
   #lives = 0;
-  /** How often it had to step down. */
+  /** The number of times that the daemon has lost leadership. */
   depositions = 0;
 
   constructor(parts: ContenderParts) {
@@ -71,14 +71,17 @@ export class Contender {
     return this.#life && this.#lives;
   }
 
-  /** Whether the ensemble holds it for the leader. It may not know yet, or not be alive. */
+  /** Whether this daemon is the leader according to the ensemble. The daemon may not know that yet, or may have crashed. */
   get leads(): boolean {
     const { ensemble, path } = this.#parts.group;
     const node = leadingNodeOf(ensemble, path);
     return node !== undefined && sameBytes(ensemble.tree.get(node)?.data, this.#data);
   }
 
-  /** Called when it acts as the leader. @throws Violation when it is not */
+  /**
+   * Called when the daemon acts as the leader.
+   * @throws Violation if it is not the leader
+   */
   checkLeads(): void {
     const { group, address } = this.#parts;
     checkLeads(group.ensemble, address, group.path, this.#candidacy?.leadingNode());
@@ -97,7 +100,7 @@ export class Contender {
     this.#contend();
   }
 
-  /** Without a word to the ensemble: the session lives on until it expires. */
+  /** Crashes without closing the session, which stays open until it expires. */
   crash(): void {
     this.#life?.program.end();
     this.#life = undefined;
@@ -108,22 +111,22 @@ export class Contender {
     return this.#life?.program.isStopped ?? false;
   }
 
-  /** Does something in the daemon: now, when it goes on, or never when it is down. */
+  /** Runs an action in the daemon's process. The action is deferred while the process is stopped, and dropped if it is down. */
   run(action: () => void): void {
     this.#life?.program.run(action);
   }
 
-  /** SIGSTOP. */
+  /** Simulates SIGSTOP. */
   stop(): void {
     this.#life?.program.stop();
   }
 
-  /** SIGCONT. */
+  /** Simulates SIGCONT. */
   goOn(): void {
     this.#life?.program.goOn();
   }
 
-  /** The term's core may no longer act, or its store takes nothing more. */
+  /** Steps down because the term's core may no longer act or its store rejects writes. */
   broken(): void {
     this.#candidacy?.end();
   }

@@ -19,11 +19,11 @@ import { watchLeader } from "./sim-membership.ts";
 import { SimSession } from "./sim-session.ts";
 import { SimStore } from "./sim-store.ts";
 
-/** Some requests break their connection: the contract holds all the same. */
+/** The contract must also hold when some requests reset their connection. */
 const resetRates = [0, 0.2];
 const patienceMs = 60_000;
 
-/** One ensemble under virtual time, which passes only where something is waited for. */
+/** An ensemble with a virtual clock that advances only while the test waits for something. */
 class Bench {
   readonly queue = new EventQueue(0);
   readonly random = new Random(4);
@@ -34,7 +34,7 @@ class Bench {
     this.group = newGroup("test", ensemble, { reset, resets: 0 }, () => ({ there: false, back: false }));
   }
 
-  /** @param rate of its clock */
+  /** @param rate the speed of the process's clock */
   process(rate = 1): { program: Stoppable; session: SimSession } {
     const { queue, random, group } = this;
     const program = new Stoppable();
@@ -50,7 +50,7 @@ class Bench {
       if (!this.queue.runNext(endMs)) throw new Error(`did not come true within ${patienceMs} ms of virtual time`);
   }
 
-  /** Lets time pass until `start` calls back. */
+  /** Advances time until `start` calls back. */
   after<T>(start: (done: (value: T) => void) => void): T {
     const results: T[] = [];
     start((value) => results.push(value));
@@ -86,7 +86,7 @@ function electionWorld(bench: Bench): ElectionWorld {
   };
 }
 
-/** The process leads, and opens the store in one term after the other; after a crash another process does. */
+/** One leader process reopens the store for each term. After a crash, a new process takes over. */
 function storeWorld(bench: Bench): StoreWorld {
   const { ensemble, root } = bench.group;
   let leader: Leader | undefined;
@@ -118,7 +118,7 @@ function elect(bench: Bench): Leader {
   return { program, session, candidacy, node: candidacy.leadingNode() as string };
 }
 
-/** @param isAlive false once the process has crashed: nobody waits for its commits any more */
+/** @param isAlive returns false after the process has crashed, when its commits are no longer awaited */
 function portOf(bench: Bench, store: SimStore, isAlive: () => boolean): Store {
   return {
     load: async () => {
@@ -134,7 +134,7 @@ function portOf(bench: Bench, store: SimStore, isAlive: () => boolean): Store {
           if (error) reject(error);
           else resolve();
         });
-        // In a later turn, so that commits that are not awaited are under way together, and a crash can come between.
+        // Advance time in a later tick, so that commits that are not awaited overlap and a crash can happen between them.
         setImmediate(() => letTimePass(() => isDone));
       }),
     close: async () => store.close(),
@@ -146,18 +146,15 @@ function portOf(bench: Bench, store: SimStore, isAlive: () => boolean): Store {
   }
 }
 
-describe.each(resetRates)(
-  "the simulated coordinator, with %d of its requests breaking their connection, keeps the contract:",
-  (reset) => {
-    test.each(electionContract)("election: $name", ({ run }) => run(electionWorld(new Bench(reset))));
-    test.each(storeContract)("store: $name", ({ run }) => run(storeWorld(new Bench(reset))));
-  },
-);
+describe.each(resetRates)("the simulated coordinator meets the contract with a connection reset rate of %d:", (reset) => {
+  test.each(electionContract)("election: $name", ({ run }) => run(electionWorld(new Bench(reset))));
+  test.each(storeContract)("store: $name", ({ run }) => run(storeWorld(new Bench(reset))));
+});
 
-describe("deposed", () => {
+describe("a deposed leader", () => {
   const put = [{ key: "k", value: new TextEncoder().encode("v") }];
 
-  test("who was stopped for longer than its session may not act when it goes on, and can't write", () => {
+  test("cannot act or write when it resumes after its session has expired", () => {
     const bench = new Bench(0);
     const { ensemble, root } = bench.group;
     const old = elect(bench);
@@ -165,7 +162,7 @@ describe("deposed", () => {
     bench.after(store.load.bind(store));
     const outcomes: (StoreError | undefined)[] = [];
     old.program.stop();
-    // As what the kernel holds for a stopped process: handled when it goes on.
+    // Like input that the kernel buffers for a stopped process, this runs when the process resumes.
     old.program.run(() => store.commit(put, (error) => outcomes.push(error)));
     const next = elect(bench);
     expect(next.node).not.toBe(old.node);
@@ -178,7 +175,7 @@ describe("deposed", () => {
     expect(old.candidacy.leadingNode()).toBeUndefined();
   });
 
-  test("the lease ends before the servers give the session away, whatever the clocks", () => {
+  test("loses its lease before the servers expire the session, despite clock drift", () => {
     for (const rate of [0.99, 1.01]) {
       const bench = new Bench(0);
       const { program, session } = bench.process(rate);
@@ -186,7 +183,7 @@ describe("deposed", () => {
       bench.until(() => session.safeForMs() > 0);
       const id = session.id as bigint;
       bench.group.ensemble.commit(id, [{ kind: "create", path: "/alive", data: new Uint8Array(0), acl: [], mode: "ephemeral" }]);
-      for (let ms = 0; ms < 30_000; ms++) bench.queue.after(ms, () => {}); // Looked at every millisecond.
+      for (let ms = 0; ms < 30_000; ms++) bench.queue.after(ms, () => {}); // Check every millisecond.
       bench.queue.after(17_345, () => program.stop());
       bench.until(() => program.isStopped && session.safeForMs() === 0);
       expect(ensemble.tree.get("/alive")).toBeDefined();
@@ -208,7 +205,7 @@ describe("deposed", () => {
   });
 });
 
-test("of a write whose outcome is unknown one happens, whatever breaks", () => {
+test("applies a write with an unknown outcome exactly once, despite connection resets", () => {
   const bench = new Bench(0.5);
   const { ensemble, root } = bench.group;
   const { session, node } = elect(bench);

@@ -15,7 +15,7 @@ export interface FollowerParts {
   readonly onChange: () => void;
 }
 
-/** Who leads a group, as far as a machine knows that has a session of its own. */
+/** Tracks a group's leader from the viewpoint of one machine, which has its own session. */
 export class Follower {
   #leader: string | undefined;
 
@@ -39,7 +39,7 @@ export class Follower {
     });
   }
 
-  /** The leader's address; undefined: nobody leads, or nothing is known. */
+  /** The leader's address, or undefined if there is no leader or it is not known yet. */
   get leader(): string | undefined {
     return this.#leader;
   }

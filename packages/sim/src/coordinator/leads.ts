@@ -4,7 +4,7 @@ import type { SimEnsemble } from "./sim-ensemble.ts";
 
 type FakeNode = NonNullable<ReturnType<SimEnsemble["tree"]["get"]>>;
 
-/** Path of the node that leads a group, whatever its owner knows of it. */
+/** Returns the path of a group's leader node, regardless of what the node's owner believes. */
 export function leadingNodeOf({ tree }: Pick<SimEnsemble, "tree">, group: string): string | undefined {
   const node = tree.get(group);
   const known = node && leaders.get(node);
@@ -15,12 +15,15 @@ export function leadingNodeOf({ tree }: Pick<SimEnsemble, "tree">, group: string
   return path;
 }
 
-/** By the group's node as it is: a new one takes its place when a candidate comes or goes. Asked for before everything that others can see. */
+/**
+ * Caches the leader per group node object, which is replaced whenever a candidate joins or leaves. The leader is looked up before
+ * every externally visible effect.
+ */
 const leaders = new WeakMap<FakeNode, { readonly path: string | undefined }>();
 
 /**
- * Nobody acts whom the ensemble has deposed: whoever does something that others can see leads at that moment, by true time.
- * @param node by which the daemon believes to lead
+ * Checks that a daemon that performs an externally visible effect is the leader at that instant, in true time.
+ * @param node the candidate node that the daemon believes makes it the leader
  */
 export function checkLeads(ensemble: Pick<SimEnsemble, "tree">, who: string, group: string, node: string | undefined): void {
   const leader = leadingNodeOf(ensemble, group);

@@ -5,15 +5,15 @@ import type { SimSession } from "./sim-session.ts";
 export interface CandidacyParts {
   readonly ensemble: SimEnsemble;
   readonly session: SimSession;
-  /** The group's node; it must be there. */
+  /** The path of the group's node, which must exist. */
   readonly group: string;
-  /** What stands before the number in the candidate's name. */
+  /** The prefix of the candidate node's name, before the sequence number. */
   readonly label: string;
 }
 
 /**
- * One attempt to lead, by the rules of the real one: an ephemeral, numbered node in the group; whose number is lowest leads, while its
- * session is surely alive. Stepping down is final.
+ * One attempt to become leader, following the rules of the real implementation. The candidate creates an ephemeral sequential
+ * node in the group. The lowest number leads, as long as its session is certainly alive. Stepping down is final.
  */
 export class SimCandidacy {
   readonly #parts: CandidacyParts;
@@ -25,7 +25,7 @@ export class SimCandidacy {
   #isLooking = false;
   #over = false;
 
-  /** @param onChange true when it leads, false when it must step down at once */
+  /** @param onChange called with true on election, and with false when the leader must step down immediately */
   constructor(parts: CandidacyParts, data: Uint8Array, onChange: (leading: boolean) => void) {
     this.#parts = parts;
     this.#data = data;
@@ -42,12 +42,15 @@ export class SimCandidacy {
     return this.#leading && this.#parts.session.safeForMs() > 0;
   }
 
-  /** Path of the node by which it leads. */
+  /** Returns the path of the candidate's node while it leads. */
   leadingNode(): string | undefined {
     return this.#leading && this.#name !== undefined ? this.#pathOf(this.#name) : undefined;
   }
 
-  /** Steps down and withdraws. @param gone called when no node is left */
+  /**
+   * Steps down and withdraws from the election.
+   * @param gone called when the candidate's nodes have been deleted
+   */
   end(gone: () => void = () => {}): void {
     this.#stepDown();
     this.#withdraw(gone);
@@ -60,7 +63,7 @@ export class SimCandidacy {
     session.request(
       (id) => ensemble.commit(id, [create]),
       (outcome) => {
-        if (outcome.kind === "ended") return; // `ended` is told: that enrols again.
+        if (outcome.kind === "ended") return; // The session listener's `ended` callback enrolls again.
         this.#findOwn(([name]) => {
           if (name === undefined) return this.#enrol();
           this.#name = name;
@@ -70,7 +73,7 @@ export class SimCandidacy {
     );
   }
 
-  /** Names of this session's nodes in the group. Not called back when the session ends. */
+  /** Finds the names of this session's nodes in the group. `found` is not called if the session expires. */
   #findOwn(found: (names: readonly string[]) => void): void {
     const { session, ensemble, group } = this.#parts;
     const own = (id: bigint): string[] =>
@@ -80,7 +83,7 @@ export class SimCandidacy {
 
   #look(): void {
     const { session, ensemble, group } = this.#parts;
-    // A look that is under way is asked again on a new connection, and its watch tells of what it came too early for.
+    // A read in progress is retried on a new connection, and its watch reports any later change.
     if (this.#over || this.#name === undefined || this.#isLooking) return;
     this.#isLooking = true;
     const watch = session.watcher(() => this.#look());
@@ -132,7 +135,7 @@ export class SimCandidacy {
         if (ensemble.tree.get(path)?.stat.ephemeralOwner === id) ensemble.commit(id, [{ kind: "delete", path, version: -1 }]);
       }
     };
-    session.ask(remove, gone); // A session that has ended took the node along.
+    session.ask(remove, gone); // If the session has expired, its node is already gone.
   }
 
   #pathOf(name: string): string {

@@ -1,13 +1,13 @@
 import { FakeTree } from "@mesolite/zookeeper/testing";
 import type { EventQueue } from "../platform/event-queue.ts";
 
-/** What a multi did: all of it, or nothing; then the error number of each change. */
+/** The result of an atomic multi operation. If it failed, the result has an error code for each change. */
 export type Committed = ReturnType<FakeTree["commit"]>;
 export type Change = Parameters<FakeTree["commit"]>[0][number];
 
 interface Session {
   expiresAtMs: number;
-  /** There is an action in the queue that will look whether it has expired. */
+  /** Whether an expiry check is already scheduled. */
   isWatched: boolean;
 }
 
@@ -17,8 +17,9 @@ interface Watch {
 }
 
 /**
- * The servers of a simulated ZooKeeper, as one: nodes by the real one's rules, sessions that expire by true time and take their ephemeral
- * nodes along, one-shot watches. What it answers it answers at once; the way there and back is the client's ({@link SimSession}).
+ * A simulated ZooKeeper ensemble, modeled as a single server. It has ZooKeeper's node semantics, one-shot watches, and sessions
+ * that expire in true time and delete their ephemeral nodes. It responds instantly; {@link SimSession} simulates the network
+ * delay.
  */
 export class SimEnsemble {
   readonly tree = new FakeTree();
@@ -34,17 +35,17 @@ export class SimEnsemble {
     this.sessionTimeoutMs = sessionTimeoutMs;
   }
 
-  /** Without a majority nothing is answered, and nobody's session expires. */
+  /** Without a quorum, the ensemble does not respond and no session expires. */
   get isDown(): boolean {
     return this.#isDown;
   }
 
-  /** The majority is lost. */
+  /** Simulates the loss of quorum. */
   stop(): void {
     this.#isDown = true;
   }
 
-  /** A new leader of the servers gives every session its whole time again. */
+  /** Restores the quorum. Like a new ZooKeeper leader, this resets the timeout of every session. */
   start(): void {
     if (!this.#isDown) return;
     this.#isDown = false;
@@ -58,7 +59,10 @@ export class SimEnsemble {
     return id;
   }
 
-  /** The servers have heard of the session. @returns false when it is over */
+  /**
+   * Records activity on a session.
+   * @returns false if the session has expired
+   */
   touch(id: bigint): boolean {
     const session = this.#sessions.get(id);
     if (session) session.expiresAtMs = this.#queue.nowMs + this.sessionTimeoutMs;
@@ -75,7 +79,7 @@ export class SimEnsemble {
     for (const path of this.tree.ephemeralsOf(id)) this.commit(id, [{ kind: "delete", path, version: -1 }]);
   }
 
-  /** All changes or none; watches of changed lists are told. */
+  /** Applies all changes atomically, and fires the watches on changed child lists. */
   commit(session: bigint, changes: readonly Change[]): Committed {
     const committed = this.tree.commit(changes, session, this.#queue.nowMs);
     if ("errors" in committed) return committed;
@@ -83,7 +87,7 @@ export class SimEnsemble {
     return committed;
   }
 
-  /** @param watch called once, at the next change of the list */
+  /** @param watch called once, when the list of children next changes */
   children(session: bigint, path: string, watch?: () => void): readonly string[] {
     if (watch) this.#watches.set(path, [...(this.#watches.get(path) ?? []), { session, fire: watch }]);
     return this.tree.childrenOf(path);

@@ -9,8 +9,10 @@ interface MembershipParts {
 }
 
 /**
- * Follows the leader of a group without being a candidate. While no server can be reached the last answer stands, until the session ends.
- * @param onChange gets what the leader says about itself, undefined when nobody leads; nothing is known before the first call
+ * Watches a group's leader without being a candidate. While no server is reachable, the last known leader stays in effect until
+ * the session expires.
+ * @param onChange receives the data of the leader's node, or undefined if there is no leader; the leader is unknown until the
+ * first call
  */
 export function watchLeader(parts: MembershipParts, onChange: (data: Uint8Array | undefined) => void): { stop(): void } {
   const watch = new LeaderWatch(parts, onChange);
@@ -42,7 +44,7 @@ class LeaderWatch {
   }
 
   look(): void {
-    // A look that is under way is asked again on a new connection, and its watch tells of what it came too early for.
+    // A read in progress is retried on a new connection, and its watch reports any later change.
     if (this.#stopped || this.#isLooking) return;
     this.#isLooking = true;
     const watch = this.#session.watcher(() => this.look());

@@ -5,26 +5,28 @@ import type { ProcessClock } from "../platform/process-clock.ts";
 import type { Stoppable } from "../platform/stoppable.ts";
 import type { SimEnsemble } from "./sim-ensemble.ts";
 
-/** `unknown`: the connection broke after it was sent. `ended`: the session is over; a new one begins by itself. */
+/**
+ * `unknown`: the connection broke after the request was sent. `ended`: the session expired, and a new one starts automatically.
+ */
 export type Outcome<T> =
   | { readonly kind: "answered"; readonly value: T }
   | { readonly kind: "unknown" }
   | { readonly kind: "ended" };
 
-/** Called in the order of the list. */
+/** Listeners are called in the order in which they were added. */
 export interface SessionListener {
-  /** Connected for the first time or again, or surely alive again. */
+  /** The session has connected or reconnected, or its lease is valid again. */
   connected?(): void;
-  /** The process must stop to act on what the session gives it: soon the servers may give it away. */
+  /** The lease has run out. The process must stop relying on the session, because the servers may expire it soon. */
   atRisk?(): void;
-  /** The servers have ended the session; the next one is on its way. */
+  /** The session has expired, and a new one is being established. */
   ended?(): void;
 }
 
 export interface SessionFaults {
-  /** Probability that a request breaks its connection, before or after it was carried out. Drawn anew for each. */
+  /** The probability that a request resets its connection, either before or after it is executed. Each request is independent. */
   reset: number;
-  /** How often that happened. */
+  /** The number of resets so far. */
   resets: number;
 }
 
@@ -33,12 +35,12 @@ export interface SimSessionParts {
   readonly queue: EventQueue;
   readonly random: Random;
   readonly faults: SessionFaults;
-  /** The process whose session it is, and its clock. */
+  /** The process that owns the session, and its clock. */
   readonly program: Stoppable;
   readonly clock: ProcessClock;
-  /** Whether its machine and the servers can't reach each other. */
+  /** Returns, for each direction, whether the process's machine is partitioned from the servers. */
   readonly isCut: () => { readonly there: boolean; readonly back: boolean };
-  /** Sees what is worth a line. */
+  /** Writes a line to the trace. */
   readonly note: (text: string) => void;
 }
 
@@ -47,23 +49,23 @@ interface Request {
   readonly fail: (outcome: { kind: "unknown" } | { kind: "ended" }) => void;
 }
 
-/** One connection: what was sent on an old one is not answered on a new one. */
+/** One connection. A request that was sent on an old connection gets no response on a new one. */
 interface Connection {
   readonly pending: Set<Request>;
-  /** The servers have confirmed the session on it. */
+  /** Whether the servers have confirmed the session on this connection. */
   isOpen: boolean;
-  /** Something was lost on it: nothing more arrives, as on TCP, and silence gives it away. */
+  /** Set once a message is lost. As with TCP, nothing after it arrives, and the client detects that by a timeout. */
   isDead: boolean;
   arrivalMs: number;
   answerMs: number;
 }
 
-/** Between two attempts to connect. */
+/** The maximum random delay between connection attempts. */
 const retryMs = 500;
 
 /**
- * One process's sessions at the ensemble, one after the other. Requests are carried out in order and answered in order; when the connection
- * breaks their outcome stays unknown. The lease is the real client's ({@link Heartbeat}), read from the process's own clock.
+ * The successive ZooKeeper sessions of one process. Requests are executed and responded to in order. If the connection breaks,
+ * the outcome of pending requests is unknown. The lease uses the real client's {@link Heartbeat} and the process's own clock.
  */
 export class SimSession {
   readonly #parts: SimSessionParts;
@@ -86,18 +88,21 @@ export class SimSession {
     return this.#id;
   }
 
-  /** For how long the session is surely alive, by the process's own clock; 0: perhaps it is not. */
+  /** Returns how long the session is certain to stay alive, by the process's own clock. 0 means that it may have expired. */
   safeForMs(): number {
     return Math.max(0, (this.#heartbeat.safeUntilMs ?? 0) - this.#parts.clock.nowMs());
   }
 
-  /** @returns a function that ends it */
+  /** @returns a function that removes the listener */
   listen(listener: SessionListener): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
   }
 
-  /** Waits for a connection, then asks once. @param serve is done by the servers, for this session */
+  /**
+   * Waits for a connection, then sends the request once.
+   * @param serve runs on the servers for this session
+   */
   request<T>(serve: (session: bigint) => T, done: (outcome: Outcome<T>) => void): void {
     const request: Request = {
       fail: done,
@@ -119,7 +124,10 @@ export class SimSession {
     else this.#waiting.push(request);
   }
 
-  /** Asks until there is an answer: for reads, and for writes that may happen twice. @param done gets undefined when the session ended */
+  /**
+   * Retries until there is a response. Use it for reads and idempotent writes.
+   * @param done receives undefined if the session expired
+   */
   ask<T>(serve: (session: bigint) => T, done: (answer: { readonly value: T } | undefined) => void): void {
     this.request(serve, (outcome) => {
       if (outcome.kind === "unknown") this.ask(serve, done);
@@ -127,7 +135,10 @@ export class SimSession {
     });
   }
 
-  /** Has `told` called in the process when a watch fires, unless the connection breaks before: then look again. */
+  /**
+   * Returns a watch that calls `onFired` in the process. If the connection breaks first, the notification is lost and the caller
+   * must read again.
+   */
   watcher(told: () => void): () => void {
     return () => {
       const connection = this.#connection;
@@ -163,7 +174,9 @@ export class SimSession {
     for (const listener of [...this.#listeners]) listener.connected?.();
   }
 
-  /** There and back. Silence when the way is cut or the servers are down; the connection breaks at once when chance wants it. */
+  /**
+   * Simulates one round trip. There is no response during a partition or an outage, and the connection may be reset at random.
+   */
   #exchange<T>(serve: () => T, answered: (value: T) => void): void {
     const { queue, random, faults } = this.#parts;
     const connection = this.#connection as Connection;
@@ -187,7 +200,7 @@ export class SimSession {
     });
   }
 
-  /** From the servers to the process. */
+  /** Delivers a notification from the servers to the process. */
   #travel(arrived: () => void): void {
     const { queue, random } = this.#parts;
     const connection = this.#connection;
@@ -223,7 +236,7 @@ export class SimSession {
     for (const listener of [...this.#listeners]) listener.ended?.();
   }
 
-  /** Looks again when the next thing is due: a ping, the end of patience, the end of the lease. */
+  /** Schedules the next deadline: a ping, the read timeout, or the end of the lease. */
   #arm(): void {
     const { clock, queue } = this.#parts;
     const alarm = ++this.#alarms;
@@ -231,7 +244,7 @@ export class SimSession {
     const riskAtMs = this.#wasTold ? Infinity : (safeUntilMs ?? Infinity);
     const dueMs = Math.min(riskAtMs, this.#connection?.isOpen ? Math.min(pingDueMs, silentAtMs) : Infinity);
     if (dueMs === Infinity) return;
-    // The clock reads whole milliseconds.
+    // Round up, because the clock has millisecond resolution.
     queue.at(clock.trueMs(Math.ceil(dueMs)), () => this.#inProcess(() => alarm === this.#alarms && this.#due()));
   }
 

@@ -6,9 +6,9 @@ import type { SimSession } from "./sim-session.ts";
 export interface SimStoreParts {
   readonly ensemble: SimEnsemble;
   readonly session: SimSession;
-  /** The node below which everything is kept; it must be there. */
+  /** The parent node of all keys, which must exist. */
   readonly root: string;
-  /** Path of the node by which the writer leads. */
+  /** The path of the writer's leader node. */
   readonly node: string;
 }
 
@@ -19,12 +19,13 @@ interface Pending {
 
 const noNode = -101;
 
-/** Sessions whose process has its store open. */
+/** Sessions whose process has the store open. */
 const open = new WeakSet<SimSession>();
 
 /**
- * The leader's store in the ensemble, for one term. Fenced as the real one: each multi checks that the leader's node is there, and sets
- * `writes` from the version that the last one left, so that one sent twice happens once. One multi at a time.
+ * The leader's store in the ensemble, for one term. It is fenced like the real store: each multi checks that the leader's node
+ * exists, and updates `writes` conditionally on its previous version, so a multi that is sent twice is applied once. Only one
+ * multi is in flight at a time.
  */
 export class SimStore {
   readonly #parts: SimStoreParts;
@@ -35,7 +36,7 @@ export class SimStore {
   #isBusy = false;
   #ended: StoreError | undefined;
 
-  /** @throws StoreError "locked" when the process has it open already */
+  /** @throws StoreError "locked" if the process already has the store open */
   constructor(parts: SimStoreParts) {
     if (open.has(parts.session)) throw new StoreError("locked", `${parts.root} is open in this process already: close it first`);
     open.add(parts.session);
@@ -43,7 +44,7 @@ export class SimStore {
     this.#writes = `${parts.root}/writes`;
   }
 
-  /** Everything that was committed; call before the first commit. */
+  /** Reads all committed data. Call this before the first commit. */
   load(done: (contents: ReadonlyMap<string, Uint8Array> | StoreError) => void): void {
     const { ensemble, session, root } = this.#parts;
     const read = (id: bigint): Map<string, Uint8Array> => {
@@ -57,7 +58,7 @@ export class SimStore {
     session.ask(read, (answer) => done(answer ? answer.value : fenced("the session has ended")));
   }
 
-  /** @param done is told once: durable, or never ("fenced", "io") */
+  /** @param done called once: without an error if the write is durable, otherwise with a "fenced" or "io" error */
   commit(puts: readonly Put[], done: (error?: StoreError) => void): void {
     if (this.#ended) return done(this.#ended);
     this.#queue.push({ puts, done });
@@ -101,7 +102,7 @@ export class SimStore {
     return ensemble.commit(session, [...guard, ...changes]);
   }
 
-  /** Whether the multi with this mark happened. If not, and nobody else has written, it is sent again. */
+  /** Checks whether the multi with this mark was applied. If it was not, and no other process has written, it is sent again. */
   #findOut(pending: Pending, mark: Uint8Array): void {
     const { ensemble, session } = this.#parts;
     session.ask(

@@ -6,10 +6,10 @@ import type { scheduler } from "@mesolite/wire";
 /** `RunTask` for `mesos.internal.RunTaskMessage`. */
 type Plain<Name extends string> = Name extends `mesos.internal.${infer Short}Message` ? Short : never;
 
-/** All of these names, each once: a new member of the union does not compile until it is listed. */
+/** Lists all members of a union. Adding a member to the union causes a compile error until it is listed. */
 const all = <Name extends string>(names: Readonly<Record<Name, true>>): readonly Name[] => Object.keys(names) as Name[];
 
-/** Events of the agent but its first; messages by their name. */
+/** All agent events except `started`. Messages are listed by name. */
 export const agentEvents = all<Exclude<AgentEvent["kind"], "started" | "messageReceived"> | Plain<AgentInbound["name"]>>({
   AcknowledgeOperationStatus: true,
   ApplyOperation: true,
@@ -66,7 +66,10 @@ export const agentEvents = all<Exclude<AgentEvent["kind"], "started" | "messageR
 type MasterJob = Extract<MasterEvent, { kind: "jobDue" }>["job"];
 type MasterKind = Exclude<MasterEvent["kind"], "started" | "messageReceived" | "schedulerCall" | "jobDue"> | MasterJob["kind"];
 
-/** Events of the master but its first; messages by their name, calls by their type, slices of long work by their job. */
+/**
+ * All master events except `started`. Messages are listed by name, scheduler calls by type, and slices of long-running jobs by
+ * job kind.
+ */
 export const masterEvents = all<
   MasterKind | Plain<Exclude<MasterMessage, DriverMessage>["name"]> | Exclude<scheduler.Call_Type, "UNKNOWN" | "SUBSCRIBE">
 >({
@@ -130,7 +133,7 @@ export const masterEvents = all<
 
 type MarathonKind = Exclude<MarathonEvent["kind"], "started" | "schedulerEvent" | "timer"> | MarathonTimer["kind"];
 
-/** Events of Marathon but its first; the master's by their type, timers by their kind. */
+/** All Marathon events except `started`. Scheduler events are listed by type, and timers by kind. */
 export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "UNKNOWN">>({
   ERROR: true,
   FAILURE: true,

@@ -1,6 +1,6 @@
 import type { AgentEvent, AgentState, ExecutorRecord } from "@mesolite/agent";
 
-/** Events that concern one executor, whichever kind it is of. */
+/** Events that concern a single executor of any kind. */
 export const executorEvents = [
   "containerExited",
   "containerLaunchFailed",
@@ -13,10 +13,13 @@ export const executorEvents = [
   "killGraceExpired",
 ] as const;
 
-/** What the agent knows of it. `alone`: it runs and is not connected, for the first time or again. */
+/** The states of an executor as the agent sees it. `alone` means running but not connected. */
 export const executorStates = ["unknown", "launching", "alone", "connected", "killed", "ended"] as const;
 
-/** Which executor's state an event met; undefined: it concerns none. A driver's messages count as what a stream would say. */
+/**
+ * Returns the executor state and event name for coverage, or undefined if the event concerns no executor. Driver messages map to
+ * the equivalent v1 API events.
+ */
 export function executorCell(
   state: AgentState,
   event: AgentEvent,

@@ -1,17 +1,19 @@
 import { executorEvents, executorStates } from "./executor-cell.ts";
 import { agentEvents, marathonEvents, masterEvents } from "./event-names.ts";
 
-/** A state machine as the recorder sees it: which of its cells (state, event) a batch of seeds need not reach, and why. */
+/**
+ * A state machine for coverage, with the cells (state, event) that a batch of seeds is not required to reach, and the reasons.
+ */
 export interface Machine {
   readonly states: readonly string[];
   readonly events: readonly string[];
-  /** They can't be reached in the simulated world. */
+  /** Cells that are unreachable in the simulation. */
   readonly never: readonly Rule[];
-  /** They can, once in hundreds of seeds or fewer: two things have to meet within milliseconds. */
+  /** Cells that are reached at most once in hundreds of seeds, because two events must coincide within milliseconds. */
   readonly seldom?: readonly Rule[];
 }
 
-/** Every one of these states with every one of these events. */
+/** Covers every combination of these states and events. */
 interface Rule {
   readonly states: readonly string[];
   readonly events: readonly string[];
@@ -28,8 +30,8 @@ const rule = (states: string, events: string, because: string): Rule => ({
 const taskEnds = "TASK_DROPPED TASK_FAILED TASK_FINISHED TASK_GONE TASK_KILLED";
 
 export const machines: Readonly<Record<string, Machine>> = {
-  // Not among its states: terminating (an agent that was told to shut down waits for its containers to end, and hears little else) and
-  // cleaning (a flag that no simulated agent has).
+  // Two states are omitted: terminating (the agent is shutting down, waits for its containers and ignores most events) and
+  // cleaning (it requires a flag that no simulated agent has).
   agent: {
     states: words("recovering disconnected registering running"),
     events: agentEvents,
@@ -119,7 +121,7 @@ export const machines: Readonly<Record<string, Machine>> = {
       rule("recovered", "pingDue", "only registered agents are pinged"),
     ],
   },
-  // Of all that happens to a master: whatever its cores' unions name is here.
+  // A single state, so that every kind of master event is covered.
   master: {
     states: ["leading"],
     events: masterEvents,
@@ -198,7 +200,7 @@ export const machines: Readonly<Record<string, Machine>> = {
   },
 };
 
-/** All cells that a batch of seeds is to reach, `machine: state x event`. */
+/** Returns all cells that a batch of seeds should reach, as `machine: state x event`. */
 export function reachableCells(): readonly string[] {
   return cellsWhere((cell, { never, seldom = [] }) => !isIn([...never, ...seldom], cell));
 }
@@ -220,7 +222,10 @@ function cellsWhere(isWanted: (cell: Cell, machine: Machine) => boolean): readon
   );
 }
 
-/** How much of what is to be reached was, and what was although a rule says that it can't. Cells of other machines count neither way. */
+/**
+ * Returns the share of required cells that were reached, the missing cells, and the cells that were reached although a rule marks
+ * them unreachable. Unknown cells are ignored.
+ */
 export function shareOfCells(cells: readonly string[]): {
   readonly share: number;
   readonly missing: readonly string[];

@@ -6,10 +6,13 @@ import { executorCell } from "./executor-cell.ts";
 
 const plain = (name: string): string => name.replace("mesos.internal.", "").replace("Message", "");
 
-/** Notes which events met which states of the state machines: `machine: state x event`. Looks at a core just before it steps. */
+/** Records which events occurred in which states, as `machine: state x event`. It inspects each core just before a step. */
 export class CoverageRecorder {
   readonly cells = new Set<string>();
-  /** The same by state, event and machine: most steps meet a cell again, and need no new text for that. */
+  /**
+   * The same cells, indexed by state, event and machine. Most steps hit a known cell, and the index avoids building a string for
+   * them.
+   */
   readonly #met = new Map<string, Map<string, Set<string>>>();
 
   agent(agent: Agent | undefined, event: AgentEvent): void {
@@ -21,7 +24,7 @@ export class CoverageRecorder {
     const met = containerEvent(event);
     if (!met) return;
     const owner = met.taskId === undefined ? state.containers.get(met.containerId ?? "") : runOf(state, met.taskId);
-    if (owner && (owner.kind === "hosted" || !("task" in owner))) return; // In the container of an executor, or that container itself.
+    if (owner && (owner.kind === "hosted" || !("task" in owner))) return; // Skip executor containers and the tasks that run inside them.
     this.#note("container", owner ? (owner.kill ? `${owner.phase}, killed` : owner.phase) : "unknown", met.name);
   }
 
@@ -94,7 +97,7 @@ function withTask({ instances }: Marathon["state"], taskId: string) {
   return undefined;
 }
 
-/** States of tasks and conditions of instances that are not left any more: one and the same to a state machine. */
+/** Terminal task states and instance conditions. Coverage treats them all as one state. */
 const ends = new Set([
   ...[
     "TASK_FINISHED",
@@ -148,7 +151,7 @@ function containerEvent(event: AgentEvent): Met | undefined {
 
 type AgentBody = { readonly agent?: { readonly id?: { readonly value: string } } };
 
-/** @param id as the master knows the sender; else what the message says */
+/** @param id the agent ID that the master has for the sender, used if the message contains none */
 function agentState(state: Master["state"], id: string | undefined, body: AgentBody = {}): string {
   const agentId = body.agent?.id?.value ?? id ?? "";
   const agent = state.agents.get(agentId);

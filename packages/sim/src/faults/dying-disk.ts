@@ -2,8 +2,8 @@ import type { AgentNode } from "../nodes/agent-node.ts";
 import type { Trouble } from "./fault-context.ts";
 
 /**
- * A machine's disk answers nothing for some seconds, in which containers go on and the agent hears of it, but can't act: then the agent is
- * killed, or the machine is reset by its watchdog.
+ * Hangs a machine's disk for some seconds. Containers keep running and the agent receives their events, but it cannot act. Then
+ * the agent is killed, or a watchdog reboots the machine.
  */
 export function dyingDisk({ world, draw, untilMs }: Trouble, agent: AgentNode): void {
   const { queue, people } = world;
@@ -15,7 +15,7 @@ export function dyingDisk({ world, draw, untilMs }: Trouble, agent: AgentNode): 
   if (draw.chance(0.7)) people.operators.marathon.killTasksOn(hostname);
   queue.after(hungMs, () => {
     if (queue.nowMs >= untilMs) return;
-    // What was written and not synced does not outlive the machine.
+    // Writes that were not synced do not survive a reboot.
     if (isReboot) process.isDiskHung = false;
     if (isReboot) agent.reboot();
     else agent.crash();

@@ -1,7 +1,7 @@
 import type { Random } from "@mesolite/base";
 import type { World } from "../world.ts";
 
-/** Where things go wrong, and until when they may: then all is mended. */
+/** The world to inject faults into, and the time at which all faults are healed. */
 export interface Trouble {
   readonly world: World;
   readonly draw: Random;

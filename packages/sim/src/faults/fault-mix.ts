@@ -3,16 +3,19 @@ import type { World } from "../world.ts";
 import { electionStrokes, type Stroke, strokes } from "./inject.ts";
 import { launchMoments, type Moment, moments } from "./timed-faults.ts";
 
-/** What a world's bad times are like. Each world has its own mix: some kinds not at all, others often. */
+/** The fault profile of a world. Each world has its own mix, in which some faults are frequent and others absent. */
 export interface Mix {
   readonly strokes: readonly Stroke[];
-  /** It waits for one of these, and strikes then. */
+  /** The injector waits for one of these moments and then injects a fault. */
   readonly moments: readonly Moment[];
-  /** It strikes at no other time. */
+  /** If set, faults are injected only at those moments. */
   readonly isStrict?: boolean;
-  /** For how long it mostly waits until the last stroke is over: what a new one breaks may be what the last one needs. */
+  /**
+   * The maximum extra delay that usually follows a fault. Without it, the next fault could disrupt a scenario that is still
+   * unfolding.
+   */
   readonly restMs?: number;
-  /** What goes with it, beside the world's own nuisances. */
+  /** Configures background faults for this mix, in addition to the world's own. */
   readonly nuisances?: (world: World, draw: Random) => void;
 }
 
@@ -23,7 +26,7 @@ export function drawMix(world: World, draw: Random): Mix {
   return { strokes: possible.filter(() => draw.chance(0.5)), moments: all.slice(0, 1 + draw.int(3)) };
 }
 
-/** Some worlds have one kind of trouble over and over, and little else: what it leaves behind meets what it leaves behind. */
+/** Draws a mix that repeats one kind of fault, so that the aftereffects of successive faults interact. */
 function drawOneTrouble(world: World, draw: Random, possible: readonly Stroke[]): Mix {
   if (draw.chance(0.5)) {
     const all = draw.shuffle([...launchMoments]);
@@ -34,7 +37,7 @@ function drawOneTrouble(world: World, draw: Random, possible: readonly Stroke[])
   return { strokes: [draw.pick(lastingStrokes), draw.pick(possible)], moments: all.slice(0, 2) };
 }
 
-/** What is late is overtaken on a new connection; what that leads to is rare all the same. */
+/** Lets messages on a new connection overtake delayed ones. Even with this mix, the interesting outcomes are rare. */
 const overtaking: Mix = {
   strokes: ["breakLink"],
   moments: ["firstUpdateIsLate"],
@@ -44,7 +47,10 @@ const overtaking: Mix = {
   },
 };
 
-/** Trouble that is worth most at its own moments, with what brings these about. */
+/**
+ * Mixes that pair faults with the moments at which they are most effective, and with the slowness that makes those moments
+ * likely.
+ */
 const themes: readonly Mix[] = [
   { strokes: ["lastMinute", "lastMinute", "crashAgent", "reboot"], moments: ["masterGivesUpAgent", "masterGivesUpFramework"] },
   {

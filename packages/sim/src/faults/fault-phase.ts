@@ -6,15 +6,17 @@ import { drawMix, type Mix } from "./fault-mix.ts";
 import { electionStrokes, strike, strokes } from "./inject.ts";
 import { moments } from "./timed-faults.ts";
 
-/** Things that go wrong with a probability all the time; counted by how often they did. */
+/** Background faults, which occur at random throughout the fault phase. Each occurrence is counted. */
 const nuisances = ["loss", "late", "duplicate", "unknownOutcome", ...slowKinds] as const;
-/** Counted when they come out of the others: a message overtook an earlier one, a commit was refused, a crash tore one, a leader had to go. */
+/**
+ * Faults that result from other faults: a reordered message, a rejected commit, a commit torn by a crash, and a deposed leader.
+ */
 const consequences = ["reorder", "refusedCommit", "tornCommit", "deposed"] as const;
 
 export const faultKinds = [...strokes, ...electionStrokes, ...nuisances, ...consequences] as const;
 export type Fault = (typeof faultKinds)[number];
 
-/** Lets things go wrong for `roughMs`. */
+/** Injects faults for `roughMs`. */
 export function beRough(world: World, draw: Random, roughMs: number, faults: Record<Fault, number>): void {
   const { network, queue, sessionFaults, slowness } = world;
   const endMs = queue.nowMs + roughMs;
@@ -25,7 +27,7 @@ export function beRough(world: World, draw: Random, roughMs: number, faults: Rec
   while (queue.nowMs < endMs) {
     const agent = mix.isStrict || draw.chance(0.5) ? lieInWait(world, draw, mix) : passTime(world, draw);
     if (!agent || mix.strokes.length === 0) continue;
-    // Two at once meet in ways that two in a row do not.
+    // Sometimes inject two faults together, because concurrent faults interact in ways that sequential ones do not.
     for (let left = draw.chance(0.7) ? 1 : 2; left > 0; left--) {
       const kind = draw.pick(mix.strokes);
       faults[kind]++;
@@ -60,18 +62,21 @@ function drawNuisances({ network, sessionFaults, slowness }: World, draw: Random
   if (draw.chance(0.4)) slowness.mostMs.slowNews = 1_000 + draw.int(60_000);
 }
 
-/** Between two faults. @returns any agent */
+/**
+ * Runs the world between two faults.
+ * @returns a random agent
+ */
 function passTime(world: World, draw: Random): AgentNode {
   world.run(1000 + draw.int(30_000));
   return draw.pick(world.agents);
 }
 
-/** How often it looks. A moment that is shorter may be missed. */
+/** The poll interval. Moments that are shorter than this may be missed. */
 const lookMs = 20;
 
 /**
- * Lets time pass until one of the moments has come, or for as long as otherwise.
- * @returns the agent that is concerned; when no moment came any, or none where only moments count
+ * Runs the world until one of the mix's moments occurs, but no longer than the usual gap between faults.
+ * @returns the affected agent; if no moment occurred, a random agent, or undefined for a strict mix
  */
 function lieInWait(world: World, draw: Random, { moments: wanted, isStrict }: Mix): AgentNode | undefined {
   const { queue } = world;

@@ -6,7 +6,7 @@ import { dyingDisk } from "./dying-disk.ts";
 import type { Trouble } from "./fault-context.ts";
 import { lastMinute } from "./near-timeout.ts";
 
-/** Things that go wrong at a moment. */
+/** Faults that are injected at a point in time. */
 export const strokes = [
   "crashMaster",
   "crashMasterMidBatch",
@@ -31,13 +31,13 @@ export const strokes = [
   "diskFault",
   "freeze",
 ] as const;
-/** The same, where several elect a leader. */
+/** Additional faults for worlds with leader election. */
 export const electionStrokes = ["stopLeader", "cutFromEnsemble", "ensembleDown"] as const;
 export type Stroke = (typeof strokes | typeof electionStrokes)[number];
 
 /**
- * One thing goes wrong, and is mended after a while.
- * @param agent where it is an agent that it happens to
+ * Injects one fault, which heals after a while.
+ * @param agent the target, if the fault affects an agent
  */
 export function strike(trouble: Trouble, kind: Stroke, agent: AgentNode): void {
   const { world, draw } = trouble;
@@ -100,7 +100,7 @@ export function strike(trouble: Trouble, kind: Stroke, agent: AgentNode): void {
   }
 }
 
-/** Mostly the one that leads. */
+/** Picks a node, usually the leader. */
 function oneOf<Node>(draw: Random, all: readonly Node[], leader: Node | undefined): Node {
   return leader && draw.chance(0.7) ? leader : draw.pick(all);
 }
@@ -115,7 +115,7 @@ function reboot({ queue }: World, agent: AgentNode, downMs: number): void {
   queue.after(downMs, () => agent.start());
 }
 
-/** The kernel kills an executor, or what holds a group together; or those of the machine that are connected lose their connections. */
+/** Either kills an executor or a task group's parent container with SIGKILL, or breaks all executor streams on the machine. */
 function breakExecutor(draw: Random, { host, executors }: AgentNode): void {
   const alive = host.alive().filter(isExecutor);
   if (alive.length > 0 && draw.chance(0.5)) host.kill(draw.pick(alive).containerId, "SIGKILL");
@@ -127,14 +127,14 @@ function contenderOf({ contenders, leadingMaster, leadingMarathon }: World, draw
   return oneOf(draw, contenders, leader?.contender && leader);
 }
 
-/** SIGSTOP, often for longer than its session: it goes on as if nothing had happened. */
+/** Stops a contender with SIGSTOP, often for longer than its session timeout. It then resumes, unaware of the pause. */
 function stop(world: World, draw: Random): void {
   const { contender } = contenderOf(world, draw);
   contender?.stop();
   world.queue.after(1_000 + draw.int(40_000), () => contender?.goOn());
 }
 
-/** A contender, or an agent that then does not hear who leads. */
+/** Partitions a contender or an agent from the ensemble. A partitioned agent misses leader changes. */
 function cutFromEnsemble(world: World, draw: Random): void {
   const { contender } = contenderOf(world, draw);
   const { address } = contender && draw.chance(0.8) ? contender : draw.pick(world.agents);
@@ -155,14 +155,14 @@ function bothWays(agent: AgentNode, master: World["masters"][number]): readonly 
   ];
 }
 
-/** Two agents or more, and all masters. */
+/** Returns the links between two or more agents and all masters. */
 function rack({ agents, masters }: World, draw: Random, agent: AgentNode): readonly Direction[] {
   const others = draw.shuffle(agents.filter((other) => other !== agent));
   const cut = [agent, ...others.slice(0, 1 + draw.int(others.length))];
   return cut.flatMap((one) => masters.flatMap((master) => bothWays(one, master)));
 }
 
-/** Often longer than the 75 s after which master and agent give each other up. */
+/** Creates a partition, often for longer than the 75 s timeout between master and agent. */
 function cutOff({ network, queue }: World, draw: Random, directions: readonly Direction[]): void {
   const healing = draw.chance(0.5) ? "resumes" : "breaks";
   for (const [from, to] of directions) network.cut(from, to);
@@ -172,8 +172,8 @@ function cutOff({ network, queue }: World, draw: Random, directions: readonly Di
 }
 
 /**
- * An agent is out of sight, though perhaps it still hears, while those who know what ran there change: what Marathon believes of its tasks grows old. The master that it
- * comes back to was mostly elected meanwhile, and often Marathon is not there to hear of the return.
+ * Partitions an agent, possibly in one direction only, while the master and Marathon fail over, so that Marathon's view of the
+ * agent's tasks becomes stale. The agent usually returns to a newly elected master, and Marathon is often down at that time.
  */
 function strand({ world, draw, untilMs }: Trouble, agent: AgentNode): void {
   const { network, queue, masters } = world;
@@ -181,7 +181,7 @@ function strand({ world, draw, untilMs }: Trouble, agent: AgentNode): void {
   const directions = masters.flatMap((master) => bothWays(agent, master).slice(0, isMute ? 1 : 2));
   const later = (ms: number, act: () => void): void => queue.after(ms, () => queue.nowMs < untilMs && act());
   const crashMarathon = (downMs: number): void => crash(world, world.leadingMarathon ?? draw.pick(world.marathons), downMs);
-  // A kill gets to the agent before all else breaks: also to one that can't tell any more what became of the task meanwhile.
+  // Sometimes a kill reaches the agent first, even if the agent can no longer report what happened to the task.
   const isKill = draw.chance(0.3);
   const killMs = isMute && draw.chance(0.6) ? draw.int(8_000) : 0;
   const beginMs = isKill ? killMs + 500 : draw.chance(0.5) ? 0 : draw.int(5_000);
@@ -201,7 +201,7 @@ function strand({ world, draw, untilMs }: Trouble, agent: AgentNode): void {
   });
 }
 
-/** The master does not hear that the agent has gone, nor that it has come back: it goes on telling it what to do while that one recovers. */
+/** Restarts an agent without the master noticing, so the master keeps sending it commands while it recovers. */
 function crashUnseen({ world, draw }: Trouble, agent: AgentNode): void {
   const { masters } = world;
   cutOff(
@@ -212,19 +212,22 @@ function crashUnseen({ world, draw }: Trouble, agent: AgentNode): void {
   crash(world, agent, draw.int(3_000));
 }
 
-/** An attempt to register, of before the agent had its id, arrives while the agent is down, or mostly: it may be back, or be held for unreachable. */
+/**
+ * Delivers a stale registration attempt from before the agent had an ID. The agent is usually down by then, but it may also be
+ * back or marked unreachable.
+ */
 function lateAttempt(world: World, draw: Random, agent: AgentNode): void {
   if (draw.chance(0.8)) crash(world, agent, draw.int(20_000));
   world.queue.after(60 + draw.int(5_000), () => agent.lateAttempt());
 }
 
-/** Those of a term of leadership keep their state elsewhere. */
+/** Returns the daemons that use a local disk. Elected daemons keep their state in the ensemble. */
 function withDisk({ daemons, contenders }: World): World["daemons"] {
   const elected = new Set<unknown>(contenders);
   return daemons.filter((daemon) => !elected.has(daemon));
 }
 
-/** An agent, or who stands alone: for `stopLeader` are those who elect. */
+/** Freezes an agent or a standalone daemon. Elected daemons are covered by `stopLeader`. */
 function freeze(world: World, draw: Random, agent: AgentNode): void {
   const { process } = draw.chance(0.5)
     ? agent
@@ -244,8 +247,8 @@ function isAgent({ agents }: World, daemon: World["daemons"][number]): boolean {
 }
 
 /**
- * Sometimes for longer than the 75 s without a ping: what is due then waits behind the commit with everything else. A master seldom writes:
- * somebody makes it.
+ * Fills a disk, sometimes for longer than the 75 s ping timeout; timers then wait behind the blocked commit like all other
+ * events. A master rarely writes, so an operator call forces it to.
  */
 function fillDisk(world: World, draw: Random, agent: AgentNode): void {
   const { queue, masters, people } = world;

@@ -3,17 +3,17 @@ import type { MasterNode } from "../nodes/master-node.ts";
 import type { Trouble } from "./fault-context.ts";
 
 /**
- * It begins when a timeout is this near: see `moments.ts`. A master that was elected must be back before its session ends: else another
- * leads, and knows nothing of these timeouts.
+ * How close to a timeout the `lastMinute` fault begins; see `timed-faults.ts`. An elected master must resume before its session
+ * expires, because a new leader would not have these timeouts.
  */
 export function lastMinuteMs({ contender }: Pick<MasterNode, "contender">): number {
   return contender ? 3_000 : 8_000;
 }
 
 /**
- * The master is held up (a collection of garbage, memory that was swapped out) while its patience with somebody ends, and just then that one
- * is back, or an operator ends it: both wait for the master, which handles them together. Sometimes it is held up for so long that several
- * timeouts pass.
+ * Pauses the master, as garbage collection or swapping would, while an agent or framework timeout expires. During the pause, the
+ * agent returns or an operator removes the absent party, so the master handles both events together. Some pauses are long enough
+ * for several timeouts to expire.
  */
 export function lastMinute({ world, draw, untilMs }: Trouble, agent: AgentNode): void {
   const { queue, network, masters, people } = world;

@@ -3,12 +3,12 @@ import type { AgentNode } from "../nodes/agent-node.ts";
 import type { World } from "../world.ts";
 import { lastMinuteMs } from "./near-timeout.ts";
 
-/** A message that is this late may be overtaken by what is sent on a new connection. */
+/** A message that is delayed this long may be overtaken by messages on a new connection. */
 const lateMs = 5_000;
 
 /**
- * Moments that are short or rare, in which trouble is worth more than at any other: faults at random times hardly ever meet them. Each
- * finds the machine that is concerned, if it is that moment now.
+ * Short or rare moments at which a fault is most likely to expose a bug, and which randomly timed faults almost never hit. Each
+ * function returns the affected machine if the world is currently in that moment.
  */
 export const moments = {
   agentRecovers: ({ agents }) => agents.find(({ agent }) => agent?.state.phase === "recovering"),
@@ -35,7 +35,7 @@ export const moments = {
 
 export type Moment = keyof typeof moments;
 
-/** In the life of a task that Marathon launches. */
+/** Moments in the lifecycle of a Marathon task. */
 export const launchMoments: readonly Moment[] = [
   "containerLaunches",
   "containerIsKilled",

@@ -1,41 +1,44 @@
 import { Violation } from "../violation.ts";
 
-/** What a store should hold, in words that can be compared: key -> value. */
+/** The expected contents of a store, as comparable strings by key. */
 export type Contents = ReadonlyMap<string, string>;
 
 /**
- * Writes that a daemon has answered with success must be there after any crash. Kept outside the daemon: what it held when it gave its
- * last answer, and which keys requests without an answer may have changed since.
+ * Checks that writes that a daemon acknowledged survive any crash. It tracks the daemon's contents at its last response, and the
+ * keys that pending requests may have changed since then.
  */
 export class AcknowledgedWrites {
   readonly #who: string;
   #known: Contents = new Map();
   readonly #unanswered = new Map<string, number>();
 
-  /** @param who the daemon's name, for reports */
+  /** @param who the daemon's name, for violation messages */
   constructor(who: string) {
     this.#who = who;
   }
 
-  /** A request goes out. @param key what it is about; "*" = anything */
+  /**
+   * Records that a request was sent.
+   * @param key the key that it affects, or "*" for any key
+   */
   asked(key: string): void {
     this.#unanswered.set(key, (this.#unanswered.get(key) ?? 0) + 1);
   }
 
-  /** The daemon answered the request, and this is what it holds now. */
+  /** Records the daemon's response, and its contents at that time. */
   answered(key: string, contents: Contents): void {
     this.turnedAway(key);
     this.#known = contents;
   }
 
-  /** The daemon did not take the request at all. */
+  /** Records that the daemon did not accept the request. */
   turnedAway(key: string): void {
     const left = (this.#unanswered.get(key) ?? 1) - 1;
     if (left > 0) this.#unanswered.set(key, left);
     else this.#unanswered.delete(key);
   }
 
-  /** What these keys are about has just gone, and they with it: that may be written or not. */
+  /** Marks keys whose subject was just removed as uncertain: their deletion may or may not have been persisted. */
   doubt(isGone: (key: string) => boolean): void {
     const gone = [...this.#known.keys()].filter(isGone);
     if (gone.length === 0) return;
@@ -43,7 +46,7 @@ export class AcknowledgedWrites {
     this.#known = new Map([...this.#known].filter(([key]) => !isGone(key)));
   }
 
-  /** The daemon has come back from its store. */
+  /** Checks the contents after the daemon has recovered from its store. */
   checkRecovered(contents: Contents): void {
     const isUncertain = (key: string): boolean => this.#unanswered.has("*") || this.#unanswered.has(key);
     for (const key of new Set([...this.#known.keys(), ...contents.keys()])) {
@@ -56,7 +59,10 @@ export class AcknowledgedWrites {
   }
 }
 
-/** Terminal updates that a framework acknowledged: its store must know that these tasks are over, since nobody will say it again. */
+/**
+ * Tracks the terminal updates that a framework acknowledged. Its store must record these tasks as terminal, because the updates
+ * are never resent.
+ */
 export class AcknowledgedEnds {
   readonly #ended = new Map<string, string>();
 
@@ -64,7 +70,7 @@ export class AcknowledgedEnds {
     this.#ended.set(taskId, state);
   }
 
-  /** @param live ids of the tasks that a framework that came back from its store believes to be alive */
+  /** @param live the IDs of the tasks that the framework considers alive after recovering from its store */
   checkRecovered(live: Iterable<string>): void {
     for (const taskId of live) {
       const state = this.#ended.get(taskId);

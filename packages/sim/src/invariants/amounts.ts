@@ -2,7 +2,7 @@ import { coalesce, formatRanges, type Range, type Resources } from "@mesolite/re
 
 export const scalars = ["cpus", "mem", "disk", "gpus"] as const;
 type Scalar = (typeof scalars)[number];
-/** In thousandths. */
+/** Scalar amounts in thousandths. */
 export type Amounts = Readonly<Record<Scalar, number>>;
 
 export function amounts(resources: Resources): Amounts {
@@ -21,19 +21,19 @@ export function thousandths(value: number): number {
   return Math.round(value * 1000);
 }
 
-/** Ports of all entries, one entry's after the other's: what is there twice stays twice. */
+/** Returns the port ranges of all entries, without merging duplicates. */
 export function portsOf(resources: Resources): readonly Range[] {
   const all: Range[] = [];
   for (const { name, ranges } of resources) if (name === "ports" && ranges?.range) all.push(...ranges.range);
   return all;
 }
 
-/** Which ports, each once: `[31000-31009, 31500-31500]`. */
+/** Formats ports without duplicates: `[31000-31009, 31500-31500]`. */
 export function portsText(ports: readonly Range[]): string {
   return formatRanges(coalesce(ports));
 }
 
-/** The first port that is there twice. */
+/** Returns the first port that occurs twice. */
 export function sharedPort(ports: readonly Range[]): number | undefined {
   const sorted = [...ports].sort((a, b) => a.begin - b.begin);
   return sorted.find(({ begin }, i) => begin <= (sorted[i - 1]?.end ?? -1))?.begin;

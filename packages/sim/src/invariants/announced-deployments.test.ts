@@ -4,14 +4,14 @@ import { AnnouncedDeployments, type DeploymentsView } from "./announced-deployme
 const holding = (...ids: readonly string[]): DeploymentsView => ({ deployments: new Map(ids.map((id) => [id, {}])) });
 const stored = (...ids: readonly string[]): ReadonlyMap<string, unknown> => new Map(ids.map((id) => [`deployments/${id}`, {}]));
 
-test("a forged history: a deployment that was under way is forgotten after a crash", () => {
+test("detects a deployment in progress that is lost in a crash", () => {
   const deployments = new AnnouncedDeployments();
   deployments.announced("d", holding("d"));
   deployments.stepped(holding("d"));
   expect(() => deployments.checkRecovered(stored("e"))).toThrow(/deployment d was under way, and is forgotten/);
 });
 
-test("one that has ended may be there or not", () => {
+test("a finished deployment may or may not be in the store", () => {
   for (const recovered of [stored(), stored("d")]) {
     const deployments = new AnnouncedDeployments();
     deployments.announced("d", holding("d"));
@@ -20,7 +20,7 @@ test("one that has ended may be there or not", () => {
   }
 });
 
-test("one that had ended when its beginning was told is no more", () => {
+test("ignores a deployment that had already finished when it was announced", () => {
   const deployments = new AnnouncedDeployments();
   deployments.announced("d", holding());
   deployments.checkRecovered(stored());

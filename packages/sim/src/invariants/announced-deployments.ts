@@ -1,25 +1,28 @@
 import { Violation } from "../violation.ts";
 
-/** What this reads of a Marathon's state. */
+/** The part of Marathon's state that the check reads. */
 export interface DeploymentsView {
   readonly deployments: ReadonlyMap<string, unknown>;
 }
 
-/** Deployments of which Marathon has told that they are under way must go on after any crash, until they are finished or taken back. */
+/** Checks that a deployment that Marathon has announced survives any crash, until it finishes or is rolled back. */
 export class AnnouncedDeployments {
   readonly #open = new Set<string>();
 
-  /** A step of it began, for all to see. Marathon may have gone on meanwhile, and ended it. */
+  /** Records that a deployment step was announced. The deployment may already have finished by then. */
   announced(id: string, { deployments }: DeploymentsView): void {
     if (deployments.has(id)) this.#open.add(id);
   }
 
-  /** Those that a step has ended may be stored as ended or not. */
+  /** Stops tracking finished deployments, whose removal may or may not have been persisted. */
   stepped({ deployments }: DeploymentsView): void {
     for (const id of this.#open) if (!deployments.has(id)) this.#open.delete(id);
   }
 
-  /** A Marathon begins with this store. Its state does not tell: what turns out to be done ends in the same step. */
+  /**
+   * Checks the store that a Marathon starts with. Its state is not usable for this, because deployments that turn out to be
+   * complete finish in the same step.
+   */
   checkRecovered(store: ReadonlyMap<string, unknown>): void {
     for (const id of this.#open)
       if (!store.has(`deployments/${id}`))

@@ -32,13 +32,13 @@ function killed(fields: Partial<TaskRun["kill"]> = {}): TaskRun {
   };
 }
 
-test("a task whose command never ran is not to be terminated, unless that is said or there was no time", () => {
+test("a task must not be terminated before its pre-kill command has run, unless a reason is reported or there was no time", () => {
   const commands = new CommandsBeforeKill();
   expect(() => commands.checkTerminated(killed(), false)).toThrow("task t is killed without the command");
   commands.checkTerminated(killed(), true);
   commands.checkTerminated(killed({ commandProblem: "it did not end in its time" }), false);
   commands.checkTerminated(killed({ cause: "frameworkRemoved" }), false);
-  commands.checkTerminated(killed({ startedAtMs: 1 }), false); // Before it ran.
+  commands.checkTerminated(killed({ startedAtMs: 1 }), false); // The task was killed before it started.
   expect(commands.begin("c", probe, 1_000)).toEqual({ inMs: 100, result: { kind: "command", exitCode: 1 } });
   expect(commands.begin("c", probe, 50)).toMatchObject({ inMs: 50, result: { kind: "failed" } });
   commands.checkTerminated(killed(), false);

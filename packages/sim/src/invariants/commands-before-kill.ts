@@ -2,17 +2,22 @@ import type { ExecutorRecord, TaskRun } from "@mesolite/agent";
 import { beforeKillLabel, type CheckProbe, type CheckResult, type Random } from "@mesolite/base";
 import { Violation } from "../violation.ts";
 
-/** What apps of some worlds have for their end: a command that takes so many ms and ends with this status, or of which nobody ever hears again. */
+/**
+ * Draws a pre-kill command for an app. `leave MS STATUS` exits with that status after MS, and `vanish` never reports a result.
+ */
 export function drawBeforeKill(random: Random): { readonly cmd: string; readonly timeoutSeconds: number } {
   const cmd = random.chance(0.2) ? "vanish" : `leave ${random.int(40_000)} ${random.pick([0, 0, 1])}`;
   return { cmd, timeoutSeconds: 1 + random.int(45) };
 }
 
-/** Of one machine: which containers' commands before the kill have begun. They outlive the agent, and so does this. */
+/**
+ * Tracks which containers on one machine have started their pre-kill command. Like the commands, this record survives agent
+ * restarts.
+ */
 export class CommandsBeforeKill {
   readonly #begun = new Set<string>();
 
-  /** @returns when it ends, and how; undefined: it is no such command, or nobody ever tells */
+  /** @returns the command's duration and result, or undefined if it is not a pre-kill command or never reports a result */
   begin(
     containerId: string,
     probe: CheckProbe,
@@ -26,7 +31,10 @@ export class CommandsBeforeKill {
     return { inMs: Number(ms), result: { kind: "command", exitCode: Number(code) } };
   }
 
-  /** Its agent sends SIGTERM to a container. @throws Violation where its command should have run first, and nobody says why it has not */
+  /**
+   * Called when the agent sends SIGTERM to a container.
+   * @throws Violation if the pre-kill command was skipped without a reported reason
+   */
   checkTerminated(owner: TaskRun | ExecutorRecord | undefined, isDraining: boolean): void {
     if (!owner || !("task" in owner) || !owner.kill || owner.startedAtMs === undefined) return;
     const { kill, containerId, startedAtMs, task } = owner;

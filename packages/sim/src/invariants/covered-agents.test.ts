@@ -16,12 +16,12 @@ function agent(id: string, more: { hostname?: string; cpus?: number; gpus?: numb
   return { id, info: { hostname }, total, used: [] } as unknown as AgentRecord;
 }
 
-test("an agent with two instances is found", () => {
+test("detects an agent with two instances", () => {
   expect(() => checkOnePerAgent(state("a", "b"))).not.toThrow();
   expect(() => checkOnePerAgent(state("a", "b", "a"))).toThrow("agent a has two instances of /all");
 });
 
-test("an agent that lacks its instance is found, unless it has no room or does not match", () => {
+test("detects an agent without an instance, unless it lacks capacity or does not match", () => {
   const others = [agent("b", { cpus: 0.5 }), agent("c", { hostname: "h9" }), agent("d", { gpus: 1 })];
   expect(() => checkCovered(state("a"), [agent("a"), ...others])).not.toThrow();
   expect(() => checkCovered(state("d"), [agent("d", { gpus: 1 })])).not.toThrow(); // Its GPU was in use.

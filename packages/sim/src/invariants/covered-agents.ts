@@ -3,12 +3,12 @@ import type { AgentRecord } from "@mesolite/master";
 import { Violation } from "../violation.ts";
 import { amounts, thousandths } from "./amounts.ts";
 
-/** What the checks read of Marathon's state. */
+/** The part of Marathon's state that the checks read. */
 export type CoverageView = Pick<MarathonState, "root" | "instances">;
 
 const withoutTask = new Set(["Scheduled", "Error", "Failed", "Finished", "Killed", "Gone", "Dropped", "Unknown"]);
 
-/** After every event of Marathon: of an app that is to be on every agent no agent has two instances, not even while they are replaced. */
+/** Checks after every Marathon event that no agent has two instances of an `onEveryAgent` app, even during an update. */
 export function checkOnePerAgent({ root, instances }: CoverageView): void {
   for (const { id, onEveryAgent } of root.apps.values()) {
     if (!onEveryAgent) continue;
@@ -21,7 +21,10 @@ export function checkOnePerAgent({ root, instances }: CoverageView): void {
   }
 }
 
-/** In calm: each agent that matches and has room for it has one, and no other agent has. */
+/**
+ * Checks at quiescence that every matching agent with enough capacity runs an instance of each `onEveryAgent` app, and that no
+ * other agent does.
+ */
 export function checkCovered({ root, instances }: CoverageView, agents: readonly AgentRecord[]): void {
   for (const app of root.apps.values()) {
     if (!app.onEveryAgent) continue;
@@ -30,7 +33,7 @@ export function checkCovered({ root, instances }: CoverageView, agents: readonly
     );
     for (const agent of agents) {
       const isMeant = matches(app, agent);
-      // Agents with GPUs are left to those who need them, as long as they offer some.
+      // Agents that offer GPUs are kept for apps that need GPUs.
       const isOpen = isMeant && amounts(agent.total).gpus === 0;
       if (running.has(agent.id) && !isMeant)
         throw new Violation("every agent", `${app.id} runs on agent ${agent.id}, which does not match`);
@@ -40,7 +43,7 @@ export function checkCovered({ root, instances }: CoverageView, agents: readonly
   }
 }
 
-/** The simulated apps know one kind of constraint. */
+/** The simulated apps use only one kind of constraint. */
 function matches({ constraints }: App, { info }: AgentRecord): boolean {
   return constraints.every(([, , value = ""]) => !new RegExp(`^(?:${value})$`).test(info.hostname));
 }

@@ -1,7 +1,7 @@
 import { InvariantError } from "@mesolite/base";
 import { type ApiRequest, handleApi, type MarathonState, runWhole } from "@mesolite/marathon";
 
-/** Whoever is about to change something may ask what it would do. That changes nothing: neither what Marathon knows nor what it will draw. */
+/** Checks that a dry run of a request has no side effects on Marathon's state, including its random number generator. */
 export function checkDryRun(state: MarathonState, request: ApiRequest, nowMs: number): void {
   const before = textOf(state);
   const result = handleApi(state, { ...request, query: { ...request.query, dryRun: ["true"] } }, nowMs);

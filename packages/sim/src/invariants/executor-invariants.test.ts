@@ -45,17 +45,17 @@ function agent(executors: readonly ExecutorRecord[], runs: readonly TaskRun[]): 
   return { frameworks: new Map([["f", framework]]) };
 }
 
-describe("executors: forged states of an agent", () => {
-  test("a task whose executor is over", () => {
+describe("executors: forged agent states", () => {
+  test("detects a task whose executor has terminated", () => {
     const over = agent([executor({ phase: "ended" })], [run("a", "TASK_RUNNING")]);
     expect(() => checkExecutors("m", over)).toThrow("task a on m goes on without its executor e");
   });
 
-  test("a default executor without a task", () => {
+  test("detects a default executor without a task", () => {
     expect(() => checkExecutors("m", agent([executor()], [run("a", "TASK_FINISHED")]))).toThrow("e on m goes on without a task");
   });
 
-  test("an executor that has longer to end than it asked for", () => {
+  test("detects a longer grace period than the executor requested", () => {
     const info = { executor_id: { value: "e" }, shutdown_grace_period: { nanoseconds: 2e9 } };
     const killed = (deadlineMs: number) => {
       const kill = { cause: "requested", startedAtMs: 1_000, deadlineMs } as const;
@@ -65,7 +65,7 @@ describe("executors: forged states of an agent", () => {
     expect(() => checkExecutors("m", killed(3_001))).toThrow("e on m has longer to end than it asked for");
   });
 
-  test("a task that goes on when another of its group has failed", () => {
+  test("detects a task that keeps running after another task of its group has failed", () => {
     const broken = agent([executor()], [run("a", "TASK_FAILED"), run("b", "TASK_RUNNING")]);
     expect(() => checkExecutors("m", broken)).toThrow("task b on m goes on, though a of its group ended with TASK_FAILED");
   });
@@ -83,28 +83,28 @@ const booked = (...ids: string[]) => ({
 });
 const custom = executor({ kind: "custom" });
 
-describe("executors: forged ends", () => {
-  test("a container that nobody wants", () => {
+describe("executors: forged final states", () => {
+  test("detects an orphaned container", () => {
     expect(() => checkExecutorsSettled(machine([], "c"), booked(), () => true)).toThrow("m still holds container c");
   });
 
-  test("an executor that does not end", () => {
+  test("detects an executor that does not terminate", () => {
     const killed = { ...custom, kill: { cause: "requested", startedAtMs: 0, deadlineMs: 5_000 } } as const;
     expect(() => checkExecutorsSettled(machine([killed], "c"), booked("e"), () => true)).toThrow("e on m does not end");
     expect(() => checkExecutorsSettled(machine([custom], "c"), booked("e"), () => false)).toThrow("was shut down, and goes on");
   });
 
-  test("books that differ", () => {
+  test("detects that master and agent disagree about executors", () => {
     expect(() => checkExecutorsSettled(machine([custom], "c"), booked(), () => true)).toThrow("[f/e], and its master counts []");
     expect(() => checkExecutorsSettled(machine([]), booked("e"), () => true)).toThrow("[], and its master counts [f/e]");
   });
 
-  test("an executor that a restart ended", () => {
+  test("detects an executor that did not survive a restart", () => {
     expect(() => checkExecutorsKept([spec("c")], [])).toThrow("1 executors ran before the restart, 0 after it");
   });
 });
 
-test("executors that idle, and groups that are being ended, are fine", () => {
+test("accepts idle custom executors, and groups that are being killed", () => {
   checkExecutors("m", agent([custom], []));
   const kill = { cause: "groupEnded", startedAtMs: 0, deadlineMs: 3_000 } as const;
   checkExecutors("m", agent([executor()], [run("a", "TASK_FAILED"), run("b", "TASK_RUNNING", { kill })]));

@@ -4,7 +4,7 @@ import type { MasterState } from "@mesolite/master";
 import { isTerminal } from "@mesolite/wire";
 import { Violation } from "../violation.ts";
 
-/** What the checks read of an agent's state. */
+/** The part of an agent's state that the checks read. */
 export interface AgentView {
   readonly frameworks: ReadonlyMap<string, FrameworkView>;
 }
@@ -17,9 +17,10 @@ interface FrameworkView {
 const isOpen = ({ phase }: Pick<TaskRun, "phase">): boolean => phase !== "ended";
 
 /**
- * After every step of an agent: no task without its executor; no default executor without a task; and when a task of a group has ended in
- * another way than TASK_FINISHED, the others are over or being killed; no executor has longer to end than it asked for. An executor that a
- * framework brought may be without a task for as long as it likes, as in the original.
+ * Checks these invariants after every step of an agent:
+ * - Every task has a live executor, and every default executor has a task. As in Apache Mesos, a custom executor may stay idle.
+ * - If a task of a group terminates in any state but TASK_FINISHED, the others are terminal or being killed.
+ * - No executor gets a longer grace period than it requested.
  */
 export function checkExecutors(name: string, { frameworks }: AgentView): void {
   for (const { runs, executors } of frameworks.values()) {
@@ -36,7 +37,7 @@ export function checkExecutors(name: string, { frameworks }: AgentView): void {
   }
 }
 
-/** The agent's flag would give them more. */
+/** The agent's default grace period is longer than the one that these executors request. */
 function checkGrace(name: string, { kill, info, executorId }: ExecutorRecord): void {
   const own = info.shutdown_grace_period;
   if (kill && own && kill.deadlineMs - kill.startedAtMs > own.nanoseconds / 1e6)
@@ -63,18 +64,18 @@ function checkGroups(name: string, runs: readonly TaskRun[]): void {
   }
 }
 
-/** What the check in calm reads of a machine. */
+/** The part of a machine's state that the quiescence check reads. */
 export interface MachineView {
   readonly name: string;
   readonly agent: Pick<AgentState, "info" | "frameworks"> | undefined;
-  /** All containers that it still holds, ended ones included. */
+  /** All containers on the machine, including those that have exited. */
   readonly containers: readonly ContainerSpec[];
 }
 
 /**
- * In calm: a machine holds no container but those of tasks and executors that go on; no executor is being ended; and the master's books have
- * exactly the agent's executors.
- * @param mayIdle whether the executors of a framework may be without tasks: it has not shut them down
+ * Checks at quiescence that a machine has only the containers of live tasks and executors, that no executor is being killed, and
+ * that the master tracks exactly the agent's executors.
+ * @param mayIdle whether a framework's executors may be idle, because the framework does not shut them down
  */
 export function checkExecutorsSettled(
   { name, agent, containers }: MachineView,
@@ -103,7 +104,7 @@ export function checkExecutorsSettled(
     throw new Violation("executors", `${name} has executors [${here.join(", ")}], and its master counts [${there.join(", ")}]`);
 }
 
-/** In calm: a restart of everything ended no executor and began none. */
+/** Checks that restarting all daemons at quiescence neither stopped nor started an executor. */
 export function checkExecutorsKept(before: readonly ContainerSpec[], after: readonly ContainerSpec[]): void {
   const ids = (all: readonly ContainerSpec[]): string =>
     all

@@ -7,20 +7,20 @@ const path = "/sim/volumes/roles/keeper/v";
 const make = { kind: "make", id: "1", path } as const;
 const remove = { kind: "remove", id: "2", path, to: "/sim/volumes/destroyed/2", isMount: false } as const;
 
-it("sees a volume that is destroyed, and nobody wanted that", () => {
+it("detects a volume that is destroyed without a request", () => {
   const kept = new KeptVolumes(() => false);
   kept.arrange([make]);
   expect(() => kept.arrange([remove])).toThrow("nobody wanted that");
 });
 
-it("sees a volume that lost its data, and not one whose steps are done again after a crash", () => {
+it("detects a volume that lost its data, but accepts steps that are repeated after a crash", () => {
   const kept = new KeptVolumes(() => true);
   kept.arrange([make, remove]);
   kept.arrange([make, remove]);
   expect(() => kept.arrange([{ ...make, id: "3" }])).toThrow("its data is lost");
 });
 
-it("sees a task that starts without its volume", () => {
+it("detects a task that starts without its volume", () => {
   const kept = new KeptVolumes(() => false);
   const volumes = [{ hostPath: path, containerPath: "data", readOnly: false, isPersistent: true }];
   const spec = { taskId: "t", volumes } as unknown as Parameters<KeptVolumes["launched"]>[0];
@@ -51,7 +51,7 @@ function agentWith(change: Partial<AgentRecord>) {
   return { agents: new Map([["a", record]]) };
 }
 
-it("sees a volume that is there twice, or given to another role", () => {
+it("detects a volume that is duplicated or allocated to another role", () => {
   expect(() => checkReservations(agentWith({}))).not.toThrow();
   expect(() => checkReservations(agentWith({ total: [volume, volume] }))).toThrow("has volume v twice");
   expect(() => checkReservations(agentWith({ info: { hostname: "h", resources: [] } }))).toThrow("and 1 with its volumes");
@@ -59,7 +59,7 @@ it("sees a volume that is there twice, or given to another role", () => {
   expect(() => checkReservations(agentWith({ offered }))).toThrow("disk of a, reserved for a, is given to b");
 });
 
-it("sees what is left behind", () => {
+it("detects leftover volumes and operations", () => {
   const volumes = new KeptVolumes(() => true);
   volumes.arrange([make]);
   expect(() => volumes.checkGivenBack()).toThrow("its agent does not know it");

@@ -9,8 +9,8 @@ import type { ResidentData } from "./resident-data.ts";
 type Steps = Extract<AgentEffect, { kind: "arrangeVolumes" }>["steps"];
 
 /**
- * The directories of persistent volumes on one machine, and what must hold of them: ids are never used again, so that one which is made a
- * second time has lost its data, and one goes only when its framework wanted that.
+ * Tracks the persistent volume directories on one machine. IDs are never reused, so a volume that is created a second time has
+ * lost its data. A volume may be removed only at its framework's request.
  */
 export class KeptVolumes {
   readonly #there = new Set<string>();
@@ -26,7 +26,7 @@ export class KeptVolumes {
 
   arrange(steps: Steps): void {
     for (const { kind, id, path } of steps) {
-      if (this.#done.has(id)) continue; // Done again after a crash.
+      if (this.#done.has(id)) continue; // The step is being repeated after a crash.
       this.#done.add(id);
       if (kind === "remove" && this.#there.delete(path)) this.#remove(path);
       if (kind !== "make") continue;
@@ -41,8 +41,9 @@ export class KeptVolumes {
   }
 
   /**
-   * In calm, when all has been given back but for what Marathon's apps keep: what else lies on the disk still, its agent has forgotten.
-   * @param known what the agent has
+   * Checks at quiescence that the agent knows every volume that is still on disk. By then, only Marathon's apps still hold
+   * volumes.
+   * @param known the agent's checkpointed resources
    */
   checkGivenBack(known: AgentState["kept"]["resources"] = []): void {
     const ids = new Set(known.map(({ disk }) => disk?.persistence?.id));
@@ -50,7 +51,7 @@ export class KeptVolumes {
     if (path !== undefined) throw new Violation("volumes", `${path} is there in calm, and its agent does not know it`);
   }
 
-  /** A container never starts without its volumes. */
+  /** Checks that a container never starts without its volumes. */
   launched(spec: ContainerSpec): void {
     const { taskId, volumes } = spec;
     this.#data?.launched(spec);
@@ -63,7 +64,7 @@ function idOf(path: string): string {
   return path.slice(path.lastIndexOf("/") + 1);
 }
 
-/** What a master counts: each volume is there once, and what is reserved for a role only this role has. */
+/** Checks the master's accounting: each volume exists once, and reserved resources are allocated only to their role. */
 export function checkReservations({ agents }: Pick<MasterState, "agents">): void {
   for (const { id, info, total, used, offered, checkpointed } of agents.values()) {
     if (checkpointed.length === 0) continue;
@@ -81,8 +82,9 @@ export function checkReservations({ agents }: Pick<MasterState, "agents">): void
 }
 
 /**
- * Whether tasks hold what their agent does not have in that form: it had not heard of a reservation, or of its end, and told so to a newly
- * elected master. The books are right again when the tasks have ended.
+ * Returns whether tasks hold resources that their agent does not have in that form. This happens if the agent missed a reserve or
+ * unreserve operation and then reregistered with a newly elected master. The accounting is correct again once the tasks
+ * terminate.
  */
 export function isHeldAgain({
   total,
@@ -93,7 +95,7 @@ export function isHeldAgain({
   return hasReservations && !containsResources(total, unallocate(used));
 }
 
-/** In calm, when all has been given back: nothing stays behind on an agent, but for what Marathon's apps keep. */
+/** Checks at quiescence that an agent has no leftover operations, reservations or volumes, except those of Marathon's apps. */
 export function checkGivenBack(name: string, { kept, operations }: Pick<AgentState, "kept" | "operations">): void {
   const { steps, removing } = kept;
   const resources = kept.resources.filter((resource) => !holderOf(resource));

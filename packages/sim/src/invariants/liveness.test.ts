@@ -11,27 +11,27 @@ function framework(agentId: string, ...states: TaskState[]): FrameworkView {
 }
 
 describe("liveness: forged frameworks", () => {
-  test("one that could never launch", () => {
+  test("detects a framework that never launched a task", () => {
     expect(() => checkLiveness({ ...framework("here"), tasks: new Map() }, here, nowMs)).toThrow(/could never launch/);
   });
 
-  test("one that gets no more offers", () => {
+  test("detects a framework that no longer gets offers", () => {
     const starved = { ...framework("here", "TASK_FINISHED"), lastOfferMs: nowMs - 61_000 };
     expect(() => checkLiveness(starved, here, nowMs)).toThrow(/was offered nothing for 61 s/);
   });
 
-  test("one whose task does not end", () => {
+  test("detects a task that never terminates", () => {
     expect(() => checkLiveness(framework("here", "TASK_STARTING", "TASK_RUNNING"), here, nowMs)).toThrow(
       /it was told TASK_RUNNING last/,
     );
   });
 
-  test("one that never heard of its task", () => {
+  test("detects a task for which the framework never received an update", () => {
     expect(() => checkLiveness(framework("here"), here, nowMs)).toThrow(/it was told undefined last/);
   });
 });
 
-test("a task that ended, one of a framework that was removed, and one on an agent that never came back, are fine", () => {
+test("accepts terminal tasks, tasks of removed frameworks, and tasks on agents that never returned", () => {
   checkLiveness(framework("here", "TASK_RUNNING", "TASK_FAILED"), here, nowMs);
   checkLiveness({ ...framework("here", "TASK_RUNNING"), frameworkId: "2" }, here, nowMs);
   checkLiveness(framework("elsewhere", "TASK_UNREACHABLE"), here, nowMs);

@@ -1,12 +1,12 @@
 import type { TaskState } from "@mesolite/wire";
 import { Violation } from "../violation.ts";
 
-/** What a framework was told about its tasks, in order; what it still waits for. */
+/** The status updates that a framework received for one task, in order. */
 export interface TaskHistory {
   readonly agentId: string;
-  /** The framework's id when it was launched. */
+  /** The framework's ID when the task was launched. */
   readonly frameworkId: string | undefined;
-  /** Absent: it is a command. */
+  /** Undefined for a command task. */
   readonly executorId: string | undefined;
   readonly states: TaskState[];
   readonly uuids: string[];
@@ -24,30 +24,32 @@ const over: ReadonlySet<TaskState> = new Set<TaskState>([
   "TASK_UNKNOWN",
 ]);
 
-/** The framework was told that the task will not run again. */
+/** Returns whether the framework was notified that the task will not run again. */
 export function isOver(task: TaskHistory): boolean {
   const last = task.states.at(-1);
   return last !== undefined && over.has(last);
 }
 
-/** What the check reads of a framework. */
+/** The part of a framework's state that the check reads. */
 export interface FrameworkView {
   readonly name: string;
-  /** Its tasks of a former id ended with that framework. */
+  /** The current ID. Tasks that were launched under a previous ID terminated with that framework. */
   readonly frameworkId: string | undefined;
   readonly tasks: ReadonlyMap<string, TaskHistory>;
   readonly lastOfferMs: number;
 }
 
-/** A willing framework is offered something within this time in calm: some times as long as it declines for. */
+/** At quiescence, a framework that wants offers must get one within this time, which is several times its decline filter. */
 const willingMs = 60_000;
 
 /**
- * In calm: a willing framework gets offers, and its tasks come to an end that it hears of.
- * @param agentIds of the agents that are there. One that lost its first registration with its disk came back under another id: the old id
- *   stays unreachable, with its tasks.
- * @param isRemoved whether a master removed a framework. Should it come back to another one, that may have taken in tasks that an agent is
- *   then told by the first one, late, to end and to say no more of: nothing tells the second one before the agent registers again.
+ * Checks at quiescence that a framework that wants offers gets them, and that it receives a terminal update for each of its
+ * tasks.
+ * @param agentIds the IDs of the live agents. An agent that lost its first registration with its disk returns under a new ID, and
+ * the old ID stays unreachable along with its tasks.
+ * @param isRemoved whether any master has removed the framework. If the framework then resubscribes to another master, that
+ * master may track tasks that the agent silently kills on a delayed message from the first master. The second master finds out
+ * only when the agent reregisters.
  */
 export function checkLiveness(
   { name, frameworkId, tasks, lastOfferMs }: FrameworkView,

@@ -4,7 +4,7 @@ import { type BansView, checkOfferBans } from "./offer-bans.ts";
 
 const agent = { id: "a", info: { hostname: "h" }, connected: true, deactivated: false };
 
-/** A master with one agent that has one executor, and one offer of it. */
+/** Returns a master state with one agent, one executor on it, and one offer for it. */
 function view(change: Partial<typeof agent>, more: Partial<BansView> = {}): BansView {
   const agents = new Map([["a", { ...agent, ...change }]]);
   const executors = new Map([["a", new Map([["f", new Map([["e", {}]])]])]]);
@@ -17,11 +17,11 @@ test.each([
   ["deactivated", view({ deactivated: true })],
   ["not on the whitelist", view({}, { whitelist: new Set(["other"]) })],
   ["full of executors", view({}, { flags: { ...defaultMasterFlags, maxExecutorsPerAgent: 1 } })],
-])("a new offer of an agent that is %s is a violation, one that was there is not", (_, state) => {
+])("a new offer for an agent that is %s is a violation, but an existing offer is not", (_, state) => {
   expect(() => checkOfferBans(state, new Set())).toThrow(/offer o is of agent a/);
   expect(() => checkOfferBans(state, new Set(["o"]))).not.toThrow();
 });
 
-test("a new offer of any other agent is none", () => {
+test("accepts a new offer for any other agent", () => {
   expect(() => checkOfferBans(view({}, { whitelist: new Set(["h"]) }), new Set())).not.toThrow();
 });

@@ -1,12 +1,13 @@
 import type { MasterState } from "@mesolite/master";
 import { Violation } from "../violation.ts";
 
-/** What the check reads of the master's state. */
+/** The part of the master's state that the check reads. */
 export type BansView = Pick<MasterState, "agents" | "executors" | "flags" | "offers" | "whitelist">;
 
 /**
- * No offer is made of an agent that is disconnected, deactivated, not on --whitelist, or has as many executors as --max_executors_per_agent allows.
- * @param known ids of the offers that were there before
+ * Checks that no offer is made for an agent that is disconnected, deactivated, missing from --whitelist, or at its
+ * --max_executors_per_agent limit.
+ * @param known the IDs of the offers that existed before this step
  */
 export function checkOfferBans(state: BansView, known: ReadonlySet<string>): void {
   for (const { id, agentId } of state.offers.values()) {

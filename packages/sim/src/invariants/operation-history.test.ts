@@ -3,7 +3,7 @@ import { OperationHistory } from "./operation-history.ts";
 
 const status = { operation_id: { value: "o" }, state: "OPERATION_FINISHED", uuid: { value: new Uint8Array(16) } } as const;
 
-it("sees an operation whose framework never hears how it ended", () => {
+it("detects an operation status that never reaches its framework", () => {
   const history = new OperationHistory();
   const nobody = (): boolean => false;
   history.sent(status, "f");
@@ -14,7 +14,7 @@ it("sees an operation whose framework never hears how it ended", () => {
   expect(() => history.checkAllDelivered(nobody, nobody)).not.toThrow();
 });
 
-it("expects nothing for a framework that its master waited for in vain", () => {
+it("expects no delivery to a framework that did not resubscribe to its master in time", () => {
   const history = new OperationHistory();
   const nobody = (): boolean => false;
   history.sent(status, "f");

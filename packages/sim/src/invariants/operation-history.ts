@@ -2,18 +2,18 @@ import { hexText } from "@mesolite/base";
 import type { AgentID, OperationStatus, UUID } from "@mesolite/wire";
 import { Violation } from "../violation.ts";
 
-/** What agents said of operations that have an id, and what their frameworks were told of it. */
+/** Tracks the statuses that agents sent for operations with an ID, and which of them the frameworks received. */
 export class OperationHistory {
-  /** By the status's uuid: whose it is. */
+  /** The operation, framework and agent of each status, by status UUID. */
   readonly #sent = new Map<
     string,
     { readonly id: string; readonly frameworkId: string; readonly agent_id: AgentID | undefined }
   >();
   readonly #told = new Set<string>();
-  /** By masters on behalf of frameworks that did not come back to them in time. */
+  /** Statuses that a master acknowledged on behalf of a framework that did not resubscribe in time. */
   readonly #givenUp = new Set<string>();
 
-  /** An agent sent how an operation ended (again). */
+  /** Records that an agent sent or resent an operation's terminal status. */
   sent({ operation_id, uuid, agent_id }: OperationStatus, frameworkId: string | undefined): void {
     if (operation_id && uuid && frameworkId !== undefined)
       this.#sent.set(hexText(uuid.value), { id: operation_id.value, frameworkId, agent_id });
@@ -23,15 +23,18 @@ export class OperationHistory {
     if (uuid) this.#told.add(hexText(uuid.value));
   }
 
-  /** A master acknowledges it: for its framework, or because it does not know that one and has waited long enough. */
+  /**
+   * Records a master's acknowledgement. The master either forwards it for the framework, or sends it itself after waiting for an
+   * unknown framework.
+   */
   acknowledged({ value }: UUID, isKnown: (frameworkId: string) => boolean): void {
     const sent = this.#sent.get(hexText(value));
     if (sent && !isKnown(sent.frameworkId)) this.#givenUp.add(hexText(value));
   }
 
   /**
-   * In calm: nothing that an agent ever said of an operation got lost.
-   * @param isSilent whether a master told an agent to end, which forgets all then
+   * Checks at quiescence that no operation status was lost.
+   * @param isSilent whether a master shut down the agent, which then discards its pending statuses
    */
   checkAllDelivered(
     isRemoved: (frameworkId: string) => boolean,

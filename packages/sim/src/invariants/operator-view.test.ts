@@ -31,7 +31,7 @@ const ended: master.Event = {
   },
 };
 
-/** A master with one agent, one framework and its running task. */
+/** Returns a master state with one agent, one framework and one running task. */
 function cluster(): ReturnType<typeof newMasterState> {
   const state = newMasterState();
   const since = { registeredAtMs: 0, capabilities: new Set<string>() };
@@ -69,11 +69,11 @@ function viewOf(events: readonly master.Event[]): OperatorView {
   return view;
 }
 
-test("what was told is what there is", () => {
+test("accepts events that match the master's state", () => {
   expect(() => viewOf(added).check(cluster())).not.toThrow();
 });
 
-describe("is a violation:", () => {
+describe("detects", () => {
   test.each([
     ["an agent that nobody heard of", added.slice(1), /agents .* not heard of a/],
     ["a framework that nobody heard of", [added[0]!, added[2]!], /framework f is active, a subscriber heard undefined/],

@@ -6,18 +6,18 @@ type Framework = master.Response_GetFrameworks_Framework;
 type FrameworkTasks = NonNullable<ReturnType<MasterState["tasks"]["get"]>>;
 type TaskRecord = NonNullable<ReturnType<FrameworkTasks["active"]["get"]>>;
 
-/** What a subscriber of the operator API pieces together: the state that it began with, and every event since. */
+/** The cluster state that an operator API subscriber reconstructs from the initial snapshot and all later events. */
 export class OperatorView {
   readonly #agents = new Set<string>();
   readonly #recovered = new Set<string>();
   readonly #frameworks = new Map<string, string>();
-  /** By framework, task and agent: an id may come again elsewhere. */
+  /** Keyed by framework, task and agent, because a task ID may be reused on another agent. */
   readonly #tasks = new Map<string, TaskState>();
-  /** Keys of those that run, or will. */
+  /** The keys of the tasks that are neither terminal nor unreachable. */
   readonly #open = new Set<string>();
   readonly #sees: (framework: { readonly user: string }) => boolean;
 
-  /** @param sees which frameworks he may see: he must hear of these, and of no others */
+  /** @param sees which frameworks the subscriber is authorized to view; it must receive events for exactly those */
   constructor(sees: (framework: { readonly user: string }) => boolean = () => true) {
     this.#sees = sees;
   }
@@ -49,8 +49,8 @@ export class OperatorView {
   }
 
   /**
-   * @param state of the same moment: all that was published is heard
-   * @throws Violation where GET_STATE would say something else
+   * @param state the master's state at a time when all published events have been received
+   * @throws Violation if GET_STATE would differ from this view
    */
   check(state: MasterState): void {
     same("agents", this.#agents, state.agents);
@@ -117,7 +117,7 @@ export class OperatorView {
 
 const keys = new WeakMap<TaskRecord, string>();
 
-/** Made once for each record: all are looked at after every step. */
+/** Caches the key per record, because all tasks are checked after every step. */
 function keyOf(task: TaskRecord): string {
   const known = keys.get(task);
   if (known !== undefined) return known;

@@ -1,7 +1,7 @@
 import type { App, MarathonState } from "@mesolite/marathon";
 import { Violation } from "../violation.ts";
 
-/** What the check reads of Marathon's state. */
+/** The part of Marathon's state that the check reads. */
 export type CapacityView = Pick<MarathonState, "root" | "instances" | "deployments">;
 
 const withoutTask = new Set(["Scheduled", "Error", "Failed", "Finished", "Killed", "Gone", "Dropped", "Unknown"]);
@@ -12,11 +12,11 @@ export function isLive({ task, condition }: Instance): boolean {
 }
 
 /**
- * Marathon launches nothing beyond an app's over-capacity: after a launch its instances that live, and are not being killed, are at most
- * the wanted number plus what `maximumOverCapacity` allows, or one more where both bounds of an upgrade are the same number. While a
- * deployment is under way, what the definition before it allows is allowed too: what was queued for that may still be launched.
- * Instances on machines that cannot be reached do not count: their replacements may run beside them, and what comes back too much is killed.
- * @param known ids of the tasks that were there before
+ * Checks that a launch never exceeds an app's over-capacity. After a launch, the live instances that are not being killed number
+ * at most the target plus what `maximumOverCapacity` allows, or one more if the upgrade's lower and upper limits are equal.
+ * During a deployment, the previous definition's limit also applies, because instances that were queued for it may still launch.
+ * Unreachable instances do not count: their replacements may run alongside them, and any excess is killed when they return.
+ * @param known the IDs of the tasks that existed before this step
  */
 export function checkOverCapacity({ root, instances, deployments }: CapacityView, known: ReadonlySet<string>): void {
   for (const app of root.apps.values()) {
@@ -39,14 +39,14 @@ function mostOf(app: App | null | undefined): number {
   return healthy === atOnce && !app.residency ? atOnce + 1 : atOnce;
 }
 
-/** Tasks of all instances. */
+/** Returns the task IDs of all instances. */
 export function taskIds({ instances }: CapacityView): Set<string> {
   const ids = new Set<string>();
   for (const { task } of instances.all()) if (task) ids.add(task.id);
   return ids;
 }
 
-/** Tasks that Marathon believes to be alive, if perhaps out of reach. */
+/** Yields the IDs of the tasks that Marathon considers alive, including unreachable ones. */
 export function* liveTaskIds({ instances }: CapacityView): Iterable<string> {
   for (const instance of instances.all()) {
     if (!isLive(instance) || !instance.task) continue;

@@ -5,7 +5,7 @@ const withTasks = (agentId: string, frameworkId: string) => ({
   tasksByAgent: new Map([[agentId, new Map([[frameworkId, new Set(["t"])]])]]),
 });
 
-test("an agent is overbooked from when it tells of a removed framework's task to the end of the master's term", () => {
+test("an agent is overbooked from when it reports a removed framework's task until the master's term ends", () => {
   const overbooked = new OverbookedAgents();
   const state = withTasks("a", "f");
   expect([...overbooked.after(state, new Set(["other"]))]).toEqual([]);

@@ -1,17 +1,17 @@
 import type { MasterState } from "@mesolite/master";
 
-/** What this reads of a master's state. */
+/** The part of the master's state that the check reads. */
 export type TasksView = Pick<MasterState, "tasksByAgent">;
 
 /**
- * Agents that told a master of tasks of a framework that another master had removed. What such a framework held was free at once, as in
- * the original, and may have been given out again; a master that was elected while its containers still had their grace hears of both
- * holders, and counts a port that two of them hold once. What it counts on that agent may be wrong for the rest of its term.
+ * Tracks agents that reported tasks of a framework that another master had removed. As in Apache Mesos, a removed framework's
+ * resources are freed immediately and may be reallocated. A master that is elected during the old containers' grace period learns
+ * of both holders, and counts a shared port only once. Its accounting for that agent may be wrong for the rest of its term.
  */
 export class OverbookedAgents {
   readonly #byMaster = new WeakMap<object, Set<string>>();
 
-  /** @returns the agents of this master, in this term, up to now */
+  /** @returns the agents that have been overbooked so far in this master's term */
   after(state: TasksView, removed: ReadonlySet<string>): ReadonlySet<string> {
     const known = this.#byMaster.get(state) ?? new Set<string>();
     this.#byMaster.set(state, known);

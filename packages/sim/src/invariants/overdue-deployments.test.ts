@@ -20,14 +20,14 @@ function watch(state: TermView): () => void {
   };
 }
 
-test("a deployment that goes on after its deadline is a violation, one without or with canaries is not", () => {
+test("a deployment that runs past its deadline is a violation, unless it has no deadline or has canaries", () => {
   expect(watch(view({ deadlineSeconds: 60 }))).toThrow("deployment d had 60 s, and goes on");
   for (const fine of [view({}), view({ deadlineSeconds: 60, canary: {} }), view({ deadlineSeconds: 60 }, { isReturn: true })])
     expect(watch(fine)).not.toThrow();
   expect(watch({ ...view({ deadlineSeconds: 60 }), startedAtMs: startMs + 290_000 })).not.toThrow();
 });
 
-test("a Marathon that was held up has not had the time for it", () => {
+test("allows extra time for a Marathon that was stalled", () => {
   const overdue = new OverdueDeployments();
   const state = view({ deadlineSeconds: 60 });
   overdue.stepped(state, startMs + 61_000);

@@ -1,19 +1,22 @@
 import type { MarathonState } from "@mesolite/marathon";
 import { Violation } from "../violation.ts";
 
-/** What this reads of a Marathon's state. */
+/** The part of Marathon's state that the check reads. */
 export type TermView = Pick<MarathonState, "deployments" | "startedAtMs">;
 
-/** A busy or frozen Marathon may see to other things first: one whose disk has held it up finds all that has come meanwhile at once. */
+/**
+ * The grace period. A busy or frozen Marathon may handle other events first; after a disk stall, for example, it receives the
+ * whole backlog at once.
+ */
 const patienceMs = 60_000;
 const patienceMoments = 50;
 
 /**
- * A deployment that is not done in time is taken back. One with canaries may be paused meanwhile, and is not looked at; nor is what another
- * deployment returns to, which has no deadline.
+ * Checks that a deployment that misses its deadline is rolled back. Deployments with canaries are skipped because they may be
+ * paused, and rollbacks are skipped because they have no deadline.
  */
 export class OverdueDeployments {
-  /** Since when, and at how many moments, one has been overdue under this Marathon. */
+  /** For each overdue deployment, when this Marathon was first seen to have it, and at how many distinct times. */
   readonly #seen = new Map<string, { readonly sinceMs: number; lastMs: number; moments: number }>();
 
   stepped({ deployments, startedAtMs }: TermView, nowMs: number): void {

@@ -1,10 +1,10 @@
 import type { ContainerSpec } from "@mesolite/base";
 import { Violation } from "../violation.ts";
 
-/** What the check reads of a machine. */
+/** The part of a machine's state that the check reads. */
 export interface MachineView {
   readonly name: string;
-  /** Absent: its agent is down. */
+  /** Undefined if the agent is down. */
   readonly agent:
     | { readonly phase: string; readonly streams: ReadonlyMap<string, { readonly frameworkId: string; readonly taskId: string }> }
     | undefined;
@@ -12,14 +12,15 @@ export interface MachineView {
 }
 
 /**
- * In calm: every agent is registered and has nothing to say that was not acknowledged; nothing runs of a framework that was torn down or
- * stayed away for too long.
- * @param frameworkIds of the frameworks that are there
+ * Checks at quiescence that every agent is registered and has no unacknowledged updates, and that no task runs for a framework
+ * that was torn down or exceeded its failover timeout.
+ * @param frameworkIds the IDs of the live frameworks
  */
 export function checkMachinesSettled(machines: readonly MachineView[], frameworkIds: ReadonlySet<string>): void {
   for (const { name, agent, alive } of machines) {
     if (agent?.phase !== "running") throw new Violation("registration", `${name} is ${agent?.phase ?? "down"} in calm`);
-    // An agent that has nothing of a removed framework but updates is told when it repeats one: that may be ten minutes off.
+    // Ignore removed frameworks. An agent that has only updates left for one learns of the removal at its next retry, up to ten
+    // minutes later.
     const waiting = [...agent.streams.values()].find(({ frameworkId }) => frameworkIds.has(frameworkId));
     if (waiting) throw new Violation("updates", `${name} still holds an unacknowledged update of task ${waiting.taskId} in calm`);
     for (const { taskId, frameworkId } of alive) {
@@ -29,7 +30,7 @@ export function checkMachinesSettled(machines: readonly MachineView[], framework
   }
 }
 
-/** In calm: somebody leads, and no request to the leader is unanswered. */
+/** Checks at quiescence that there is a leader and that it has responded to all requests. */
 export function checkAnswered(leader: { readonly openRequests: number } | undefined): void {
   if (!leader) throw new Violation("wanted", "no Marathon leads in calm");
   if (leader.openRequests > 0)

@@ -7,7 +7,7 @@ function view(...[admitted, unreachable = [], gone = []]: string[][]): RegistryV
   return { agents: byId(admitted), ...rest } as unknown as RegistryView;
 }
 
-/** A master that had nothing, and went on to `seen`, which it let others see. */
+/** Simulates a master that started with an empty registry, changed it to `seen`, and made that externally visible. */
 function after(seen: RegistryView): RegistryWrites {
   const writes = new RegistryWrites();
   writes.recovered(view([]));
@@ -17,17 +17,17 @@ function after(seen: RegistryView): RegistryWrites {
 }
 
 describe("the registry: forged histories", () => {
-  test("an agent that was admitted and is forgotten", () => {
+  test("detects an admitted agent that is lost", () => {
     expect(() => after(view(["a", "b"])).recovered(view(["a"]))).toThrow(
       /agent b was admitted for all to see, and is unknown after/,
     );
   });
 
-  test("one that was declared unreachable and is admitted again", () => {
+  test("detects an unreachable agent that is recovered as admitted", () => {
     expect(() => after(view([], ["a"])).recovered(view(["a"]))).toThrow(/agent a was unreachable .* is admitted after a crash/);
   });
 
-  test("one that was gone and comes back", () => {
+  test("detects a gone agent that returns", () => {
     const writes = after(view([], [], ["a"]));
     writes.stepped(view(["a"]));
     expect(() => writes.acted(view(["a"]))).toThrow(/agent a was gone for good, and is admitted/);
@@ -36,14 +36,14 @@ describe("the registry: forged histories", () => {
     );
   });
 
-  test("a change that nobody made, beside one that is uncertain", () => {
+  test("detects an unexplained change next to an uncertain one", () => {
     const writes = after(view(["a", "b"]));
     writes.stepped(view(["a"], ["b"]));
     expect(() => writes.recovered(view([], ["a", "b"]))).toThrow(/agent a was admitted/);
   });
 });
 
-test("what nobody has seen yet may be written or not", () => {
+test("a change that was not yet externally visible may or may not be persisted", () => {
   for (const recovered of [view(["a"]), view([], ["a"])]) {
     const writes = after(view(["a"]));
     writes.stepped(view([], ["a"]));
@@ -52,7 +52,7 @@ test("what nobody has seen yet may be written or not", () => {
   }
 });
 
-test("one that was gone may come back when it was forgotten before", () => {
+test("a gone agent may return after the master has forgotten it", () => {
   const writes = after(view([], [], ["a"]));
   writes.stepped(view([]));
   writes.stepped(view(["a"]));

@@ -2,10 +2,10 @@ import type { MasterState } from "@mesolite/master";
 import { Violation } from "../violation.ts";
 import type { Contents } from "./acknowledged-writes.ts";
 
-/** What the check reads of the master's state. */
+/** The part of the master's state that the check reads. */
 export type RegistryView = Pick<MasterState, "agents" | "recoveredAgents" | "unreachableAgents" | "goneAgents">;
 
-/** Which agents are in the registry, and as what. */
+/** Returns the registry status of each agent. */
 export function registryOf({ agents, recoveredAgents, unreachableAgents, goneAgents }: RegistryView): Contents {
   const contents = new Map<string, string>();
   for (const id of agents.keys()) contents.set(id, "admitted");
@@ -16,16 +16,23 @@ export function registryOf({ agents, recoveredAgents, unreachableAgents, goneAge
 }
 
 /**
- * What a master has let others see it must have written: after a crash an agent that was admitted is admitted, one that was declared
- * unreachable is unreachable; and one that is gone never comes back. What it changed since it last did something that others can see may be written or not.
+ * Checks that a master persists registry changes before it makes them externally visible. After a crash, an admitted agent is
+ * still admitted, an unreachable agent is still unreachable, and a gone agent never returns. Changes since the last externally
+ * visible effect may or may not have been persisted.
  */
 export class RegistryWrites {
   #known: Contents = new Map();
   readonly #uncertain = new Set<string>();
-  /** Of these, agents that were gone and that a master has forgotten since: they may come back as if nobody had known them. */
+  /**
+   * The uncertain agents that a master has since dropped from its registry. A gone agent among them may return like an unknown
+   * agent.
+   */
   readonly #forgotten = new Set<string>();
 
-  /** A master has handled an event. It may be one that is deposed and does not know: then it writes nothing, but that is for others to check. */
+  /**
+   * Called after a master has handled an event. The master may be deposed without knowing it; other checks verify that it then
+   * writes nothing.
+   */
   stepped(view: RegistryView): void {
     const contents = registryOf(view);
     for (const id of changed(this.#known, contents)) {
@@ -34,7 +41,7 @@ export class RegistryWrites {
     }
   }
 
-  /** A master does something that others can see: everything before it is written. */
+  /** Called when a master performs an externally visible effect, which implies that all earlier changes are persisted. */
   acted(view: RegistryView): void {
     if (this.#uncertain.size === 0) return;
     const contents = registryOf(view);
@@ -44,7 +51,7 @@ export class RegistryWrites {
     this.#settle(contents);
   }
 
-  /** A master has come back from the store. */
+  /** Called when a master has recovered from the store. */
   recovered(view: RegistryView): void {
     const contents = registryOf(view);
     for (const id of changed(this.#known, contents)) {
@@ -55,7 +62,7 @@ export class RegistryWrites {
     this.#settle(contents);
   }
 
-  /** A master may forget one that is gone, when it is old or one of too many. */
+  /** Returns whether a gone agent has returned. That is allowed only if the master has pruned it by age or count. */
   #isBack(id: string, contents: Contents): boolean {
     return this.#known.get(id) === "gone" && !this.#forgotten.has(id) && contents.has(id) && contents.get(id) !== "gone";
   }

@@ -11,7 +11,7 @@ function container(taskId: string, hostPath?: string): ContainerSpec {
   return { taskId, volumes } as unknown as ContainerSpec;
 }
 
-it("sees an instance that starts without its data, or on other data", () => {
+it("detects an instance that starts without its data, or with different data", () => {
   const data = new ResidentData();
   data.launched(container("app-1.instance-a._app.1", path));
   data.launched(container("app-1.instance-a._app.2", path));
@@ -38,7 +38,7 @@ it.each<[string, string, object, boolean]>([
   expect([data.isDeleted(path), data.isDeleted(`${path}2`)]).toEqual([isDeleted, false]);
 });
 
-it("sees reservations that are lost, doubled or left over", () => {
+it("detects lost, duplicated and leftover reservations", () => {
   const labels = [
     { key: "marathon_framework_id", value: "f" },
     { key: "marathon_task_id", value: "i" },

@@ -11,7 +11,7 @@ import {
 import type { MasterState } from "@mesolite/master";
 import { Violation } from "../violation.ts";
 
-/** What the checks read of Marathon's state. */
+/** The part of Marathon's state that the checks read. */
 export type ResidentView = Pick<MarathonState, "root" | "instances" | "volumes">;
 
 interface KeptBy {
@@ -22,7 +22,7 @@ interface KeptBy {
 
 /** The volumes of Marathon's apps. No volume may be destroyed unless a client has deleted it, deleted its app, or wiped its instance. */
 export class ResidentData {
-  /** By instance, the directory that its tasks are launched on. */
+  /** The volume directory of each instance. */
   readonly #homes = new Map<string, string>();
   /** The persistence ids of the volumes that a request has covered. */
   readonly #deleted = new Set<string>();
@@ -38,7 +38,7 @@ export class ResidentData {
     }
   }
 
-  /** An instance has one home as long as it lives, and starts nowhere else. */
+  /** Checks that an instance always starts on the same volume directory. */
   launched({ taskId, volumes }: ContainerSpec): void {
     const [path] = volumes.flatMap(({ isPersistent, hostPath }) => (isPersistent && hostPath?.includes("#") ? hostPath : []));
     const instanceId = instanceOf(taskId);
@@ -49,7 +49,7 @@ export class ResidentData {
     this.#homes.set(instanceId, path);
   }
 
-  /** @param path of a volume that is destroyed */
+  /** @param path the path of a volume that is being destroyed */
   isDeleted(path: string): boolean {
     return this.#deleted.has(path.slice(path.lastIndexOf("/") + 1));
   }
@@ -59,7 +59,7 @@ function instanceOf(taskId: string): string {
   return taskId.replace(/\._app\.\d+$/, "");
 }
 
-/** What Marathon's shell reads from the master's GET /slaves. */
+/** Returns the reservations that Marathon's shell would read from the master's GET /slaves. */
 export function reservationsAt(master: Pick<MasterState, "agents"> | undefined): readonly AgentReservations[] | undefined {
   if (!master) return undefined;
   return [...master.agents.values()].map(({ id, info, connected, deactivated, total }) => ({
@@ -70,9 +70,9 @@ export function reservationsAt(master: Pick<MasterState, "agents"> | undefined):
 }
 
 /**
- * In calm: each instance of a resident app has its reservation with its volumes on one agent, the one that Marathon believes, and agents keep
- * nothing for other instances but volumes that Marathon lists as retained.
- * @param isGone whether an agent will not come back under this id, with which its reservations went
+ * Checks at quiescence that each resident instance has its reservation and volumes on exactly the agent that Marathon expects.
+ * Agents must hold nothing for other instances, except volumes that Marathon lists as retained.
+ * @param isGone whether an agent will never return under this ID, in which case its reservations are lost
  */
 export function checkHomes(
   { instances, volumes: { retained } }: ResidentView,

@@ -2,14 +2,14 @@ import type { MasterState } from "@mesolite/master";
 import { Violation } from "../violation.ts";
 import { type Amounts, amounts, scalars, thousandths } from "./amounts.ts";
 
-/** What the check reads of the master's state. */
+/** The part of the master's state that the check reads. */
 export type LimitsView = Pick<MasterState, "agents" | "offers" | "quotas">;
 
 /**
- * No offer takes a role above its limit: whenever one is made, what the role holds on all registered agents, this offer included, is
- * within, of every resource that the offer has. (A limit that is set below what a role already holds, and tasks that come back with an agent, take nothing away: as in Mesos
- * the role then gets no more offers.)
- * @param known ids of the offers that were there before
+ * Checks that no new offer takes a role above its quota limit. For each resource in the offer, the role's allocation on all
+ * registered agents, including the offer, must be within the limit. A role can still exceed a limit if the limit is lowered or an
+ * agent returns with tasks. As in Mesos, nothing is revoked then, but the role gets no more offers.
+ * @param known the IDs of the offers that existed before this step
  */
 export function checkRoleLimits(state: LimitsView, known: ReadonlySet<string>): void {
   for (const offer of state.offers.values()) {

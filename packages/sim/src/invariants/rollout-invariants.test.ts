@@ -45,7 +45,7 @@ it.each<[string, MarathonEvent, boolean]>([
   else expect(grow).not.toThrow();
 });
 
-it("sees an automatic rollback to a version that was never healthy", () => {
+it("detects an automatic rollback to a version that was never healthy", () => {
   const rollBack = (target: string, health: object): void => {
     const plan = { id: "return", isReturn: true, change: { apps: { "/a": { before: app("v2"), after: app(target) } } } };
     new AutomaticRollbacks().stepped(view(["v1"], { plan }, health), timer("changeContinued"));

@@ -2,7 +2,7 @@ import type { App, MarathonEvent, MarathonState } from "@mesolite/marathon";
 import { Violation } from "../violation.ts";
 import { isLive } from "./over-capacity.ts";
 
-/** What these checks read of Marathon's state. */
+/** The part of Marathon's state that the checks read. */
 export type RolloutView = Pick<MarathonState, "root" | "instances" | "deployments">;
 
 /** A paused canary never grows: until a promotion, no launch raises the number of instances that run the new definition. */
@@ -57,7 +57,8 @@ export class AutomaticRollbacks {
       const hasChecks = (versions.get(appId)?.get(runSpecVersion)?.healthChecks.length ?? 0) > 0;
       if (condition === "Running" && (healthy ?? !hasChecks)) this.#healthy.add(`${appId} ${configVersion}`);
     }
-    // The changes of clients are small, so they are applied in the step of their request. Only Marathon's own are applied in a later step.
+    // Client changes are small, so they are applied in the same step as the request. Only Marathon's own changes are applied in a
+    // later step.
     const isAutomatic = event.kind === "timer" && event.timer.kind === "changeContinued";
     for (const { plan } of isAutomatic ? deployments.values() : []) {
       if (!plan.isReturn || this.#deploymentIds.has(plan.id)) continue;

@@ -4,7 +4,7 @@ import { type RunsView, ScheduledRuns } from "./scheduled-runs.ts";
 const [noon, later] = [Date.parse("2026-01-01T12:00Z"), Date.parse("2026-01-01T12:05Z")];
 const run = (id: string, atMs: number) => ({ id, job: { id: "j" }, due: { atMs } });
 
-/** A Marathon that believes these runs to be under way, and counts so many that are over. */
+/** Returns a Marathon state with these active runs and `successCount` completed runs. */
 function view(active: readonly object[], successCount = 0): RunsView {
   const all = active.map((one) => ({ run: one }));
   const runs = { all: () => all, ofJob: () => all };
@@ -20,7 +20,7 @@ function history(...events: readonly [type: string, runId: string, dueAt?: strin
 
 const began = ["started", "a", "2026-01-01T12:00Z"] as const;
 
-test("a due run that begins once and ends once is as it should be, also where its event was lost with a leader", () => {
+test("accepts a due run that starts once and finishes once, even if its event was lost in a failover", () => {
   history([...began], ["finished", "a"]).checkSettled(view([], 1), "j", [noon]);
   const runs = history();
   runs.checkRecovered(view([run("a", noon)]));
@@ -57,7 +57,7 @@ test.each([
     () => history([...began], ["finished", "a"]).checkSettled(view([], 0), "j", [noon]),
     /has run 1 times: 0 succeeded/,
   ],
-])("a forged history: %s", (_, forge, sentence) => {
+])("detects a forged history: %s", (_, forge, sentence) => {
   expect(forge).toThrow(sentence);
 });
 

@@ -1,10 +1,10 @@
 import type { MarathonState } from "@mesolite/marathon";
 import { Violation } from "../violation.ts";
 
-/** What the check reads of a Marathon's state. */
+/** The part of Marathon's state that the check reads. */
 export type RunsView = Pick<MarathonState, "jobs">;
 
-/** What is read of the events of jobs. */
+/** The fields of job events that the check reads. */
 export interface JobEvent {
   readonly eventType: string;
   readonly jobId?: string;
@@ -14,13 +14,13 @@ export interface JobEvent {
 
 interface RunSeen {
   readonly dueAtMs: number | undefined;
-  /** How it ended, once listeners have heard that. */
+  /** The run's outcome, once event subscribers have received it. */
   end?: "job_run_finished" | "job_run_failed";
 }
 
 /**
- * Runs of jobs, as they are known outside of Marathon: from its events, and from what its next leader finds in the store, where an event was
- * lost with the one before. Each time that a schedule is due begins one run, whoever leads then, and each run ends once.
+ * Tracks job runs from outside Marathon, using its events and, for events lost in a failover, the store that the next leader
+ * recovers. Each due time must start exactly one run regardless of leader changes, and each run must finish exactly once.
  */
 export class ScheduledRuns {
   readonly #runs = new Map<string, Map<string, RunSeen>>();
@@ -31,7 +31,7 @@ export class ScheduledRuns {
     if (eventType === "job_run_finished" || eventType === "job_run_failed") this.ended(jobId, runId, eventType);
   }
 
-  /** @param dueAtMs absent of a run that somebody has started */
+  /** @param dueAtMs undefined for a manually started run */
   began(jobId: string, runId: string, dueAtMs: number | undefined): void {
     const runs = this.#ofJob(jobId);
     if (runs.has(runId)) return;
@@ -61,7 +61,7 @@ export class ScheduledRuns {
     }
   }
 
-  /** A Marathon has come back from its store. */
+  /** Called when a Marathon has recovered from its store. */
   checkRecovered({ jobs }: RunsView): void {
     for (const { run } of jobs.runs.all()) {
       this.began(run.job.id, run.id, run.due?.atMs);
@@ -73,8 +73,8 @@ export class ScheduledRuns {
   }
 
   /**
-   * In calm, when nothing is due any more: no run is under way, each has been counted once, and none is missing.
-   * @param due when the job must have run
+   * Checks at quiescence, when nothing more is due, that no run is active, each run was counted once, and none is missing.
+   * @param due the times at which the job must have run
    */
   checkSettled({ jobs }: RunsView, jobId: string, due: readonly number[]): void {
     const runs = this.#ofJob(jobId);

@@ -14,17 +14,17 @@ const cpus = (value: number, role?: string): Resource => ({
 interface Forged {
   readonly used?: number;
   readonly offered?: number;
-  /** What tasks and offers really hold. */
+  /** The amounts that tasks and offers actually hold. */
   readonly taskHolds?: number;
   readonly offerHolds?: number;
   readonly limit?: number;
-  /** What the agent has besides cpus. */
+  /** The agent's resources other than cpus. */
   readonly more?: readonly Resource[];
-  /** Of that, what its task holds. */
+  /** The part of those resources that the task holds. */
   readonly held?: readonly Resource[];
 }
 
-/** One agent of 4 cpus with one task and one offer of role r. */
+/** Returns a state with one 4-CPU agent, one task, and one offer to role r. */
 function forged({
   used = 1,
   offered = 1,
@@ -58,27 +58,27 @@ const free =
   (): Free => ({ scalars: new Map([["cpus", thousandths]]), others });
 
 describe("resources of an agent: forged states", () => {
-  test("more is given out than there is", () => {
+  test("detects overallocation", () => {
     expect(() => checkResources(forged({ used: 3, offered: 2 }), free(0))).toThrow(/has 4000 cpus, of which 5000 are given out/);
   });
 
-  test("something is neither given out nor free", () => {
+  test("detects resources that are neither allocated nor free", () => {
     expect(() => checkResources(forged({}), free(1000))).toThrow(/2000 are given out and 1000 free/);
   });
 
-  test("something is free and given out", () => {
+  test("detects resources that are both free and allocated", () => {
     expect(() => checkResources(forged({}), free(3000))).toThrow(/2000 are given out and 3000 free/);
   });
 
-  test("a task holds what is not counted", () => {
+  test("detects task resources that are not counted", () => {
     expect(() => checkResources(forged({ taskHolds: 2 }), free(2000))).toThrow(/used on a: 1000 cpus counted, 2000 held/);
   });
 
-  test("an offer is counted that is gone", () => {
+  test("detects a removed offer that is still counted", () => {
     expect(() => checkResources(forged({ offerHolds: 0 }), free(2000))).toThrow(/offered on a: 1000 cpus counted, 0 held/);
   });
 
-  test("GPUs that are lost, and ports", () => {
+  test("detects lost GPUs and ports", () => {
     const gpu: Resource = { name: "gpus", type: "SCALAR", scalar: { value: 1 } };
     expect(() => checkResources(forged({ more: [gpu] }), free(2000))).toThrow(
       /has 1000 gpus, of which 0 are given out and 0 free/,
@@ -88,39 +88,39 @@ describe("resources of an agent: forged states", () => {
     );
   });
 
-  test("a port that is free, and given out", () => {
+  test("detects a port that is both free and allocated", () => {
     const state = forged({ more: [ports([1, 9])], held: [ports([5, 5])] });
     expect(() => checkResources(state, free(2000, ports([1, 9])))).toThrow(
       /port 5 of a is given out twice, or given out and free/,
     );
   });
 
-  test("a port that a task holds and nobody counts", () => {
+  test("detects a task's port that is not counted", () => {
     const state = forged({ more: [ports([1, 9])] });
     expect(() => checkResources({ ...state, agents: forged({ held: [ports([5, 5])] }).agents }, free(2000))).toThrow(
       /used on a: ports \[5-5\] counted, \[\] held/,
     );
   });
 
-  test("what adds up is fine", () => {
+  test("accepts consistent accounting", () => {
     checkResources(forged({}), free(2000));
     checkResources(forged({ more: [ports([1, 9])], held: [ports([5, 5])] }), free(2000, ports([1, 4], [6, 9])));
   });
 });
 
-describe("limits of roles", () => {
-  test("a new offer beyond the limit", () => {
+describe("role limits", () => {
+  test("detects a new offer that exceeds the limit", () => {
     expect(() => checkRoleLimits(forged({ limit: 1.5 }), new Set())).toThrow(/takes role r to 2 cpus, its limit is 1.5/);
   });
 
-  test("an offer that was there before the limit, and one within it, are fine", () => {
+  test("accepts an offer that predates the limit, and one within it", () => {
     checkRoleLimits(forged({ limit: 1.5 }), new Set(["o"]));
     checkRoleLimits(forged({ limit: 2 }), new Set());
   });
 });
 
-describe("over-capacity of an app that wants 2", () => {
-  /** Instances by the conditions of their tasks t0, t1, ... */
+describe("over-capacity of an app with 2 instances", () => {
+  /** Returns a state with one instance per condition, whose tasks are t0, t1, ... */
   function view(maximumOverCapacity: number, minimumHealthCapacity: number, ...conditions: string[]): CapacityView {
     const app = { id: "/a", instances: 2, upgradeStrategy: { maximumOverCapacity, minimumHealthCapacity } };
     const instances = conditions.map((condition, i) => ({ condition, goal: "Running", task: { id: `t${i}` } }));
@@ -129,26 +129,26 @@ describe("over-capacity of an app that wants 2", () => {
   }
   const known = new Set(["t0", "t1"]);
 
-  test("a launch beyond it", () => {
+  test("detects a launch beyond the over-capacity", () => {
     expect(() => checkOverCapacity(view(0, 0.5, "Running", "Running", "Provisioned"), known)).toThrow(
       /wants 2 instances, at most 2; a launch makes it 3/,
     );
   });
 
-  test("two more than wanted where both bounds of an upgrade are the same", () => {
+  test("detects two extra instances when both upgrade limits are equal", () => {
     expect(() => checkOverCapacity(view(0, 1, "Running", "Running", "Running", "Provisioned"), known)).toThrow(
       /wants 2 instances, at most 3; a launch makes it 4/,
     );
   });
 
-  test("what the definition before allows is fine while the deployment is under way", () => {
+  test("accepts the previous definition's limit during a deployment", () => {
     const { root, instances } = view(0, 0, "Running", "Running", "Provisioned");
     const before = { ...root.apps.get("/a"), instances: 3 };
     const deployments = new Map([["d", { plan: { change: { apps: { "/a": { before } } } } }]]);
     checkOverCapacity({ root, instances, deployments } as unknown as CapacityView, known);
   });
 
-  test("replacements of unreachable ones, what the strategy allows, and one more where nothing could move, are fine", () => {
+  test("accepts replacements for unreachable instances, the strategy's over-capacity, and one extra instance when both limits are equal", () => {
     checkOverCapacity(view(0, 0, "Unreachable", "Unreachable", "Running", "Provisioned"), known);
     checkOverCapacity(view(1, 0, "Running", "Running", "Running", "Provisioned"), known);
     checkOverCapacity(view(0, 1, "Running", "Running", "Provisioned"), known);

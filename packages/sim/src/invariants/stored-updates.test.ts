@@ -4,7 +4,7 @@ import { StoredUpdates } from "./stored-updates.ts";
 
 const status: TaskStatus = { task_id: { value: "t" }, state: "TASK_RUNNING", uuid: Uint8Array.of(1) };
 
-test("an update that was acknowledged to its executor has to arrive, unless its framework is gone", () => {
+test("an update that was acknowledged to its executor must be delivered, unless its framework is gone", () => {
   const stored = new StoredUpdates();
   stored.acknowledged("f", status);
   expect(() =>

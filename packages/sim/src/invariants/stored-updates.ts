@@ -2,8 +2,8 @@ import type { TaskStatus } from "@mesolite/wire";
 import { Violation } from "../violation.ts";
 
 /**
- * What executors said of their own tasks, and were told that their agent has stored. An executor forgets it then: from there on the agent
- * alone answers for it.
+ * Tracks the status updates that agents have acknowledged to executors. An executor discards an acknowledged update, so from then
+ * on the agent alone is responsible for delivering it.
  */
 export class StoredUpdates {
   readonly #stored: { readonly frameworkId: string; readonly status: TaskStatus }[] = [];
@@ -13,9 +13,9 @@ export class StoredUpdates {
   }
 
   /**
-   * In calm: each of them has reached its framework.
-   * @param isDelivered whether a framework was told the update with this uuid
-   * @param isRemoved whether a framework is not there any more, or was removed once: nobody has to hear of its tasks
+   * Checks at quiescence that each update has reached its framework.
+   * @param isDelivered whether the framework received the update with this UUID
+   * @param isRemoved whether the framework is gone or was ever removed, in which case no delivery is required
    */
   checkDelivered(isDelivered: (status: TaskStatus) => boolean, isRemoved: (frameworkId: string) => boolean): void {
     for (const { frameworkId, status } of this.#stored) {

@@ -11,9 +11,9 @@ const status = (taskId: string, state: TaskState, uuid: number): TaskStatus => (
 const running = (taskId: string, cpus = 1): ContainerSpec => ({ taskId, cpus, memMiB: 42, environment: {} }) as ContainerSpec;
 const onPort = (taskId: string, port: number): ContainerSpec => ({ ...running(taskId), environment: { PORT0: String(port) } });
 
-// A checker that accepts everything would pass every seed: each has a forged history that it must reject.
+// A checker that accepts everything would pass every seed, so each checker is tested with a forged history that it must reject.
 describe("forged histories", () => {
-  test("an update that never arrived", () => {
+  test("detects an update that never arrived", () => {
     const history = new UpdateHistory();
     history.sent(status("t", "TASK_RUNNING", 1));
     history.sent(status("t", "TASK_FINISHED", 2));
@@ -21,14 +21,14 @@ describe("forged histories", () => {
     expect(() => history.checkAllDelivered()).toThrow(/1 of 2 updates of task t never arrived/);
   });
 
-  test("updates that arrived out of order", () => {
+  test("detects updates that arrived out of order", () => {
     const history = new UpdateHistory();
     history.sent(status("t", "TASK_RUNNING", 1));
     history.sent(status("t", "TASK_FINISHED", 2));
     expect(() => history.told(status("t", "TASK_FINISHED", 2))).toThrow(/out of order/);
   });
 
-  test("updates that arrived out of order, though a master had removed their framework: some may be missing, none may come back", () => {
+  test("allows gaps but not reordering after a master has removed the framework", () => {
     const history = new UpdateHistory();
     for (const [i, state] of (["TASK_STARTING", "TASK_RUNNING", "TASK_FINISHED"] as const).entries())
       history.sent(status("t", state, i), "f");
@@ -38,20 +38,20 @@ describe("forged histories", () => {
     expect(() => history.told(status("t", "TASK_LOST", 3))).toThrow(/out of order/);
   });
 
-  test("a task that runs although its framework was told it is gone", () => {
+  test("detects a task that runs although it was reported as terminal", () => {
     const history = new UpdateHistory();
     history.sent(status("t", "TASK_LOST", 1));
     history.told(status("t", "TASK_LOST", 1));
     expect(() => history.checkGone([running("t")])).toThrow(/TASK_LOST/);
   });
 
-  test("more containers than the machine has room for", () => {
+  test("detects containers that exceed the machine's capacity", () => {
     expect(() => checkMachine("m", { cpus: 1500, mem: 1_000_000, disk: 0, gpus: 0 }, [running("a"), running("b")])).toThrow(
       /2 containers/,
     );
   });
 
-  test("a task that runs on two machines", () => {
+  test("detects a task that runs on two machines", () => {
     const machines = [
       { name: "m", alive: [running("t")] },
       { name: "n", alive: [running("t")] },
@@ -59,14 +59,14 @@ describe("forged histories", () => {
     expect(() => checkOnce(machines)).toThrow(/task t is used twice: by m and by n/);
   });
 
-  test("two containers with one host port", () => {
+  test("detects two containers with the same host port", () => {
     expect(() => checkOnce([{ name: "m", alive: [onPort("a", 31000), onPort("b", 31000)] }])).toThrow(
       /port 31000 of m is used twice/,
     );
   });
 });
 
-test("to a framework that is not partition-aware, a lost task on a lost agent may run, and nobody hears of a removed framework's tasks", () => {
+test("accepts a running task that is TASK_LOST on a removed agent, and undelivered updates of a removed framework", () => {
   const history = new UpdateHistory();
   history.sent(status("t", "TASK_RUNNING", 1), "f");
   history.told({ ...status("t", "TASK_LOST", 1), uuid: undefined, reason: "REASON_AGENT_REMOVED" });
@@ -79,7 +79,7 @@ test("to a framework that is not partition-aware, a lost task on a lost agent ma
   expect(() => history.checkAllDelivered()).toThrow(/1 of 1 updates of task u never arrived/);
 });
 
-test("what arrived twice, or is not gone, is fine", () => {
+test("accepts duplicate updates, and running tasks that were not reported as terminal", () => {
   const history = new UpdateHistory();
   history.sent(status("t", "TASK_RUNNING", 1));
   history.sent(status("t", "TASK_RUNNING", 1));

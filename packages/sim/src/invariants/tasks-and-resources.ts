@@ -9,20 +9,20 @@ import { type Amounts, amounts, portsOf, portsText, scalars, sharedPort, thousan
 
 const executorMemMiB = 32;
 
-/** What the check reads of the master's state. */
+/** The part of the master's state that the check reads. */
 export type ResourcesView = Pick<MasterState, "agents" | "offers" | "tasks" | "tasksByAgent" | "executors">;
 
-/** What the allocator holds for free of an agent: scalars in thousandths, and the resources that are none. */
+/** An agent's free resources according to the allocator: scalars in thousandths, and the non-scalar resources. */
 export interface Free {
   readonly scalars: ReadonlyMap<string, number>;
   readonly others: readonly Resource[];
 }
 
 /**
- * No resource twice or lost: on every agent, what offers and tasks hold is what the master counts, and together with what the allocator
- * holds for free it is exactly what there is.
- * @param isSpared of these agents nothing is said, see `OverbookedAgents`. Asked only where something is wrong: it takes its time
- * @returns the agents that were spared
+ * Checks that no resource is lost or allocated twice. On every agent, the master's accounting must match what offers and tasks
+ * hold, and that plus the allocator's free resources must equal the total.
+ * @param isSpared whether an agent is exempt; see `OverbookedAgents`. It is slow, so it is called only after a mismatch.
+ * @returns the agents that were exempted
  */
 export function checkResources(
   state: ResourcesView,
@@ -72,8 +72,8 @@ interface Checked {
 const checked = new WeakMap<Resources, Checked>();
 
 /**
- * Daemons make new lists of resources and change none: what was found of the same lists still holds, and few are new after a step.
- * @returns what `check` returned for them
+ * Memoizes a check by the identity of its inputs. Daemons never mutate resource lists, and a step replaces only a few of them.
+ * @returns the result of `check` for these lists
  */
 function ifNew<Result>(whole: Resources, parts: readonly Resources[], check: () => Result): Result {
   const before = checked.get(whole);
@@ -122,13 +122,14 @@ function tasksOn(state: ResourcesView, agentId: string): Resources[] {
 }
 
 /**
- * Containers that really run on a machine fit into what it has: whatever the master believes.
- * @param alive without those of removed frameworks: as in the original, what they held is free at once, and they have a grace to end in
+ * Checks that the containers that actually run on a machine fit its resources, regardless of the master's accounting.
+ * @param alive excludes containers of removed frameworks: as in Apache Mesos, their resources are freed immediately, while they
+ * still have a grace period
  */
 export function checkMachine(name: string, total: Amounts, alive: readonly ContainerSpec[]): void {
-  const outer = alive.filter(({ parent }) => parent === undefined); // Who is nested lives on the container around it.
+  const outer = alive.filter(({ parent }) => parent === undefined); // Nested containers use their parent's resources.
   const cpus = outer.reduce((sum, spec) => sum + thousandths(spec.cpus), 0);
-  // The command executor's 32 MiB are given on top by the agent and charged to nobody, as in the original.
+  // As in Apache Mesos, the agent adds 32 MiB for the command executor, which are not accounted for.
   const mem = outer.reduce((sum, spec) => sum + thousandths(spec.memMiB - (isExecutor(spec) ? 0 : executorMemMiB)), 0);
   if (cpus <= total.cpus && mem <= total.mem) return;
   const each = outer.map((spec) => `${spec.taskId} (${spec.cpus}, ${spec.memMiB})`).join(", ");
@@ -139,8 +140,8 @@ export function checkMachine(name: string, total: Amounts, alive: readonly Conta
 }
 
 /**
- * No task runs twice, on one machine or on two; no two containers of one machine hold the same host port.
- * @param removed frameworks whose ports are free at once, see `checkMachine`
+ * Checks that no task runs twice, on any machines, and that no two containers on one machine use the same host port.
+ * @param removed frameworks whose ports are freed immediately; see `checkMachine`
  */
 export function checkOnce(
   machines: readonly { readonly name: string; readonly alive: readonly RunningTask[] }[],
@@ -188,17 +189,18 @@ const goneStates: ReadonlySet<TaskState> = new Set<TaskState>([
 ]);
 
 /**
- * Whether what a framework is told means that the task does not run any more. One that is not partition-aware is told TASK_LOST in place
- * of what promises nothing: the agent is unreachable, or nothing is known of the task. That an agent is gone is its operator's word alone.
+ * Returns whether a status guarantees that the task is no longer running. A framework that is not partition-aware also receives
+ * TASK_LOST for an unreachable agent or an unknown task, which guarantees nothing. Neither does an operator's claim that an agent
+ * is gone.
  */
 function isPromise({ state, reason, source }: TaskStatus): boolean {
-  if (state === "TASK_GONE_BY_OPERATOR" && source === "SOURCE_MASTER") return false; // The machine may not know it yet.
+  if (state === "TASK_GONE_BY_OPERATOR" && source === "SOURCE_MASTER") return false; // The agent may not know yet that it was marked as gone.
   if (reason === "REASON_AGENT_DISCONNECTED") return false; // The task runs until its agent is back and kills it.
   if (state === "TASK_LOST" && (reason === "REASON_AGENT_REMOVED" || reason === "REASON_RECONCILIATION")) return false;
   return goneStates.has(state);
 }
 
-/** What agents sent and frameworks were told, for the invariants about updates. */
+/** Tracks the status updates that agents sent and that frameworks received, for the update invariants. */
 export class UpdateHistory {
   readonly #sent = new Map<string, string[]>();
   readonly #delivered = new Map<string, string[]>();
@@ -219,21 +221,21 @@ export class UpdateHistory {
     return this.#reusable.has(taskId);
   }
 
-  /** An agent sent an update (again). */
+  /** Records that an agent sent or resent an update. */
   sent(status: TaskStatus, frameworkId = ""): void {
     this.#owners.set(status.task_id.value, frameworkId);
     this.#agents.set(status.task_id.value, status.agent_id?.value ?? "");
     if (addOnce(this.#sent, status) && goneStates.has(status.state)) this.#endsByUuid.set(textOf(status.uuid), status.state);
   }
 
-  /** The terminal state that the update with this uuid tells; undefined for other updates. */
+  /** Returns the state of the update with this UUID if it is terminal, and undefined otherwise. */
   endOf(uuid: Uint8Array): TaskState | undefined {
     return this.#endsByUuid.get(textOf(uuid));
   }
 
   /**
-   * A framework was told a status. An update that it has not seen before must be the next in the order in which they were sent; after a
-   * master removed the framework, a later one.
+   * Records that a framework received a status. A new update must be the next one in send order. Gaps are allowed after a master
+   * has removed the framework.
    */
   told(status: TaskStatus): void {
     if (isPromise(status)) this.#gone.set(status.task_id.value, status.state);
@@ -252,12 +254,12 @@ export class UpdateHistory {
       );
   }
 
-  /** Whether its framework was told this update. */
+  /** Returns whether the framework has received this update. */
   wasTold(status: TaskStatus): boolean {
     return this.#delivered.get(status.task_id.value)?.includes(textOf(status.uuid)) ?? false;
   }
 
-  /** No task that its framework was told is gone still runs. */
+  /** Checks that no task is still running after its framework received a terminal status for it. */
   checkGone(alive: readonly RunningTask[]): void {
     for (const { taskId } of alive) {
       const state = this.#gone.get(taskId);
@@ -267,26 +269,27 @@ export class UpdateHistory {
   }
 
   /**
-   * A master removed the framework: nobody has to hear of its tasks any more. Not even if it comes back to another master, which knows
-   * nothing of that: what agents still tell the first one is lost.
+   * Records that a master removed the framework, so its updates no longer have to be delivered. This holds even if it
+   * resubscribes to another master that is unaware of the removal, because updates that agents still send to the first master are
+   * lost.
    */
   removed(frameworkId: string): void {
     this.#removed.add(frameworkId);
   }
 
-  /** A master told an agent to end, having told its frameworks that its tasks are lost: what it had to say of them it forgets. */
+  /** Records that a master shut down an agent after reporting its tasks as lost. The agent discards its pending updates. */
   agentShutDown(agentId: string): void {
     this.#shutDown.add(agentId);
   }
 
-  /** Whether nobody need hear of a task on this agent any more. */
+  /** Returns whether the status comes from an agent that was shut down, and therefore need not be delivered. */
   isSilent({ agent_id }: Pick<TaskStatus, "agent_id">): boolean {
     return this.#shutDown.has(agent_id?.value ?? "");
   }
 
   /**
-   * In calm: every update that an agent ever sent has reached its framework, in the order in which it was sent.
-   * @param isRemoved whether a framework is not there any more: nobody is left to hear of its tasks
+   * Checks at quiescence that every update that an agent sent has reached its framework.
+   * @param isRemoved whether a framework is gone, in which case no delivery is required
    */
   checkAllDelivered(isRemoved: (frameworkId: string) => boolean = () => false): void {
     for (const [taskId, sent] of this.#sent) {
@@ -304,7 +307,7 @@ export class UpdateHistory {
   }
 }
 
-/** @returns whether it is new */
+/** @returns whether the update is new */
 function addOnce(history: Map<string, string[]>, status: TaskStatus): boolean {
   const uuid = textOf(status.uuid);
   const known = history.get(status.task_id.value) ?? [];

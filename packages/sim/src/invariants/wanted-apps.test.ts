@@ -5,7 +5,10 @@ import { checkKept, checkWanted, type MarathonView } from "./wanted-apps.ts";
 
 type Wanted = Readonly<Record<string, { readonly instances: number; readonly cmd?: string; readonly before?: string }>>;
 
-/** Instance and task of the same name; the app is what stands before the dot. Tasks are of version 1, the present one is 2. */
+/**
+ * Each instance has the same name as its task, and the part before the dot is the app. Tasks run version 1; the current version
+ * is 2.
+ */
 function marathon(
   wanted: Wanted,
   tasks: Readonly<Record<string, string>>,
@@ -30,7 +33,7 @@ const container = (taskId: string, cmd = "run"): ContainerSpec =>
   ({ taskId, command: { kind: "shell", value: cmd } }) as ContainerSpec;
 const none = new Set<string>();
 
-test("an instance that an app waits for in vain counts, and holds up its deployment: only there, and only of such an app", () => {
+test("an instance on a gone agent counts and may block a deployment, but only if its app disables the unreachable strategy", () => {
   const waiting = (unreachableStrategy: unknown, goal = "Running"): MarathonView => {
     const view = marathon({ "/a": { instances: 1 } }, {}, ["d"]);
     const lost = {
@@ -48,11 +51,11 @@ test("an instance that an app waits for in vain counts, and holds up its deploym
   expect(() => checkWanted(waiting("disabled"), [], none)).toThrow(/deployment d is unfinished/);
   const patient = { inactiveAfterSeconds: 5, expungeAfterSeconds: 10 };
   expect(() => checkWanted(waiting(patient), [], none, () => true)).toThrow(/deployment d is unfinished/);
-  // One that is to be stopped is no instance that the app wants.
+  // An instance whose goal is Stopped does not count toward the target.
   expect(() => checkWanted(waiting("disabled", "Stopped"), [], none, () => true)).toThrow(/wants 1 instances, 0 run/);
 });
 
-test("the others of that app keep their old command while its update is held up, and only so long", () => {
+test("the app's other instances may keep the old command only while the update is blocked", () => {
   const updated = (deployments: readonly string[]): MarathonView => {
     const view = marathon(
       { "/a": { instances: 2, cmd: "new", before: "old" } },
@@ -70,53 +73,53 @@ test("the others of that app keep their old command while its update is held up,
   expect(check([], "old")).toThrow(/does not run the command/);
 });
 
-describe("wanted = running: forged clusters", () => {
-  test("one instance too few", () => {
+describe("desired state matches running state: forged clusters", () => {
+  test("detects a missing instance", () => {
     const view = marathon({ "/a": { instances: 2 } }, { "a.1": "Running" });
     expect(() => checkWanted(view, [container("a.1")], none)).toThrow(/wants 2 instances, 1 run/);
   });
 
-  test("one too many", () => {
+  test("detects an extra instance", () => {
     const view = marathon({ "/a": { instances: 1 } }, { "a.1": "Running", "a.2": "Running" });
     expect(() => checkWanted(view, [container("a.1"), container("a.2")], none)).toThrow(/wants 1 instances, 2 run/);
   });
 
-  test("Marathon believes that a task runs which does not", () => {
+  test("detects a task that Marathon wrongly considers running", () => {
     const view = marathon({ "/a": { instances: 1 } }, { "a.1": "Running" });
     expect(() => checkWanted(view, [], none)).toThrow(/a\.1 is Running to Marathon, and does not run/);
   });
 
-  test("a container that Marathon does not know", () => {
+  test("detects a container that is unknown to Marathon", () => {
     const view = marathon({ "/a": { instances: 0 } }, {});
     expect(() => checkWanted(view, [container("a.1")], none)).toThrow(/a\.1 runs and belongs to no instance/);
   });
 
-  test("a container of an app that was deleted", () => {
+  test("detects a container of a deleted app", () => {
     expect(() => checkWanted(marathon({}, { "a.1": "Running" }), [container("a.1")], none)).toThrow(/its app is deleted/);
   });
 
-  test("a container that Marathon holds for something else than running", () => {
+  test("detects a running container that Marathon does not consider running", () => {
     const view = marathon({ "/a": { instances: 1 } }, { "a.1": "Staging" });
     expect(() => checkWanted(view, [container("a.1")], none)).toThrow(/is Staging to Marathon/);
   });
 
-  test("a container with another command than its version has", () => {
+  test("detects a container whose command does not match its version", () => {
     const view = marathon({ "/a": { instances: 1, cmd: "run" } }, { "a.1": "Running" });
     expect(() => checkWanted(view, [container("a.1", "stubborn")], none)).toThrow(/the command of \/a at version 1/);
   });
 
-  test("a container of an older version where all should be replaced", () => {
+  test("detects a container of an old version when all should have been replaced", () => {
     const view = marathon({ "/a": { instances: 1, cmd: "run", before: "stubborn" } }, { "a.1": "Running" });
     expect(() => checkWanted(view, [container("a.1", "stubborn")], new Set(["/a"]))).toThrow(/the command of \/a at version 2/);
   });
 
-  test("a deployment that does not end", () => {
+  test("detects a deployment that never finishes", () => {
     const view = marathon({ "/a": { instances: 1 } }, { "a.1": "Running" }, ["d"]);
     expect(() => checkWanted(view, [container("a.1")], none)).toThrow(/deployment d is unfinished in calm: ScaleApplication \/a/);
   });
 });
 
-test("as wanted, and instances that wait although nothing of them runs, are fine", () => {
+test("accepts the desired state, and terminal instances without a container", () => {
   const view = marathon(
     { "/a": { instances: 1, before: "stubborn" }, "/b": { instances: 0 } },
     { "a.1": "Running", "b.1": "Killed" },
@@ -124,22 +127,22 @@ test("as wanted, and instances that wait although nothing of them runs, are fine
   checkWanted(view, [container("a.1", "stubborn")], none);
 });
 
-describe("restarts move nothing: forged clusters", () => {
-  test("a task that ended", () => {
+describe("restarts do not affect tasks: forged clusters", () => {
+  test("detects a task that terminated", () => {
     expect(() => checkKept([container("a.1"), container("a.2")], [container("a.2")])).toThrow(/a\.1 did not survive/);
   });
 
-  test("one that began", () => {
+  test("detects a task that started", () => {
     expect(() => checkKept([container("a.1")], [container("a.1"), container("a.2")])).toThrow(/a\.2 was launched because/);
   });
 
-  test("but for one that waited in vain", () => {
+  test("accepts the replacement of an instance on a gone agent", () => {
     const after = [container("a.1"), container("a.2")];
     checkKept([container("a.1")], after, 1);
     expect(() => checkKept([], after, 1)).toThrow(/a\.1 was launched because/);
   });
 
-  test("the same in another order is fine", () => {
+  test("accepts the same tasks in a different order", () => {
     checkKept([container("a.1"), container("a.2")], [container("a.2"), container("a.1")]);
   });
 });

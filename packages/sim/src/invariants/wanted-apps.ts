@@ -2,16 +2,17 @@ import type { ContainerSpec } from "@mesolite/base";
 import type { App, MarathonState } from "@mesolite/marathon";
 import { Violation } from "../violation.ts";
 
-/** What the check reads of Marathon's state. */
+/** The part of Marathon's state that the check reads. */
 export type MarathonView = Pick<MarathonState, "root" | "versions" | "deployments" | "instances">;
 
 /**
- * In calm: wanted = running. No deployment is unfinished; of every app exactly the wanted number of containers runs; Marathon holds
- * exactly those for running, and each has the command of the definition that Marathon believes it was launched from.
- * @param alive Marathon's containers of all machines
- * @param upToDate apps of which that must be the present definition, unless their update waits in vain
- * @param isGone whether an agent will not come back under this id. What it had of apps with `unreachableStrategy: "disabled"` is waited for
- *   all the same, until somebody wipes it: that is what such apps ask for.
+ * Checks at quiescence that the desired state is running. No deployment is unfinished, and every app runs exactly its target
+ * number of containers. Marathon considers exactly those containers running, and each has the command of the version that
+ * Marathon has recorded for it.
+ * @param alive Marathon's containers on all machines
+ * @param upToDate apps that must run the current version, unless their update is blocked by a gone agent
+ * @param isGone whether an agent will never return under this ID. Apps with `unreachableStrategy: "disabled"` intentionally keep
+ * waiting for their instances on it until an operator wipes them.
  */
 export function checkWanted(
   view: MarathonView,
@@ -61,15 +62,15 @@ function checkNumbers({ instances }: MarathonView): void {
 
 type Instance = NonNullable<ReturnType<MarathonView["instances"]["get"]>>;
 
-/** What should run on a machine. */
+/** A task that should be running on a machine. */
 interface Part {
   readonly instance: Instance;
   readonly condition: string;
-  /** Of a pod; absent for the executor around its containers, which stands for the instance. */
+  /** The name of a pod's container. Absent for the pod's executor, which represents the whole instance. */
   readonly container?: string;
 }
 
-/** No container of a pod may be alone: each that has not finished its work runs, and so does what holds them. */
+/** Returns an instance's tasks. For a pod, the executor and every unfinished container must all be running. */
 function tasksOf(instance: Instance): [string, Part][] {
   const { task, condition } = instance;
   if (!task) return [];
@@ -79,7 +80,10 @@ function tasksOf(instance: Instance): [string, Part][] {
   return [[task.id, { instance, condition }], ...containers];
 }
 
-/** By app: instances that are waited for in vain. One that is to be stopped when its agent comes back is none of those that are wanted. */
+/**
+ * Counts, per app, the instances that are waiting for a gone agent. Instances that will be stopped if the agent returns add
+ * nothing to the count.
+ */
 export function countAwaited({ instances }: MarathonView, isGone: (agentId: string) => boolean): ReadonlyMap<string, number> {
   const found = new Map<string, number>();
   for (const { appId, goal, condition, unreachableStrategy, agent } of instances.all()) {
@@ -89,7 +93,10 @@ export function countAwaited({ instances }: MarathonView, isGone: (agentId: stri
   return found;
 }
 
-/** In calm: apps whose update can't go on, as they must keep instances healthy while one is waited for in vain. */
+/**
+ * Returns the apps whose update is blocked at quiescence, because they must keep instances healthy while one is waiting for a
+ * gone agent.
+ */
 export function heldUpApps({ deployments }: MarathonView): ReadonlySet<string> {
   const actions = [...deployments.values()].flatMap(({ open }) => [...open.values()]);
   return new Set(actions.filter(({ action }) => action === "RestartApplication").map(({ app }) => app));
@@ -102,7 +109,7 @@ function checkDeployments({ deployments }: MarathonView, awaited: ReadonlyMap<st
   throw new Violation("wanted", `deployment ${unfinished.plan.id} is unfinished in calm: ${open}`);
 }
 
-/** @param app the definition; absent when Marathon no longer keeps it */
+/** @param app the definition, or undefined if Marathon no longer keeps it */
 function checkCommand(taskId: string, command: ContainerSpec["command"], app: App | undefined, container?: string): void {
   if (app?.pod && container === undefined && command.kind === "none") return;
   const wanted = app?.pod ? app.pod.containers.find(({ name }) => name === container)?.exec?.command.shell : app?.cmd;
@@ -111,9 +118,9 @@ function checkCommand(taskId: string, command: ContainerSpec["command"], app: Ap
 }
 
 /**
- * Restarts of daemons end no task and begin none.
- * @param inVain instances that waited for agents which will not come back. A new master whose registry has forgotten these does not know what
- *   they had, and Marathon launches it elsewhere.
+ * Checks that restarting daemons neither stops nor starts a task.
+ * @param stranded the number of instances that were waiting for gone agents. If a new master's registry has forgotten those
+ * agents, their tasks are unknown to it, and Marathon relaunches them elsewhere.
  */
 export function checkKept(before: readonly ContainerSpec[], after: readonly ContainerSpec[], inVain = 0): void {
   const ids = (specs: readonly ContainerSpec[]): Set<string> => new Set(specs.map(({ taskId }) => taskId));

@@ -21,31 +21,31 @@ export interface AgentNodeParts {
   readonly network: SimulatedNetwork;
   readonly index: number;
   readonly resources: string;
-  /** It has a secret, and proves it to masters. */
+  /** Whether the agent authenticates to masters with a secret. */
   readonly authenticates?: boolean | undefined;
-  /** Pid of the master that leads now; undefined: none does. */
+  /** Returns the PID of the current leading master, or undefined if there is none. */
   readonly leader: () => string | undefined;
-  /** What containers do; by default what their command says. */
+  /** Returns the script of a container. Defaults to its command. */
   readonly scriptOf?: ScriptOf;
   readonly observe: (node: AgentNode) => void;
   readonly note: (text: string) => void;
-  /** The agent ended itself; absent: that must not happen. */
+  /** Called when the agent exits on its own. If this is absent, such an exit is an error. */
   readonly exited?: ((node: AgentNode) => void) | undefined;
   /** See {@link SimulatedProcess}. */
   readonly clockRate?: number | undefined;
   readonly before?: ((event: AgentEvent, node: AgentNode) => void) | undefined;
-  /** See `Slowness`; absent: nothing ever is slow. */
+  /** See `Slowness`. If this is absent, nothing is slowed down. */
   readonly extraMs?: ((kind: SlowKind) => number) | undefined;
-  /** On its disk. */
+  /** The persistent volumes on the agent's disk. */
   readonly volumes?: KeptVolumes;
-  /** An executor was told that this agent has stored what it said of its own task. */
+  /** Called when this agent acknowledges an executor's status update for one of the executor's own tasks. */
   readonly acknowledged?: ((frameworkId: string, status: TaskStatus) => void) | undefined;
 }
 
-/** The original's defaults. */
+/** The Apache Mesos defaults. */
 const authentication = { backoffFactorMs: 1_000, timeoutMinMs: 5_000, timeoutMaxMs: 60_000 };
 
-/** The command of a health check that often fails: its agent kills the task, whoever can reach it. */
+/** The command of a health check that often fails, so that the agent kills the task even during a partition. */
 export const sickCheck = "sick";
 
 /** One machine of the simulated cluster: an agent and the containers that outlive it. */
@@ -56,13 +56,13 @@ export class AgentNode {
   readonly process: SimulatedProcess<AgentEvent, AgentEffect>;
   readonly host: ScriptedHost;
   readonly executors: ExecutorHost;
-  /** Brings an attempt to register that it made before it had an id, however late. */
+  /** Delivers a stale registration attempt that the agent made before it had an ID. */
   lateAttempt: () => void = () => {};
   /** Set while the disk is full and the store commits to its reserve. */
   diskShortage: string | undefined;
   readonly #parts: AgentNodeParts;
   readonly #beforeKill = new CommandsBeforeKill();
-  /** Of one life of the process. */
+  /** Replaced whenever the process restarts. */
   #authentication: AuthenticationClient;
   #downMs = 0;
   #boots = 1;
@@ -115,7 +115,7 @@ export class AgentNode {
     this.host = new ScriptedHost(parts.queue, parts.random, listener, {
       scriptOf: parts.scriptOf,
       extraLaunchMs: () => this.#extraMs("slowLaunch"),
-      // Where all is meant to be ideal, none does.
+      // Launches never fail at random in an ideal world, which has no `clockRate`.
       failsToStart: (spec) => parts.clockRate !== undefined && isExecutor(spec) && parts.random.chance(0.05),
       programOf: (spec, script, exit) => this.executors.start(spec, script, exit),
     });
@@ -148,25 +148,25 @@ export class AgentNode {
     this.ended();
   }
 
-  /** Another master leads, or none: the agent hears of it in its time. */
+  /** Notifies the agent of a leader change after a detection delay. */
   leaderChanged(): void {
     this.#detectAfter(this.#detectionMs());
   }
 
-  /** The whole machine goes down; its disk stays. */
+  /** Takes the whole machine down. The disk is preserved. */
   reboot(): void {
     this.#boots++;
     this.host.reboot();
     this.crash();
   }
 
-  /** Crashes among the effects of its next batch, and starts again `downMs` later. */
+  /** Crashes partway through the effects of the next batch, and restarts `downMs` later. */
   crashMidBatch(downMs: number): void {
     this.#downMs = downMs;
     this.process.crashMidBatch();
   }
 
-  /** After the process ended by whatever means. */
+  /** Cleans up after the process has exited, for any reason. */
   ended(): void {
     this.host.agentCrashed();
     this.#authentication = this.#newAuthentication();
@@ -198,7 +198,7 @@ export class AgentNode {
     };
   }
 
-  /** A check whose command says so fails every other time. */
+  /** A check with the `sickCheck` command fails half of the time. */
   #isSick(probe: CheckProbe): boolean {
     const isSickly = probe.kind === "command" && probe.command.kind === "shell" && probe.command.value === sickCheck;
     return isSickly && this.#parts.random.chance(0.5);
@@ -208,7 +208,7 @@ export class AgentNode {
     return this.#parts.clockRate === undefined ? 5 : 5 + this.#parts.random.int(5_000);
   }
 
-  /** Asking a coordinator takes its time, where time is not meant to be ideal. */
+  /** Returns the delay of leader detection, which is negligible in an ideal world. */
   #detectionMs(): number {
     return this.#parts.clockRate === undefined ? 1 : 1 + this.#parts.random.int(5_000) + this.#extraMs("slowNews");
   }
@@ -252,7 +252,8 @@ export class AgentNode {
       case "destroyContainer":
         return host.destroy(effect.containerId);
       case "recoverContainers": {
-        // Looked at now, and watched from now on: one that ends before the last has been looked at is told as any other that ends.
+        // The containers are inspected now and watched from now on. One that exits before recovery completes is reported like any
+        // other exit.
         const containers = host.recover(effect.containers);
         const recoveryMs = 1 + this.#extraMs("slowRecovery");
         process.deliverAfter(recoveryMs, { kind: "containersRecovered", containers });
@@ -278,7 +279,7 @@ export class AgentNode {
         return this.executors.streams.close(effect.streamId);
       case "showIdentity":
       case "noteInSandbox":
-        return; // Nobody looks.
+        return; // The simulation has no sandbox files.
       case "arrangeVolumes":
         this.#parts.volumes?.arrange(effect.steps);
         return process.deliverAfter(1, { kind: "volumesArranged", done: effect.steps.map(({ id }) => id), problems: [] });

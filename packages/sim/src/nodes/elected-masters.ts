@@ -4,8 +4,8 @@ import type { SchedulerClient, SchedulerService } from "../platform/scheduler-st
 import type { MasterNode } from "./master-node.ts";
 
 /**
- * What frameworks talk to: the master that leads, as far as they know. Each stays with the one that it subscribed to until that connection
- * ends, or until it hears that another leads.
+ * Routes framework calls to the master that each framework believes is the leader. A framework stays with the master that it
+ * subscribed to until the connection closes or it learns of a new leader.
  */
 export class ElectedMasters implements SchedulerService {
   readonly #masters: readonly MasterNode[];
@@ -36,7 +36,7 @@ export class ElectedMasters implements SchedulerService {
     this.#subscribedTo.delete(client);
   }
 
-  /** The client has heard who leads: if it is connected to another one, it leaves that one. */
+  /** Called when the client learns who the leader is. Disconnects the client if it is connected to another master. */
   heard(client: SchedulerClient): void {
     const [master, leader] = [this.#subscribedTo.get(client), this.#leaderFor(client)];
     if (!master || !leader || master === leader || !master.streams.isConnected(client)) return;
