@@ -22,7 +22,7 @@ export { eventJson, type PublishedEvent } from "./events/event-types.ts";
 export { eventTypes, type JobEventType, jobEventTypes, type MarathonEventType } from "./events/event-types.ts";
 export { forbiddenFile, canViewStatistics } from "./rights/agent-files.ts";
 export { forbidden, type MarathonAction, type CanView, viewOf, type Caller } from "./rights/rights.ts";
-export { runSlice, runWhole, type Sliced } from "./slices.ts";
+export { runSlice, runToCompletion, type Sliced } from "./slices.ts";
 export type { OldNodes } from "./takeover/old-storage.ts";
 export type { OldDefaults } from "./takeover/old-app.ts";
 export type { Remark } from "./takeover/remark.ts";

@@ -15,8 +15,8 @@ import { refreshLaunchTokens } from "./launch-queue/launch-tokens.ts";
 import { onReviveTimer } from "./launch-queue/revive.ts";
 import type { MarathonEffect, MarathonEvent, MarathonTimer, ProbeResult } from "./messages.ts";
 import { hasLiveTask, isScheduled } from "./model/instance.ts";
-import { canOpen } from "./model/stored-secret.ts";
-import { probeAnswered } from "./probes/probe-queue.ts";
+import { canDecrypt } from "./model/stored-secret.ts";
+import { completeProbe } from "./probes/probe-queue.ts";
 import { onReadinessCheckDue, onReadinessProbed } from "./probes/readiness-checks.ts";
 import { watchHealth } from "./probes/watch-health.ts";
 import { recoverState } from "./recover.ts";
@@ -99,7 +99,7 @@ function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void
   }
   // Delete the legacy records. Any of their volumes that still exist are discovered and retained.
   for (const key of recovered.keys()) if (key.startsWith(storeKeys.legacyReleases)) turn.persist(key, undefined);
-  warnOfClosedSecrets(turn);
+  logUndecryptableSecrets(turn);
   resumeDeployments(turn);
   for (const active of state.jobs.runs.all()) {
     turn.touchedApps.add(active.spec.id);
@@ -117,12 +117,12 @@ function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void
 }
 
 /** Secrets that cannot be decrypted are kept until Marathon has the right key or a client sets them again. */
-function warnOfClosedSecrets(turn: Turn): void {
+function logUndecryptableSecrets(turn: Turn): void {
   const { state } = turn;
-  const closed = [...state.secrets.values()].filter((secret) => !canOpen(state, secret)).map(({ name }) => name);
-  if (closed.length === 0) return;
-  const names = `${closed.slice(0, 10).join(", ")}${closed.length > 10 ? `, and ${closed.length - 10} more` : ""}`;
-  const message = `Cannot decrypt ${closed.length} of the stored secrets with the current key: ${names}. Apps and jobs that use them will not launch`;
+  const undecryptable = [...state.secrets.values()].filter((secret) => !canDecrypt(state, secret)).map(({ name }) => name);
+  if (undecryptable.length === 0) return;
+  const names = `${undecryptable.slice(0, 10).join(", ")}${undecryptable.length > 10 ? `, and ${undecryptable.length - 10} more` : ""}`;
+  const message = `Cannot decrypt ${undecryptable.length} of the stored secrets with the current key: ${names}. Apps and jobs that use them will not launch`;
   log(turn, "error", `${message}. Start Marathon with the --secret_key_file that encrypted them, or set them again`);
 }
 
@@ -176,7 +176,7 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
 }
 
 function onProbeFinished(turn: Turn, probeId: string, result: ProbeResult): void {
-  const probe = probeAnswered(turn, probeId);
+  const probe = completeProbe(turn, probeId);
   if (!probe || turn.state.instances.get(probe.instanceId)?.task?.id !== probe.taskId) return;
   if (probe.purpose === "health") onHealthProbed(turn, probe.instanceId, probe.index, result);
   else onReadinessProbed(turn, probe.instanceId, probe.index, result);

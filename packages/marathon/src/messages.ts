@@ -118,13 +118,13 @@ export type MarathonEffect =
   /** A fatal error. `code` is one of Apache Marathon's exit codes. */
   | { readonly kind: "exit"; readonly code: number; readonly message: string };
 
-export interface ReplyEffect extends Answer {
+export interface ReplyEffect extends ApiResponse {
   readonly kind: "reply";
   readonly requestId: string;
 }
 
 /** An HTTP response. The body is UTF-8 text, and the content type defaults to JSON. */
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   readonly contentType?: string;
   readonly headers?: Readonly<Record<string, string>>;

@@ -50,20 +50,20 @@ export function recoverState(
     random: new Random(seed ^ (nowMs % 2 ** 32)),
     root: newRoot({
       version,
-      apps: byId(all<App>("apps/").map(openApp)),
+      apps: byId(all<App>("apps/").map(upgradeApp)),
       groups: new Map([...emptyRoot(version).groups, ...byId(all<GroupNode>("groups/"))]),
     }),
-    versions: versionsByApp(all<App>("versions/").map(openApp)),
+    versions: versionsByApp(all<App>("versions/").map(upgradeApp)),
     healthyVersions: new Map(all<HealthyVersions>("healthy-versions/").map((record) => [record.appId, record])),
     healthRecordedAfter: (read(storeKeys.healthRecordedAfter) as string | undefined) ?? version,
     rootVersions: all<RootVersion>("root-versions/")
-      .map(openChange)
+      .map(upgradeChange)
       .sort((a, b) => (a.version < b.version ? -1 : 1)),
     instances,
     volumes: newVolumeState(all(storeKeys.retainedVolumes("")), all(storeKeys.volumeDeletion(""))),
     jobs: recoverJobs(all, config),
     secrets: new Map(all<StoredSecret>("secrets/").map((secret) => [secret.name, secret])),
-    deployments: recoverDeployments(all<DeploymentPlan>("deployments/").map(openChange).map(openProven)),
+    deployments: recoverDeployments(all<DeploymentPlan>("deployments/").map(upgradeChange).map(upgradeProven)),
     queue: new Map(),
     coverage: new Map(),
     failures: new Map(all<TaskFailure>("failures/").map((failure) => [failure.appId, failure])),
@@ -90,21 +90,21 @@ export function recoverState(
 }
 
 /** Fills in defaults for fields that did not exist in the release that stored the app. */
-function openApp(stored: App): App {
+function upgradeApp(stored: App): App {
   const pod = podOf(stored);
   return pod ? podAsApp(savedPod(pod), stored.versionInfo) : withNewFields(appFields, stored);
 }
 
-function openChange<T extends { readonly change: RootChange }>(stored: T): T {
+function upgradeChange<T extends { readonly change: RootChange }>(stored: T): T {
   const apps = Object.entries(stored.change.apps).map(([id, { before, after }]) => {
-    return [id, { before: before && openApp(before), after: after && openApp(after) }] as const;
+    return [id, { before: before && upgradeApp(before), after: after && upgradeApp(after) }] as const;
   });
   return { ...stored, change: { ...stored.change, apps: Object.fromEntries(apps) } };
 }
 
-function openProven(plan: DeploymentPlan): DeploymentPlan {
+function upgradeProven(plan: DeploymentPlan): DeploymentPlan {
   if (!plan.proven) return plan;
-  return { ...plan, proven: Object.fromEntries(Object.entries(plan.proven).map(([id, app]) => [id, openApp(app)])) };
+  return { ...plan, proven: Object.fromEntries(Object.entries(plan.proven).map(([id, app]) => [id, upgradeApp(app)])) };
 }
 
 function byId<T extends { readonly id: string }>(items: readonly T[]): Map<string, T> {

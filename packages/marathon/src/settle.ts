@@ -1,12 +1,12 @@
 import { assert } from "@mesolite/base";
 import { keepStableScale } from "./deployments/actions.ts";
 import { advance, deploymentBusyWith } from "./deployments/run-deployments.ts";
-import { followAgents, keepOnePerAgent, leaveOtherAgents } from "./every-agent/follow-agents.ts";
+import { updateCoverage, keepOnePerAgent, retireOnUnmatchedAgents } from "./every-agent/follow-agents.ts";
 import { settleRuns } from "./jobs/settle-runs.ts";
 import { processOffers } from "./launch-queue/process-offers.ts";
 import { refreshQueue } from "./launch-queue/refresh-queue.ts";
 import { settleOfferDemand } from "./launch-queue/revive.ts";
-import { giveUpAll, scaleTo } from "./scaling/scale-app.ts";
+import { decommissionAll, scaleTo } from "./scaling/scale-app.ts";
 import { specOf } from "./state/spec-of.ts";
 import { setTimer, type Turn } from "./turn.ts";
 import { recordIfSteady } from "./versions/version-health.ts";
@@ -36,7 +36,7 @@ function settleApps(turn: Turn): void {
     settleRuns(turn);
     const touched = turn.takeTouched();
     for (const appId of touched) {
-      followAgents(turn, appId);
+      updateCoverage(turn, appId);
       preferRetained(turn, appId);
     }
     advanceDeployments(turn, touched);
@@ -60,8 +60,8 @@ function advanceDeployments(turn: Turn, touched: readonly string[]): void {
 /** Scales an app that no deployment is changing to its desired instance count. */
 function keepScale(turn: Turn, appId: string): void {
   const app = specOf(turn.state, appId);
-  if (!app) return giveUpAll(turn, appId);
+  if (!app) return decommissionAll(turn, appId);
   if (!app.onEveryAgent) return scaleTo(turn, app, app.instances);
   keepOnePerAgent(turn, app);
-  leaveOtherAgents(turn, app);
+  retireOnUnmatchedAgents(turn, app);
 }

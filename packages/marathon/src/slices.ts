@@ -19,7 +19,7 @@ export function runSlice<T>(work: Sliced<T>): { readonly value: T } | undefined 
 }
 
 /** Runs all slices without pausing. Use this only where blocking is acceptable. */
-export function runWhole<T>(work: Sliced<T>): T {
+export function runToCompletion<T>(work: Sliced<T>): T {
   for (;;) {
     const done = runSlice(work);
     if (done) return done.value;

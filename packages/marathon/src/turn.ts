@@ -15,7 +15,7 @@ export { clearTimer, log } from "@mesolite/base";
  * The context in which a long change is prepared. It has no effects, because the preparation outlives the turn in which it
  * started.
  */
-export interface Moment {
+export interface ReadContext {
   readonly state: MarathonState;
   readonly nowMs: number;
   /** The result is only reported, so nothing needs to be encoded for the store. */

@@ -5,7 +5,7 @@
 import type { ClusterCapacity } from "@mesolite/api";
 import type { ClusterFacts } from "../src/explain/cluster-facts.ts";
 import type {
-  Answer,
+  ApiResponse,
   ApiResult,
   MarathonConfig,
   MarathonEffect,
@@ -16,7 +16,7 @@ import type {
   ReplyEffect,
   SecretSeal,
 } from "../src/index.ts";
-import { defaultConfig, eventJson, handleApi, Marathon, runWhole, withSecretValues } from "../src/index.ts";
+import { defaultConfig, eventJson, handleApi, Marathon, runToCompletion, withSecretValues } from "../src/index.ts";
 import { FakeReservations } from "./fake-reservations.ts";
 import { toHttp, type HttpAnswer, type Json } from "./http-answer.ts";
 import { checkEvent, checkResponse } from "./openapi-contract.ts";
@@ -197,12 +197,14 @@ export class FakeCluster {
     return response;
   }
 
-  #answer(requestId: string, result: ApiResult): Answer {
+  #answer(requestId: string, result: ApiResult): ApiResponse {
     if (result.kind === "answer") return result.answer;
     if (result.kind === "explain") return result.answer(this.#clusterFacts);
     if (result.kind === "dryRun") {
-      const { roles, answer } = runWhole(result.work);
-      return runWhole(answer(this.tellsWhatIsFree ? roles.map((role) => this.prospects(role)) : { code: "notRegistered" }));
+      const { roles, answer } = runToCompletion(result.work);
+      return runToCompletion(
+        answer(this.tellsWhatIsFree ? roles.map((role) => this.prospects(role)) : { code: "notRegistered" }),
+      );
     }
     this.dispatch(result.event);
     while (!this.#replies.has(requestId) && this.fireDue());

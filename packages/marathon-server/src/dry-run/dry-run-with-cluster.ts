@@ -1,6 +1,6 @@
 import type { MasterProblem } from "@mesolite/api";
 import { fetchText, clusterUrl } from "@mesolite/net";
-import type { Answer, DryRun, MarathonState, AvailableCapacity, WithoutProblem } from "@mesolite/marathon";
+import type { ApiResponse, DryRun, MarathonState, AvailableCapacity, WithoutProblem } from "@mesolite/marathon";
 import { Offer } from "@mesolite/wire";
 import { inSlices } from "../in-slices.ts";
 
@@ -22,7 +22,7 @@ export async function forecastWithCluster(
   { roles, answer }: DryRun,
   { masterUrl, frameworkId }: Pick<MarathonState, "masterUrl" | "frameworkId">,
   authorization?: string,
-): Promise<Answer> {
+): Promise<ApiResponse> {
   if (roles.length === 0) return inSlices(answer([]));
   if (masterUrl === undefined || frameworkId === undefined) return inSlices(answer({ code: "notRegistered" }));
   if (roles.length > maxRoles) return inSlices(answer({ code: "tooManyRoles", roles: roles.length, maxRoles }));

@@ -1,5 +1,5 @@
 import type { AgentStatus, OfferExplanation } from "@mesolite/api";
-import type { Answer, ClusterFacts, FactQuery, PendingExplanation } from "@mesolite/marathon";
+import type { ApiResponse, ClusterFacts, FactQuery, PendingExplanation } from "@mesolite/marathon";
 import { fetchText, clusterUrl } from "@mesolite/net";
 import { readStderrTail } from "./stderr-tail.ts";
 
@@ -14,7 +14,7 @@ export interface Cluster {
 const timeoutMs = 5_000;
 
 /** Fetches the facts that an explanation needs from the master and the agents. A failed request does not fail the explanation. */
-export async function explainWithCluster({ query, answer }: PendingExplanation, cluster: Cluster): Promise<Answer> {
+export async function explainWithCluster({ query, answer }: PendingExplanation, cluster: Cluster): Promise<ApiResponse> {
   const { frameworkId, agentIds, tasks } = query;
   const readStderr = (framework: string) =>
     tasks.map(async ({ taskId, agentId }) => {

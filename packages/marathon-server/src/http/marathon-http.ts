@@ -1,7 +1,7 @@
 import { pathParameters, type ServerOperationId, serverOperations } from "@mesolite/api";
 import type { IncomingMessage, RequestListener } from "node:http";
 import {
-  type Answer as CoreAnswer,
+  type ApiResponse as CoreAnswer,
   forbidden,
   handleApi,
   type MarathonAction,

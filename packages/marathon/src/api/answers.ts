@@ -1,20 +1,24 @@
 import type { ApiError, DeploymentResult, ErrorCode } from "@mesolite/api";
-import type { Answer, Query } from "../messages.ts";
+import type { ApiResponse, Query } from "../messages.ts";
 import type { DeploymentPlan } from "../model/deployment.ts";
 import { type Refusal, errorResponseOf } from "../refusal.ts";
 
 /** @template Body the response type of `@mesolite/api` that the value is checked against */
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- Callers name it to have their literal checked.
-export function json<Body>(value: Body, status = 200, headers?: Readonly<Record<string, string>>): Answer {
+export function json<Body>(value: Body, status = 200, headers?: Readonly<Record<string, string>>): ApiResponse {
   return { status, body: JSON.stringify(value), headers };
 }
 
-export function text(body: string, status = 200): Answer {
+export function text(body: string, status = 200): ApiResponse {
   return { status, body, contentType: "text/plain" };
 }
 
 /** Builds the response, with body and header, to a request that started a deployment. */
-export function deploymentStarted(plan: DeploymentPlan, status = 200, headers: Readonly<Record<string, string>> = {}): Answer {
+export function deploymentStarted(
+  plan: DeploymentPlan,
+  status = 200,
+  headers: Readonly<Record<string, string>> = {},
+): ApiResponse {
   return json<DeploymentResult>({ version: plan.version, deploymentId: plan.id }, status, {
     ...deploymentHeader(plan),
     ...headers,
@@ -31,11 +35,11 @@ export function flag(query: Query, name: string, absent = false): boolean {
   return value === "" ? absent : value.toLowerCase() === "true";
 }
 
-export function refusalResponse(refusal: Refusal): Answer {
+export function refusalResponse(refusal: Refusal): ApiResponse {
   const { status, ...body } = errorResponseOf(refusal);
   return json<ApiError>(body, status);
 }
 
-export function errorResponse(status: number, code: ErrorCode, message: string, details?: string): Answer {
+export function errorResponse(status: number, code: ErrorCode, message: string, details?: string): ApiResponse {
   return json<ApiError>({ message, details, code }, status);
 }

@@ -16,7 +16,7 @@ import { absoluteId, isWithin, segmentsOf } from "../runspec/path-id.ts";
 import { putApp, type RootDraft } from "../runspec/root.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { Sliced } from "../slices.ts";
-import type { Moment, Turn } from "../turn.ts";
+import type { ReadContext, Turn } from "../turn.ts";
 import { flag, json } from "./answers.ts";
 import { announceApp, idIsTaken, resolveApp } from "./apps-write.ts";
 import { prepareWithResponse, refused } from "./change-answers.ts";
@@ -71,7 +71,7 @@ function idOf(definition: unknown): string | undefined {
 }
 
 /** Groups come first, outer ones before inner ones: a group removes the members that it does not list, and other definitions may add them. */
-function applyEdit(now: Moment, definitions: readonly unknown[], applied: Applied): Edit {
+function applyEdit(now: ReadContext, definitions: readonly unknown[], applied: Applied): Edit {
   return function* (draft) {
     for (const [index, definition] of definitions.entries()) {
       if (definitionKind(definition) !== "group") continue;
@@ -95,7 +95,7 @@ function applyEdit(now: Moment, definitions: readonly unknown[], applied: Applie
 }
 
 function* addApps(
-  now: Moment,
+  now: ReadContext,
   draft: RootDraft,
   definition: unknown,
   index: number,
@@ -114,14 +114,14 @@ function* addApps(
   return ok(undefined);
 }
 
-function appOf(now: Moment, draft: RootDraft, body: unknown): Result<App, Refusal> {
+function appOf(now: ReadContext, draft: RootDraft, body: unknown): Result<App, Refusal> {
   const raw = readRawApp(body);
   if (!raw.ok) return raw;
   if (raw.value.id === undefined) return err(invalid([violation("/id", "error.path.missing")]));
   return resolveApp(now, raw.value, { mayCreate: true, partial: false, version: draft.version, groups: draft.groups.whole });
 }
 
-function podOf(now: Moment, draft: RootDraft, body: unknown): Result<App, Refusal> {
+function podOf(now: ReadContext, draft: RootDraft, body: unknown): Result<App, Refusal> {
   const pod = podIn(now, body, draft.version, draft.groups.whole);
   const existing = pod.ok ? now.state.root.apps.get(pod.value.id) : undefined;
   return existing && !existing.pod ? err(idIsTaken(existing)) : pod;

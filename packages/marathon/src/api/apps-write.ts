@@ -2,7 +2,7 @@ import type { App as AppJson, AppStatus } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import {
   type Edit,
-  editAtOnce,
+  synchronousEdit,
   markRestart,
   nextVersion,
   type RootUpdate,
@@ -28,7 +28,7 @@ import { readVersion } from "../runspec/timestamp.ts";
 import type { Sliced } from "../slices.ts";
 import { shownApp } from "../state/coverage.ts";
 import { storeKeys } from "../store-keys.ts";
-import type { Moment, Turn } from "../turn.ts";
+import type { ReadContext, Turn } from "../turn.ts";
 import { deploymentHeader, deploymentStarted, flag, json } from "./answers.ts";
 import { prepareWithResponse, refused } from "./change-answers.ts";
 import type { Change } from "./request.ts";
@@ -65,7 +65,7 @@ function newAppInfo({ id }: DeploymentPlan): AppStatus {
 }
 
 export function put(apps: readonly App[]): Edit {
-  return editAtOnce((draft) => {
+  return synchronousEdit((draft) => {
     for (const app of apps) putApp(draft, app);
   });
 }
@@ -145,7 +145,7 @@ interface ResolveOptions {
 }
 
 /** Returns the app that an update describes: a modified existing app, an earlier version, or a new app. */
-export function resolveApp(now: Moment, sent: RawApp, options: ResolveOptions): Result<App, Refusal> {
+export function resolveApp(now: ReadContext, sent: RawApp, options: ResolveOptions): Result<App, Refusal> {
   const { root, config, versions } = now.state;
   const id = absoluteId(sent.id ?? "/");
   const { mayCreate, partial, version = nextVersion(now), groups = root.groups } = options;
@@ -201,7 +201,7 @@ export const deleteApp: Change = function* (now, [path = ""], request) {
   const refusal = forbidden(now.state, request, "delete_apps", id);
   if (refusal) return refused(refusal);
   if (!appAt(now.state.root, id)) return refused({ kind: "appNotFound", id });
-  const edit = editAtOnce((draft) => draft.apps.delete(id));
+  const edit = synchronousEdit((draft) => draft.apps.delete(id));
   return yield* prepareWithResponse(
     updateRoot(now, edit, { by: request, force: flag(request.query, "force", true), deletesVolumes: true }),
   );
@@ -209,11 +209,11 @@ export const deleteApp: Change = function* (now, [path = ""], request) {
 
 /** Scales apps down by removing specific instances. Used when tasks are killed with `scale=true`. */
 export function scaleDown(
-  now: Moment,
+  now: ReadContext,
   toKill: ReadonlyMap<string, readonly string[]>,
   options: Omit<UpdateOptions, "toKill">,
 ): Sliced<RootUpdate> {
-  const edit = editAtOnce((draft) => {
+  const edit = synchronousEdit((draft) => {
     for (const [appId, ids] of toKill) {
       const app = draft.apps.whole.get(appId);
       if (app) putApp(draft, scaled(app, Math.max(0, app.instances - ids.length), draft.version));

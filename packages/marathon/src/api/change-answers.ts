@@ -1,6 +1,6 @@
 import { err } from "@mesolite/base";
 import type { RootUpdate } from "../deployments/update-root.ts";
-import type { Answer } from "../messages.ts";
+import type { ApiResponse } from "../messages.ts";
 import type { DeploymentPlan } from "../model/deployment.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
@@ -16,7 +16,7 @@ export function refused(refusal: Refusal): PreparedChange {
 /** Prepares an update of the root group. `answer` builds the response once the deployment has started. */
 export function* prepareWithResponse(
   update: Sliced<RootUpdate>,
-  answer: (plan: DeploymentPlan, turn: Turn) => Answer = (plan) => deploymentStarted(plan),
+  answer: (plan: DeploymentPlan, turn: Turn) => ApiResponse = (plan) => deploymentStarted(plan),
 ): Sliced<PreparedChange> {
   const { prepared, make } = yield* update;
   return {

@@ -1,6 +1,6 @@
 import type { Result } from "@mesolite/base";
 import type { PreparedUpdate } from "../deployments/update-root.ts";
-import type { Answer, ApiRequestEvent } from "../messages.ts";
+import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
 import type { Turn } from "../turn.ts";
@@ -10,7 +10,7 @@ export interface PreparedChange {
   /** The update of the definitions. Absent if the change only kills tasks or cancels a deployment. */
   readonly update?: Result<PreparedUpdate, Refusal>;
   /** Applies the change and returns the response. */
-  readonly make: (turn: Turn) => Answer;
+  readonly make: (turn: Turn) => ApiResponse;
 }
 
 /** A deployment that missed its deadline and must be rolled back. */

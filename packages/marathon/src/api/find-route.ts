@@ -1,4 +1,4 @@
-import type { Answer } from "../messages.ts";
+import type { ApiResponse } from "../messages.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Params } from "./request.ts";
 import { routes, type Route } from "./routes.ts";
@@ -26,7 +26,7 @@ export function normalizePath(path: string): string {
 }
 
 /** Adds the headers that every response of the leader has. */
-export function withCommonHeaders(state: MarathonState, result: Answer): Answer {
+export function withCommonHeaders(state: MarathonState, result: ApiResponse): ApiResponse {
   return {
     ...result,
     contentType: result.contentType ?? (result.body === undefined ? undefined : "application/json"),

@@ -10,12 +10,12 @@ import type { SimulatedCluster } from "../dry-run/simulated-cluster.ts";
 import { needsOf } from "../explain/diagnose.ts";
 import { explainPlacement } from "../explain/explain.ts";
 import { renderMasterProblem, type WithoutProblem } from "../explain/messages.ts";
-import type { Answer, ApiRequestEvent } from "../messages.ts";
+import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
 import { stepJson } from "../model/deployment.ts";
 import { type CanView, viewOf } from "../rights/rights.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import type { Moment } from "../turn.ts";
+import type { ReadContext } from "../turn.ts";
 import { errorResponse, refusalResponse } from "./answers.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import type { Change, Params } from "./request.ts";
@@ -31,7 +31,7 @@ export interface DryRun {
   answer(capacities: readonly AvailableCapacity[] | WithoutProblem<MasterProblem>): Sliced<DryRunResponse>;
 }
 
-export interface DryRunResponse extends Answer {
+export interface DryRunResponse extends ApiResponse {
   /** The number of instances that could not be placed. They might fit if more agents were considered. */
   readonly waiting: number;
 }
@@ -49,7 +49,7 @@ export function* dryRunChange(
 ): Sliced<DryRun> {
   // The copy pins the current root group. It has its own random generator, so that the dry run does not consume the core's IDs
   // and ports.
-  const now: Moment = { state: { ...state, random: state.random.copy() }, nowMs, isDryRun: true };
+  const now: ReadContext = { state: { ...state, random: state.random.copy() }, nowMs, isDryRun: true };
   const { update } = yield* change(now, params, request);
   if (update === undefined) return withFixedResponse(errorResponse(400, "badRequest", unsupportedMessage));
   if (!update.ok) return withFixedResponse(refusalResponse(update.error));
@@ -64,7 +64,7 @@ export function* dryRunChange(
 const unsupportedMessage =
   "dryRun is not supported for this request, because it stops tasks or a deployment without changing an app or group";
 
-function withFixedResponse(answer: Answer): DryRun {
+function withFixedResponse(answer: ApiResponse): DryRun {
   // oxlint-disable-next-line require-yield -- It is known.
   const finished = function* (): Sliced<DryRunResponse> {
     return { ...answer, waiting: 0 };
@@ -73,7 +73,7 @@ function withFixedResponse(answer: Answer): DryRun {
 }
 
 function* planResponse(
-  now: Moment,
+  now: ReadContext,
   update: PreparedUpdate,
   capacities: readonly AvailableCapacity[] | WithoutProblem<MasterProblem>,
   canView: CanView,

@@ -9,10 +9,10 @@ import { readVersion } from "../runspec/timestamp.ts";
 import { type ReadApp, updateGroup } from "../runspec/update-group.ts";
 import { validateRawGroup } from "../runspec/validate-raw-group.ts";
 import { rootAt } from "../deployments/old-root.ts";
-import { type Edit, editAtOnce, updateRoot } from "../deployments/update-root.ts";
+import { type Edit, synchronousEdit, updateRoot } from "../deployments/update-root.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
-import type { Moment } from "../turn.ts";
+import type { ReadContext } from "../turn.ts";
 import { withoutInstances } from "../every-agent/sent-instances.ts";
 import { deploymentStarted, flag } from "./answers.ts";
 import { scaled } from "./apps-write.ts";
@@ -70,7 +70,7 @@ export const putGroup: Change = function* (now, [path = "/"], request) {
   );
 };
 
-export function groupEdit(now: Moment, id: string, raw: RawGroup): Edit {
+export function groupEdit(now: ReadContext, id: string, raw: RawGroup): Edit {
   const { version, scaleBy } = raw;
   if (version !== undefined) return (draft) => restore(now, draft, id, version);
   if (scaleBy !== undefined) return (draft) => scaleGroup(draft, id, scaleBy);
@@ -80,7 +80,7 @@ export function groupEdit(now: Moment, id: string, raw: RawGroup): Edit {
 }
 
 /** Restores everything in the group to an earlier version. Apps that differ from their current definition get a new version. */
-function* restore({ state }: Moment, draft: RootDraft, id: string, text: string): Sliced<Result<void, Refusal>> {
+function* restore({ state }: ReadContext, draft: RootDraft, id: string, text: string): Sliced<Result<void, Refusal>> {
   const read = readVersion(text);
   if (!read.ok) return err({ kind: "unprocessable", message: read.error });
   const version = read.value;
@@ -111,7 +111,7 @@ function* scaleGroup(draft: RootDraft, id: string, factor: number): Sliced<Resul
 export const deleteGroup: Change = function* (now, [path = "/"], request) {
   const id = absoluteId(path);
   if (!now.state.root.groups.has(id)) return refused({ kind: "groupNotFound", id });
-  const edit = editAtOnce((draft) => removeGroups(draft, [id]));
+  const edit = synchronousEdit((draft) => removeGroups(draft, [id]));
   return yield* prepareWithResponse(
     updateRoot(now, edit, { by: request, force: flag(request.query, "force"), deletesVolumes: true }),
   );
@@ -128,6 +128,6 @@ export const patchGroup: Change = function* (now, [path = "/"], request) {
   const raw = readJson(groupPatchSchema, request.body);
   if (!raw.ok) return refused(raw.error);
   const enforceRole = raw.value.enforceRole ?? node.enforceRole;
-  const edit = editAtOnce((draft) => draft.groups.set(id, { ...node, version: draft.version, enforceRole }));
+  const edit = synchronousEdit((draft) => draft.groups.set(id, { ...node, version: draft.version, enforceRole }));
   return yield* prepareWithResponse(updateRoot(now, edit, { by: request, force: flag(request.query, "force") }));
 };

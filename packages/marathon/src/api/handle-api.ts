@@ -1,5 +1,5 @@
 import { unreachable } from "@mesolite/base";
-import type { Answer, ApiRequestEvent } from "../messages.ts";
+import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { errorResponse, flag } from "./answers.ts";
@@ -12,7 +12,7 @@ import { findUnknownFields, isOneDefinition, needsBody } from "./unknown-fields.
 
 /** A read is served immediately from the state. A write becomes an event, and its response arrives as a `reply` effect. */
 export type ApiResult =
-  | { readonly kind: "answer"; readonly answer: Answer }
+  | { readonly kind: "answer"; readonly answer: ApiResponse }
   | {
       readonly kind: "event";
       readonly event: ApiRequestEvent;
@@ -91,7 +91,7 @@ function isTooLong({ method, path, body = "" }: ApiRequest): boolean {
   return body.length > maxDefinitionLength && isOneDefinition(method, path);
 }
 
-function* dryRun(state: MarathonState, headers: Answer["headers"], work: Sliced<DryRun>): Sliced<DryRun> {
+function* dryRun(state: MarathonState, headers: ApiResponse["headers"], work: Sliced<DryRun>): Sliced<DryRun> {
   const { roles, answer: answerWith } = yield* work;
   return {
     roles,
@@ -102,11 +102,11 @@ function* dryRun(state: MarathonState, headers: Answer["headers"], work: Sliced<
   };
 }
 
-function readResult(state: MarathonState, read: Answer | PendingExplanation): ApiResult {
+function readResult(state: MarathonState, read: ApiResponse | PendingExplanation): ApiResult {
   if (!("query" in read)) return answer(state, read);
   return { kind: "explain", query: read.query, answer: (facts) => withCommonHeaders(state, read.answer(facts)) };
 }
 
-function answer(state: MarathonState, result: Answer): ApiResult {
+function answer(state: MarathonState, result: ApiResponse): ApiResult {
   return { kind: "answer", answer: withCommonHeaders(state, result) };
 }

@@ -16,7 +16,7 @@ import type { FinishedRun, JobHistory } from "../model/job-history.ts";
 import type { ActiveRun, EndedTask } from "../model/job-run.ts";
 import { nextAfter } from "../runspec/job/timetable.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
-import { historyOf, marksOf, wallMs } from "../state/job-state.ts";
+import { historyOf, marksOf, wallClockMs } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
 export type Embed = (typeof jobEmbeds)[number];
@@ -35,7 +35,7 @@ export function jobJson(state: MarathonState, job: Job, embed: ReadonlySet<Embed
 }
 
 export function scheduleJson(state: MarathonState, schedule: Schedule, nowMs: number): ScheduleJson {
-  const nextMs = schedule.enabled ? nextAfter(schedule, wallMs(state, nowMs)) : undefined;
+  const nextMs = schedule.enabled ? nextAfter(schedule, wallClockMs(state, nowMs)) : undefined;
   return { ...schedule, nextRunAt: nextMs === undefined ? undefined : timeJson(nextMs) };
 }
 

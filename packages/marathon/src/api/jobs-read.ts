@@ -1,7 +1,7 @@
 /** The read routes of Metronome's `/v1/jobs` API. */
 import { type JobDefinition as Job, jobEmbeds, type JobQueueItem } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
-import type { Answer, Query } from "../messages.ts";
+import type { ApiResponse, Query } from "../messages.ts";
 import type { Refusal } from "../refusal.ts";
 import { viewOf } from "../rights/rights.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
@@ -54,7 +54,7 @@ export const getJob: Read = (state, [id = ""], { query }, nowMs) => {
   return withJob(state, id, (job) => json(jobJson(state, job, embed.value, nowMs)));
 };
 
-function withJob(state: MarathonState, id: string, answer: (job: Job) => Answer): Answer {
+function withJob(state: MarathonState, id: string, answer: (job: Job) => ApiResponse): ApiResponse {
   const job = state.jobs.jobs.get(id);
   return job ? answer(job) : refusalResponse(jobNotFound(id));
 }

@@ -6,9 +6,9 @@ import { renderCause } from "../explain/messages.ts";
 import { scheduleJob } from "../jobs/agenda.ts";
 import { forgetJob, forgetRun, saveJob } from "../jobs/save-jobs.ts";
 import { stopRunEarly, startRun } from "../jobs/start-run.ts";
-import type { Answer, ApiRequestEvent } from "../messages.ts";
-import { type ActiveRun, mostRunsAtOnce } from "../model/job-run.ts";
-import { lackingSecrets } from "../model/stored-secret.ts";
+import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
+import { type ActiveRun, maxConcurrentRuns } from "../model/job-run.ts";
+import { unavailableSecrets } from "../model/stored-secret.ts";
 import { publishJob } from "../outbox/job-events.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import { forbiddenByPolicy } from "../rights/app-policies.ts";
@@ -101,7 +101,7 @@ function definitionRoute(wanted: Resolve): { readonly write: Write; readonly pre
       const change = resolve(state, params, request, nowMs);
       if (!change.ok) return refusalResponse(change.error);
       const { after } = change.value;
-      const lacking = lackingSecrets(state, runSpecOf(after, jobPath(after.id), state.config, state.root.version));
+      const lacking = unavailableSecrets(state, runSpecOf(after, jobPath(after.id), state.config, state.root.version));
       return json(jobDryRunPlan(change.value, lacking ? [renderCause(lacking, nowMs)] : []));
     },
   };
@@ -132,7 +132,7 @@ function jobDryRunPlan({ before, after }: JobChange, causes: readonly unknown[])
   return { steps: [], deployments: [], apps: before && differences.length === 0 ? [] : [job] };
 }
 
-function putJob(turn: Turn, { before, after }: JobChange): Answer {
+function putJob(turn: Turn, { before, after }: JobChange): ApiResponse {
   const checked = checkDependencies(turn.state.jobs.jobs, after);
   if (!checked.ok) return refusalResponse(checked.error);
   saveJob(turn, after);
@@ -209,7 +209,13 @@ export const deleteSchedule: Write = (turn, [id = "", scheduleId = ""]) =>
 /**
  * Validates the whole job again, because the number of schedules is limited and schedules cannot be combined with dependencies.
  */
-function putSchedules(turn: Turn, job: Job, schedules: readonly Schedule[], shown: Schedule | undefined, status: number): Answer {
+function putSchedules(
+  turn: Turn,
+  job: Job,
+  schedules: readonly Schedule[],
+  shown: Schedule | undefined,
+  status: number,
+): ApiResponse {
   const change = changeTo(turn.state, job, { ...job, schedules }, turn.nowMs);
   if (!change.ok) return refusalResponse(change.error);
   putJob(turn, change.value);
@@ -218,8 +224,8 @@ function putSchedules(turn: Turn, job: Job, schedules: readonly Schedule[], show
 
 export const createRun: Write = (turn, [id = ""]) =>
   withJob(turn, id, (job) => {
-    if (turn.state.jobs.runs.countOf(id) >= mostRunsAtOnce)
-      return conflict("conflict", `Job '${id}' has reached the limit of ${mostRunsAtOnce} active runs`);
+    if (turn.state.jobs.runs.countOf(id) >= maxConcurrentRuns)
+      return conflict("conflict", `Job '${id}' has reached the limit of ${maxConcurrentRuns} active runs`);
     return json(runJson(turn.state, startRun(turn, job)), 201);
   });
 
@@ -229,17 +235,17 @@ export const stopRun: Write = (turn, [id = "", runId = ""]) =>
     return active ? json(runJson(turn.state, stopRunEarly(turn, active, "stopped"))) : refusalResponse(runNotFound(runId));
   });
 
-function withJob(turn: Turn, id: string, change: (job: Job) => Answer): Answer {
+function withJob(turn: Turn, id: string, change: (job: Job) => ApiResponse): ApiResponse {
   const job = turn.state.jobs.jobs.get(id);
   return job ? change(job) : refusalResponse(jobNotFound(id));
 }
 
-function withSchedule(turn: Turn, id: string, scheduleId: string, change: (job: Job) => Answer): Answer {
+function withSchedule(turn: Turn, id: string, scheduleId: string, change: (job: Job) => ApiResponse): ApiResponse {
   return withJob(turn, id, (job) =>
     job.schedules.some((one) => one.id === scheduleId) ? change(job) : refusalResponse(scheduleNotFound(scheduleId)),
   );
 }
 
-function conflict(code: ErrorCode, message: string): Answer {
+function conflict(code: ErrorCode, message: string): ApiResponse {
   return refusalResponse({ kind: "conflict", code, message });
 }

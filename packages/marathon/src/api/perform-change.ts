@@ -3,9 +3,9 @@
  * changes wait in a queue.
  */
 import { endOverdue } from "../deployments/roll-back.ts";
-import type { Answer, ApiRequestEvent } from "../messages.ts";
+import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
 import { runSlice, type Sliced } from "../slices.ts";
-import { type Moment, setTimer, type Turn } from "../turn.ts";
+import { type ReadContext, setTimer, type Turn } from "../turn.ts";
 import { errorResponse } from "./answers.ts";
 import type { ChangeState, PreparedChange, OverdueDeployment } from "./change-state.ts";
 import { findRoute, normalizePath, withCommonHeaders } from "./find-route.ts";
@@ -60,7 +60,7 @@ function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | Overdu
   advance(changes, turn);
 }
 
-function* overdueWork(now: Moment, { deploymentId }: OverdueDeployment): Sliced<PreparedChange> {
+function* overdueWork(now: ReadContext, { deploymentId }: OverdueDeployment): Sliced<PreparedChange> {
   const end = yield* endOverdue(now, deploymentId);
   return {
     make(turn) {
@@ -86,6 +86,6 @@ function scheduleNextStep({ underWay, waiting }: ChangeState, turn: Turn): void 
   if (underWay || waiting.length > 0) setTimer(turn, "change", turn.nowMs, { kind: "changeContinued" });
 }
 
-function reply(turn: Turn, requestId: string, answer: Answer): void {
+function reply(turn: Turn, requestId: string, answer: ApiResponse): void {
   turn.effects.push({ kind: "reply", requestId, ...withCommonHeaders(turn.state, answer) });
 }

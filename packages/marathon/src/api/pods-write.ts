@@ -1,6 +1,6 @@
 import { instanceIdsSchema, type PodInstance } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
-import { editAtOnce, nextVersion, updateRoot } from "../deployments/update-root.ts";
+import { synchronousEdit, nextVersion, updateRoot } from "../deployments/update-root.ts";
 import type { ApiRequestEvent } from "../messages.ts";
 import type { Instance } from "../model/instance.ts";
 import type { Refusal } from "../refusal.ts";
@@ -11,7 +11,7 @@ import { podAsApp } from "../runspec/pod/pod-as-app.ts";
 import { newPod, readRawPod } from "../runspec/pod/read-pod.ts";
 import { readJson } from "../runspec/read-json.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
-import type { Moment, Turn } from "../turn.ts";
+import type { ReadContext, Turn } from "../turn.ts";
 import { deploymentHeader, flag, json, refusalResponse } from "./answers.ts";
 import { idIsTaken, keepUnknownFields, put } from "./apps-write.ts";
 import { prepareWithResponse, refused } from "./change-answers.ts";
@@ -54,7 +54,7 @@ export const putPod: Change = function* (now, [path = ""], request) {
 };
 
 export function podIn(
-  now: Moment,
+  now: ReadContext,
   body: unknown,
   version = nextVersion(now),
   groups = now.state.root.groups,
@@ -82,7 +82,7 @@ export const deletePod: Change = function* (now, [path = ""], request) {
   const refusal = forbidden(now.state, request, "delete_apps", id);
   if (refusal) return refused(refusal);
   if (!podAt(now.state.root, id)) return refused({ kind: "podNotFound", id });
-  const edit = editAtOnce((draft) => draft.apps.delete(id));
+  const edit = synchronousEdit((draft) => draft.apps.delete(id));
   const update = updateRoot(now, edit, { by: request, force: flag(request.query, "force"), deletesVolumes: true });
   return yield* prepareWithResponse(update, (plan, turn) => {
     turn.publish("pod_deleted_event", { clientIp: request.remoteAddress, uri: request.path }, id);

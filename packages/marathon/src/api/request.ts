@@ -1,9 +1,9 @@
 import type { ClusterFacts, FactQuery } from "../explain/cluster-facts.ts";
-import type { Answer, ApiRequestEvent, Query } from "../messages.ts";
+import type { ApiResponse, ApiRequestEvent, Query } from "../messages.ts";
 import type { SecretSeal } from "../model/stored-secret.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import type { Moment, Turn } from "../turn.ts";
+import type { ReadContext, Turn } from "../turn.ts";
 import type { PreparedChange } from "./change-state.ts";
 
 /** Statistics of the server process that handles the request. */
@@ -36,19 +36,19 @@ export interface ApiRequest {
 export type Params = readonly string[];
 
 /** A read handler: a pure function of the state. */
-export type Read = (state: MarathonState, params: Params, request: ApiRequest, nowMs: number) => Answer;
+export type Read = (state: MarathonState, params: Params, request: ApiRequest, nowMs: number) => ApiResponse;
 /** A read whose response also needs facts from the master and the agents. */
-export type Explain = (...parameters: Parameters<Read>) => Answer | PendingExplanation;
+export type Explain = (...parameters: Parameters<Read>) => ApiResponse | PendingExplanation;
 
 /** The server fetches the facts of `query` and passes them to `answer`. */
 export interface PendingExplanation {
   readonly query: FactQuery;
-  readonly answer: (facts: ClusterFacts) => Answer;
+  readonly answer: (facts: ClusterFacts) => ApiResponse;
 }
 
 /** A handler for a small write, which completes within one step. */
-export type Write = (turn: Turn, params: Params, request: ApiRequestEvent) => Answer;
+export type Write = (turn: Turn, params: Params, request: ApiRequestEvent) => ApiResponse;
 /** A handler that reports what a small write would do, for requests with `dryRun`. */
-export type Preview = (state: MarathonState, params: Params, request: ApiRequestEvent, nowMs: number) => Answer;
+export type Preview = (state: MarathonState, params: Params, request: ApiRequestEvent, nowMs: number) => ApiResponse;
 /** A handler for a write that may take long. It is prepared in slices from the state in `now`, and applied in one step. */
-export type Change = (now: Moment, params: Params, request: ApiRequestEvent) => Sliced<PreparedChange>;
+export type Change = (now: ReadContext, params: Params, request: ApiRequestEvent) => Sliced<PreparedChange>;

@@ -6,8 +6,8 @@ import { type Secret, type SecretList, secretValueSchema } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { decodeBase64, encodeBase64, encodeUtf8 } from "@mesolite/wire";
 import { deadlineSeconds } from "../deployments/deployment-times.ts";
-import type { Answer } from "../messages.ts";
-import { canOpen, type SecretSeal, type StoredSecret } from "../model/stored-secret.ts";
+import type { ApiResponse } from "../messages.ts";
+import { canDecrypt, type SecretSeal, type StoredSecret } from "../model/stored-secret.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import { forbidden, secretPath, viewOf, type Caller } from "../rights/rights.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -31,7 +31,7 @@ type SealedBody = Pick<StoredSecret, "sealed" | "keyId">;
 const maxBytes = 64 * 1024;
 
 /** Returns the body of a PUT request with the value encrypted. */
-export function sealBody([name = ""]: Params, body: unknown, seal: SecretSeal | undefined): Result<SealedBody, Answer> {
+export function sealBody([name = ""]: Params, body: unknown, seal: SecretSeal | undefined): Result<SealedBody, ApiResponse> {
   const problem = secretNameProblem(name);
   if (problem !== undefined) return err(refusalResponse({ kind: "unprocessable", message: problem }));
   const value = readValue(body);
@@ -102,7 +102,7 @@ interface Users {
 
 function secretJson(state: MarathonState, secret: StoredSecret, { apps, jobs }: Users = { apps: [], jobs: [] }): Secret {
   const { name, changedAt } = secret;
-  return { name, changedAt, apps, jobs, problem: canOpen(state, secret) ? undefined : "sealed with another key" };
+  return { name, changedAt, apps, jobs, problem: canDecrypt(state, secret) ? undefined : "sealed with another key" };
 }
 
 /** @param hiddenName returns the placeholder for an app that the caller may not view; without it, such apps are omitted */

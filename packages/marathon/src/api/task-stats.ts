@@ -1,5 +1,5 @@
 import type { TaskCounts, TaskGroupStats, TaskStats } from "@mesolite/api";
-import { type Instance, isOnItsWay } from "../model/instance.ts";
+import { type Instance, isLaunching } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { taskJson } from "./task-json.ts";
@@ -37,7 +37,7 @@ function countAmong(app: App, instances: readonly Instance[]): TaskCounts {
   const running = instances.filter((instance) => instance.condition === "Running");
   const hasChecks = app.healthChecks.length > 0;
   return {
-    staged: instances.filter(isOnItsWay).length,
+    staged: instances.filter(isLaunching).length,
     running: running.length,
     healthy: hasChecks ? running.filter((instance) => instance.healthy === true).length : 0,
     unhealthy: hasChecks ? running.filter((instance) => instance.healthy === false).length : 0,

@@ -1,8 +1,8 @@
 import { type KilledTask, taskIdsSchema, type TaskList } from "@mesolite/api";
 import { requestKill } from "../instances/kill-service.ts";
 import { decommission } from "../instances/update-instance.ts";
-import type { Answer, ApiRequestEvent } from "../messages.ts";
-import { hasLiveTask, isOnItsWay, isSuspended, isUnreachable, type Instance } from "../model/instance.ts";
+import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
+import { hasLiveTask, isLaunching, isSuspended, isUnreachable, type Instance } from "../model/instance.ts";
 import { instanceIdOfTask } from "../model/task-id.ts";
 import { forbidden, viewOf } from "../rights/rights.ts";
 import { isRunSpecId } from "../runspec/job/run-spec.ts";
@@ -11,7 +11,7 @@ import { absoluteId } from "../runspec/path-id.ts";
 import { readJson } from "../runspec/read-json.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import type { Moment, Turn } from "../turn.ts";
+import type { ReadContext, Turn } from "../turn.ts";
 import { wipeInstance } from "../volumes/remove-volumes.ts";
 import { flag, json, text } from "./answers.ts";
 import { appsBelow } from "./apps-read.ts";
@@ -49,7 +49,7 @@ export const listTasks: Read = (state, _params, request) => {
 
 function statusOf(instance: Instance): string {
   if (instance.condition === "Running") return "running";
-  return isOnItsWay(instance) ? "staging" : "other";
+  return isLaunching(instance) ? "staging" : "other";
 }
 
 export const deleteTasks: Change = function* (now, _params, request) {
@@ -89,7 +89,7 @@ export const deleteAppTask: Change = function* (now, [path = "", taskId = ""], r
   if (!instance || instance.appId !== id) return refused({ kind: "taskNotFound", id: taskId });
   const task = taskJson(now.state, instance);
   const finish = yield* killTasks(now, [instance], request);
-  const make = (turn: Turn): Answer => {
+  const make = (turn: Turn): ApiResponse => {
     const answer = finish.make(turn);
     return answer.status === 200 && !flag(request.query, "scale") ? json<KilledTask>({ task }) : answer;
   };
@@ -100,7 +100,7 @@ export const deleteAppTask: Change = function* (now, [path = "", taskId = ""], r
  * Killed tasks are normally replaced. With `scale`, the apps are scaled down instead. With `wipe`, the instance itself is removed
  * and a new one replaces it.
  */
-function* killTasks(now: Moment, instances: readonly Instance[], request: ApiRequestEvent): Sliced<PreparedChange> {
+function* killTasks(now: ReadContext, instances: readonly Instance[], request: ApiRequestEvent): Sliced<PreparedChange> {
   const { query } = request;
   for (const appId of new Set(instances.map((instance) => instance.appId))) {
     const refusal = forbidden(now.state, request, "update_apps", appId);
@@ -122,7 +122,7 @@ function isWanted(instance: Instance): boolean {
   return !isSuspended(instance);
 }
 
-function killNow(turn: Turn, withTask: readonly Instance[], wipe: boolean): Answer {
+function killNow(turn: Turn, withTask: readonly Instance[], wipe: boolean): ApiResponse {
   const tasks = withTask.flatMap((instance) => taskJson(turn.state, instance) ?? []);
   for (const instance of withTask) killInstance(turn, instance, wipe);
   return json<TaskList>({ tasks });

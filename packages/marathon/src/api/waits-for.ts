@@ -1,7 +1,7 @@
 import type { AppWait, InstanceWait } from "@mesolite/api";
-import { isGood } from "../deployments/actions.ts";
+import { isHealthyForDeployment } from "../deployments/actions.ts";
 import type { Deployment, DeploymentAction } from "../model/deployment.ts";
-import { hasLiveTask, type Instance, isLeaving, isNew, isScheduled, isSuspended, isUnreachable } from "../model/instance.ts";
+import { hasLiveTask, type Instance, isStopping, isNew, isScheduled, isSuspended, isUnreachable } from "../model/instance.ts";
 import { isAwaited } from "../probes/readiness-checks.ts";
 import type { CanView } from "../rights/rights.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -40,13 +40,13 @@ function appWaits(state: MarathonState, { action, app: id }: DeploymentAction): 
 
 function waitOf(state: MarathonState, app: App | undefined, instance: Instance, isRestart: boolean): Wait | undefined {
   if (isSuspended(instance)) return undefined;
-  if (isLeaving(instance)) return "end";
+  if (isStopping(instance)) return "end";
   if (isUnreachable(instance)) return "agent";
   if (isScheduled(instance)) return "offer";
   if (!app) return "end";
   if (isRestart && !isNew(app, instance)) return "replacement";
   if (instance.condition !== "Running") return hasLiveTask(instance) ? "start" : "offer";
-  if (!isGood(app, instance)) return "health";
+  if (!isHealthyForDeployment(app, instance)) return "health";
   return isAwaited(state, instance) ? "readiness" : undefined;
 }
 

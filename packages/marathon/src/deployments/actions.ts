@@ -5,38 +5,38 @@ import {
   counts,
   hasLiveTask,
   isHealthy,
-  isLeaving,
+  isStopping,
   isNew,
   isSuspended,
   isUnreachable,
   type Instance,
 } from "../model/instance.ts";
-import { mostAtOnce, replaceMoves, strategyOf } from "../model/replace.ts";
+import { maxConcurrentInstances, replaceMoves, strategyOf } from "../model/replace.ts";
 import { isAwaited, isReady } from "../probes/readiness-checks.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { inKillOrder } from "../scaling/kill-selection.ts";
-import { awaitLostData, giveUp, giveUpAll, scaleTo, scheduleInstances } from "../scaling/scale-app.ts";
-import { isLookingAround, sized } from "../state/coverage.ts";
+import { awaitLostData, retireInstances, decommissionAll, scaleTo, scheduleInstances } from "../scaling/scale-app.ts";
+import { isDiscoveringAgents, sized } from "../state/coverage.ts";
 import { isBeingKilled } from "../state/kill-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { canariesOf, heldUpdateOf } from "../versions/canaries.ts";
 import { recordDeployed, steadyMs } from "../versions/version-health.ts";
 
 /** A paused action has launched its canaries and replaces no more instances until its deployment is promoted. */
-type Progress = "done" | "underWay" | "paused";
+type Progress = "done" | "inProgress" | "paused";
 
 /** Advances one deployment action. Level-triggered: it compares the current state with the target and applies the difference. */
 export function advanceAction(turn: Turn, plan: DeploymentPlan, action: DeploymentAction): Progress {
   const found = turn.state.root.apps.get(action.app);
   const isPlaced = action.action === "ScaleApplication" || action.action === "RestartApplication";
-  if (found && isPlaced && isLookingAround(turn.state, found, turn.nowMs)) return "underWay";
+  if (found && isPlaced && isDiscoveringAgents(turn.state, found, turn.nowMs)) return "inProgress";
   if (found?.onEveryAgent && isPlaced) keepOnePerAgent(turn, found);
   const app = found && sized(turn.state, found);
   const canaries = app && action.action === "RestartApplication" ? canariesOf(plan, app) : undefined;
   if (app && canaries !== undefined)
-    return replace(turn, app, canaries, heldUpdateOf(turn.state, app.id)?.stable) ? "paused" : "underWay";
-  if (!isFinished(turn, plan, action, app)) return "underWay";
+    return replace(turn, app, canaries, heldUpdateOf(turn.state, app.id)?.stable) ? "paused" : "inProgress";
+  if (!isFinished(turn, plan, action, app)) return "inProgress";
   if (found && app && isPlaced) recordDeployed(turn, found, app.instances);
   return "done";
 }
@@ -56,7 +56,7 @@ function fillWithStable(turn: Turn, app: App, stable: App, wanted: number): void
   const { instances } = turn.state;
   const old = instances.countWhere(app.id, (instance) => counts(instance) && !isNew(app, instance));
   const { counted, leaving } = instances.tallyOf(app.id);
-  scheduleInstances(turn, stable, Math.min(wanted - old, mostAtOnce(app) - counted - leaving));
+  scheduleInstances(turn, stable, Math.min(wanted - old, maxConcurrentInstances(app) - counted - leaving));
 }
 
 function isFinished(turn: Turn, plan: DeploymentPlan, { action, app: appId }: DeploymentAction, app: App | undefined): boolean {
@@ -66,16 +66,16 @@ function isFinished(turn: Turn, plan: DeploymentPlan, { action, app: appId }: De
     case "StartApplication":
       return true; // Instances are launched later, by the scale step of the app's dependency layer.
     case "ScaleApplication":
-      return scale(turn, app, new Set(plan.toKill[appId])) && giveUpReplaced(turn, app);
+      return scale(turn, app, new Set(plan.toKill[appId])) && retireReplaced(turn, app);
     case "RestartApplication":
-      return replace(turn, app) && giveUpReplaced(turn, app);
+      return replace(turn, app) && retireReplaced(turn, app);
     default:
       return unreachable(action);
   }
 }
 
 function stop(turn: Turn, appId: string): boolean {
-  giveUpAll(turn, appId);
+  decommissionAll(turn, appId);
   return turn.state.instances.ofApp(appId).every(isUnreachable);
 }
 
@@ -84,11 +84,11 @@ function stop(turn: Turn, appId: string): boolean {
  * that returned later would be kept instead of a new instance.
  * @returns false if some remain because the kill budget of this step is used up
  */
-function giveUpReplaced(turn: Turn, app: App): boolean {
+function retireReplaced(turn: Turn, app: App): boolean {
   const { instances } = turn.state;
   if (instances.countOf(app.id) === instances.tallyOf(app.id).counted) return true;
   const isReplaced = (instance: Instance): boolean => !isNew(app, instance) && instance.condition === "UnreachableInactive";
-  giveUp(turn, app.id, instances.ofApp(app.id).filter(isReplaced));
+  retireInstances(turn, app.id, instances.ofApp(app.id).filter(isReplaced));
   return instances.countWhere(app.id, isReplaced) === 0;
 }
 
@@ -100,9 +100,12 @@ function scale(turn: Turn, app: App, preferred: ReadonlySet<string>): boolean {
   if (leaving > 0) return false;
   if (counted > app.instances) return false; // The surplus exceeds the kill budget of this step.
   if (notSick < app.instances) return false;
-  if (healthy >= app.instances && app.readinessChecks.length === 0 && !isCautious(app)) return true;
+  if (healthy >= app.instances && app.readinessChecks.length === 0 && !requiresSteadyInstances(app)) return true;
   const isFit = (instance: Instance): boolean =>
-    counts(instance) && isGood(app, instance) && !isAwaited(turn.state, instance) && isSteady(turn, app, instance);
+    counts(instance) &&
+    isHealthyForDeployment(app, instance) &&
+    !isAwaited(turn.state, instance) &&
+    isSteady(turn, app, instance);
   return instances.countWhere(app.id, isFit) >= app.instances;
 }
 
@@ -110,19 +113,19 @@ function scale(turn: Turn, app: App, preferred: ReadonlySet<string>): boolean {
  * A new instance must pass the app's health checks, if any. An old instance may have no checks, so it counts as healthy until one
  * fails.
  */
-export function isGood(app: App, instance: Instance): boolean {
+export function isHealthyForDeployment(app: App, instance: Instance): boolean {
   return isHealthy(instance, isNew(app, instance) && app.healthChecks.length > 0);
 }
 
 /** The minimum uptime of an instance without checks. A missing program, or one with an invalid option, exits within this time. */
-const firstMomentMs = 2_000;
+const minUptimeMs = 2_000;
 
 /**
  * Returns the time until an instance counts as steady, or 0 if it already does. Only apps with a deadline or canaries wait, so
  * that a crash at startup is detected while a rollback is still possible.
  */
 export function steadyInMs(app: App, { sinceMs }: Instance, nowMs: number): number {
-  return isCautious(app) ? Math.max(0, sinceMs + steadyMs - nowMs) : 0;
+  return requiresSteadyInstances(app) ? Math.max(0, sinceMs + steadyMs - nowMs) : 0;
 }
 
 function isSteady(turn: Turn, app: App, instance: Instance, leftMs = steadyInMs(app, instance, turn.nowMs)): boolean {
@@ -134,13 +137,13 @@ function isSteady(turn: Turn, app: App, instance: Instance, leftMs = steadyInMs(
  * Whether a new instance has run long enough to replace an old one. The minimum uptime applies only if old instances are left and
  * the app has no health or readiness checks.
  */
-function isProven(turn: Turn, app: App, instance: Instance, isLeft: boolean): boolean {
+function isProven(turn: Turn, app: App, instance: Instance, hasOldInstances: boolean): boolean {
   const hasChecks = app.healthChecks.length + app.readinessChecks.length > 0;
-  const momentMs = hasChecks || !isLeft ? 0 : Math.max(0, instance.sinceMs + firstMomentMs - turn.nowMs);
-  return isSteady(turn, app, instance, Math.max(momentMs, steadyInMs(app, instance, turn.nowMs)));
+  const uptimeLeftMs = hasChecks || !hasOldInstances ? 0 : Math.max(0, instance.sinceMs + minUptimeMs - turn.nowMs);
+  return isSteady(turn, app, instance, Math.max(uptimeLeftMs, steadyInMs(app, instance, turn.nowMs)));
 }
 
-function isCautious({ upgradeStrategy: { deadlineSeconds, canary } }: App): boolean {
+function requiresSteadyInstances({ upgradeStrategy: { deadlineSeconds, canary } }: App): boolean {
   return deadlineSeconds !== undefined || canary !== undefined;
 }
 
@@ -151,11 +154,11 @@ function isCautious({ upgradeStrategy: { deadlineSeconds, canary } }: App): bool
  */
 function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): boolean {
   const isFresh = (instance: Instance): boolean => isNew(app, instance);
-  const isFit = (instance: Instance): boolean => isGood(app, instance);
+  const isFit = (instance: Instance): boolean => isHealthyForDeployment(app, instance);
   // An old instance that is still waiting for an offer has no task to keep alive.
   const isIdle = (instance: Instance): boolean => !hasLiveTask(instance) && !isSuspended(instance);
   const idle = turn.state.instances.ofApp(app.id).filter((instance) => !isFresh(instance) && isIdle(instance));
-  if (!stable) giveUp(turn, app.id, idle);
+  if (!stable) retireInstances(turn, app.id, idle);
   awaitLostData(turn, app);
   trimLost(turn, app);
   trimNew(turn, app, stable ? canaries : app.instances);
@@ -185,9 +188,9 @@ function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): 
   const order = orderOfKills(turn, app, old).sort((a, b) => isStable(a) - isStable(b));
   // An unreachable instance with persistent volumes is not replaced, because a new instance on another agent would not have its
   // data.
-  const canEnd = (instance: Instance): boolean => !isUnreachable(instance) || !instance.reservation;
-  giveUp(turn, app.id, order.filter((instance) => !isFit(instance) && canEnd(instance)).slice(0, moves.killUnhealthy));
-  giveUp(turn, app.id, order.filter(isFit).slice(0, moves.killHealthy));
+  const canKill = (instance: Instance): boolean => !isUnreachable(instance) || !instance.reservation;
+  retireInstances(turn, app.id, order.filter((instance) => !isFit(instance) && canKill(instance)).slice(0, moves.killUnhealthy));
+  retireInstances(turn, app.id, order.filter(isFit).slice(0, moves.killHealthy));
   scheduleInstances(turn, app, moves.start);
   if (stable) fillWithStable(turn, app, stable, stay);
   return moves.isDone;
@@ -202,13 +205,13 @@ function trimLost(turn: Turn, app: App): void {
   const surplus = instances.tallyOf(app.id).counted - app.instances;
   if (surplus <= 0 || !isResident(app)) return;
   const lost = instances.ofApp(app.id).filter((instance) => counts(instance) && isUnreachable(instance));
-  giveUp(turn, app.id, orderOfKills(turn, app, lost).slice(0, surplus));
+  retireInstances(turn, app.id, orderOfKills(turn, app, lost).slice(0, surplus));
 }
 
 /** There are too many new instances after the app is scaled down, or when an unreachable one returns after it was replaced. */
 function trimNew(turn: Turn, app: App, max: number): void {
   const fresh = turn.state.instances.ofApp(app.id).filter((instance) => counts(instance) && isNew(app, instance));
-  if (fresh.length > max) giveUp(turn, app.id, orderOfKills(turn, app, fresh).slice(0, fresh.length - max));
+  if (fresh.length > max) retireInstances(turn, app.id, orderOfKills(turn, app, fresh).slice(0, fresh.length - max));
 }
 
 /**
@@ -216,11 +219,11 @@ function trimNew(turn: Turn, app: App, max: number): void {
  * instances that have no task yet. `replaceMoves` then chooses an old instance to kill, and schedules a new one once it is gone.
  */
 function trimWaiting(turn: Turn, app: App): void {
-  const most = mostAtOnce(app);
-  if (turn.state.instances.countOf(app.id) <= most) return;
-  const present = turn.state.instances.ofApp(app.id).filter((instance) => counts(instance) || isLeaving(instance));
+  const maxInstances = maxConcurrentInstances(app);
+  if (turn.state.instances.countOf(app.id) <= maxInstances) return;
+  const present = turn.state.instances.ofApp(app.id).filter((instance) => counts(instance) || isStopping(instance));
   const waiting = present.filter((instance) => !hasLiveTask(instance));
-  giveUp(turn, app.id, waiting.slice(0, Math.max(0, present.length - most)));
+  retireInstances(turn, app.id, waiting.slice(0, Math.max(0, present.length - maxInstances)));
 }
 
 function orderOfKills(turn: Turn, app: App, instances: readonly Instance[]): Instance[] {

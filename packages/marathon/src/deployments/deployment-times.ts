@@ -14,7 +14,7 @@ export function watchDeadline(turn: Turn, plan: DeploymentPlan): void {
 }
 
 /** Called when apps have been detached from a deployment. The deadline is cleared if none of the remaining apps has one. */
-export function reviseDeadline(turn: Turn, before: Deployment, after: Deployment): void {
+export function updateDeadline(turn: Turn, before: Deployment, after: Deployment): void {
   const isSame = deadlineSeconds(before.plan) === deadlineSeconds(after.plan) && isPaused(before) === isPaused(after);
   if (isSame) return;
   clearTimer(turn, deadlineTimer(before.plan));
@@ -39,7 +39,7 @@ export function watchPause(turn: Turn, deployment: Deployment, wasPaused: boolea
 }
 
 /** Records whether an app is waiting for promotion. Each app has its own timer for `pauseSeconds`. */
-export function notePause(turn: Turn, { plan, paused }: Deployment, appId: string, isWaiting: boolean): void {
+export function recordPause(turn: Turn, { plan, paused }: Deployment, appId: string, isWaiting: boolean): void {
   if (paused.has(appId) === isWaiting) return;
   const seconds = pauseSeconds(turn.state, appId);
   if (!isWaiting) {
@@ -56,7 +56,7 @@ export function pauseSeconds({ root }: Pick<MarathonState, "root">, appId: strin
   return root.apps.get(appId)?.upgradeStrategy.canary?.pauseSeconds;
 }
 
-export function forgetTimes(turn: Turn, { plan, paused }: Deployment): void {
+export function clearDeploymentTimers(turn: Turn, { plan, paused }: Deployment): void {
   if (deadlineSeconds(plan) !== undefined) clearTimer(turn, deadlineTimer(plan));
   for (const appId of paused) clearTimer(turn, pauseTimer(plan, appId));
 }

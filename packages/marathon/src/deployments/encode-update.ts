@@ -36,10 +36,10 @@ export function* encodeUpdate(
     const kept = new Set(versions.get(id)?.keys());
     if (after) kept.add(after.version);
     const pinned = [after?.version, healthyVersions.get(id)?.versions.at(-1)?.version, plan.proven?.[id]?.version];
-    const gone = after ? surplusVersions(kept, zkMaxVersions, pinned) : [...kept];
-    if (after && gone.length > 0) evicted.set(id, gone);
+    const deleted = after ? surplusVersions(kept, zkMaxVersions, pinned) : [...kept];
+    if (after && deleted.length > 0) evicted.set(id, deleted);
     if (after) apps.push({ key: storeKeys.version(id, after.version), value });
-    for (const version of gone) apps.push({ key: storeKeys.version(id, version), value: undefined });
+    for (const version of deleted) apps.push({ key: storeKeys.version(id, version), value: undefined });
     entries.push(`${JSON.stringify(id)}:{"before":${beforeText},"after":${afterText}}`);
     if (entries.length === appsPerSlice) {
       pieces.push(encodeUtf8(`${pieces.length > 0 ? "," : ""}${entries.join(",")}`));

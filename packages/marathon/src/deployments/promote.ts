@@ -2,7 +2,7 @@ import { type Deployment, type DeploymentPlan, isPaused } from "../model/deploym
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
 import { isPromoted } from "../versions/canaries.ts";
-import { notePause, watchPause } from "./deployment-times.ts";
+import { recordPause, watchPause } from "./deployment-times.ts";
 
 export function onPauseEnded(turn: Turn, deploymentId: string, appId: string): void {
   const deployment = turn.state.deployments.get(deploymentId);
@@ -33,7 +33,7 @@ export function promote(turn: Turn, deployment: Deployment, appIds: readonly str
   turn.persist(storeKeys.deployment(plan.id), plan);
   for (const id of ids) {
     log(turn, "info", `Promoted the canaries of ${id} in deployment ${plan.id}`);
-    notePause(turn, next, id, false);
+    recordPause(turn, next, id, false);
     turn.touchedApps.add(id);
   }
   watchPause(turn, next, wasPaused);

@@ -5,19 +5,19 @@ import type { Refusal } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { putApp, revertChange, type RootChange } from "../runspec/root.ts";
 import type { Sliced } from "../slices.ts";
-import { log, type Moment, type Turn } from "../turn.ts";
+import { log, type ReadContext, type Turn } from "../turn.ts";
 import { healthOf } from "../versions/version-health.ts";
 import { deadlineSeconds } from "./deployment-times.ts";
 import { asVersion, lastPromoted, lastWorking, previousWorking } from "./rollback-target.ts";
 import { cancelDeployment } from "./run-deployments.ts";
-import { type Edit, editAtOnce, nextVersion, type RootUpdate, type UpdateOptions, updateRoot } from "./update-root.ts";
+import { type Edit, synchronousEdit, nextVersion, type RootUpdate, type UpdateOptions, updateRoot } from "./update-root.ts";
 
 const rolledBack: CancelReason = { code: "rolledBack", message: "rolled back on request" };
 
 type Requester = UpdateOptions["by"];
 
 /** Rolls back all apps of a deployment at a client's request. Apps that it created are removed; their volumes are retained. */
-export function rollBackDeployment(now: Moment, plan: DeploymentPlan, by: Requester): Sliced<RootUpdate> {
+export function rollBackDeployment(now: ReadContext, plan: DeploymentPlan, by: Requester): Sliced<RootUpdate> {
   const target = (id: string, version: string): App | null =>
     (plan.isReturn ? undefined : lastWorking(now, plan, id, version)) ?? lastPromoted(plan, id);
   return revert(now, plan, target, by, rolledBack);
@@ -28,7 +28,7 @@ export function rollBackDeployment(now: Moment, plan: DeploymentPlan, by: Reques
  * that the deployment created, is left unchanged so that the operator can inspect it.
  * @returns a function that applies the prepared change
  */
-export function* endOverdue(now: Moment, deploymentId: string): Sliced<(turn: Turn) => void> {
+export function* endOverdue(now: ReadContext, deploymentId: string): Sliced<(turn: Turn) => void> {
   const deployment = now.state.deployments.get(deploymentId);
   if (!deployment) return () => {};
   const { plan } = deployment;
@@ -40,8 +40,8 @@ export function* endOverdue(now: Moment, deploymentId: string): Sliced<(turn: Tu
     const { before, after } = plan.change.apps[id] ?? {};
     return before && !after ? before : lastWorking(now, plan, id, version);
   };
-  const canReturn = Object.keys(plan.change.apps).some((id) => target(id, plan.version));
-  const update = canReturn ? yield* revert(now, plan, target, "marathon", reason) : undefined;
+  const canRollBack = Object.keys(plan.change.apps).some((id) => target(id, plan.version));
+  const update = canRollBack ? yield* revert(now, plan, target, "marathon", reason) : undefined;
   return (turn) => {
     const result = update?.make(turn);
     if (result?.ok !== false && update) return;
@@ -52,7 +52,7 @@ export function* endOverdue(now: Moment, deploymentId: string): Sliced<(turn: Tu
 
 /** @param target returns the definition to roll an app back to; null removes the app, and undefined leaves it unchanged */
 function* revert(
-  now: Moment,
+  now: ReadContext,
   plan: DeploymentPlan,
   target: (appId: string, version: string) => App | null | undefined,
   by: Requester,
@@ -90,7 +90,7 @@ function cancelIfActive(turn: Turn, deploymentId: string, reason: CancelReason):
  * @param wanted a stored version to return to; by default the last one that worked
  */
 export function rollBackApp(
-  now: Moment,
+  now: ReadContext,
   id: string,
   wanted: App | undefined,
   by: Requester,
@@ -102,7 +102,7 @@ export function rollBackApp(
   if (!target.ok) return err({ kind: "conflict", message: target.error });
   const { value: app } = target;
   const created = Object.entries(plan?.change.groups ?? {}).filter(([, { before }]) => before === null);
-  const edit = editAtOnce((draft) => {
+  const edit = synchronousEdit((draft) => {
     if (app) putApp(draft, app);
     else revertChange(draft, { apps: { [id]: { before: null, after: null } }, groups: Object.fromEntries(created) });
   });
@@ -119,7 +119,7 @@ export function rollBackApp(
 }
 
 /** Returns null if the deployment in progress created the app. */
-function defaultTarget(now: Moment, id: string, plan: DeploymentPlan | undefined, version: string): Result<App | null> {
+function defaultTarget(now: ReadContext, id: string, plan: DeploymentPlan | undefined, version: string): Result<App | null> {
   const app = now.state.root.apps.get(id);
   const choose = `To choose a version, run "mesolite versions ${id}" and "mesolite rollback ${id} --to VERSION"`;
   if (plan?.isReturn) return err(`A rollback of ${id} is already in progress. ${choose}`);

@@ -2,7 +2,7 @@
 import type { DeploymentPlan } from "../model/deployment.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isSameConfig } from "../runspec/app/same-config.ts";
-import type { Moment } from "../turn.ts";
+import type { ReadContext } from "../turn.ts";
 import { healthOf, healthyVersionsOf, isRunningWell } from "../versions/version-health.ts";
 
 /**
@@ -12,7 +12,12 @@ import { healthOf, healthyVersionsOf, isRunningWell } from "../versions/version-
  * @param version the version to give the result if it differs from the stored definition
  * @returns undefined if no definition of the app has worked
  */
-export function lastWorking({ state, nowMs }: Moment, plan: DeploymentPlan, appId: string, version: string): App | undefined {
+export function lastWorking(
+  { state, nowMs }: ReadContext,
+  plan: DeploymentPlan,
+  appId: string,
+  version: string,
+): App | undefined {
   const { before, after } = plan.change.apps[appId] ?? {};
   if (!before || !after) return undefined;
   const hasWorked = (app: App): boolean =>
@@ -50,7 +55,7 @@ export function lastPromoted({ change, proven }: DeploymentPlan, appId: string):
  * Returns the app's previous version, skipping plain restarts and versions that never worked. If the current definition never
  * worked and has been scaled since, the result keeps the current instance count.
  */
-export function previousWorking({ state }: Moment, app: App, version: string): App | undefined {
+export function previousWorking({ state }: ReadContext, app: App, version: string): App | undefined {
   const stored = [...(state.versions.get(app.id)?.values() ?? [])].sort((a, b) => (a.version < b.version ? 1 : -1));
   const candidates = [...healthyVersionsOf(state, app.id), ...stored.filter((one) => healthOf(state, one) === "unknown")];
   const target = candidates.find(

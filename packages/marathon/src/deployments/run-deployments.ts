@@ -1,4 +1,4 @@
-import { forgetTraces } from "../launch-queue/remove-from-queue.ts";
+import { removeLaunchRecords } from "../launch-queue/remove-from-queue.ts";
 import { affectedApps, atStep, isBusyWith, isPaused, type Deployment, type DeploymentPlan } from "../model/deployment.ts";
 import { isNew } from "../model/instance.ts";
 import { type CancelReason, publishFailed, publishStep, publishSucceeded } from "../outbox/deployment-events.ts";
@@ -9,7 +9,7 @@ import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
 import { forgetHealthyVersions } from "../versions/version-health.ts";
 import { advanceAction } from "./actions.ts";
-import { forgetTimes, notePause, reviseDeadline, watchDeadline, watchPause } from "./deployment-times.ts";
+import { clearDeploymentTimers, recordPause, updateDeadline, watchDeadline, watchPause } from "./deployment-times.ts";
 import { deploymentOfApps } from "./split-plan.ts";
 
 /** Starts a deployment. It advances at the end of this turn, and of every later turn that touches one of its apps. */
@@ -23,7 +23,7 @@ export function startDeployment(turn: Turn, deployment: Deployment, encoded: Uin
   const affected = affectedApps(plan);
   for (const appId of affected) turn.touchedApps.add(appId);
   if (affected.length > appsPerSlice) turn.leaveAppsUnsettled();
-  awaitSurvivors(turn, plan);
+  checkReadinessOfRunning(turn, plan);
   watchDeadline(turn, plan);
   if (deployment.open.size === 0) advance(turn, deployment, []); // The plan is empty, so no app would trigger this.
 }
@@ -33,7 +33,7 @@ export function resumeDeployments(turn: Turn): void {
   for (const deployment of [...turn.state.deployments.values()]) {
     const { plan } = deployment;
     for (const appId of affectedApps(plan)) turn.touchedApps.add(appId);
-    awaitSurvivors(turn, plan, msOfTimestamp(plan.version));
+    checkReadinessOfRunning(turn, plan, msOfTimestamp(plan.version));
     watchDeadline(turn, plan);
     if (deployment.open.size === 0) advance(turn, deployment, []);
   }
@@ -43,7 +43,7 @@ export function resumeDeployments(turn: Turn): void {
  * Starts readiness checks for instances that are already running. A restart waits for all that have the new definition, which
  * happens in a rollback. Scaling waits only for those that started at or after `sinceMs`.
  */
-function awaitSurvivors(turn: Turn, plan: DeploymentPlan, sinceMs = Infinity): void {
+function checkReadinessOfRunning(turn: Turn, plan: DeploymentPlan, sinceMs = Infinity): void {
   const { root, instances } = turn.state;
   for (const { action, app: appId } of plan.steps.flatMap((step) => step.actions)) {
     const app = root.apps.get(appId);
@@ -80,7 +80,7 @@ export function detachApps(turn: Turn, deployment: Deployment, reason: CancelRea
   deployments.set(rest.plan.id, rest);
   turn.persist(storeKeys.deployment(rest.plan.id), rest.plan);
   log(turn, "info", `Deployment ${rest.plan.id} continues without ${namesOf(successor)}: ${reason.message}`);
-  reviseDeadline(turn, deployment, rest);
+  updateDeadline(turn, deployment, rest);
   for (const appId of rest.open.keys()) turn.touchedApps.add(appId);
   if (rest.open.size === 0) advance(turn, rest, []);
 }
@@ -107,7 +107,7 @@ function remove(turn: Turn, deployment: Deployment, successor?: DeploymentPlan):
   const { plan } = deployment;
   turn.state.deployments.delete(plan.id);
   turn.persist(storeKeys.deployment(plan.id), undefined);
-  forgetTimes(turn, deployment);
+  clearDeploymentTimers(turn, deployment);
   forgetReadiness(turn, (appId) => plan.change.apps[appId] !== undefined && successor?.change.apps[appId] === undefined);
   for (const appId of affectedApps(plan)) {
     turn.touchedApps.add(appId);
@@ -140,7 +140,7 @@ function advanceStep(turn: Turn, deployment: Deployment, touched: readonly strin
     if (!action) continue;
     const progress = advanceAction(turn, plan, action);
     if (progress === "done") open.delete(appId);
-    notePause(turn, deployment, appId, progress === "paused");
+    recordPause(turn, deployment, appId, progress === "paused");
   }
   watchPause(turn, deployment, wasPaused);
   if (open.size > 0) return undefined;
@@ -165,7 +165,7 @@ function finish(turn: Turn, deployment: Deployment): void {
 
 function forgetApp(turn: Turn, appId: string): void {
   turn.publish("app_terminated_event", { appId });
-  forgetTraces(turn, appId);
+  removeLaunchRecords(turn, appId);
   forgetHealthyVersions(turn, appId);
   if (turn.state.unknownFields.delete(appId)) turn.persist(storeKeys.unknownFields(appId), undefined);
 }

@@ -18,7 +18,7 @@ import { msOfTimestamp, timestampOf } from "../runspec/timestamp.ts";
 import { validateRoot } from "../runspec/validate-root.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import type { Moment, Turn } from "../turn.ts";
+import type { ReadContext, Turn } from "../turn.ts";
 import { inheritedRollouts } from "../versions/canaries.ts";
 import { releaseRemovedApps } from "../volumes/remove-volumes.ts";
 import { encodeUpdate, type EncodedUpdate } from "./encode-update.ts";
@@ -48,7 +48,7 @@ export interface UpdateOptions {
 export type Edit = (draft: RootDraft) => Sliced<Result<void, Refusal>>;
 
 /** Wraps an edit that changes only a few apps and therefore does not need to yield. */
-export function editAtOnce(edit: (draft: RootDraft) => void): Edit {
+export function synchronousEdit(edit: (draft: RootDraft) => void): Edit {
   // oxlint-disable-next-line require-yield -- It is done within one slice.
   return function* (draft) {
     edit(draft);
@@ -57,7 +57,7 @@ export function editAtOnce(edit: (draft: RootDraft) => void): Edit {
 }
 
 /** Returns the version for a new change: a timestamp later than all previous versions. */
-export function nextVersion({ state, nowMs }: Moment): string {
+export function nextVersion({ state, nowMs }: ReadContext): string {
   const lastMs = msOfTimestamp(state.root.version) ?? 0;
   return timestampOf(Math.max(nowMs, lastMs + 1));
 }
@@ -67,7 +67,7 @@ export function nextVersion({ state, nowMs }: Moment): string {
  * validate, plan and encode. `make` then checks for conflicts, stores the change and starts the deployment in a single turn. Only
  * one update may be in progress, so that the root group cannot change in between.
  */
-export function* updateRoot(now: Moment, edit: Edit, options: UpdateOptions): Sliced<RootUpdate> {
+export function* updateRoot(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<RootUpdate> {
   const prepared = yield* prepare(now, edit, options);
   const make = (turn: Turn): Result<DeploymentPlan, Refusal> => {
     const result = prepared.ok ? apply(turn, prepared.value, options) : prepared;
@@ -103,7 +103,7 @@ interface EncodedDeployment {
   readonly bytes: Uint8Array;
 }
 
-function* prepare(now: Moment, edit: Edit, options: UpdateOptions): Sliced<Result<PreparedUpdate, Refusal>> {
+function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<Result<PreparedUpdate, Refusal>> {
   const { state } = now;
   const before = state.root;
   const draft = draftOf(before, nextVersion(now), state.config.newGroupEnforceRole === "top");
@@ -113,7 +113,7 @@ function* prepare(now: Moment, edit: Edit, options: UpdateOptions): Sliced<Resul
   const ports = yield* assignPorts(state, draft);
   yield* setVersions(before, draft);
   const diff = changeOf(draft);
-  const changed = Object.keys(diff.apps).length / appsPerPause;
+  const changed = Object.keys(diff.apps).length / appsPerWorkUnit;
   yield changed;
   const after = rootOf(draft);
   yield changed;
@@ -125,8 +125,11 @@ function* prepare(now: Moment, edit: Edit, options: UpdateOptions): Sliced<Resul
       : forbiddenChange(state, options.by, { ...diff, named, cancelled: options.force && !options.detaches ? conflicting : [] });
   if (refusal) return err(refusal);
   yield changed;
-  const sees = options.by === "marathon" ? () => true : viewOf(state, options.by);
-  const violations = groupByPath([...ports, ...(yield* validateRoot(before, after, diff, newApps(draft), state.config, sees))]);
+  const canView = options.by === "marathon" ? () => true : viewOf(state, options.by);
+  const violations = groupByPath([
+    ...ports,
+    ...(yield* validateRoot(before, after, diff, newApps(draft), state.config, canView)),
+  ]);
   if (violations.length > 0) return err(invalid(violations));
   const restarting = unfinishedRestarts(conflicting, after);
   // A rollback has no canaries, so it must not take over the update of an app that it leaves unchanged.
@@ -134,20 +137,20 @@ function* prepare(now: Moment, edit: Edit, options: UpdateOptions): Sliced<Resul
     options.detaches || options.returnsBecause !== undefined
       ? new Set([...restarting].filter((id) => diff.apps[id]))
       : restarting;
-  yield unfinished.size / appsPerPause;
+  yield unfinished.size / appsPerWorkUnit;
   const change = withApps(diff, unfinished, after);
-  yield unfinished.size / appsPerPause;
+  yield unfinished.size / appsPerWorkUnit;
   const forward = planDeployment(state.random.uuid(), after, change, options.toKill ?? {}, unfinished);
   const plan: DeploymentPlan =
     options.returnsBecause === undefined
       ? { ...forward, ...inheritedRollouts(state, conflicting, change) }
       : { ...forward, isReturn: true };
-  const affected = affectedApps(plan).length / appsPerPause;
+  const affected = affectedApps(plan).length / appsPerWorkUnit;
   yield affected;
   const deployment = beginDeployment(plan);
   yield affected;
   const deletesVolumes = options.deletesVolumes === true;
-  if (now.isDryRun) return ok({ deployment, after, deletesVolumes, encoded: noTexts, parts: [] });
+  if (now.isDryRun) return ok({ deployment, after, deletesVolumes, encoded: emptyEncoding, parts: [] });
   planText(plan); // Fills the cache that the deployment's events use.
   yield affected;
   const parts = yield* partsOf(state, plan, options.partition?.(after, affectedApps(plan)) ?? []);
@@ -167,15 +170,20 @@ function* partsOf(
   for (const appIds of sets) {
     const plan = planOfApps(whole, appIds, parts.length === 0 ? whole.id : state.random.uuid());
     parts.push({ deployment: beginDeployment(plan), bytes: encodeUtf8(JSON.stringify(plan)) });
-    yield appIds.size + affectedApps(whole).length / appsPerPause;
+    yield appIds.size + affectedApps(whole).length / appsPerWorkUnit;
   }
   return parts;
 }
 
 /** In a cheap pass over all apps of a change, this many apps count as one unit of a slice's budget. */
-const appsPerPause = 100;
+const appsPerWorkUnit = 100;
 
-const noTexts: EncodedUpdate = { apps: [], evicted: new Map(), rootVersion: new Uint8Array(), deployment: new Uint8Array() };
+const emptyEncoding: EncodedUpdate = {
+  apps: [],
+  evicted: new Map(),
+  rootVersion: new Uint8Array(),
+  deployment: new Uint8Array(),
+};
 
 function apply(turn: Turn, prepared: PreparedUpdate, options: UpdateOptions): Result<DeploymentPlan, Refusal> {
   const { deployment, after, encoded, parts } = prepared;
@@ -215,9 +223,9 @@ function newApps({ apps }: RootDraft): readonly App[] {
 function* assignPorts({ root, config, random }: MarathonState, draft: RootDraft): Sliced<Violation[]> {
   const open = newApps(draft).filter((app) => servicePortsOf(app).includes(0));
   if (open.length === 0) return [];
-  yield open.length / appsPerPause;
+  yield open.length / appsPerWorkUnit;
   const { servicePorts } = tallyAfter(root.tally, changeOf(draft));
-  yield open.length / appsPerPause;
+  yield open.length / appsPerWorkUnit;
   const assigned = new Set<number>();
   const taken: PortsInUse = { has: (port) => assigned.has(port) || servicePorts.has(port), add: (port) => assigned.add(port) };
   const range = { min: config.localPortMin, max: config.localPortMax };

@@ -7,7 +7,7 @@ import { ancestorsOf } from "../runspec/path-id.ts";
 import type { GroupNode, RootChange } from "../runspec/root.ts";
 import type { Sliced } from "../slices.ts";
 import { sized } from "../state/coverage.ts";
-import type { Moment } from "../turn.ts";
+import type { ReadContext } from "../turn.ts";
 import { canariesOf } from "../versions/canaries.ts";
 import { differencesBetween, differencesOf } from "./differences.ts";
 import { volumeChanges } from "./volume-changes.ts";
@@ -23,7 +23,7 @@ export interface ChangeSummary {
 }
 
 export function* summarizeChange(
-  now: Moment,
+  now: ReadContext,
   { deployment: { plan }, after: root, deletesVolumes }: PreparedUpdate,
 ): Sliced<ChangeSummary> {
   const { state } = now;

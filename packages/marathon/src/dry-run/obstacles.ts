@@ -3,7 +3,7 @@ import type { CauseData } from "../explain/causes.ts";
 import { type AgentMismatch, rankAgents, agentMismatchOf } from "../explain/diagnose.ts";
 import { matchOffer, scalarNames, wantedAmount } from "../matching/match-offer.ts";
 import { OfferPool } from "../matching/offer-pool.ts";
-import { isPassing } from "../model/mismatch.ts";
+import { isTransient } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { Sliced } from "../slices.ts";
 import { offerOf, type SimulatedAgent } from "./available-capacity.ts";
@@ -44,7 +44,7 @@ export function* obstaclesOf(cluster: SimulatedCluster, outcome: PlacementResult
 }
 
 function withoutInstance({ placed, waiting }: PlacementResult, agents: readonly AgentMismatch[]): CauseData {
-  const lacking = agents.filter(({ mismatches }) => mismatches.length > 0 && mismatches.every(isPassing));
+  const lacking = agents.filter(({ mismatches }) => mismatches.length > 0 && mismatches.every(isTransient));
   return coverageCause(placed.length + waiting, waiting, lacking);
 }
 

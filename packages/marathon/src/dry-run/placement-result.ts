@@ -1,7 +1,7 @@
 import type { QuotaLack } from "../explain/causes.ts";
 import type { WaitsForData } from "../explain/data-causes.ts";
 import type { PlacedInstance } from "../matching/placed-instances.ts";
-import type { LackingSecrets } from "../model/stored-secret.ts";
+import type { UnavailableSecrets } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 
 /** The simulated placement of an app's instances. */
@@ -16,9 +16,9 @@ export interface PlacementResult {
   /** The waiting instances that can run only on the agent with their volumes, with the reason why they cannot start there. */
   readonly atHome: Omit<WaitsForData, "kind">[];
   /** Set if quota or a missing secret blocks the launch, regardless of the agents. */
-  lack?: QuotaLack | LackingSecrets | undefined;
+  lack?: QuotaLack | UnavailableSecrets | undefined;
 }
 
-export function newPlacementResult(app: App, placed: readonly PlacedInstance[], lack?: LackingSecrets): PlacementResult {
+export function newPlacementResult(app: App, placed: readonly PlacedInstance[], lack?: UnavailableSecrets): PlacementResult {
   return { app, placement: new Map(), placed: [...placed], waiting: 0, atHome: [], lack };
 }

@@ -6,13 +6,13 @@
 import type { DeploymentPlan } from "../model/deployment.ts";
 import { counts, hasLiveTask, isNew, isScheduled, type Instance } from "../model/instance.ts";
 import { replaceMoves, strategyOf } from "../model/replace.ts";
-import { lackingSecrets } from "../model/stored-secret.ts";
+import { unavailableSecrets } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { inKillOrder, selectForKill } from "../scaling/kill-selection.ts";
 import { dormantOf } from "../scaling/scale-app.ts";
 import type { Sliced } from "../slices.ts";
-import type { Moment } from "../turn.ts";
+import type { ReadContext } from "../turn.ts";
 import type { AvailableCapacity } from "./available-capacity.ts";
 import { newPlacementResult, type PlacementResult } from "./placement-result.ts";
 import { SimulatedCluster } from "./simulated-cluster.ts";
@@ -37,7 +37,7 @@ export interface Simulation {
 }
 
 export function* simulateDeployment(
-  now: Moment,
+  now: ReadContext,
   plan: DeploymentPlan,
   capacities: readonly AvailableCapacity[],
 ): Sliced<Simulation> {
@@ -55,7 +55,7 @@ export function* simulateDeployment(
         const outcome = newPlacementResult(
           after,
           live.filter((instance) => !isOld(instance)),
-          lackingSecrets(now.state, after),
+          unavailableSecrets(now.state, after),
         );
         yield* cluster.cover(outcome);
         outcomes.set(id, outcome);
@@ -75,7 +75,7 @@ export function* simulateDeployment(
 }
 
 function simulatedAppOf(
-  now: Moment,
+  now: ReadContext,
   plan: DeploymentPlan,
   app: App,
   live: readonly Instance[],
@@ -94,7 +94,7 @@ function simulatedAppOf(
     outcome: newPlacementResult(
       app,
       own.filter((instance) => !gone.has(instance)),
-      lackingSecrets(state, app),
+      unavailableSecrets(state, app),
     ),
     old,
     homes: [...all.filter((instance) => instance.reservation && isScheduled(instance)), ...dormantOf(now, app)],

@@ -15,12 +15,12 @@ import {
 import { OfferPool, unreserved } from "../matching/offer-pool.ts";
 import { matchPorts } from "../matching/port-match.ts";
 import type { Instance } from "../model/instance.ts";
-import { isPassing, type Mismatch } from "../model/mismatch.ts";
+import { isTransient, type Mismatch } from "../model/mismatch.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
 import { localVolumesOf } from "../runspec/app/resident.ts";
 import type { Sliced } from "../slices.ts";
-import type { Moment } from "../turn.ts";
+import type { ReadContext } from "../turn.ts";
 import { release, offerOf, type AvailableCapacity, type SimulatedAgent, simulatedAgentsOf, take } from "./available-capacity.ts";
 import type { PlacementResult } from "./placement-result.ts";
 import { type Budget, budgetOf, quotaShortfall, spend } from "./quota-budget.ts";
@@ -37,14 +37,14 @@ export class SimulatedCluster {
   readonly context: MatchContext;
   /** Incremented whenever resources are released. */
   freed = 0;
-  readonly #now: Moment;
+  readonly #now: ReadContext;
   readonly #byAgent: ReadonlyMap<string, SimulatedAgent>;
   readonly #budgets: ReadonlyMap<string, Budget>;
   /** The index of the agent to try first for the next launch. Usually the previous launch succeeded there. */
   #next = 0;
   #attempts = 0;
 
-  constructor(now: Moment, capacities: readonly AvailableCapacity[]) {
+  constructor(now: ReadContext, capacities: readonly AvailableCapacity[]) {
     const { config, homeRegion } = now.state;
     this.#now = now;
     this.context = { config, homeRegion, nowMs: now.nowMs, random: new Random(0) };
@@ -141,7 +141,7 @@ export class SimulatedCluster {
       if (!outcome.lack && (yield* this.#launchAt(outcome, site, 1)) > 0) continue;
       const offer = offerOf(site, app.role);
       const result = matchOffer(app, offer, new OfferPool(offer), placed, this.context);
-      if (result.ok || result.mismatches.every(isPassing)) without++;
+      if (result.ok || result.mismatches.every(isTransient)) without++;
     }
     outcome.waiting = without;
   }

@@ -4,12 +4,17 @@ import { volumesExcept } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { dormantOf } from "../scaling/scale-app.ts";
-import type { Moment } from "../turn.ts";
+import type { ReadContext } from "../turn.ts";
 import { ownedVolumes, retainedVolumes } from "../volumes/list-volumes.ts";
 import { reusableVolumes, usableBy } from "../volumes/reuse-retained.ts";
 
 /** @param isDeleted whether the change is an explicit delete */
-export function volumeChanges(now: Moment, before: App | null, after: App | null, isDeleted: boolean): readonly VolumeChange[] {
+export function volumeChanges(
+  now: ReadContext,
+  before: App | null,
+  after: App | null,
+  isDeleted: boolean,
+): readonly VolumeChange[] {
   const { state } = now;
   const as = (action: VolumeChange["action"], volumes: readonly Volume[]): VolumeChange[] =>
     volumes.flatMap((volume) => (volume.state === "deleting" ? [] : { ...volume, action }));

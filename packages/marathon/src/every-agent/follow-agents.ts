@@ -1,35 +1,35 @@
 import { expungeInstance, retire } from "../instances/update-instance.ts";
 import { constraintMismatches } from "../matching/match-offer.ts";
 import { hasLiveTask, isScheduled, type Instance } from "../model/instance.ts";
-import { lackingSecrets } from "../model/stored-secret.ts";
+import { unavailableSecrets } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 import { delayLeftMs } from "../scaling/launch-backoff.ts";
-import { type Coverage, patienceMs } from "../state/coverage.ts";
+import { type Coverage, offerTimeoutMs } from "../state/coverage.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { heldUpdateOf, nextSpec } from "../versions/canaries.ts";
 
 /** How long to collect offers after a REVIVE. All agents are offered within one or two seconds. */
-const lookMs = 3_000;
+const discoveryMs = 3_000;
 /** Offers that were declined without matching return after Mesos's default filter of five seconds. */
-const lookLongerMs = 7_000;
+const extendedDiscoveryMs = 7_000;
 /**
  * How long to wait before sending REVIVE. When a task exits, its agent has more free resources than were declined, so it is
  * usually offered without one.
  */
-const askAfterMs = 5_000;
+const reviveAfterMs = 5_000;
 /** An agent that sends no offers for this long is forgotten. Usually it left the cluster while Marathon was disconnected. */
-const memoryMs = 10 * 60_000;
+const forgetAfterMs = 10 * 60_000;
 
 /** Updates the agent coverage of an app. Called before the app's desired and actual state are compared. */
-export function followAgents(turn: Turn, appId: string): void {
+export function updateCoverage(turn: Turn, appId: string): void {
   const { state } = turn;
   const app = state.root.apps.get(appId);
   if (!app?.onEveryAgent) return void state.coverage.delete(appId);
   const known = state.coverage.get(appId);
   // Agents that match only the new definition are declined while an update is held, so they must be offered again afterwards.
-  const configVersion = `${app.versionInfo.lastConfigChangeAt}${isHeldElsewhere(turn, app) ? " held" : ""}`;
-  const coverage = known?.configVersion === configVersion ? known : lookAround(turn, app, configVersion);
+  const configVersion = `${app.versionInfo.lastConfigChangeAt}${isPlacementChangeHeld(turn, app) ? " held" : ""}`;
+  const coverage = known?.configVersion === configVersion ? known : startDiscovery(turn, app, configVersion);
   if (state.instances.tallyOf(appId).scheduled > 0) {
     // Such apps have no scheduled instances. Whatever happened to the last task, the agent's next offer creates a new instance.
     for (const instance of state.instances.ofApp(appId)) if (isScheduled(instance)) expungeInstance(turn, instance);
@@ -37,50 +37,50 @@ export function followAgents(turn: Turn, appId: string): void {
   waitForOffers(turn, app, coverage);
 }
 
-function isHeldElsewhere({ state }: Turn, app: App): boolean {
+function isPlacementChangeHeld({ state }: Turn, app: App): boolean {
   const stable = heldUpdateOf(state, app.id)?.stable;
   const placement = ({ constraints, acceptedResourceRoles }: App): string => JSON.stringify([constraints, acceptedResourceRoles]);
   return stable !== undefined && placement(stable) !== placement(app);
 }
 
-function lookAround(turn: Turn, app: App, configVersion: string): Coverage {
+function startDiscovery(turn: Turn, app: App, configVersion: string): Coverage {
   const { revive, config, coverage } = turn.state;
-  const askedAtMs = Math.max(turn.nowMs, revive.lastAtMs + config.minReviveOffersIntervalMs);
-  const made: Coverage = { configVersion, lookUntilMs: 0, open: new Map(), full: new Map(), isHeld: false };
-  coverage.set(app.id, made);
-  lookUntil(turn, app.id, made, askedAtMs + lookMs);
+  const reviveAtMs = Math.max(turn.nowMs, revive.lastAtMs + config.minReviveOffersIntervalMs);
+  const created: Coverage = { configVersion, lookUntilMs: 0, open: new Map(), full: new Map(), isHeld: false };
+  coverage.set(app.id, created);
+  discoverUntil(turn, app.id, created, reviveAtMs + discoveryMs);
   wantRevive(turn, app.role);
-  return made;
+  return created;
 }
 
-function lookUntil(turn: Turn, appId: string, coverage: Coverage, atMs: number): void {
+function discoverUntil(turn: Turn, appId: string, coverage: Coverage, atMs: number): void {
   if (atMs <= coverage.lookUntilMs) return;
   coverage.lookUntilMs = atMs;
   setTimer(turn, `look/${appId}`, atMs, { kind: "steadyCheck", appId });
 }
 
 /** Restarts agent discovery after a reconnect, when the master offers all agents again. */
-export function lookAgain(turn: Turn): void {
+export function restartDiscovery(turn: Turn): void {
   for (const [appId, coverage] of turn.state.coverage) {
     coverage.full.clear();
-    lookUntil(turn, appId, coverage, turn.nowMs + lookMs);
+    discoverUntil(turn, appId, coverage, turn.nowMs + discoveryMs);
     turn.touchedApps.add(appId);
   }
 }
 
 /** Extends agent discovery because the offer queue overflowed and some offers were declined without matching. */
-export function lookLonger(turn: Turn): void {
+export function extendDiscovery(turn: Turn): void {
   for (const [appId, coverage] of turn.state.coverage)
-    if (turn.nowMs < coverage.lookUntilMs) lookUntil(turn, appId, coverage, turn.nowMs + lookLongerMs);
+    if (turn.nowMs < coverage.lookUntilMs) discoverUntil(turn, appId, coverage, turn.nowMs + extendedDiscoveryMs);
 }
 
 /** Whether launches of the app are blocked for a reason unrelated to offers. */
-export function isHeld({ state, nowMs }: Turn, app: App): boolean {
+export function isLaunchBlocked({ state, nowMs }: Turn, app: App): boolean {
   return (
     !state.isSubscribed ||
     state.launchTokens <= 0 ||
     delayLeftMs(state.queue.get(app.id), app, nowMs) > 0 ||
-    lackingSecrets(state, app) !== undefined
+    unavailableSecrets(state, app) !== undefined
   );
 }
 
@@ -89,18 +89,18 @@ function waitForOffers(turn: Turn, app: App, coverage: Coverage): void {
   const { open } = coverage;
   const { nowMs } = turn;
   const wasHeld = coverage.isHeld;
-  coverage.isHeld = isHeld(turn, nextSpec(turn.state, app));
+  coverage.isHeld = isLaunchBlocked(turn, nextSpec(turn.state, app));
   if (open.size === 0) return;
   for (const [agentId, vacancy] of open) {
     if (wasHeld || coverage.isHeld) vacancy.sinceMs = nowMs;
     const waitedMs = nowMs - vacancy.sinceMs;
-    vacancy.isSilent = waitedMs >= patienceMs;
-    if (waitedMs >= memoryMs) open.delete(agentId);
-    if (waitedMs < askAfterMs || vacancy.isAskedFor) continue;
+    vacancy.isSilent = waitedMs >= offerTimeoutMs;
+    if (waitedMs >= forgetAfterMs) open.delete(agentId);
+    if (waitedMs < reviveAfterMs || vacancy.isAskedFor) continue;
     vacancy.isAskedFor = true;
     wantRevive(turn, app.role);
   }
-  setTimer(turn, `vacant/${app.id}`, nowMs + askAfterMs, { kind: "steadyCheck", appId: app.id });
+  setTimer(turn, `vacant/${app.id}`, nowMs + reviveAfterMs, { kind: "steadyCheck", appId: app.id });
 }
 
 /**
@@ -117,7 +117,7 @@ export function keepOnePerAgent(turn: Turn, { id }: App): void {
 }
 
 /** Retires old instances that a cancelled deployment left on agents that no longer match the constraints. */
-export function leaveOtherAgents(turn: Turn, app: App): void {
+export function retireOnUnmatchedAgents(turn: Turn, app: App): void {
   const { instances, homeRegion } = turn.state;
   for (const instance of instances.ofApp(app.id)) {
     const { agent, configVersion, goal } = instance;

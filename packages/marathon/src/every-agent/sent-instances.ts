@@ -9,16 +9,16 @@ import type { MarathonState } from "../state/marathon-state.ts";
  * Validates `instances` in a request for an app with `onEveryAgent`, where the number of agents determines the count. A client
  * may send back the value that it read, which is ignored; any other value is rejected. An app that turns `onEveryAgent` off keeps
  * its current count.
- * @param isWhole the request replaces the whole definition, so omitted fields are reset
+ * @param isReplacement the request replaces the whole definition, so omitted fields are reset
  */
 export function withoutInstances(
   state: MarathonState,
   raw: RawApp,
   present: App | undefined,
-  isWhole: boolean,
+  isReplacement: boolean,
 ): Result<RawApp, Refused> {
   const shown = present?.onEveryAgent ? instancesOf(state, present) : undefined;
-  if (raw.onEveryAgent ?? (!isWhole && present?.onEveryAgent)) {
+  if (raw.onEveryAgent ?? (!isReplacement && present?.onEveryAgent)) {
     // Stored definitions have the default value of 1.
     const isStored = raw.onEveryAgent === true && raw.instances === 1;
     const isEcho = raw.instances === undefined || raw.instances === shown || isStored;

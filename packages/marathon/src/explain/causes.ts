@@ -4,11 +4,11 @@ import { pauseSeconds } from "../deployments/deployment-times.ts";
 import { coverageCauses } from "../every-agent/coverage-causes.ts";
 import { failureCause } from "../health/check-result.ts";
 import { overdueAtMs } from "../instances/periodic-checks.ts";
-import { takesRoom } from "../launch-queue/launch-limit.ts";
+import { usesCapacity } from "../launch-queue/launch-limit.ts";
 import { type Deployment, isBusyWith } from "../model/deployment.ts";
-import { counts, isHealthy, isLeaving, isNew, isScheduled, isUnreachable, type Instance } from "../model/instance.ts";
-import { mostAtOnce } from "../model/replace.ts";
-import { lackingSecrets } from "../model/stored-secret.ts";
+import { counts, isHealthy, isStopping, isNew, isScheduled, isUnreachable, type Instance } from "../model/instance.ts";
+import { maxConcurrentInstances } from "../model/replace.ts";
+import { unavailableSecrets } from "../model/stored-secret.ts";
 import { isAwaited } from "../probes/readiness-checks.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
@@ -163,7 +163,7 @@ function beforeKill(instances: readonly Instance[]): CauseData[] {
 }
 
 function ending(instances: readonly Instance[]): CauseData[] {
-  const leaving = instances.filter((instance) => isLeaving(instance) && !isRunningBeforeKill(instance));
+  const leaving = instances.filter((instance) => isStopping(instance) && !isRunningBeforeKill(instance));
   const [first] = leaving;
   if (!first) return [];
   const { host = "", agentId = "" } = first.agent ?? {};
@@ -239,11 +239,15 @@ function queueCauses(state: MarathonState, app: App, nowMs: number): CauseData[]
     causes.push({ kind: "notConnected" });
   if (!entry?.scheduled) return [...causes, ...(places?.length ? places : [{ kind: "nothingToLaunch" } as const])];
   if (entry.launchable === 0 && !places)
-    causes.push({ kind: "atOverCapacity", launched: state.instances.countWhere(app.id, takesRoom), most: mostAtOnce(app) });
+    causes.push({
+      kind: "atOverCapacity",
+      launched: state.instances.countWhere(app.id, usesCapacity),
+      most: maxConcurrentInstances(app),
+    });
   const leftMs = delayLeftMs(entry, app, nowMs);
   const backoff = validBackoff(entry, app, nowMs);
   if (backoff && leftMs > 0) causes.push({ kind: "backingOff", leftMs, delayMs: backoff.delayMs, failures: backoff.failures });
-  const lacking = lackingSecrets(state, app);
+  const lacking = unavailableSecrets(state, app);
   if (lacking) causes.push(lacking);
   if (state.launchTokens <= 0) causes.push({ kind: "noLaunchTokens" });
   if (causes.length > 0) return causes;

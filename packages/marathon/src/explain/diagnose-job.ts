@@ -1,10 +1,10 @@
 import type { JobDefinition as Job } from "@mesolite/api";
 import { hasLiveTask } from "../model/instance.ts";
-import { type ActiveRun, mostRunsAtOnce } from "../model/job-run.ts";
+import { type ActiveRun, maxConcurrentRuns } from "../model/job-run.ts";
 import { enforcedJobRole } from "../runspec/job/run-spec.ts";
 import { nextAfter } from "../runspec/job/timetable.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
-import { historyOf, marksOf, wallMs } from "../state/job-state.ts";
+import { historyOf, marksOf, wallClockMs } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { CauseData } from "./causes.ts";
 import { diagnoseApp, type Diagnosis } from "./diagnose.ts";
@@ -15,7 +15,7 @@ export function diagnoseJob(state: MarathonState, job: Job, nowMs: number, mayVi
   const { id } = job;
   const active = state.jobs.runs.ofJob(id);
   const shown = active.find((run) => isWaiting(state, run)) ?? active[0];
-  const skipped = skippedRun(state, job, wallMs(state, nowMs));
+  const skipped = skippedRun(state, job, wallClockMs(state, nowMs));
   if (!shown)
     return {
       appId: id,
@@ -32,7 +32,7 @@ export function diagnoseJob(state: MarathonState, job: Job, nowMs: number, mayVi
         ...skipped,
         ...lastFailure(state, job, nowMs),
         ...missingDependencies(state, job),
-        ...nextRun(job, wallMs(state, nowMs)),
+        ...nextRun(job, wallClockMs(state, nowMs)),
       ],
     };
   const { run, spec } = shown;
@@ -67,7 +67,7 @@ function skippedRun({ jobs }: MarathonState, { id }: Job, nowMs: number): CauseD
   const { skipped } = marksOf(jobs, id);
   if (!skipped) return [];
   const agoMs = nowMs - skipped.dueAtMs;
-  return [skipped.why === "tooMany" ? { kind: "tooMany", agoMs, maxRuns: mostRunsAtOnce } : { kind: skipped.why, agoMs }];
+  return [skipped.why === "tooMany" ? { kind: "tooMany", agoMs, maxRuns: maxConcurrentRuns } : { kind: skipped.why, agoMs }];
 }
 
 function missingDependencies({ jobs }: MarathonState, { dependencies }: Job): CauseData[] {

@@ -36,7 +36,7 @@ export function applyHealth(
 /** The instance's goal stays Running, so a new task replaces the killed one. */
 function killUnhealthy(turn: Turn, instance: Instance, result: HealthResult): void {
   if (turn.state.kills.inFlight.has(instance.id) || turn.state.kills.waiting.has(instance.id)) return;
-  tellUnhealthyKill(turn, instance, result.lastFailureCause ?? "health check failed");
+  reportUnhealthyKill(turn, instance, result.lastFailureCause ?? "health check failed");
   requestKill(turn, instance.id);
 }
 
@@ -44,7 +44,7 @@ function killUnhealthy(turn: Turn, instance: Instance, result: HealthResult): vo
  * Reports that Marathon or the executor kills a task for failing its health checks. A kill is not a task failure, so the cause
  * would otherwise be invisible.
  */
-export function tellUnhealthyKill(turn: Turn, instance: Instance, reason: string): void {
+export function reportUnhealthyKill(turn: Turn, instance: Instance, reason: string): void {
   turn.publish("unhealthy_instance_kill_event", {
     appId: instance.appId,
     taskId: instance.task?.id,

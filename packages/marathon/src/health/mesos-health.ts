@@ -7,7 +7,10 @@ import type { Turn } from "../turn.ts";
 import { combinedHealth, nextResult, publishAlive } from "./check-result.ts";
 
 /** Status updates with these reasons repeat an earlier health check result. */
-const repeating: ReadonlySet<string | undefined> = new Set(["REASON_RECONCILIATION", "REASON_TASK_CHECK_STATUS_UPDATED"]);
+const repeatedResultReasons: ReadonlySet<string | undefined> = new Set([
+  "REASON_RECONCILIATION",
+  "REASON_TASK_CHECK_STATUS_UPDATED",
+]);
 
 /**
  * Applies the executor's health check result from a status update. Results are ignored unless the task is running, so that they
@@ -21,7 +24,8 @@ export function withMesosHealth(turn: Turn, instance: Instance, { healthy, reaso
   const results = turn.state.health.results.get(instance.id) ?? new Map<number, HealthResult>();
   const cause = healthy ? undefined : (instance.task?.message ?? "the executor reported the task unhealthy");
   const before = results.get(index);
-  if (before?.alive === healthy && repeating.has(reason)) return { ...instance, healthy: combinedHealth(app, results) };
+  if (before?.alive === healthy && repeatedResultReasons.has(reason))
+    return { ...instance, healthy: combinedHealth(app, results) };
   results.set(index, nextResult(index, before, cause, turn.nowMs));
   turn.state.health.results.set(instance.id, results);
   if (before?.alive !== healthy) publishAlive(turn, instance, healthy);

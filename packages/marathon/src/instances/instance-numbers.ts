@@ -15,17 +15,17 @@ export function* freeNumbers(instances: readonly Instance[]): Generator<number, 
  * Returns the surplus instances that share a number, which happens when an unreachable instance returns after it was replaced.
  * For each number, the instance that has run longest is kept.
  */
-export function twinsIn(instances: readonly Instance[]): readonly Instance[] {
+export function duplicatesIn(instances: readonly Instance[]): readonly Instance[] {
   const first = new Map<number, Instance>();
-  const twins: Instance[] = [];
+  const duplicates: Instance[] = [];
   for (const instance of instances) {
     if (instance.number === undefined) continue;
     const other = first.get(instance.number);
     const isBetter = other === undefined || (hasLiveTask(instance) && (!hasLiveTask(other) || ageOf(instance) < ageOf(other)));
-    if (other) twins.push(isBetter ? other : instance);
+    if (other) duplicates.push(isBetter ? other : instance);
     if (isBetter) first.set(instance.number, instance);
   }
-  return twins;
+  return duplicates;
 }
 
 function ageOf({ task, createdAtMs }: Instance): number {

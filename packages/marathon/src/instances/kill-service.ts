@@ -13,7 +13,7 @@ export function requestKill(turn: Turn, id: string): void {
 }
 
 /** Cancels a pending kill. */
-export function withdrawKill({ state: { kills } }: Turn, id: string): void {
+export function cancelKill({ state: { kills } }: Turn, id: string): void {
   kills.waiting.delete(id);
   kills.inFlight.delete(id);
 }
@@ -66,7 +66,7 @@ export function retryKills(turn: Turn): void {
   const { inFlight } = state.kills;
   if (inFlight.size === 0) return;
   if (state.isSubscribed) {
-    for (const [id, sentAtMs] of inFlight) if (sentAtMs + retryDelayMs(turn, sentAtMs) <= nowMs) sendAgain(turn, id);
+    for (const [id, sentAtMs] of inFlight) if (sentAtMs + retryDelayMs(turn, sentAtMs) <= nowMs) resendKill(turn, id);
   }
   setRetryTimer(turn);
 }
@@ -78,12 +78,12 @@ export function retryKills(turn: Turn): void {
 export function resumeKills(turn: Turn): void {
   const { kills } = turn.state;
   kills.subscribedAtMs = turn.nowMs;
-  for (const id of kills.inFlight.keys()) sendAgain(turn, id);
+  for (const id of kills.inFlight.keys()) resendKill(turn, id);
   if (kills.inFlight.size > 0) setRetryTimer(turn);
   sendKills(turn);
 }
 
-function sendAgain(turn: Turn, id: string): void {
+function resendKill(turn: Turn, id: string): void {
   const { inFlight } = turn.state.kills;
   inFlight.set(id, turn.nowMs);
   if (!sendKill(turn, id)) inFlight.delete(id);

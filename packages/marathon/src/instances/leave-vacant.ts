@@ -1,14 +1,14 @@
 import { constraintMismatches } from "../matching/match-offer.ts";
 import { isTerminal } from "../model/condition.ts";
 import { type Instance, isUnreachable } from "../model/instance.ts";
-import { patienceMs } from "../state/coverage.ts";
+import { offerTimeoutMs } from "../state/coverage.ts";
 import type { Turn } from "../turn.ts";
 
 /**
  * Called when an instance is removed. If its app has `onEveryAgent` and still matches the agent, marks the agent as needing an
  * instance.
  */
-export function leaveVacant({ state, nowMs }: Turn, instance: Instance): void {
+export function recordVacancy({ state, nowMs }: Turn, instance: Instance): void {
   const { appId, agent, condition } = instance;
   const coverage = state.coverage.get(appId);
   const app = coverage && state.root.apps.get(appId);
@@ -17,6 +17,6 @@ export function leaveVacant({ state, nowMs }: Turn, instance: Instance): void {
   if (constraintMismatches(app, agent, [], state.homeRegion).length > 0) return;
   // If an unreachable agent has returned, its offer was already declined. Backdating the vacancy requests a new offer
   // immediately, and keeps deployments from waiting for the agent.
-  const sinceMs = isLost ? nowMs - patienceMs : nowMs;
+  const sinceMs = isLost ? nowMs - offerTimeoutMs : nowMs;
   coverage.open.set(agent.agentId, { host: agent.host, sinceMs, isAskedFor: false, isSilent: isLost });
 }

@@ -54,11 +54,11 @@ export function checkUnreachable(turn: Turn): void {
     const strategy = instance.unreachableStrategy;
     if (escalatesAtMs(turn.state, instance) <= turn.nowMs) retire(turn, instance);
     if (sinceMs === undefined || strategy === "disabled" || !hasLiveTask(instance)) continue;
-    const isOver = sinceMs + strategy.expungeAfterSeconds * 1000 <= turn.nowMs;
-    const isLong = instance.condition === "Unreachable" && sinceMs + strategy.inactiveAfterSeconds * 1000 <= turn.nowMs;
-    if (!isOver && !isLong) continue;
+    const shouldExpunge = sinceMs + strategy.expungeAfterSeconds * 1000 <= turn.nowMs;
+    const shouldDeactivate = instance.condition === "Unreachable" && sinceMs + strategy.inactiveAfterSeconds * 1000 <= turn.nowMs;
+    if (!shouldExpunge && !shouldDeactivate) continue;
     if (left-- === 0) return setTimer(turn, "unreachable", turn.nowMs, { kind: "unreachableCheck" });
-    if (isOver) expungeInstance(turn, instance);
+    if (shouldExpunge) expungeInstance(turn, instance);
     else putInstance(turn, { ...instance, condition: "UnreachableInactive", sinceMs: turn.nowMs });
   }
   setTimer(turn, "unreachable", turn.nowMs + config.taskLostExpungeIntervalMs, { kind: "unreachableCheck" });

@@ -9,7 +9,7 @@ const tasksPerReconcile = 1_000;
 export function reconcile(turn: Turn): void {
   const { config, instances, isSubscribed } = turn.state;
   if (isSubscribed) {
-    askAbout(turn, [...instances.all()].filter(hasLiveTask));
+    reconcileInstances(turn, [...instances.all()].filter(hasLiveTask));
     turn.call({ type: "RECONCILE", reconcile: { tasks: [] } });
   }
   setTimer(turn, "reconcile", turn.nowMs + config.reconciliationIntervalMs, { kind: "reconcile" });
@@ -17,7 +17,7 @@ export function reconcile(turn: Turn): void {
 
 /** Reconciles unconfirmed launches, which may have been lost in a disconnect or a restart of Marathon. */
 export function reconcileUnconfirmed(turn: Turn): void {
-  askAbout(
+  reconcileInstances(
     turn,
     [...turn.state.instances.all()].filter((instance) => instance.condition === "Provisioned"),
   );
@@ -27,13 +27,13 @@ export function reconcileUnconfirmed(turn: Turn): void {
  * Reconciles the tasks of a lost agent. A master that was elected after they were launched does not know them and reports only
  * the loss of the agent. The next periodic reconciliation may be ten minutes away.
  */
-export function askAboutAgent(turn: Turn, agentId: string): void {
-  const isThere = (instance: Instance): boolean => instance.agent?.agentId === agentId && hasLiveTask(instance);
-  askAbout(turn, [...turn.state.instances.all()].filter(isThere));
+export function reconcileAgent(turn: Turn, agentId: string): void {
+  const isOnAgent = (instance: Instance): boolean => instance.agent?.agentId === agentId && hasLiveTask(instance);
+  reconcileInstances(turn, [...turn.state.instances.all()].filter(isOnAgent));
 }
 
 /** Reconciles the tasks of these instances. The master responds with status updates. */
-export function askAbout(turn: Turn, instances: readonly Instance[]): void {
+export function reconcileInstances(turn: Turn, instances: readonly Instance[]): void {
   const tasks = instances.flatMap((instance) => {
     const agent_id = instance.agent && { value: instance.agent.agentId };
     return liveTasks(instance).map(({ id }) => ({ task_id: { value: id }, agent_id }));

@@ -10,7 +10,7 @@ import { forgetHealth, watchHealth } from "../probes/watch-health.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
 import { killFinished, requestKill } from "./kill-service.ts";
-import { leaveVacant } from "./leave-vacant.ts";
+import { recordVacancy } from "./leave-vacant.ts";
 import { releaseReservation } from "./volume-records.ts";
 
 /** Stores a new or changed instance. */
@@ -54,7 +54,7 @@ function storedForm(instance: Instance): Instance {
 export function expungeInstance(turn: Turn, instance: Instance): void {
   turn.state.instances.delete(instance.id);
   releaseReservation(turn, instance);
-  leaveVacant(turn, instance);
+  recordVacancy(turn, instance);
   turn.touchedApps.add(instance.appId);
   turn.persist(storeKeys.instance(instance.id), undefined);
   forgetHealth(turn, instance.id);

@@ -1,8 +1,8 @@
 /** The cron scheduler: starts job runs when their schedules are due. */
 import type { JobDefinition as Job, ScheduleDefinition as Schedule } from "@mesolite/api";
-import { mostRunsAtOnce } from "../model/job-run.ts";
+import { maxConcurrentRuns } from "../model/job-run.ts";
 import { nextAfter } from "../runspec/job/timetable.ts";
-import { marksOf, type SkipReason, wallMs } from "../state/job-state.ts";
+import { marksOf, type SkipReason, wallClockMs } from "../state/job-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 import { saveMarks } from "./save-jobs.ts";
 import { startRun, setStartDeadline } from "./start-run.ts";
@@ -27,7 +27,7 @@ export function scheduleJob(turn: Turn, job: Job, before?: Job): void {
     return former?.cron === schedule.cron && former.timezone === schedule.timezone && former.enabled === schedule.enabled;
   };
   const marks = marksOf(jobs, job.id);
-  const nowMs = wallMs(turn.state, turn.nowMs);
+  const nowMs = wallClockMs(turn.state, turn.nowMs);
   const doneUntilMs = Object.fromEntries(
     job.schedules.map((schedule) => [schedule.id, (isSame(schedule) && marks.doneUntilMs[schedule.id]) || nowMs]),
   );
@@ -44,14 +44,14 @@ function setNext(turn: Turn, job: Job): void {
   const times = job.schedules.flatMap((schedule) => nextOf(turn, job, schedule) ?? []);
   const firstMs = Math.min(...times);
   due.delete(job.id);
-  if (firstMs <= wallMs(turn.state, turn.nowMs)) due.add(job.id); // Re-adding moves the job to the end of the queue.
+  if (firstMs <= wallClockMs(turn.state, turn.nowMs)) due.add(job.id); // Re-adding moves the job to the end of the queue.
   if (times.length > 0) nextMs.set(job.id, firstMs);
   else nextMs.delete(job.id);
 }
 
 function nextOf({ state, nowMs }: Turn, { id }: Job, schedule: Schedule): number | undefined {
   if (!schedule.enabled) return undefined;
-  const presentMs = wallMs(state, nowMs);
+  const presentMs = wallClockMs(state, nowMs);
   return nextAfter(schedule, marksOf(state.jobs, id).doneUntilMs[schedule.id] ?? presentMs);
 }
 
@@ -61,7 +61,7 @@ function nextOf({ state, nowMs }: Turn, { id }: Job, schedule: Schedule): number
  */
 function resetFutureProgress(turn: Turn, job: Job, schedule: Schedule): void {
   const marks = marksOf(turn.state.jobs, job.id);
-  const presentMs = wallMs(turn.state, turn.nowMs);
+  const presentMs = wallClockMs(turn.state, turn.nowMs);
   if ((marks.doneUntilMs[schedule.id] ?? 0) <= presentMs + maxAheadMs) return;
   saveMarks(turn, { ...marks, doneUntilMs: { ...marks.doneUntilMs, [schedule.id]: presentMs } });
 }
@@ -91,7 +91,7 @@ export function onClockSet(turn: Turn, aheadMs: number): void {
 export function onCronTimer(turn: Turn): void {
   const { jobs, agenda } = turn.state.jobs;
   const { nextMs, due } = agenda;
-  const nowMs = wallMs(turn.state, turn.nowMs);
+  const nowMs = wallClockMs(turn.state, turn.nowMs);
   if (due.size === 0) for (const [id, atMs] of nextMs) if (atMs <= nowMs) due.add(id);
   for (const id of [...due].slice(0, maxPerStep)) {
     const job = jobs.get(id);
@@ -110,7 +110,7 @@ function startDue(turn: Turn, job: Job, schedule: Schedule): void {
   const { jobs } = turn.state;
   resetFutureProgress(turn, job, schedule);
   const marks = marksOf(jobs, job.id);
-  const nowMs = wallMs(turn.state, turn.nowMs);
+  const nowMs = wallClockMs(turn.state, turn.nowMs);
   const dueAtMs = nextOf(turn, job, schedule);
   if (dueAtMs === undefined || dueAtMs > nowMs) return;
   const graceMs = schedule.startingDeadlineSeconds * 1000;
@@ -131,8 +131,8 @@ function startDue(turn: Turn, job: Job, schedule: Schedule): void {
 }
 
 function skipReason({ nowMs, state }: Turn, { id }: Job, schedule: Schedule, startByMs: number): SkipReason | undefined {
-  if (wallMs(state, nowMs) > startByMs) return "missed";
+  if (wallClockMs(state, nowMs) > startByMs) return "missed";
   const active = state.jobs.runs.countOf(id);
   if (active > 0 && schedule.concurrencyPolicy === "FORBID") return "forbidden";
-  return active >= mostRunsAtOnce ? "tooMany" : undefined;
+  return active >= maxConcurrentRuns ? "tooMany" : undefined;
 }

@@ -1,5 +1,5 @@
 import type { JobDefinition as Job } from "@mesolite/api";
-import { mostRunsAtOnce } from "../model/job-run.ts";
+import { maxConcurrentRuns } from "../model/job-run.ts";
 import { historyOf, type JobState, marksOf } from "../state/job-state.ts";
 import type { Turn } from "../turn.ts";
 import { startRun } from "./start-run.ts";
@@ -16,7 +16,7 @@ export function startDependants(turn: Turn, jobId: string): void {
 function isDue(state: JobState, job: Job, succeededId: string): boolean {
   const { lastStartAtMs = -Infinity } = marksOf(state, job.id);
   return (
-    state.runs.countOf(job.id) < mostRunsAtOnce &&
+    state.runs.countOf(job.id) < maxConcurrentRuns &&
     job.dependencies.every(({ id }) => {
       const { lastSuccessAtMs = -Infinity, lastFailureAtMs = -Infinity } = historyOf(state, id);
       return id === succeededId || (lastSuccessAtMs > lastStartAtMs && lastSuccessAtMs >= lastFailureAtMs);

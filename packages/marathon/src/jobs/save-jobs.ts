@@ -1,6 +1,6 @@
 /** The only functions that modify jobs and runs. They keep the in-memory state and the store consistent. */
 import type { JobDefinition as Job } from "@mesolite/api";
-import { forgetTraces } from "../launch-queue/remove-from-queue.ts";
+import { removeLaunchRecords } from "../launch-queue/remove-from-queue.ts";
 import type { JobHistory } from "../model/job-history.ts";
 import type { ActiveRun } from "../model/job-run.ts";
 import type { JobMarks } from "../state/job-state.ts";
@@ -34,7 +34,7 @@ export function forgetRun(turn: Turn, active: ActiveRun): void {
   turn.state.jobs.runs.delete(active);
   turn.touchedApps.add(active.spec.id);
   turn.persist(storeKeys.jobRun(active.spec.id), undefined);
-  forgetTraces(turn, active.spec.id);
+  removeLaunchRecords(turn, active.spec.id);
   clearTimer(turn, `run-start/${active.spec.id}`);
 }
 

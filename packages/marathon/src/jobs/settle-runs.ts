@@ -3,7 +3,7 @@ import { expungeInstance } from "../instances/update-instance.ts";
 import { isTerminal } from "../model/condition.ts";
 import { hasLiveTask, type Instance } from "../model/instance.ts";
 import { withFinished } from "../model/job-history.ts";
-import { type ActiveRun, type EndedTask, keptTasks, retryDeadlineMs } from "../model/job-run.ts";
+import { type ActiveRun, type EndedTask, maxStoredTasks, retryDeadlineMs } from "../model/job-run.ts";
 import { publishRun } from "../outbox/job-events.ts";
 import { historyOf } from "../state/job-state.ts";
 import { log, type Turn } from "../turn.ts";
@@ -30,7 +30,7 @@ function settleRun(turn: Turn, active: ActiveRun): void {
   const task = instance ? endedTask(turn, instance) : lostTask(turn, spec.id);
   const isNewlyEnded = task !== undefined && task.id !== run.tasks.at(-1)?.id;
   const next = isNewlyEnded
-    ? { spec, run: { ...run, tasks: [...run.tasks, task].slice(-keptTasks), taskCount: run.taskCount + 1 } }
+    ? { spec, run: { ...run, tasks: [...run.tasks, task].slice(-maxStoredTasks), taskCount: run.taskCount + 1 } }
     : active;
   if (run.ends) {
     if (instance && hasLiveTask(instance)) requestKill(turn, instance.id);

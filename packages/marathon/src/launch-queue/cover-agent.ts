@@ -1,10 +1,10 @@
 import type { Offer } from "@mesolite/wire";
-import { isHeld } from "../every-agent/follow-agents.ts";
-import { askAbout } from "../instances/reconcile.ts";
+import { isLaunchBlocked } from "../every-agent/follow-agents.ts";
+import { reconcileInstances } from "../instances/reconcile.ts";
 import { matchOffer } from "../matching/match-offer.ts";
 import { OfferPool } from "../matching/offer-pool.ts";
 import { hasLiveTask, type Instance, isUnreachable } from "../model/instance.ts";
-import { isPassing, type Mismatch } from "../model/mismatch.ts";
+import { isTransient, type Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
 import { queueEntry } from "../scaling/launch-backoff.ts";
 import { newInstance } from "../scaling/scale-app.ts";
@@ -12,25 +12,25 @@ import { type Coverage, instancesOf } from "../state/coverage.ts";
 import { recordUnused, recordUsed } from "../state/offer-stats.ts";
 import type { Turn } from "../turn.ts";
 import { nextSpec } from "../versions/canaries.ts";
-import { hasTurn, launch, placedOf, type Run, type Use } from "./use-offer.ts";
+import { canLaunchMore, launch, placedOf, type MatchRound, type OfferUse } from "./use-offer.ts";
 
 /** Launches an instance of each app with `onEveryAgent` that matches the offer's agent and has no instance there. */
-export function coverAgent(turn: Turn, run: Run, use: Use): void {
+export function coverAgent(turn: Turn, run: MatchRound, use: OfferUse): void {
   const { state } = turn;
   for (const [appId, coverage] of state.coverage) {
     const app = state.root.apps.get(appId);
     const agentId = use.offer.agent_id.value;
     if (!app || (use.offer.allocation_info?.role ?? app.role) !== app.role) continue;
-    const there = coveredOf(turn, run, appId).get(agentId);
-    if (!there) cover(turn, run, nextSpec(state, app), coverage, use);
+    const existing = coveredOf(turn, run, appId).get(agentId);
+    if (!existing) cover(turn, run, nextSpec(state, app), coverage, use);
     else if (coverage.open.delete(agentId)) turn.touchedApps.add(appId); // A duplicate instance was removed, but the agent still has one.
     // The agent has returned. After a failover the master does not report whether the task still exists, so reconcile it.
-    if (there && isUnreachable(there)) askAbout(turn, [there]);
+    if (existing && isUnreachable(existing)) reconcileInstances(turn, [existing]);
   }
 }
 
 /** Returns the app's live instances by agent ID, including unreachable ones. */
-function coveredOf({ state }: Turn, run: Run, appId: string): Map<string, Instance> {
+function coveredOf({ state }: Turn, run: MatchRound, appId: string): Map<string, Instance> {
   const known = run.covered.get(appId);
   if (known) return known;
   const live = state.instances.ofApp(appId).filter(hasLiveTask);
@@ -39,17 +39,17 @@ function coveredOf({ state }: Turn, run: Run, appId: string): Map<string, Instan
   return covered;
 }
 
-function cover(turn: Turn, run: Run, app: App, { open, full }: Coverage, use: Use): void {
+function cover(turn: Turn, run: MatchRound, app: App, { open, full }: Coverage, use: OfferUse): void {
   const { state, nowMs } = turn;
   const { config, random, homeRegion } = state;
   const { offer } = use;
   const agentId = offer.agent_id.value;
-  const mayLaunch = hasTurn(turn, use) && !isHeld(turn, app);
+  const mayLaunch = canLaunchMore(turn, use) && !isLaunchBlocked(turn, app);
   const pool = mayLaunch ? use.pool : new OfferPool(offer); // A trial match must not consume the offer's resources.
   run.attempts++;
   turn.touchedApps.add(app.id);
   const result = matchOffer(app, offer, pool, placedOf(turn, run, app), { config, random, nowMs, homeRegion });
-  if (!result.ok) return misfit(turn, app, { open, full }, offer, result.mismatches);
+  if (!result.ok) return recordMismatch(turn, app, { open, full }, offer, result.mismatches);
   full.delete(agentId);
   if (mayLaunch) {
     open.delete(agentId);
@@ -58,12 +58,12 @@ function cover(turn: Turn, run: Run, app: App, { open, full }: Coverage, use: Us
     coveredOf(turn, run, app.id).set(agentId, instance);
     recordUsed(queueEntry(turn, app.id).stats, agentId, nowMs);
   } else {
-    use.isWantedBack ||= !hasTurn(turn, use);
+    use.isWantedBack ||= !canLaunchMore(turn, use);
     if (!open.has(agentId)) open.set(agentId, { host: offer.hostname, sinceMs: nowMs, isAskedFor: false, isSilent: false });
   }
 }
 
-function misfit(
+function recordMismatch(
   turn: Turn,
   app: App,
   { open, full }: Pick<Coverage, "open" | "full">,
@@ -73,7 +73,7 @@ function misfit(
   const agentId = offer.agent_id.value;
   const { nowMs } = turn;
   open.delete(agentId);
-  if (mismatches.every(isPassing))
+  if (mismatches.every(isTransient))
     full.set(agentId, { host: offer.hostname, sinceMs: full.get(agentId)?.sinceMs ?? nowMs, mismatches });
   else full.delete(agentId);
   // If no agent matches, record the mismatches so that the operator can see why.

@@ -7,13 +7,13 @@ import { recordUnused, recordUsed } from "../state/offer-stats.ts";
 import { specOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
 import { launchSpecs } from "./launchable-apps.ts";
-import { hasTurn, launch, moveToEnd, placedOf, type Run, scheduledOf, useOf } from "./use-offer.ts";
+import { canLaunchMore, launch, moveToEnd, placedOf, type MatchRound, scheduledOf, useOf } from "./use-offer.ts";
 
 /**
  * Launches the instances of apps with `spread` before other apps are matched offer by offer, so that each instance gets the best
  * of all queued offers. Instances with persistent volumes still return to the agent that has their data.
  */
-export function launchSpread(turn: Turn, run: Run, maxAttempts: number): void {
+export function launchSpread(turn: Turn, run: MatchRound, maxAttempts: number): void {
   for (const appId of [...run.candidates]) {
     const app = specOf(turn.state, appId);
     if (!app) continue;
@@ -24,7 +24,7 @@ export function launchSpread(turn: Turn, run: Run, maxAttempts: number): void {
 }
 
 /** Returns whether an instance was launched. */
-function launchEvenly(turn: Turn, run: Run, app: App, fields: readonly string[], maxAttempts: number): boolean {
+function launchEvenly(turn: Turn, run: MatchRound, app: App, fields: readonly string[], maxAttempts: number): boolean {
   const { state, nowMs } = turn;
   const { config, random, homeRegion } = state;
   const scheduled = scheduledOf(turn, run, app);
@@ -38,7 +38,7 @@ function launchEvenly(turn: Turn, run: Run, app: App, fields: readonly string[],
     if (!instance || !offer) break;
     const use = useOf(turn, run, offer);
     run.attempts++;
-    const result = hasTurn(turn, use)
+    const result = canLaunchMore(turn, use)
       ? matchOffer(app, offer, use.pool, placed, { config, random, nowMs, homeRegion })
       : undefined;
     if (!result?.ok) {

@@ -8,16 +8,16 @@ import { setTimer, type Turn } from "../turn.ts";
 export function refreshLaunchTokens(turn: Turn): void {
   const { config } = turn.state;
   turn.state.launchTokens = config.launchTokens;
-  askForOffersAgain(turn);
+  reviveIfThrottled(turn);
   setTimer(turn, "launch-tokens", turn.nowMs + config.launchTokenRefreshIntervalMs, { kind: "launchTokens" });
 }
 
-export function giveLaunchToken(turn: Turn): void {
+export function returnLaunchToken(turn: Turn): void {
   turn.state.launchTokens = Math.min(turn.state.config.launchTokens, turn.state.launchTokens + 1);
-  askForOffersAgain(turn);
+  reviveIfThrottled(turn);
 }
 
-function askForOffersAgain(turn: Turn): void {
+function reviveIfThrottled(turn: Turn): void {
   const { revive, subscribedRoles } = turn.state;
   if (!revive.lackedTokens) return;
   revive.lackedTokens = false;

@@ -1,6 +1,6 @@
 import { isScheduled } from "../model/instance.ts";
 import { retryDeadlineMs } from "../model/job-run.ts";
-import { lackingSecrets } from "../model/stored-secret.ts";
+import { unavailableSecrets } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 import { delayLeftMs } from "../scaling/launch-backoff.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -31,7 +31,7 @@ function isUnblocked({ state, nowMs }: Turn, spec: App): boolean {
   // An offer can arrive between the deadline of a job's retry and the timer that fails its run.
   const run = state.jobs.runs.get(spec.id)?.run;
   if (run && nowMs >= retryDeadlineMs(run)) return false;
-  return delayLeftMs(state.queue.get(spec.id), spec, nowMs) === 0 && !lackingSecrets(state, spec);
+  return delayLeftMs(state.queue.get(spec.id), spec, nowMs) === 0 && !unavailableSecrets(state, spec);
 }
 
 /** While an update is held: the definitions that have scheduled instances, the stable one first. */

@@ -1,5 +1,5 @@
 import type { Offer } from "@mesolite/wire";
-import { lookLonger } from "../every-agent/follow-agents.ts";
+import { extendDiscovery } from "../every-agent/follow-agents.ts";
 import { matchOffer } from "../matching/match-offer.ts";
 import type { Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -10,11 +10,21 @@ import { specOf } from "../state/spec-of.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { launchedFrom } from "../versions/canaries.ts";
 import { discoverInOffer } from "../volumes/unowned-reservations.ts";
-import { type Start, startsOnKept } from "../volumes/use-kept.ts";
+import { type LaunchCandidate, candidatesWithVolumes } from "../volumes/use-kept.ts";
 import { coverAgent } from "./cover-agent.ts";
 import { launchSpread } from "./launch-spread.ts";
 import { launchableApps, launchSpecs } from "./launchable-apps.ts";
-import { hasTurn, launch, launchedOf, moveToEnd, placedOf, type Run, scheduledOf, type Use, useOf } from "./use-offer.ts";
+import {
+  canLaunchMore,
+  launch,
+  launchCount,
+  moveToEnd,
+  placedOf,
+  type MatchRound,
+  scheduledOf,
+  type OfferUse,
+  useOf,
+} from "./use-offer.ts";
 
 /** The most app-to-offer match attempts in one step, about 10 ms of work. The remaining offers wait for the next step. */
 const maxAttemptsPerStep = 1_000;
@@ -24,7 +34,7 @@ const maxQueuedOffers = 1_024;
  * The decline filter for roles that only watch for new agents. The filter does not apply to new agents, or to agents with more
  * free resources than were declined. With 10,000 agents, this duration results in three offers per second.
  */
-const watchedForMs = 3_600_000;
+const watchedRoleFilterMs = 3_600_000;
 
 export function addOffers(turn: Turn, offers: readonly Offer[]): void {
   const { state } = turn;
@@ -36,14 +46,14 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
     else surplus.push(offer);
   }
   decline(turn, surplus, undefined);
-  if (surplus.length > 0) lookLonger(turn);
+  if (surplus.length > 0) extendDiscovery(turn);
 }
 
 /** Matches queued offers, up to the limit for one step. */
 export function processOffers(turn: Turn): void {
   const { offers, config, coverage, revive } = turn.state;
   if (offers.size === 0) return;
-  const run: Run = {
+  const run: MatchRound = {
     candidates: launchableApps(turn),
     scheduled: new Map(),
     placed: new Map(),
@@ -69,7 +79,7 @@ export function processOffers(turn: Turn): void {
   const isWatched = ({ allocation_info, unavailability }: Offer): boolean =>
     revive.watched.has(allocation_info?.role ?? config.mesosRole) && !unavailability;
   const watched = run.declined.filter(isWatched);
-  decline(turn, watched, Math.max(watchedForMs, config.declineOfferDurationMs));
+  decline(turn, watched, Math.max(watchedRoleFilterMs, config.declineOfferDurationMs));
   decline(turn, watched.length === 0 ? run.declined : run.declined.filter((o) => !isWatched(o)), config.declineOfferDurationMs);
   decline(turn, run.resent, undefined);
   if (run.resent.length > 0) turn.state.revive.lackedTokens = true;
@@ -84,22 +94,22 @@ function decline(turn: Turn, offers: readonly Offer[], durationMs: number | unde
 }
 
 /** @returns false if no app has matched so far and the remaining apps must be tried in the next step */
-function useOffer(turn: Turn, run: Run, offer: Offer): boolean {
+function useOffer(turn: Turn, run: MatchRound, offer: Offer): boolean {
   const { state } = turn;
   const use = useOf(turn, run, offer);
   const { halfTried } = state;
   const next = halfTried?.offerId === offer.id.value ? run.candidates.indexOf(halfTried.nextApp) : 0;
   for (const appId of run.candidates.slice(Math.max(0, next))) {
-    if (!hasTurn(turn, use)) break;
+    if (!canLaunchMore(turn, use)) break;
     if (run.attempts > maxAttemptsPerStep) {
-      if (use.operations.length + launchedOf(use) > 0) break;
+      if (use.operations.length + launchCount(use) > 0) break;
       state.halfTried = { offerId: offer.id.value, nextApp: appId };
       return false;
     }
     const app = specOf(state, appId);
     if (app) launchFrom(turn, run, app, use);
   }
-  if (launchedOf(use) > 0) state.counters["mesos.offers.used"]++;
+  if (launchCount(use) > 0) state.counters["mesos.offers.used"]++;
   if (use.tasks.length > 0) use.operations.push({ type: "LAUNCH", launch: { task_infos: use.tasks } });
   use.operations.push(...use.groups);
   if (use.operations.length > 0) {
@@ -113,18 +123,18 @@ function useOffer(turn: Turn, run: Run, offer: Offer): boolean {
 }
 
 /** Launches as many instances of one app as fit into the offer. */
-function launchFrom(turn: Turn, run: Run, app: App, use: Use): void {
+function launchFrom(turn: Turn, run: MatchRound, app: App, use: OfferUse): void {
   const { state, nowMs } = turn;
   const { offer } = use;
   const stats = queueEntry(turn, app.id).stats;
-  const before = launchedOf(use);
+  const before = launchCount(use);
   let unused: readonly Mismatch[] | undefined;
   const { config, random, homeRegion } = state;
   const specs = launchSpecs(turn, app);
   for (const spec of specs) {
     const placed = placedOf(turn, run, spec);
-    for (const start of startsOf(turn, run, spec, use)) {
-      if (!hasTurn(turn, use)) break;
+    for (const start of launchCandidates(turn, run, spec, use)) {
+      if (!canLaunchMore(turn, use)) break;
       run.attempts++;
       const others = start.instance.reservation ? placed.filter(({ id }) => id !== start.instance.id) : placed;
       const result = matchOffer(spec, offer, start.pool, others, { config, random, nowMs, homeRegion });
@@ -137,7 +147,7 @@ function launchFrom(turn: Turn, run: Run, app: App, use: Use): void {
       recordUsed(stats, offer.agent_id.value, nowMs);
     }
   }
-  if (launchedOf(use) > before) return moveToEnd(turn, run, app, specs);
+  if (launchCount(use) > before) return moveToEnd(turn, run, app, specs);
   if (app.spread) return; // `launchSpread` has already matched the app against all offers.
   unused ??= isResident(app) ? [{ reason: "NoCorrespondingReservationFound" }] : undefined;
   if (unused) recordUnused(stats, offer, unused, nowMs);
@@ -147,10 +157,10 @@ function launchFrom(turn: Turn, run: Run, app: App, use: Use): void {
  * Yields the instances to try on an offer: first those whose persistent volumes are in it, then scheduled instances for as long
  * as they fit.
  */
-function* startsOf(turn: Turn, run: Run, app: App, { offer, pool }: Use): Generator<Start> {
+function* launchCandidates(turn: Turn, run: MatchRound, app: App, { offer, pool }: OfferUse): Generator<LaunchCandidate> {
   if (isResident(app)) {
     const isOwn = launchedFrom(turn.state, app);
-    yield* startsOnKept(turn.state, app, offer, pool).filter(({ instance }) => isOwn(instance));
+    yield* candidatesWithVolumes(turn.state, app, offer, pool).filter(({ instance }) => isOwn(instance));
   }
   if (app.spread) return;
   const scheduled = scheduledOf(turn, run, app);

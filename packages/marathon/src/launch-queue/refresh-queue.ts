@@ -6,7 +6,7 @@ import { wantRevive } from "../state/revive-state.ts";
 import { specOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
 import { heldUpdateOf } from "../versions/canaries.ts";
-import { launchRoom } from "./launch-limit.ts";
+import { launchableCount } from "./launch-limit.ts";
 import { waitingSpecs } from "./launchable-apps.ts";
 
 /**
@@ -31,7 +31,7 @@ export function refreshQueue(turn: Turn, appId: string): void {
     state.queue.delete(appId);
     return;
   }
-  const launchable = launchRoom(state, app, scheduled);
+  const launchable = launchableCount(state, app, scheduled);
   const isNew = entry.scheduled === 0 && scheduled > 0;
   const specs = waitingSpecs(state, app);
   const isOtherWork = configVersion !== entry.configVersion || versionsText(specs) !== versionsText(entry.specs);

@@ -2,7 +2,7 @@ import { storeKeys } from "../store-keys.ts";
 import { clearTimer, type Turn } from "../turn.ts";
 
 /** Removes the queue entry, backoff timer and last task failure of an app or a job run. */
-export function forgetTraces(turn: Turn, id: string): void {
+export function removeLaunchRecords(turn: Turn, id: string): void {
   turn.state.queue.delete(id);
   clearTimer(turn, `backoff/${id}`);
   turn.state.failureReasons.delete(id);

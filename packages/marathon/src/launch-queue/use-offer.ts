@@ -15,11 +15,11 @@ import { podOf } from "../runspec/pod/pod.ts";
 import type { Turn } from "../turn.ts";
 import { launchedFrom } from "../versions/canaries.ts";
 import { releaseFrom } from "../volumes/unowned-reservations.ts";
-import { endUnreachable, homeOf, type Start } from "../volumes/use-kept.ts";
-import { launchRoom } from "./launch-limit.ts";
+import { markGoneIfVolumesOffered, reservedLaunchOf, type LaunchCandidate } from "../volumes/use-kept.ts";
+import { launchableCount } from "./launch-limit.ts";
 
 /** The state shared by all offer matching in one step. */
-export interface Run {
+export interface MatchRound {
   /** The apps with instances to launch. An app moves to the end after a launch. */
   readonly candidates: string[];
   /** This map and the next are keyed by app id and configuration version. */
@@ -28,14 +28,14 @@ export interface Run {
   /** For each app with `onEveryAgent`, its instances by agent ID. */
   readonly covered: Map<string, Map<string, Instance>>;
   /** Keyed by offer ID. */
-  readonly uses: Map<string, Use>;
+  readonly uses: Map<string, OfferUse>;
   readonly declined: Offer[];
   readonly resent: Offer[];
   attempts: number;
 }
 
 /** The operations and launches collected for one offer. */
-export interface Use {
+export interface OfferUse {
   readonly offer: Offer;
   readonly pool: OfferPool;
   /** In the order in which the master applies them. Launches come last. */
@@ -50,33 +50,33 @@ export interface Use {
 /** A launch takes as much time as this many failed match attempts (measured). */
 const attemptsPerLaunch = 20;
 
-export function useOf(turn: Turn, run: Run, offer: Offer): Use {
+export function useOf(turn: Turn, run: MatchRound, offer: Offer): OfferUse {
   const known = run.uses.get(offer.id.value);
   if (known) return known;
-  endUnreachable(turn, offer);
+  markGoneIfVolumesOffered(turn, offer);
   const operations = [...releaseFrom(turn, offer)];
-  const use: Use = { offer, pool: new OfferPool(offer), operations, tasks: [], groups: [], isWantedBack: false };
+  const use: OfferUse = { offer, pool: new OfferPool(offer), operations, tasks: [], groups: [], isWantedBack: false };
   run.uses.set(offer.id.value, use);
   return use;
 }
 
-export function launchedOf({ tasks, groups }: Use): number {
+export function launchCount({ tasks, groups }: OfferUse): number {
   return tasks.length + groups.length;
 }
 
 /** Whether the launch limits allow another task on this offer. */
-export function hasTurn({ state: { config, launchTokens } }: Turn, use: Use): boolean {
-  return launchedOf(use) < config.maxInstancesPerOffer && launchTokens > 0;
+export function canLaunchMore({ state: { config, launchTokens } }: Turn, use: OfferUse): boolean {
+  return launchCount(use) < config.maxInstancesPerOffer && launchTokens > 0;
 }
 
-export function launch(turn: Turn, run: Run, app: App, use: Use, start: Start, match: Match): Instance {
+export function launch(turn: Turn, run: MatchRound, app: App, use: OfferUse, start: LaunchCandidate, match: Match): Instance {
   const { state } = turn;
   const { offer, operations, tasks, groups } = use;
-  const home = isResident(app) ? homeOf(state, app, start, match) : undefined;
-  const instance = provision(turn, start.instance, app, offer, match, home?.reservation);
-  operations.push(...(home?.operations ?? []));
+  const reserved = isResident(app) ? reservedLaunchOf(state, app, start, match) : undefined;
+  const instance = provision(turn, start.instance, app, offer, match, reserved?.reservation);
+  operations.push(...(reserved?.operations ?? []));
   const enforceRole = enforceRoleOf(turn, app.id);
-  const fitted = home?.match ?? match;
+  const fitted = reserved?.match ?? match;
   const { config, random } = state;
   const pod = podOf(app);
   if (pod)
@@ -93,12 +93,12 @@ export function launch(turn: Turn, run: Run, app: App, use: Use, start: Start, m
  * Returns the scheduled instances that the over-capacity limit allows to launch. The queue entry is not used, because it may be
  * stale.
  */
-export function scheduledOf({ state }: Turn, run: Run, app: App): Instance[] {
+export function scheduledOf({ state }: Turn, run: MatchRound, app: App): Instance[] {
   const known = run.scheduled.get(keyOf(app));
   if (known) return known;
   const scheduled = state.instances.unboundOf(app.id);
-  const room = launchRoom(state, state.root.apps.get(app.id) ?? app, scheduled.length);
-  const launchable = scheduled.filter(launchedFrom(state, app)).slice(0, room);
+  const limit = launchableCount(state, state.root.apps.get(app.id) ?? app, scheduled.length);
+  const launchable = scheduled.filter(launchedFrom(state, app)).slice(0, limit);
   run.scheduled.set(keyOf(app), launchable);
   return launchable;
 }
@@ -111,7 +111,7 @@ function keyOf({ id, versionInfo }: App): string {
  * Moves an app behind the other candidates after a launch, or removes it if it has nothing left to launch.
  * @param specs the definitions that the app is launched from
  */
-export function moveToEnd({ state }: Turn, run: Run, app: App, specs: readonly App[]): void {
+export function moveToEnd({ state }: Turn, run: MatchRound, app: App, specs: readonly App[]): void {
   run.candidates.splice(run.candidates.indexOf(app.id), 1);
   const hasUnbound = specs.some((spec) => (run.scheduled.get(keyOf(spec))?.length ?? 0) > 0);
   if (hasUnbound || (isResident(app) && state.instances.tallyOf(app.id).scheduled > 0)) run.candidates.push(app.id);
@@ -121,7 +121,7 @@ export function moveToEnd({ state }: Turn, run: Run, app: App, specs: readonly A
  * Returns the placed instances that constraints and `spread` are evaluated against. The list starts empty for an app with
  * neither, to avoid scanning thousands of instances for each offer.
  */
-export function placedOf(turn: Turn, run: Run, app: App): Instance[] {
+export function placedOf(turn: Turn, run: MatchRound, app: App): Instance[] {
   const hasRules = app.constraints.length > 0 || app.spread !== undefined;
   const known = run.placed.get(keyOf(app)) ?? (hasRules ? placedInstances(turn.state, app) : []);
   run.placed.set(keyOf(app), known);

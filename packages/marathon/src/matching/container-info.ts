@@ -6,7 +6,7 @@ import { wireExternal } from "../runspec/app/external-volumes.ts";
 import { isLocalVolume } from "../runspec/app/resident.ts";
 import { secretName } from "../runspec/secret-uses.ts";
 import { secretReference } from "../secrets/secret-values.ts";
-import type { TaskPlace } from "./environment.ts";
+import type { TaskPlacement } from "./environment.ts";
 
 interface BoundPort {
   readonly host_port: number;
@@ -18,7 +18,7 @@ interface BoundPort {
 type PortsOn = (network?: string) => readonly BoundPort[];
 
 /** Returns the ContainerInfo of a task, or undefined if the app defines no container. */
-export function containerInfo(app: App, place: TaskPlace, bridgeName: string): ContainerInfo | undefined {
+export function containerInfo(app: App, place: TaskPlacement, bridgeName: string): ContainerInfo | undefined {
   const container = app.container;
   if (!container) return undefined;
   const tty_info = app.tty ? {} : undefined;
@@ -69,7 +69,7 @@ function dockerNetwork(app: App): ContainerInfo_DockerInfo["network"] {
 }
 
 /** A mapping for both udp and tcp becomes two mappings. A container port of 0 is replaced by the host port. */
-function boundPorts(container: Container, place: TaskPlace, network: string | undefined): readonly BoundPort[] {
+function boundPorts(container: Container, place: TaskPlacement, network: string | undefined): readonly BoundPort[] {
   return (container.portMappings ?? []).flatMap((mapping, i) => {
     const hostPort = place.hostPorts[i];
     const isHere = network === undefined || !mapping.networkNames?.length || mapping.networkNames.includes(network);

@@ -23,36 +23,56 @@ const disks = [
 
 describe("volumes on PATH and MOUNT disks", () => {
   it.each<[string, readonly PersistentVolume[], readonly (readonly [disk: number, sizeMiB: number])[]]>([
-    ["share the emptiest one", [volume("path", 100)], [[1, 100]]],
+    ["puts a path volume on the disk with the most free space", [volume("path", 100)], [[1, 100]]],
     [
-      "the largest chooses first",
+      "places the largest volume first",
       [volume("path", 300), volume("path", 700)],
       [
         [0, 300],
         [1, 700],
       ],
     ],
-    ["have the smallest whole one that is large enough", [volume("mount", 100)], [[3, 400]]],
+    ["gives a mount volume the smallest disk that is large enough", [volume("mount", 100)], [[3, 400]]],
     [
-      "have one each",
+      "gives each mount volume its own disk",
       [volume("mount", 100), volume("mount", 100)],
       [
         [3, 400],
         [2, 800],
       ],
     ],
-    ["where it is mounted counts", [volume("mount", 100, { constraints: [["path", "LIKE", "/ssd-1"]] })], [[2, 800]]],
-    ["and where not", [volume("path", 100, { constraints: [["path", "UNLIKE", ".*2"]] })], [[0, 100]]],
-    ["a profile is for those who name it", [volume("mount", 100, { profileName: "fast" })], [[4, 300]]],
+    [
+      "applies a LIKE constraint to the disk's path",
+      [volume("mount", 100, { constraints: [["path", "LIKE", "/ssd-1"]] })],
+      [[2, 800]],
+    ],
+    [
+      "applies an UNLIKE constraint to the disk's path",
+      [volume("path", 100, { constraints: [["path", "UNLIKE", ".*2"]] })],
+      [[0, 100]],
+    ],
+    [
+      "uses a disk with a profile for a volume that names the profile",
+      [volume("mount", 100, { profileName: "fast" })],
+      [[4, 300]],
+    ],
   ])("%s", (_, volumes, places) => {
     const match = matchDisks(volumes, disks);
     expect(match.ok && match.places.map((place) => [place.disk, place.sizeMiB])).toEqual(places);
   });
 
   it.each([
-    ["too large for any", [volume("path", 901)], { wanted: 901, available: 900 }],
-    ["too small for a whole one", [volume("mount", 100, { maxSize: 399 })], { wanted: 100, available: 800 }],
-    ["one more than there are", Array.from({ length: 3 }, () => volume("mount", 100)), { wanted: 100, available: 0 }],
+    ["rejects a volume that is larger than every disk", [volume("path", 901)], { wanted: 901, available: 900 }],
+    [
+      "rejects a mount volume whose maxSize is smaller than every disk",
+      [volume("mount", 100, { maxSize: 399 })],
+      { wanted: 100, available: 800 },
+    ],
+    [
+      "rejects more mount volumes than there are disks",
+      Array.from({ length: 3 }, () => volume("mount", 100)),
+      { wanted: 100, available: 0 },
+    ],
   ])("%s", (_, volumes, lack) => {
     expect(matchDisks(volumes, disks)).toEqual({ ok: false, ...lack });
   });

@@ -4,7 +4,7 @@ import { portsOf } from "../runspec/app/app-ports.ts";
 import { secretName } from "../runspec/secret-uses.ts";
 import { secretReference } from "../secrets/secret-values.ts";
 
-export interface TaskPlace {
+export interface TaskPlacement {
   readonly taskId: string;
   readonly host: string;
   /** In the order of the app's ports. An entry is undefined if the port is not mapped to the host. */
@@ -22,7 +22,7 @@ const maxLabelLength = 512;
  */
 export function environmentOf(
   app: App,
-  place: TaskPlace,
+  place: TaskPlacement,
   prefix = "",
   enforceGroupRole?: boolean,
 ): Readonly<Record<string, string>> {
@@ -93,7 +93,7 @@ export function labelVariables(given: App["labels"]): Record<string, string> {
  * Returns PORTn, PORT, PORTS, PORT_<requested port> and PORT_<NAME>. Each holds the host port if there is one, otherwise the
  * container port.
  */
-function portVariables(app: App, place: TaskPlace): Record<string, string> {
+function portVariables(app: App, place: TaskPlacement): Record<string, string> {
   const ports = portsOf(app);
   if (ports.length === 0) return {};
   const variables: Record<string, string> = {};

@@ -2,10 +2,10 @@ import type { CheckInfo, HealthCheck as WireHealthCheck } from "@mesolite/wire";
 import type { App, AppCheck, HealthCheck } from "../runspec/app/app.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import { isMesosLevel } from "../runspec/app/validate-checks.ts";
-import type { TaskPlace } from "./environment.ts";
+import type { TaskPlacement } from "./environment.ts";
 
 /** Returns the health check that the task's executor runs, or undefined if the app has no Mesos-level check. */
-export function mesosHealthCheck(app: App, place: TaskPlace): WireHealthCheck | undefined {
+export function mesosHealthCheck(app: App, place: TaskPlacement): WireHealthCheck | undefined {
   const check = app.healthChecks.find(isMesosLevel);
   if (!check) return undefined;
   const timing = {
@@ -24,14 +24,14 @@ export function mesosHealthCheck(app: App, place: TaskPlace): WireHealthCheck | 
 }
 
 /** The executor runs checks inside the container's network, so it uses the container port. */
-function portInContainer(app: App, at: Pick<HealthCheck, "port" | "portIndex">, place: TaskPlace): number {
+function portInContainer(app: App, at: Pick<HealthCheck, "port" | "portIndex">, place: TaskPlacement): number {
   if (at.port !== undefined) return at.port;
   const index = at.portIndex ?? 0;
   const port = portsOf(app)[index];
   return (port?.containerPort === undefined ? place.hostPorts[index] : place.containerPorts[index]) ?? 0;
 }
 
-export function generalCheckInfo(app: App, place: TaskPlace): CheckInfo | undefined {
+export function generalCheckInfo(app: App, place: TaskPlacement): CheckInfo | undefined {
   const check: AppCheck | undefined = app.check;
   if (!check) return undefined;
   const timing = {

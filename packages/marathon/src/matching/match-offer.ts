@@ -147,8 +147,8 @@ function maintenance(offer: Offer, { config, nowMs }: MatchContext): Mismatch[] 
   if (!offer.unavailability || !config.maintenanceMode) return [];
   const startMs = offer.unavailability.start.nanoseconds / 1e6;
   const endMs = offer.unavailability.duration ? startMs + offer.unavailability.duration.nanoseconds / 1e6 : Infinity;
-  const isClosed = nowMs >= startMs - config.drainingSeconds * 1000 && nowMs < endMs;
-  return isClosed ? [{ reason: "AgentMaintenance", startMs }] : [];
+  const isInMaintenance = nowMs >= startMs - config.drainingSeconds * 1000 && nowMs < endMs;
+  return isInMaintenance ? [{ reason: "AgentMaintenance", startMs }] : [];
 }
 
 const scalars = [

@@ -3,7 +3,7 @@ import { endpointsOf, type Pod } from "../runspec/pod/pod.ts";
 import { decimal, labelVariables } from "./environment.ts";
 
 /** Where an instance of a pod runs. */
-export interface PodPlace {
+export interface PodPlacement {
   readonly executorId: string;
   readonly host: string;
   /** In the order of the pod's endpoints. An entry is undefined if the endpoint is not mapped to the host. */
@@ -19,7 +19,7 @@ export function podEnvironment(
   pod: Pod,
   container: PodContainer,
   taskId: string,
-  place: PodPlace,
+  place: PodPlacement,
   prefix = "",
 ): Readonly<Record<string, string>> {
   const { cpus, mem, disk, gpus } = container.resources;
@@ -45,7 +45,7 @@ export function podEnvironment(
 }
 
 /** Every container gets variables for all endpoints of the pod, because the containers share a network. */
-function endpointVariables(pod: Pod, { hostPorts }: PodPlace): Record<string, string> {
+function endpointVariables(pod: Pod, { hostPorts }: PodPlacement): Record<string, string> {
   const variables: Record<string, string> = {};
   endpointsOf(pod).forEach(({ endpoint: { name, containerPort } }, i) => {
     const suffix = name.toUpperCase().replace(/[^A-Z0-9_]+/g, "_");

@@ -100,7 +100,7 @@ function changeFor({ app, offer }: Case, mismatch: FitMismatch, placed: readonly
     case "UnfulfilledRole":
       return { kind: "role", to: mismatch.offered };
     case "UnfulfilledConstraint":
-      return loosened(app, offer, mismatch, placed);
+      return relaxConstraint(app, offer, mismatch, placed);
     case "NoCorrespondingReservationFound":
       return { kind: "upgradeAgent" };
     case "AgentMaintenance":
@@ -131,7 +131,7 @@ function endOf({ unavailability }: Offer): number | undefined {
   return (unavailability.start.nanoseconds + unavailability.duration.nanoseconds) / 1e6;
 }
 
-function loosened(
+function relaxConstraint(
   app: App,
   offer: Offer,
   { constraint, found }: Extract<Mismatch, { reason: "UnfulfilledConstraint" }>,
@@ -141,7 +141,13 @@ function loosened(
   const isOwn = app.constraints.some((own) => own.join("\0") === constraint.join("\0"));
   if (found === undefined) return { kind: "constraint", drop: constraint };
   if (!isOwn) return { kind: "constraint", instead: [field, "IS", found] }; // This is the implicit region constraint. An app must name another region to run there.
-  const instead = insteadOf(field, operator, value, found, sameCount(placed, field, constraintValue(placeOfOffer(offer), field)));
+  const instead = relaxedConstraint(
+    field,
+    operator,
+    value,
+    found,
+    sameCount(placed, field, constraintValue(placeOfOffer(offer), field)),
+  );
   return { kind: "constraint", drop: constraint, instead };
 }
 
@@ -150,7 +156,7 @@ function sameCount(placed: readonly PlacedInstance[], field: string, found: stri
 }
 
 /** Relaxes a constraint just enough to accept the value found. Returns undefined if the constraint must be dropped instead. */
-function insteadOf(
+function relaxedConstraint(
   field: string,
   operator: string,
   value: string | undefined,

@@ -22,7 +22,7 @@ import { transportsOf } from "../runspec/pod/transports.ts";
 import { secretOf, secretVolume } from "./container-info.ts";
 import { wireEnvironment } from "./environment.ts";
 import type { Match } from "./match-offer.ts";
-import { type PodPlace, podEnvironment } from "./pod-environment.ts";
+import { type PodPlacement, podEnvironment } from "./pod-environment.ts";
 import { wireLabels } from "./task-info.ts";
 
 /**
@@ -38,7 +38,7 @@ export function launchGroup(
   frameworkId: string,
   enforceGroupRole?: boolean,
 ): Offer_Operation {
-  const place: PodPlace = { executorId: task.id, host: offer.hostname, hostPorts: match.hostPorts, enforceGroupRole };
+  const place: PodPlacement = { executorId: task.id, host: offer.hostname, hostPorts: match.hostPorts, enforceGroupRole };
   const isVolume = ({ disk }: Resource): boolean => disk?.persistence !== undefined;
   const left = match.resources.filter((resource) => !isVolume(resource)).map(shareOf);
   const tasks = pod.containers.flatMap((container, i): TaskInfo[] => {
@@ -93,7 +93,7 @@ function containerTask(
   container: PodContainer,
   { id }: Task,
   offer: Offer,
-  place: PodPlace,
+  place: PodPlacement,
   resources: readonly Resource[],
   config: MarathonConfig,
 ): TaskInfo {
@@ -132,7 +132,7 @@ function containerTask(
 }
 
 /** Returns an endpoint's port as seen from inside the pod. */
-function portInContainer(pod: Pod, name: string, { hostPorts }: PodPlace): number {
+function portInContainer(pod: Pod, name: string, { hostPorts }: PodPlacement): number {
   const index = endpointsOf(pod).findIndex(({ endpoint }) => endpoint.name === name);
   return endpointsOf(pod)[index]?.endpoint.containerPort ?? hostPorts[index] ?? 0;
 }

@@ -7,7 +7,7 @@ import { portsOf, type AppPort } from "../runspec/app/app-ports.ts";
 import { isHostNetworking } from "../runspec/app/normalise-networks.ts";
 import { hostnameOf } from "../runspec/path-id.ts";
 import { containerInfo } from "./container-info.ts";
-import { environmentOf, type TaskPlace, wireEnvironment } from "./environment.ts";
+import { environmentOf, type TaskPlacement, wireEnvironment } from "./environment.ts";
 import { generalCheckInfo, mesosHealthCheck } from "./health-info.ts";
 import type { Match } from "./match-offer.ts";
 
@@ -24,7 +24,7 @@ export function taskInfo(
   const containerPorts = portsOf(app).map(
     (port, i) => port.containerPort || match.hostPorts[i] || 1025 + random.int(65_535 - 1024),
   );
-  const place: TaskPlace = { taskId, host: offer.hostname, hostPorts: match.hostPorts, containerPorts };
+  const place: TaskPlacement = { taskId, host: offer.hostname, hostPorts: match.hostPorts, containerPorts };
   const environment = environmentOf(app, place, config.envVarsPrefix, enforceGroupRole);
   const container = containerInfo(app, place, config.mesosBridgeName);
   const kill_policy =
@@ -51,11 +51,11 @@ export function taskInfo(
 }
 
 /** The default timeout of the `beforeKill` command. */
-const usualBeforeKillSeconds = 30;
+const defaultBeforeKillSeconds = 30;
 
 function beforeKillLabels({ beforeKill }: App): LabelMap {
   if (!beforeKill) return {};
-  const { cmd: command, timeoutSeconds = usualBeforeKillSeconds } = beforeKill;
+  const { cmd: command, timeoutSeconds = defaultBeforeKillSeconds } = beforeKill;
   return { [beforeKillLabel]: beforeKillText({ command, timeoutSeconds }) };
 }
 
@@ -118,7 +118,7 @@ export function wireLabels(labels: LabelMap): Labels | undefined {
  * Builds the DiscoveryInfo for service discovery. Ports that are mapped to the host are announced in the host network, and other
  * ports in the container network.
  */
-function discoveryInfo(app: App, place: TaskPlace): DiscoveryInfo {
+function discoveryInfo(app: App, place: TaskPlacement): DiscoveryInfo {
   const ports = portsOf(app).flatMap((port, i) => {
     const onHost = place.hostPorts[i] !== undefined;
     const number = (onHost ? place.hostPorts[i] : place.containerPorts[i]) ?? 0;

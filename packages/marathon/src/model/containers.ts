@@ -47,7 +47,7 @@ export function withTask(instance: Instance, changed: Instance, nowMs: number): 
 }
 
 /** Terminal conditions in order of precedence, worst first. Used when all containers have terminated. */
-const ends: readonly Condition[] = ["Error", "Failed", "Gone", "Dropped", "Unknown", "Killed", "Finished"];
+const terminalConditions: readonly Condition[] = ["Error", "Failed", "Gone", "Dropped", "Unknown", "Killed", "Finished"];
 /** Non-terminal conditions in order of precedence, furthest from Running first. */
 const phases: readonly Condition[] = [
   "UnreachableInactive",
@@ -66,9 +66,9 @@ const phases: readonly Condition[] = [
 export function conditionOfAll(conditions: readonly Condition[]): Condition {
   const first = (order: readonly Condition[]): Condition | undefined => order.find((condition) => conditions.includes(condition));
   const phase = first(phases);
-  if (phase === undefined) return first(ends) ?? "Unknown";
-  const isEnding = conditions.some((condition) => isTerminal(condition) && condition !== "Finished");
-  return isEnding && !phase.startsWith("Unreachable") ? "Killing" : phase;
+  if (phase === undefined) return first(terminalConditions) ?? "Unknown";
+  const isTerminating = conditions.some((condition) => isTerminal(condition) && condition !== "Finished");
+  return isTerminating && !phase.startsWith("Unreachable") ? "Killing" : phase;
 }
 
 /**

@@ -88,7 +88,7 @@ export function hasLiveTask(instance: Instance): boolean {
 }
 
 /** Whether the task was launched but is not yet known to be running. */
-export function isOnItsWay({ condition }: Instance): boolean {
+export function isLaunching({ condition }: Instance): boolean {
   return condition === "Provisioned" || condition === "Staging" || condition === "Starting";
 }
 
@@ -104,7 +104,7 @@ export function counts(instance: Instance): boolean {
 }
 
 /** Whether the instance is being stopped and is reachable, so that its termination can be confirmed. */
-export function isLeaving(instance: Instance): boolean {
+export function isStopping(instance: Instance): boolean {
   return instance.goal !== "Running" && !isUnreachable(instance) && !isSuspended(instance);
 }
 

@@ -1,4 +1,4 @@
-import { keptTasks, type EndedTask, type JobRun } from "./job-run.ts";
+import { maxStoredTasks, type EndedTask, type JobRun } from "./job-run.ts";
 
 /** The results of a job's runs. Deleted together with the job. */
 export interface JobHistory {
@@ -22,7 +22,7 @@ export interface FinishedRun extends Pick<JobRun, "id" | "createdAtMs" | "due" |
  * How many successful runs, and how many failed runs, are kept. The whole history is rewritten after each run, which is about 10
  * KB because most runs have one task.
  */
-export const keptRuns = 20;
+export const maxStoredRuns = 20;
 
 export function newHistory(jobId: string): JobHistory {
   return { jobId, successCount: 0, failureCount: 0, successful: [], failed: [] };
@@ -30,9 +30,9 @@ export function newHistory(jobId: string): JobHistory {
 
 export function withFinished(history: JobHistory, run: JobRun, isSuccess: boolean, nowMs: number): JobHistory {
   const { id, createdAtMs, due, ends, taskCount } = run;
-  const tasks = run.tasks.slice(-keptTasks / 2);
+  const tasks = run.tasks.slice(-maxStoredTasks / 2);
   const finished: FinishedRun = { id, createdAtMs, due, ends, tasks, taskCount, finishedAtMs: nowMs };
-  const add = (runs: readonly FinishedRun[]): FinishedRun[] => [finished, ...runs].slice(0, keptRuns);
+  const add = (runs: readonly FinishedRun[]): FinishedRun[] => [finished, ...runs].slice(0, maxStoredRuns);
   return isSuccess
     ? { ...history, successCount: history.successCount + 1, lastSuccessAtMs: nowMs, successful: add(history.successful) }
     : { ...history, failureCount: history.failureCount + 1, lastFailureAtMs: nowMs, failed: add(history.failed) };

@@ -14,7 +14,7 @@ export interface JobRun {
   readonly due?: { readonly scheduleId: string; readonly atMs: number; readonly startByMs: number };
   /** Why the run is being terminated before its task exits. */
   readonly ends?: "stopped" | "startedTooLate";
-  /** The last {@link keptTasks} terminated tasks, oldest first. */
+  /** The last {@link maxStoredTasks} terminated tasks, oldest first. */
   readonly tasks: readonly EndedTask[];
   readonly taskCount: number;
 }
@@ -38,10 +38,10 @@ export function retryDeadlineMs({ job, createdAtMs, taskCount }: JobRun): number
 }
 
 /** A run that fails for days has thousands of tasks, and the last few are enough to show why. */
-export const keptTasks = 10;
+export const maxStoredTasks = 10;
 
 /** The limit on concurrent runs of one job. A job that starts every minute and takes an hour has 60. */
-export const mostRunsAtOnce = 100;
+export const maxConcurrentRuns = 100;
 
 export interface ActiveRun {
   readonly run: JobRun;

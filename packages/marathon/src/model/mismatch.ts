@@ -22,7 +22,7 @@ export function isShortage(mismatch: Mismatch): boolean {
 }
 
 /** Whether a mismatch may resolve by itself. An agent that offers no GPUs is assumed to have none. */
-export function isPassing(mismatch: Mismatch): boolean {
+export function isTransient(mismatch: Mismatch): boolean {
   if (mismatch.reason === "InsufficientGpus") return mismatch.available > 0;
   return isShortage(mismatch) || mismatch.reason === "AgentMaintenance";
 }

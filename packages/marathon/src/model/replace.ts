@@ -63,7 +63,7 @@ export function strategyOf({ container, upgradeStrategy, instanceNumbers, onEver
 }
 
 /** Returns the upper limit on an app's concurrent instances. Depending on their health, an update may be limited to one fewer. */
-export function mostAtOnce(app: Sizes & Pick<App, "instances">): number {
+export function maxConcurrentInstances(app: Sizes & Pick<App, "instances">): number {
   return capacityBounds(app.instances, strategyOf(app), Infinity).maxCapacity;
 }
 
@@ -81,9 +81,9 @@ export function replaceMoves(counts: ReplaceCounts, strategy: Strategy): Replace
   const start = clamp(Math.min(wanted - newTotal, maxCapacity - alive));
   // An instance that failed one check may still be serving, so replace no more at a time than a healthy app could spare.
   const spared = Math.max(1, wanted + stay - minHealthy) - (newTotal - newReady) - oldDying;
-  const missingRoom = Math.min(clamp(wanted - newTotal - start - oldDying), clamp(spared));
+  const missingCapacity = Math.min(clamp(wanted - newTotal - start - oldDying), clamp(spared));
   const surplus = clamp(oldHealthy + oldUnhealthy + newReady - wanted);
-  const killUnhealthy = Math.min(oldUnhealthy, Math.max(missingRoom, surplus));
+  const killUnhealthy = Math.min(oldUnhealthy, Math.max(missingCapacity, surplus));
   const killHealthy = Math.min(oldHealthy, clamp(healthy - minHealthy));
   return { start, killHealthy, killUnhealthy, isDone: newReady >= wanted && oldHealthy + oldUnhealthy + oldDying === 0 };
 }

@@ -21,25 +21,25 @@ export interface SecretSeal {
   readonly close: (value: Uint8Array, name: string) => Uint8Array;
 }
 
-export type LackingSecrets = WithoutText<Extract<Cause, { kind: "waitsForSecrets" }>>;
+export type UnavailableSecrets = WithoutText<Extract<Cause, { kind: "waitsForSecrets" }>>;
 
-interface Known {
+interface SecretsView {
   readonly config: Pick<MarathonConfig, "secretKeyId">;
   readonly secrets: ReadonlyMap<string, StoredSecret>;
 }
 
-export function canOpen({ config }: Pick<Known, "config">, { keyId }: StoredSecret): boolean {
+export function canDecrypt({ config }: Pick<SecretsView, "config">, { keyId }: StoredSecret): boolean {
   return keyId === config.secretKeyId;
 }
 
 /** Returns the secrets that block an app's launch because they are missing or cannot be decrypted. */
-export function lackingSecrets(state: Known, app: App): LackingSecrets | undefined {
+export function unavailableSecrets(state: SecretsView, app: App): UnavailableSecrets | undefined {
   const names = namedSecrets(app);
   if (names.length === 0) return undefined;
   const missing = names.filter((name) => !state.secrets.has(name));
   const closed = names.filter((name) => {
     const secret = state.secrets.get(name);
-    return secret && !canOpen(state, secret);
+    return secret && !canDecrypt(state, secret);
   });
   return missing.length + closed.length === 0 ? undefined : { kind: "waitsForSecrets", missing, closed };
 }

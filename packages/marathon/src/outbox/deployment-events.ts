@@ -5,20 +5,20 @@ import type { Turn } from "../turn.ts";
  * Caches JSON text. A plan with 10,000 apps is a megabyte, takes several milliseconds to serialize, and appears in two events per
  * step.
  */
-const texts = new WeakMap<DeploymentPlan | DeploymentStep, string>();
+const jsonCache = new WeakMap<DeploymentPlan | DeploymentStep, string>();
 
 /** Returns the JSON text of a plan as it appears in events. */
 export function planText(plan: DeploymentPlan): string {
-  const steps = plan.steps.map((step) => remembered(step, () => JSON.stringify(stepJson(step))));
+  const steps = plan.steps.map((step) => cached(step, () => JSON.stringify(stepJson(step))));
   const { id, version } = plan;
-  return remembered(plan, () => `{"id":${JSON.stringify(id)},"steps":[${steps.join(",")}],"version":${JSON.stringify(version)}}`);
+  return cached(plan, () => `{"id":${JSON.stringify(id)},"steps":[${steps.join(",")}],"version":${JSON.stringify(version)}}`);
 }
 
-function remembered(key: DeploymentPlan | DeploymentStep, make: () => string): string {
-  const known = texts.get(key);
+function cached(key: DeploymentPlan | DeploymentStep, make: () => string): string {
+  const known = jsonCache.get(key);
   if (known !== undefined) return known;
   const text = make();
-  texts.set(key, text);
+  jsonCache.set(key, text);
   return text;
 }
 
@@ -27,7 +27,7 @@ export function publishStep(turn: Turn, eventType: "deployment_info" | "deployme
   const step = deployment.plan.steps[deployment.stepIndex] ?? { actions: [] };
   turn.publishText(
     eventType,
-    `"plan":${plan},"currentStep":${texts.get(step) ?? JSON.stringify(stepJson(step))}`,
+    `"plan":${plan},"currentStep":${jsonCache.get(step) ?? JSON.stringify(stepJson(step))}`,
     affectedApps(deployment.plan),
   );
 }

@@ -21,14 +21,14 @@ function send(turn: Turn, probe: PendingProbe): void {
  * Completes a probe and sends the next queued one.
  * @returns the completed probe, or undefined if it is no longer tracked
  */
-export function probeAnswered(turn: Turn, probeId: string): PendingProbe | undefined {
+export function completeProbe(turn: Turn, probeId: string): PendingProbe | undefined {
   const { inFlight, waiting } = turn.state.health;
-  const answered = inFlight.get(probeId);
+  const completed = inFlight.get(probeId);
   inFlight.delete(probeId);
   const next = waiting.entries().next();
   if (!next.done && inFlight.size < turn.state.config.maxConcurrentHealthChecks) {
     waiting.delete(next.value[0]);
     send(turn, next.value[1]);
   }
-  return answered;
+  return completed;
 }

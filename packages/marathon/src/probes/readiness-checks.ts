@@ -63,10 +63,10 @@ export function onReadinessProbed(turn: Turn, instanceId: string, index: number,
   const check = instance && definitionOf(state, instance)?.readinessChecks[index];
   const results = state.health.readiness.get(instanceId);
   if (!instance || !check || instance.condition !== "Running" || !results) return;
-  const isAnswer = result.kind === "http";
-  const ready = isAnswer && check.httpStatusCodesForReady.includes(result.status);
+  const isResponse = result.kind === "http";
+  const ready = isResponse && check.httpStatusCodesForReady.includes(result.status);
   const lastResponse =
-    isAnswer && check.preserveLastResponse
+    isResponse && check.preserveLastResponse
       ? { status: result.status, contentType: result.contentType ?? "application/octet-stream", body: result.body ?? "" }
       : undefined;
   results.set(index, { name: check.name, ready, lastResponse, problem: ready ? undefined : problemOf(check, result) });

@@ -35,7 +35,7 @@ function byLevel(ordered: readonly Instance[], field: string): readonly Instance
  */
 function takeOneByOne(ordered: readonly Instance[], fields: readonly string[], count: number): readonly Instance[] {
   const groupings = fields.map((field) => new Grouping(ordered.map((instance) => valueOf(instance, field))));
-  const chain = new Chain(ordered.length);
+  const chain = new IndexList(ordered.length);
   const taken: Instance[] = [];
   while (taken.length < count && !chain.isEmpty) {
     const index = chain.take((i) => groupings.every((grouping) => grouping.isInFullest(i)));
@@ -51,19 +51,19 @@ class Grouping {
   readonly #sizes = new Map<string, number>();
   /** The number of groups of each size. */
   readonly #groups: number[] = [];
-  #most = 0;
+  #maxSize = 0;
 
   constructor(values: readonly string[]) {
     this.#values = values;
     for (const value of values) this.#sizes.set(value, (this.#sizes.get(value) ?? 0) + 1);
     for (const size of this.#sizes.values()) {
       this.#groups[size] = (this.#groups[size] ?? 0) + 1;
-      this.#most = Math.max(this.#most, size);
+      this.#maxSize = Math.max(this.#maxSize, size);
     }
   }
 
   isInFullest(index: number): boolean {
-    return this.#sizeOf(index) === this.#most;
+    return this.#sizeOf(index) === this.#maxSize;
   }
 
   remove(index: number): void {
@@ -71,7 +71,7 @@ class Grouping {
     this.#sizes.set(this.#values[index] ?? "", size - 1);
     this.#groups[size] = (this.#groups[size] ?? 0) - 1;
     this.#groups[size - 1] = (this.#groups[size - 1] ?? 0) + 1;
-    if (size === this.#most && this.#groups[size] === 0) this.#most--;
+    if (size === this.#maxSize && this.#groups[size] === 0) this.#maxSize--;
   }
 
   #sizeOf(index: number): number {
@@ -80,7 +80,7 @@ class Grouping {
 }
 
 /** A linked list of the indices that have not been taken yet, in ascending order. */
-class Chain {
+class IndexList {
   /** `#next[i + 1]` is the next remaining index after `i`. The head is at `i` = -1. */
   readonly #next: number[];
   readonly #length: number;

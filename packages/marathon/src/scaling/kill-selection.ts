@@ -1,4 +1,4 @@
-import { twinsIn } from "../instances/instance-numbers.ts";
+import { duplicatesIn } from "../instances/instance-numbers.ts";
 import { hasLiveTask, type Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { takeFromFullest } from "./fullest-groups.ts";
@@ -59,12 +59,16 @@ export function selectForKill(
   const dying = others.filter(isDying);
   const lost = others.filter((instance) => !isDying(instance) && !hasLiveTask(instance));
   const live = others.filter((instance) => !isDying(instance) && hasLiveTask(instance));
-  const twins = new Set(twinsIn(live));
-  const first = [...named, ...dying, ...lost, ...twins].slice(0, count);
+  const duplicates = new Set(duplicatesIn(live));
+  const first = [...named, ...dying, ...lost, ...duplicates].slice(0, count);
   const groupedBy = app.constraints.filter(([, operator]) => operator === "GROUP_BY").map(([field]) => field ?? "");
   const fields = groupedBy.length > 0 ? groupedBy : (app.spread ?? []).slice(0, 1);
   return [
     ...first,
-    ...takeFromFullest(twins.size === 0 ? live : live.filter((instance) => !twins.has(instance)), fields, count - first.length),
+    ...takeFromFullest(
+      duplicates.size === 0 ? live : live.filter((instance) => !duplicates.has(instance)),
+      fields,
+      count - first.length,
+    ),
   ];
 }

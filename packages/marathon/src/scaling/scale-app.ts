@@ -1,16 +1,16 @@
 import { freeNumbers } from "../instances/instance-numbers.ts";
-import { withdrawKill } from "../instances/kill-service.ts";
+import { cancelKill } from "../instances/kill-service.ts";
 import { escalatesAtMs } from "../instances/periodic-checks.ts";
 import { decommission, putInstance, retire } from "../instances/update-instance.ts";
 import { adoptRetained } from "../instances/volume-records.ts";
-import { counts, hasLiveTask, type Instance, isLeaving, isSuspended, isUnreachable } from "../model/instance.ts";
+import { counts, hasLiveTask, type Instance, isStopping, isSuspended, isUnreachable } from "../model/instance.ts";
 import { volumesExcept } from "../model/reservation.ts";
 import { instanceIdOf } from "../model/task-id.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
-import { isAskedFor, isBeingKilled } from "../state/kill-state.ts";
-import type { Moment, Turn } from "../turn.ts";
+import { isKillRequested, isBeingKilled } from "../state/kill-state.ts";
+import type { ReadContext, Turn } from "../turn.ts";
 import { instanceOfRetained, reusableVolumes } from "../volumes/reuse-retained.ts";
 import { selectForKill } from "./kill-selection.ts";
 
@@ -20,7 +20,7 @@ export function scaleTo(turn: Turn, app: App, wanted: number, preferred?: Readon
   const { instances } = turn.state;
   const present = instances.tallyOf(app.id).counted;
   if (present < wanted) scheduleInstances(turn, app, wanted - present - returningOf(turn, app));
-  else if (present > wanted) giveUpSurplus(turn, app, instances.ofApp(app.id).filter(counts), present - wanted, preferred);
+  else if (present > wanted) retireSurplus(turn, app, instances.ofApp(app.id).filter(counts), present - wanted, preferred);
 }
 
 /**
@@ -30,13 +30,13 @@ export function scaleTo(turn: Turn, app: App, wanted: number, preferred?: Readon
 export function awaitLostData(turn: Turn, app: App, wanted = app.instances): void {
   if (!isResident(app)) return;
   const { state, nowMs } = turn;
-  const lacking = wanted - state.instances.tallyOf(app.id).counted - returningOf(turn, app);
-  if (lacking <= 0) return;
+  const missing = wanted - state.instances.tallyOf(app.id).counted - returningOf(turn, app);
+  if (missing <= 0) return;
   const isLost = (one: Instance): boolean =>
     one.goal === "Stopped" && one.condition === "Unreachable" && escalatesAtMs(state, { ...one, goal: "Running" }) > nowMs;
   const kept = state.instances.ofApp(app.id).filter((one) => isSuspended(one) || isLost(one));
-  for (const instance of kept.sort(freshestFirst).slice(0, lacking).filter(isLost)) {
-    withdrawKill(turn, instance.id);
+  for (const instance of kept.sort(freshestFirst).slice(0, missing).filter(isLost)) {
+    cancelKill(turn, instance.id);
     putInstance(turn, { ...instance, goal: "Running" });
   }
 }
@@ -53,7 +53,7 @@ function freshestFirst(a: Instance, b: Instance): number {
  * Returns the instances whose data the app reuses when it scales up, in order of reuse: suspended instances, and retained volumes
  * converted to suspended instances.
  */
-export function dormantOf({ state, nowMs }: Moment, app: App): readonly Instance[] {
+export function dormantOf({ state, nowMs }: ReadContext, app: App): readonly Instance[] {
   if (!isResident(app)) return [];
   const retained = reusableVolumes(state, app).map((kept) => instanceOfRetained(app, kept, nowMs));
   const rank = ({ number }: Instance): number => number ?? Number.MAX_SAFE_INTEGER;
@@ -68,11 +68,11 @@ export function dormantOf({ state, nowMs }: Moment, app: App): readonly Instance
  */
 function returningOf({ state: { instances, volumes } }: Turn, app: App): number {
   const isReturning = (one: Instance): boolean =>
-    isLeaving(one) && volumesExcept(one.reservation?.volumes ?? [], volumes.deletions.get(one.id)?.volumes).length > 0;
+    isStopping(one) && volumesExcept(one.reservation?.volumes ?? [], volumes.deletions.get(one.id)?.volumes).length > 0;
   return isResident(app) ? instances.countWhere(app.id, isReturning) : 0;
 }
 
-function giveUpSurplus(
+function retireSurplus(
   turn: Turn,
   app: App,
   present: readonly Instance[],
@@ -81,24 +81,27 @@ function giveUpSurplus(
 ): void {
   if (turn.killBudget === 0) return void turn.state.unsettledApps.add(app.id);
   const isDying = (instance: Instance): boolean => isBeingKilled(turn.state.kills, instance);
-  const most = Math.min(surplus, turn.killBudget + 1); // Select one more than the budget allows, so that the app is marked for another step.
-  giveUp(turn, app.id, selectForKill(app, present, most, isDying, preferred));
+  const limit = Math.min(surplus, turn.killBudget + 1); // Select one more than the budget allows, so that the app is marked for another step.
+  retireInstances(turn, app.id, selectForKill(app, present, limit, isDying, preferred));
 }
 
 /** Decommissions all instances of a removed app. Instances that are already being killed do not use the kill budget. */
-export function giveUpAll(turn: Turn, appId: string): void {
+export function decommissionAll(turn: Turn, appId: string): void {
   const { instances, kills } = turn.state;
-  const isUnderWay = (instance: Instance): boolean =>
-    instance.goal === "Decommissioned" && isAskedFor(kills, instance.id) && hasLiveTask(instance) && !isUnreachable(instance);
-  const others = instances.ofApp(appId).filter((instance) => !isUnderWay(instance));
-  giveUp(turn, appId, others, decommission);
+  const isKillPending = (instance: Instance): boolean =>
+    instance.goal === "Decommissioned" &&
+    isKillRequested(kills, instance.id) &&
+    hasLiveTask(instance) &&
+    !isUnreachable(instance);
+  const others = instances.ofApp(appId).filter((instance) => !isKillPending(instance));
+  retireInstances(turn, appId, others, decommission);
 }
 
 /** Retires instances up to the kill budget of this step. If any remain, the app is processed again in a later step. */
-export function giveUp(turn: Turn, appId: string, instances: readonly Instance[], how = retire): void {
+export function retireInstances(turn: Turn, appId: string, instances: readonly Instance[], stop = retire): void {
   const now = instances.slice(0, turn.killBudget);
   turn.killBudget -= now.length;
-  for (const instance of now) how(turn, instance);
+  for (const instance of now) stop(turn, instance);
   if (now.length < instances.length) turn.state.unsettledApps.add(appId);
 }
 

@@ -1,7 +1,7 @@
 import type { scheduler } from "@mesolite/wire";
-import { lookAgain } from "../every-agent/follow-agents.ts";
+import { restartDiscovery } from "../every-agent/follow-agents.ts";
 import { resumeKills } from "../instances/kill-service.ts";
-import { askAbout, askAboutAgent, reconcileUnconfirmed } from "../instances/reconcile.ts";
+import { reconcileInstances, reconcileAgent, reconcileUnconfirmed } from "../instances/reconcile.ts";
 import { expungeInstance, putInstance } from "../instances/update-instance.ts";
 import { frameworkInfo, wantedRoles } from "../launch-queue/framework-info.ts";
 import { addOffers } from "../launch-queue/process-offers.ts";
@@ -50,7 +50,7 @@ export function onSchedulerEvent(turn: Turn, event: scheduler.Event): void {
 function onFailure(turn: Turn, failure: scheduler.Event_Failure | undefined): void {
   if (!failure?.agent_id || failure.executor_id) return;
   for (const appId of forgetAgent(turn.state, failure.agent_id.value)) turn.touchedApps.add(appId);
-  askAboutAgent(turn, failure.agent_id.value);
+  reconcileAgent(turn, failure.agent_id.value);
 }
 
 function onSubscribed(turn: Turn, subscribed: scheduler.Event_Subscribed): void {
@@ -76,7 +76,7 @@ function onSubscribed(turn: Turn, subscribed: scheduler.Event_Subscribed): void 
   state.hasRegistered = true;
   resumeKills(turn);
   reconcileUnconfirmed(turn);
-  lookAgain(turn);
+  restartDiscovery(turn);
   state.volumes.pollSinceMs = turn.nowMs;
   pollReservations(turn);
 }
@@ -138,7 +138,7 @@ export function onCallFailed(turn: Turn, { call, outcome, message }: SchedulerCa
   log(turn, "warn", `${call.type ?? "call"} ${isRefused ? "was rejected by" : "may not have reached"} the master: ${message}`);
   const unconfirmed = unconfirmedOf(turn, call);
   if (!isRefused) {
-    if (turn.state.isSubscribed) askAbout(turn, unconfirmed);
+    if (turn.state.isSubscribed) reconcileInstances(turn, unconfirmed);
     return;
   }
   for (const instance of unconfirmed) {

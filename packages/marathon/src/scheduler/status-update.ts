@@ -1,6 +1,6 @@
 import { beforeKillFailed } from "@mesolite/base";
 import { encodeBase64, type TaskStatus } from "@mesolite/wire";
-import { tellUnhealthyKill } from "../health/apply-health.ts";
+import { reportUnhealthyKill } from "../health/apply-health.ts";
 import { failureCause, publishAlive } from "../health/check-result.ts";
 import { withMesosHealth } from "../health/mesos-health.ts";
 import { requestKill } from "../instances/kill-service.ts";
@@ -8,17 +8,17 @@ import { recordTaskFailure } from "../instances/task-failure.ts";
 import { expungeInstance, putInstance } from "../instances/update-instance.ts";
 import { requestCleanup } from "../instances/volume-records.ts";
 import { addDelay, resetDelay } from "../launch-queue/delay-launches.ts";
-import { giveLaunchToken } from "../launch-queue/launch-tokens.ts";
+import { returnLaunchToken } from "../launch-queue/launch-tokens.ts";
 import { conditionOf, isTerminal, taskStateOf, type Condition } from "../model/condition.ts";
 import { withOnly, withTask } from "../model/containers.ts";
 import { hasLiveTask, type Instance, isUnreachable, type Task } from "../model/instance.ts";
 import { appIdOfTask, incarnationOf, instanceIdOfTask } from "../model/task-id.ts";
 import { publishStatusUpdate, publishUnknownTerminated } from "../outbox/instance-events.ts";
 import { forgetAgent } from "../state/coverage.ts";
-import { isAskedFor, isBeingKilled } from "../state/kill-state.ts";
+import { isKillRequested, isBeingKilled } from "../state/kill-state.ts";
 import { log, type Turn } from "../turn.ts";
 import { recordCrash } from "../versions/version-health.ts";
-import { hasLostItsPlace, isAgentGone, withReservation } from "../volumes/confirm.ts";
+import { hasLostReservation, isAgentGone, withReservation } from "../volumes/confirm.ts";
 
 /**
  * Handles a status update. Its changes are stored before it is acknowledged, because the driver performs effects after
@@ -91,7 +91,7 @@ function updateKnown(turn: Turn, instance: Instance, own: Instance, status: Task
     publishStatusUpdate(turn, moved, status);
     recordFailure(turn, own, moved, status);
   }
-  if (next.condition !== instance.condition && next.condition === "Running") giveLaunchToken(turn);
+  if (next.condition !== instance.condition && next.condition === "Running") returnLaunchToken(turn);
   settle(turn, instance, next, status);
   if (isDrained(status)) forgetAgent(turn.state, next.agent?.agentId ?? "");
 }
@@ -114,10 +114,10 @@ function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus
     // A kill is intentional and does not count as a failure.
     else if (before.condition !== next.condition && next.condition !== "Killed") addDelay(turn, next);
     // With `onEveryAgent`, the agent's next offer creates a new instance.
-    if (hasLostItsPlace(next, status) || turn.state.coverage.has(next.appId))
+    if (hasLostReservation(next, status) || turn.state.coverage.has(next.appId))
       return expungeInstance(turn, publishing(turn, removed));
   }
-  if (next.condition === "Unreachable" && isGivenUp(turn, next)) return expungeInstance(turn, publishing(turn, next));
+  if (next.condition === "Unreachable" && shouldExpunge(turn, next)) return expungeInstance(turn, publishing(turn, next));
   // An `onEveryAgent` instance cannot be replaced elsewhere, so it becomes inactive immediately unless the app sets a delay.
   const isMissed = next.condition === "Unreachable" && turn.state.coverage.has(next.appId) && !isAwaited(next);
   putInstance(turn, isMissed ? { ...next, condition: "UnreachableInactive" } : next);
@@ -143,7 +143,7 @@ function publishing(turn: Turn, instance: Instance): Instance {
  * Whether to expunge an unreachable instance. This includes one that was being killed, because the kill cannot be confirmed and a
  * deployment may be waiting for it. Apache Marathon does the same when it retries the kill.
  */
-function isGivenUp({ state, nowMs }: Turn, instance: Instance): boolean {
+function shouldExpunge({ state, nowMs }: Turn, instance: Instance): boolean {
   if (instance.goal === "Decommissioned") return true;
   if (instance.reservation) return false; // Keep the instance for its persistent volumes.
   return isBeingKilled(state.kills, instance) || isExpired(instance, nowMs);
@@ -163,14 +163,14 @@ export function withStatus(instance: Instance, status: TaskStatus, nowMs: number
   const reported = conditionOf(status);
   if (isStale(instance.condition, reported)) return instance;
   const condition = reported === "Unreachable" && instance.condition === "UnreachableInactive" ? instance.condition : reported;
-  const isReal = condition !== "Unreachable" && condition !== "UnreachableInactive";
+  const isReachable = condition !== "Unreachable" && condition !== "UnreachableInactive";
   const next: Task = {
     ...task,
     startedAtMs: task.startedAtMs ?? (condition === "Running" ? nowMs : undefined),
     ipAddresses: ipAddresses(status) ?? task.ipAddresses,
     message: status.message ?? task.message,
-    heldBack: heldBackBy(status) ?? task.heldBack,
-    unreachableSinceMs: isReal ? undefined : (task.unreachableSinceMs ?? unreachableTime(status, nowMs)),
+    heldBack: throttlingMessage(status) ?? task.heldBack,
+    unreachableSinceMs: isReachable ? undefined : (task.unreachableSinceMs ?? unreachableTime(status, nowMs)),
     checkStatus: status.check_status ?? task.checkStatus,
   };
   const healthy = status.healthy ?? instance.healthy;
@@ -182,7 +182,7 @@ export function withStatus(instance: Instance, status: TaskStatus, nowMs: number
 }
 
 /** A Mesolite agent resends TASK_RUNNING with REASON_CONTAINER_LIMITATION when a limit throttles the task without killing it. */
-function heldBackBy({ state, reason, message }: TaskStatus): string | undefined {
+function throttlingMessage({ state, reason, message }: TaskStatus): string | undefined {
   return state === "TASK_RUNNING" && reason === "REASON_CONTAINER_LIMITATION" ? message : undefined;
 }
 
@@ -217,8 +217,8 @@ function recordFailure(turn: Turn, before: Instance, instance: Instance, status:
   const { condition } = instance;
   if (failures.has(condition))
     recordTaskFailure(turn, instance, taskStateOf[condition], status.message ?? "", status.agent_id?.value, status.reason);
-  else if (condition === "Killed" && status.healthy === false && !isAskedFor(turn.state.kills, before.id))
-    tellUnhealthyKill(turn, instance, failureCause(turn.state, before) ?? "the executor reported the task unhealthy");
+  else if (condition === "Killed" && status.healthy === false && !isKillRequested(turn.state.kills, before.id))
+    reportUnhealthyKill(turn, instance, failureCause(turn.state, before) ?? "the executor reported the task unhealthy");
   else if (condition === "Killed" && status.message?.includes(beforeKillFailed))
     recordTaskFailure(turn, instance, "TASK_KILLED", status.message, status.agent_id?.value);
 }

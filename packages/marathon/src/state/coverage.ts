@@ -36,7 +36,7 @@ export interface FullAgent {
 }
 
 /** An agent that sends no offer for this long is assumed to be full or gone. */
-export const patienceMs = 30_000;
+export const offerTimeoutMs = 30_000;
 
 /** The part of the state that these functions read. */
 interface View {
@@ -75,13 +75,13 @@ function present({ instances }: View, { id }: App): number {
   return counted + leaving;
 }
 
-interface Seen extends Pick<View, "coverage"> {
+interface DiscoveryView extends Pick<View, "coverage"> {
   readonly offers: ReadonlyMap<string, unknown>;
   readonly isSubscribed: boolean;
 }
 
 /** Whether agent discovery is still in progress. The matching agents are unknown until their offers have been processed. */
-export function isLookingAround({ coverage, offers, isSubscribed }: Seen, app: App, nowMs: number): boolean {
+export function isDiscoveringAgents({ coverage, offers, isSubscribed }: DiscoveryView, app: App, nowMs: number): boolean {
   if (!app.onEveryAgent) return false;
   const known = coverage.get(app.id);
   return !known || !isSubscribed || nowMs < known.lookUntilMs || offers.size > 0;

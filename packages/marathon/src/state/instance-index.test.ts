@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Condition } from "../model/condition.ts";
-import { counts, type Instance, isHealthy, isLeaving, isOnItsWay, isScheduled, isUnreachable } from "../model/instance.ts";
+import { counts, type Instance, isHealthy, isStopping, isLaunching, isScheduled, isUnreachable } from "../model/instance.ts";
 import type { Reservation } from "../model/reservation.ts";
 import { InstanceIndex } from "./instance-index.ts";
 
@@ -41,10 +41,10 @@ test("keeps each app's tally equal to a full count after any sequence of changes
         const expected = {
           scheduled: index.countWhere(appId, isScheduled),
           counted: index.countWhere(appId, counts),
-          leaving: index.countWhere(appId, isLeaving),
+          leaving: index.countWhere(appId, isStopping),
           healthy: index.countWhere(appId, (instance) => counts(instance) && isHealthy(instance, true)),
           notSick: index.countWhere(appId, (instance) => counts(instance) && isHealthy(instance, false)),
-          staged: index.countWhere(appId, isOnItsWay),
+          staged: index.countWhere(appId, isLaunching),
           running: index.countWhere(appId, isRunning),
           shownHealthy: index.countWhere(appId, (instance) => isRunning(instance) && instance.healthy === true),
           shownSick: index.countWhere(appId, (instance) => isRunning(instance) && instance.healthy === false),

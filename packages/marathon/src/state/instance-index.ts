@@ -1,4 +1,4 @@
-import { counts, type Instance, isHealthy, isLeaving, isOnItsWay, isScheduled, isUnreachable } from "../model/instance.ts";
+import { counts, type Instance, isHealthy, isStopping, isLaunching, isScheduled, isUnreachable } from "../model/instance.ts";
 
 /** Counts of an app's instances by state. */
 export interface Tally {
@@ -6,13 +6,13 @@ export interface Tally {
   scheduled: number;
   /** {@link counts} */
   counted: number;
-  /** {@link isLeaving} */
+  /** {@link isStopping} */
   leaving: number;
   /** Counted, running, and reported healthy. */
   healthy: number;
   /** Counted, running, and not reported unhealthy. */
   notSick: number;
-  /** {@link isOnItsWay} */
+  /** {@link isLaunching} */
   staged: number;
   running: number;
   /** Running and reported healthy. */
@@ -23,7 +23,7 @@ export interface Tally {
   unreachable: number;
 }
 
-const nothing: Readonly<Tally> = {
+const emptyTally: Readonly<Tally> = {
   scheduled: 0,
   counted: 0,
   leaving: 0,
@@ -40,7 +40,7 @@ const nothing: Readonly<Tally> = {
  * The instances of one app. The tally is maintained incrementally, because it is read on every status update and an app may have
  * thousands of instances.
  */
-interface OfApp {
+interface AppInstances {
   readonly byId: Map<string, Instance>;
   /** {@link InstanceIndex.unboundOf} */
   readonly unbound: Map<string, Instance>;
@@ -52,7 +52,7 @@ export class InstanceIndex {
   readonly #byId = new Map<string, Instance>();
   /** For each role, the number of unreachable instances with persistent volumes. */
   readonly #awaited = new Map<string, number>();
-  readonly #byApp = new Map<string, OfApp>();
+  readonly #byApp = new Map<string, AppInstances>();
 
   get size(): number {
     return this.#byId.size;
@@ -67,9 +67,9 @@ export class InstanceIndex {
   }
 
   /** Counts an app's matching instances in linear time. */
-  countWhere(appId: string, isSo: (instance: Instance) => boolean): number {
+  countWhere(appId: string, predicate: (instance: Instance) => boolean): number {
     let count = 0;
-    for (const instance of this.#byApp.get(appId)?.byId.values() ?? []) if (isSo(instance)) count++;
+    for (const instance of this.#byApp.get(appId)?.byId.values() ?? []) if (predicate(instance)) count++;
     return count;
   }
 
@@ -79,7 +79,7 @@ export class InstanceIndex {
 
   /** Returns an app's current counts in constant time. */
   tallyOf(appId: string): Readonly<Tally> {
-    return this.#byApp.get(appId)?.tally ?? nothing;
+    return this.#byApp.get(appId)?.tally ?? emptyTally;
   }
 
   /** Returns the scheduled instances that no reservation binds to an agent, longest waiting first. */
@@ -98,7 +98,7 @@ export class InstanceIndex {
 
   set(instance: Instance): void {
     const known = this.#byApp.get(instance.appId);
-    const siblings = known ?? { byId: new Map(), unbound: new Map(), tally: { ...nothing } };
+    const siblings = known ?? { byId: new Map(), unbound: new Map(), tally: { ...emptyTally } };
     if (!known) this.#byApp.set(instance.appId, siblings);
     const { byId, unbound, tally } = siblings;
     if (isScheduled(instance) && !instance.reservation) unbound.set(instance.id, instance);
@@ -140,8 +140,8 @@ export class InstanceIndex {
 
 function count(tally: Tally, instance: Instance, by: 1 | -1): void {
   if (isScheduled(instance)) tally.scheduled += by;
-  if (isLeaving(instance)) tally.leaving += by;
-  if (isOnItsWay(instance)) tally.staged += by;
+  if (isStopping(instance)) tally.leaving += by;
+  if (isLaunching(instance)) tally.staged += by;
   if (isUnreachable(instance)) tally.unreachable += by;
   if (instance.condition === "Running") {
     tally.running += by;

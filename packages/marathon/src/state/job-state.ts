@@ -11,11 +11,11 @@ export interface JobState {
   readonly runs: RunIndex;
   readonly histories: Map<string, JobHistory>;
   readonly marks: Map<string, JobMarks>;
-  readonly agenda: Agenda;
+  readonly agenda: CronState;
 }
 
 /** The state of the cron scheduler. */
-export interface Agenda {
+export interface CronState {
   /** For each job, when its next run is due. Jobs without an upcoming run have no entry. */
   readonly nextMs: Map<string, number>;
   /** Jobs that are due. Each step processes a few of them. */
@@ -27,7 +27,7 @@ export interface Agenda {
 }
 
 /** Returns the wall clock time, which job schedules follow. */
-export function wallMs({ jobs }: { readonly jobs: Pick<JobState, "agenda"> }, nowMs: number): number {
+export function wallClockMs({ jobs }: { readonly jobs: Pick<JobState, "agenda"> }, nowMs: number): number {
   return nowMs + jobs.agenda.aheadMs;
 }
 

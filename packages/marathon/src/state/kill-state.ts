@@ -19,9 +19,9 @@ export function newKillState(): KillState {
 
 /** Whether a kill was requested or the task reports TASK_KILLING. */
 export function isBeingKilled(kills: KillState, { id, condition }: Instance): boolean {
-  return condition === "Killing" || isAskedFor(kills, id);
+  return condition === "Killing" || isKillRequested(kills, id);
 }
 
-export function isAskedFor({ waiting, inFlight }: KillState, id: string): boolean {
+export function isKillRequested({ waiting, inFlight }: KillState, id: string): boolean {
   return waiting.has(id) || inFlight.has(id);
 }

@@ -20,7 +20,7 @@ export function withReservation(instance: Instance, { uuid }: TaskStatus): Insta
  * Whether a terminated instance cannot be relaunched on its reservation, because the agent is marked gone or the reservation was
  * never confirmed. A new instance replaces it. If its volumes turn out to exist, they are retained.
  */
-export function hasLostItsPlace({ reservation }: Instance, status: TaskStatus): boolean {
+export function hasLostReservation({ reservation }: Instance, status: TaskStatus): boolean {
   return reservation !== undefined && (!reservation.isConfirmed || isAgentGone(status));
 }
 

@@ -1,4 +1,4 @@
-import { endedTask } from "../instances/provision.ts";
+import { terminatedTask } from "../instances/provision.ts";
 import { expungeInstance } from "../instances/update-instance.ts";
 import type { Instance } from "../model/instance.ts";
 import type { KeptVolume } from "../model/reservation.ts";
@@ -41,7 +41,7 @@ export function instanceOfRetained(app: App, kept: RetainedVolumes, nowMs: numbe
     createdAtMs: nowMs,
     unreachableStrategy: app.unreachableStrategy,
     agent,
-    task: endedTask(id, incarnation, app, nowMs),
+    task: terminatedTask(id, incarnation, app, nowMs),
     reservation: { frameworkId, volumes, isConfirmed: true },
   };
 }

@@ -21,15 +21,20 @@ import type { Turn } from "../turn.ts";
 import { addVolumes, newVolumes, refit, reserveFor } from "./reserve-operations.ts";
 
 /** An instance that is waiting for a task, and the part of an offer that the task may use. */
-export interface Start {
+export interface LaunchCandidate {
   readonly instance: Instance;
   readonly pool: OfferPool;
 }
 
 /** Returns the app's scheduled instances whose confirmed volumes are all in this offer. */
-export function startsOnKept({ instances }: MarathonState, app: App, offer: Offer, others: OfferPool): readonly Start[] {
+export function candidatesWithVolumes(
+  { instances }: MarathonState,
+  app: App,
+  offer: Offer,
+  others: OfferPool,
+): readonly LaunchCandidate[] {
   const ids = new Set((offer.resources ?? []).flatMap((resource) => holderOf(resource)?.instanceId ?? []));
-  return [...ids].flatMap((id): Start[] => {
+  return [...ids].flatMap((id): LaunchCandidate[] => {
     const instance = instances.get(id);
     if (instance?.appId !== app.id || !isScheduled(instance) || !instance.reservation) return [];
     const { volumes } = instance.reservation;
@@ -50,7 +55,7 @@ function volumesIn({ volumes }: OfferPool): readonly KeptVolume[] {
  * Marks unreachable instances as Gone if their volumes are offered, because only unused volumes are offered. If an agent returns
  * under a new ID, no status update reports what happened to its tasks.
  */
-export function endUnreachable(turn: Turn, offer: Offer): void {
+export function markGoneIfVolumesOffered(turn: Turn, offer: Offer): void {
   const { instances } = turn.state;
   for (const resource of offer.resources ?? []) {
     const instance = resource.disk?.persistence && instances.get(holderOf(resource)?.instanceId ?? "");
@@ -63,13 +68,18 @@ export function endUnreachable(turn: Turn, offer: Offer): void {
  * The operations and resources needed to launch a task on its persistent volumes. The first launch creates the reservation, and
  * later launches adjust it to the app's current requirements.
  */
-export interface Home {
+export interface ReservedLaunch {
   readonly operations: readonly Offer_Operation[];
   readonly match: Match;
   readonly reservation: Reservation;
 }
 
-export function homeOf({ config, frameworkId, random }: MarathonState, app: App, { instance, pool }: Start, match: Match): Home {
+export function reservedLaunchOf(
+  { config, frameworkId, random }: MarathonState,
+  app: App,
+  { instance, pool }: LaunchCandidate,
+  match: Match,
+): ReservedLaunch {
   const { reservation, id: instanceId, number } = instance;
   // An imported reservation has no framework id if a master had removed the old framework.
   const claim = {

@@ -1,12 +1,12 @@
 import { InvariantError } from "@mesolite/base";
-import { type ApiRequest, handleApi, type MarathonState, runWhole } from "@mesolite/marathon";
+import { type ApiRequest, handleApi, type MarathonState, runToCompletion } from "@mesolite/marathon";
 
 /** Checks that a dry run of a request has no side effects on Marathon's state, including its random number generator. */
 export function checkDryRun(state: MarathonState, request: ApiRequest, nowMs: number): void {
   const before = textOf(state);
   const result = handleApi(state, { ...request, query: { ...request.query, dryRun: ["true"] } }, nowMs);
   if (result.kind !== "dryRun") return;
-  const { status } = runWhole(runWhole(result.work).answer([]));
+  const { status } = runToCompletion(runToCompletion(result.work).answer([]));
   const what = `a dry run of ${request.method} ${request.path}`;
   if (status >= 500) throw new InvariantError(`${what} was answered with ${status}`);
   if (textOf(state) !== before) throw new InvariantError(`${what} changed the state`);

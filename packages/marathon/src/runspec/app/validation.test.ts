@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { defaultConfig, type MarathonConfig } from "../../config.ts";
-import { mostAtOnce } from "../../model/replace.ts";
+import { maxConcurrentInstances } from "../../model/replace.ts";
 import type { Violation } from "../failure.ts";
 import { appToJson } from "./app-json.ts";
 import type { RawApp, App } from "./app.ts";
@@ -55,7 +55,7 @@ describe("defaults", () => {
   it("of the upgrade of an app whose volume only one can hold are Marathon's, but its instance is never doubled", () => {
     const app = read(external({}));
     expect(app.upgradeStrategy).toEqual({ minimumHealthCapacity: 0.5, maximumOverCapacity: 0 });
-    expect(mostAtOnce(app)).toBe(1);
+    expect(maxConcurrentInstances(app)).toBe(1);
   });
 
   it("of an app that may run only once keep it so, also with a volume", () => {
