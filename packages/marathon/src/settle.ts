@@ -1,7 +1,7 @@
 import { assert } from "@mesolite/base";
 import { keepStableScale } from "./deployments/actions.ts";
 import { advance, deploymentBusyWith } from "./deployments/run-deployments.ts";
-import { updateCoverage, keepOnePerAgent, retireOnUnmatchedAgents } from "./every-agent/follow-agents.ts";
+import { updateCoverage, keepOnePerAgent, retireOnUnmatchedAgents } from "./every-agent/update-coverage.ts";
 import { settleRuns } from "./jobs/settle-runs.ts";
 import { processOffers } from "./launch-queue/process-offers.ts";
 import { refreshQueue } from "./launch-queue/refresh-queue.ts";

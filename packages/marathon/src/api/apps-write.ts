@@ -9,7 +9,7 @@ import {
   updateRoot,
   type UpdateOptions,
 } from "../deployments/update-root.ts";
-import { withoutInstances } from "../every-agent/sent-instances.ts";
+import { withoutInstances } from "../every-agent/requested-instances.ts";
 import { resetDelay } from "../launch-queue/delay-launches.ts";
 import type { ApiRequestEvent } from "../messages.ts";
 import type { DeploymentPlan } from "../model/deployment.ts";

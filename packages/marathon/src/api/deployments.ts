@@ -1,5 +1,5 @@
 import type { Deployment as DeploymentJson } from "@mesolite/api";
-import { pauseSeconds } from "../deployments/deployment-times.ts";
+import { pauseSeconds } from "../deployments/deployment-timers.ts";
 import { nextToPromote, promote } from "../deployments/promote.ts";
 import { rollBackDeployment } from "../deployments/roll-back.ts";
 import { cancelDeployment } from "../deployments/run-deployments.ts";

@@ -13,7 +13,7 @@ import { type Edit, synchronousEdit, updateRoot } from "../deployments/update-ro
 import { invalid, type Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
 import type { ReadContext } from "../turn.ts";
-import { withoutInstances } from "../every-agent/sent-instances.ts";
+import { withoutInstances } from "../every-agent/requested-instances.ts";
 import { deploymentStarted, flag } from "./answers.ts";
 import { scaled } from "./apps-write.ts";
 import { prepareWithResponse, refused } from "./change-answers.ts";

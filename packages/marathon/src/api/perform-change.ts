@@ -2,7 +2,7 @@
  * Applies changes one at a time. A long change takes several steps, so that other events are handled in between, while later
  * changes wait in a queue.
  */
-import { endOverdue } from "../deployments/roll-back.ts";
+import { prepareOverdueRollback } from "../deployments/roll-back.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
 import { runSlice, type Sliced } from "../slices.ts";
 import { type ReadContext, setTimer, type Turn } from "../turn.ts";
@@ -61,7 +61,7 @@ function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | Overdu
 }
 
 function* overdueWork(now: ReadContext, { deploymentId }: OverdueDeployment): Sliced<PreparedChange> {
-  const end = yield* endOverdue(now, deploymentId);
+  const end = yield* prepareOverdueRollback(now, deploymentId);
   return {
     make(turn) {
       end(turn);

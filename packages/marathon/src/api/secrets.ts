@@ -5,7 +5,7 @@
 import { type Secret, type SecretList, secretValueSchema } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { decodeBase64, encodeBase64, encodeUtf8 } from "@mesolite/wire";
-import { deadlineSeconds } from "../deployments/deployment-times.ts";
+import { deadlineSeconds } from "../deployments/deployment-timers.ts";
 import type { ApiResponse } from "../messages.ts";
 import { canDecrypt, type SecretSeal, type StoredSecret } from "../model/stored-secret.ts";
 import { invalid, type Refusal } from "../refusal.ts";

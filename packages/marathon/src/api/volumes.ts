@@ -2,7 +2,7 @@
 import type { Volume, VolumeList, VolumeResponse } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { recordDeletion } from "../instances/volume-records.ts";
-import type { KeptVolume } from "../model/reservation.ts";
+import type { ReservedVolume } from "../model/reservation.ts";
 import type { Refusal } from "../refusal.ts";
 import { forbidden, viewOf } from "../rights/rights.ts";
 import { absoluteId, isWithin } from "../runspec/path-id.ts";
@@ -36,7 +36,7 @@ function deletableVolume(...[state, [id = ""], request]: Parameters<Preview>): R
 
 /** A suspended instance is removed with its volume. Its other volumes are retained. */
 function destroy(turn: Turn, { id, instanceId }: Volume): void {
-  const isNamed = ({ uuid }: KeptVolume): boolean => uuid === id;
+  const isNamed = ({ uuid }: ReservedVolume): boolean => uuid === id;
   const instance = turn.state.instances.get(instanceId);
   const kept = turn.state.volumes.retained.get(instanceId);
   if (instance?.reservation?.volumes.some(isNamed)) wipeInstance(turn, instance, instance.reservation.volumes.filter(isNamed));

@@ -1,5 +1,5 @@
 import { unreachable } from "@mesolite/base";
-import { keepOnePerAgent } from "../every-agent/follow-agents.ts";
+import { keepOnePerAgent } from "../every-agent/update-coverage.ts";
 import type { DeploymentAction, DeploymentPlan } from "../model/deployment.ts";
 import {
   counts,

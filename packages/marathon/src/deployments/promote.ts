@@ -2,7 +2,7 @@ import { type Deployment, type DeploymentPlan, isPaused } from "../model/deploym
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
 import { isPromoted } from "../versions/canaries.ts";
-import { recordPause, watchPause } from "./deployment-times.ts";
+import { recordPause, watchPause } from "./deployment-timers.ts";
 
 export function onPauseEnded(turn: Turn, deploymentId: string, appId: string): void {
   const deployment = turn.state.deployments.get(deploymentId);

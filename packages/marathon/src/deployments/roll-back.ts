@@ -7,7 +7,7 @@ import { putApp, revertChange, type RootChange } from "../runspec/root.ts";
 import type { Sliced } from "../slices.ts";
 import { log, type ReadContext, type Turn } from "../turn.ts";
 import { healthOf } from "../versions/version-health.ts";
-import { deadlineSeconds } from "./deployment-times.ts";
+import { deadlineSeconds } from "./deployment-timers.ts";
 import { asVersion, lastPromoted, lastWorking, previousWorking } from "./rollback-target.ts";
 import { cancelDeployment } from "./run-deployments.ts";
 import { type Edit, synchronousEdit, nextVersion, type RootUpdate, type UpdateOptions, updateRoot } from "./update-root.ts";
@@ -28,7 +28,7 @@ export function rollBackDeployment(now: ReadContext, plan: DeploymentPlan, by: R
  * that the deployment created, is left unchanged so that the operator can inspect it.
  * @returns a function that applies the prepared change
  */
-export function* endOverdue(now: ReadContext, deploymentId: string): Sliced<(turn: Turn) => void> {
+export function* prepareOverdueRollback(now: ReadContext, deploymentId: string): Sliced<(turn: Turn) => void> {
   const deployment = now.state.deployments.get(deploymentId);
   if (!deployment) return () => {};
   const { plan } = deployment;

@@ -9,7 +9,7 @@ import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
 import { forgetHealthyVersions } from "../versions/version-health.ts";
 import { advanceAction } from "./actions.ts";
-import { clearDeploymentTimers, recordPause, updateDeadline, watchDeadline, watchPause } from "./deployment-times.ts";
+import { clearDeploymentTimers, recordPause, updateDeadline, watchDeadline, watchPause } from "./deployment-timers.ts";
 import { deploymentOfApps } from "./split-plan.ts";
 
 /** Starts a deployment. It advances at the end of this turn, and of every later turn that touches one of its apps. */

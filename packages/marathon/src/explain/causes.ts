@@ -1,6 +1,6 @@
 import type { Cause, WithoutText } from "@mesolite/api";
 import { steadyInMs } from "../deployments/actions.ts";
-import { pauseSeconds } from "../deployments/deployment-times.ts";
+import { pauseSeconds } from "../deployments/deployment-timers.ts";
 import { coverageCauses } from "../every-agent/coverage-causes.ts";
 import { failureCause } from "../health/check-result.ts";
 import { overdueAtMs } from "../instances/periodic-checks.ts";

@@ -10,7 +10,7 @@ import { forgetHealth, watchHealth } from "../probes/watch-health.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
 import { killFinished, requestKill } from "./kill-service.ts";
-import { recordVacancy } from "./leave-vacant.ts";
+import { recordVacancy } from "./record-vacancy.ts";
 import { releaseReservation } from "./volume-records.ts";
 
 /** Stores a new or changed instance. */

@@ -1,6 +1,6 @@
 /** All changes to the records of retained and deleted volumes go through these functions, which also update the store. */
 import type { Instance } from "../model/instance.ts";
-import { type KeptVolume, volumesExcept } from "../model/reservation.ts";
+import { type ReservedVolume, volumesExcept } from "../model/reservation.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { type InstanceVolumes, retainedOf, type RetainedVolumes, type VolumeDeletion } from "../state/volume-state.ts";
 import { storeKeys } from "../store-keys.ts";
@@ -49,7 +49,7 @@ export function removeDeletion(turn: Turn, instanceId: string): void {
 }
 
 /** Records a client's request to destroy volumes. They are destroyed when no instance owns them and an offer contains them. */
-export function recordDeletion(turn: Turn, owner: InstanceVolumes, volumes: readonly KeptVolume[] = owner.volumes): void {
+export function recordDeletion(turn: Turn, owner: InstanceVolumes, volumes: readonly ReservedVolume[] = owner.volumes): void {
   const { instanceId, appId, frameworkId, role, agent } = owner;
   const { retained, deletions } = turn.state.volumes;
   const all = [...volumesExcept(deletions.get(instanceId)?.volumes ?? [], volumes), ...volumes];

@@ -1,5 +1,5 @@
 import type { Offer } from "@mesolite/wire";
-import { isLaunchBlocked } from "../every-agent/follow-agents.ts";
+import { isLaunchBlocked } from "../every-agent/update-coverage.ts";
 import { reconcileInstances } from "../instances/reconcile.ts";
 import { matchOffer } from "../matching/match-offer.ts";
 import { OfferPool } from "../matching/offer-pool.ts";
@@ -15,14 +15,14 @@ import { nextSpec } from "../versions/canaries.ts";
 import { canLaunchMore, launch, placedOf, type MatchRound, type OfferUse } from "./use-offer.ts";
 
 /** Launches an instance of each app with `onEveryAgent` that matches the offer's agent and has no instance there. */
-export function coverAgent(turn: Turn, run: MatchRound, use: OfferUse): void {
+export function coverAgent(turn: Turn, round: MatchRound, use: OfferUse): void {
   const { state } = turn;
   for (const [appId, coverage] of state.coverage) {
     const app = state.root.apps.get(appId);
     const agentId = use.offer.agent_id.value;
     if (!app || (use.offer.allocation_info?.role ?? app.role) !== app.role) continue;
-    const existing = coveredOf(turn, run, appId).get(agentId);
-    if (!existing) cover(turn, run, nextSpec(state, app), coverage, use);
+    const existing = coveredOf(turn, round, appId).get(agentId);
+    if (!existing) cover(turn, round, nextSpec(state, app), coverage, use);
     else if (coverage.open.delete(agentId)) turn.touchedApps.add(appId); // A duplicate instance was removed, but the agent still has one.
     // The agent has returned. After a failover the master does not report whether the task still exists, so reconcile it.
     if (existing && isUnreachable(existing)) reconcileInstances(turn, [existing]);
@@ -30,32 +30,32 @@ export function coverAgent(turn: Turn, run: MatchRound, use: OfferUse): void {
 }
 
 /** Returns the app's live instances by agent ID, including unreachable ones. */
-function coveredOf({ state }: Turn, run: MatchRound, appId: string): Map<string, Instance> {
-  const known = run.covered.get(appId);
+function coveredOf({ state }: Turn, round: MatchRound, appId: string): Map<string, Instance> {
+  const known = round.covered.get(appId);
   if (known) return known;
   const live = state.instances.ofApp(appId).filter(hasLiveTask);
   const covered = new Map(live.map((instance) => [instance.agent?.agentId ?? "", instance]));
-  run.covered.set(appId, covered);
+  round.covered.set(appId, covered);
   return covered;
 }
 
-function cover(turn: Turn, run: MatchRound, app: App, { open, full }: Coverage, use: OfferUse): void {
+function cover(turn: Turn, round: MatchRound, app: App, { open, full }: Coverage, use: OfferUse): void {
   const { state, nowMs } = turn;
   const { config, random, homeRegion } = state;
   const { offer } = use;
   const agentId = offer.agent_id.value;
   const mayLaunch = canLaunchMore(turn, use) && !isLaunchBlocked(turn, app);
   const pool = mayLaunch ? use.pool : new OfferPool(offer); // A trial match must not consume the offer's resources.
-  run.attempts++;
+  round.attempts++;
   turn.touchedApps.add(app.id);
-  const result = matchOffer(app, offer, pool, placedOf(turn, run, app), { config, random, nowMs, homeRegion });
+  const result = matchOffer(app, offer, pool, placedOf(turn, round, app), { config, random, nowMs, homeRegion });
   if (!result.ok) return recordMismatch(turn, app, { open, full }, offer, result.mismatches);
   full.delete(agentId);
   if (mayLaunch) {
     open.delete(agentId);
     const instance = newInstance(turn, app);
-    launch(turn, run, app, use, { instance, pool }, result.match);
-    coveredOf(turn, run, app.id).set(agentId, instance);
+    launch(turn, round, app, use, { instance, pool }, result.match);
+    coveredOf(turn, round, app.id).set(agentId, instance);
     recordUsed(queueEntry(turn, app.id).stats, agentId, nowMs);
   } else {
     use.isWantedBack ||= !canLaunchMore(turn, use);

@@ -13,31 +13,31 @@ import { canLaunchMore, launch, moveToEnd, placedOf, type MatchRound, scheduledO
  * Launches the instances of apps with `spread` before other apps are matched offer by offer, so that each instance gets the best
  * of all queued offers. Instances with persistent volumes still return to the agent that has their data.
  */
-export function launchSpread(turn: Turn, run: MatchRound, maxAttempts: number): void {
-  for (const appId of [...run.candidates]) {
+export function launchSpread(turn: Turn, round: MatchRound, maxAttempts: number): void {
+  for (const appId of [...round.candidates]) {
     const app = specOf(turn.state, appId);
     if (!app) continue;
     const specs = launchSpecs(turn, app);
-    const launched = specs.filter((spec) => spec.spread && launchEvenly(turn, run, spec, spec.spread, maxAttempts));
-    if (launched.length > 0 && specs.every(({ spread }) => spread)) moveToEnd(turn, run, app, specs);
+    const launched = specs.filter((spec) => spec.spread && launchEvenly(turn, round, spec, spec.spread, maxAttempts));
+    if (launched.length > 0 && specs.every(({ spread }) => spread)) moveToEnd(turn, round, app, specs);
   }
 }
 
 /** Returns whether an instance was launched. */
-function launchEvenly(turn: Turn, run: MatchRound, app: App, fields: readonly string[], maxAttempts: number): boolean {
+function launchEvenly(turn: Turn, round: MatchRound, app: App, fields: readonly string[], maxAttempts: number): boolean {
   const { state, nowMs } = turn;
   const { config, random, homeRegion } = state;
-  const scheduled = scheduledOf(turn, run, app);
+  const scheduled = scheduledOf(turn, round, app);
   const stats = queueEntry(turn, app.id).stats;
-  const placed = placedOf(turn, run, app);
+  const placed = placedOf(turn, round, app);
   const offers = [...state.offers.values()].filter((offer) => (offer.allocation_info?.role ?? app.role) === app.role);
   const choice = new EvenChoice(fields, placed, offers, placeOfOffer);
   const used = new Set<string>();
-  while (scheduled.length > 0 && state.launchTokens > 0 && run.attempts <= maxAttempts) {
+  while (scheduled.length > 0 && state.launchTokens > 0 && round.attempts <= maxAttempts) {
     const [instance, offer] = [scheduled[0], choice.best()];
     if (!instance || !offer) break;
-    const use = useOf(turn, run, offer);
-    run.attempts++;
+    const use = useOf(turn, round, offer);
+    round.attempts++;
     const result = canLaunchMore(turn, use)
       ? matchOffer(app, offer, use.pool, placed, { config, random, nowMs, homeRegion })
       : undefined;
@@ -46,7 +46,7 @@ function launchEvenly(turn: Turn, run: MatchRound, app: App, fields: readonly st
       if (result && !used.has(offer.id.value)) recordUnused(stats, offer, result.mismatches, nowMs);
       continue;
     }
-    launch(turn, run, app, use, { instance, pool: use.pool }, result.match);
+    launch(turn, round, app, use, { instance, pool: use.pool }, result.match);
     scheduled.shift();
     choice.use(offer);
     used.add(offer.id.value);

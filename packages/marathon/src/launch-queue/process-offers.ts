@@ -1,5 +1,5 @@
 import type { Offer } from "@mesolite/wire";
-import { extendDiscovery } from "../every-agent/follow-agents.ts";
+import { extendDiscovery } from "../every-agent/update-coverage.ts";
 import { matchOffer } from "../matching/match-offer.ts";
 import type { Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -10,7 +10,7 @@ import { specOf } from "../state/spec-of.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { launchedFrom } from "../versions/canaries.ts";
 import { discoverInOffer } from "../volumes/unowned-reservations.ts";
-import { type LaunchCandidate, candidatesWithVolumes } from "../volumes/use-kept.ts";
+import { type LaunchCandidate, candidatesWithVolumes } from "../volumes/reserved-launch.ts";
 import { coverAgent } from "./cover-agent.ts";
 import { launchSpread } from "./launch-spread.ts";
 import { launchableApps, launchSpecs } from "./launchable-apps.ts";
@@ -53,7 +53,7 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
 export function processOffers(turn: Turn): void {
   const { offers, config, coverage, revive } = turn.state;
   if (offers.size === 0) return;
-  const run: MatchRound = {
+  const round: MatchRound = {
     candidates: launchableApps(turn),
     scheduled: new Map(),
     placed: new Map(),
@@ -65,24 +65,28 @@ export function processOffers(turn: Turn): void {
   };
   if (coverage.size > 0) {
     for (const offer of offers.values()) {
-      if (run.attempts > maxAttemptsPerStep) break;
-      coverAgent(turn, run, useOf(turn, run, offer));
+      if (round.attempts > maxAttemptsPerStep) break;
+      coverAgent(turn, round, useOf(turn, round, offer));
     }
   }
-  launchSpread(turn, run, maxAttemptsPerStep);
+  launchSpread(turn, round, maxAttemptsPerStep);
   for (const offer of [...offers.values()]) {
     // An offer that is already partly used must be accepted in this step, even beyond the limit.
-    if (run.attempts > maxAttemptsPerStep && !run.uses.has(offer.id.value)) continue;
-    if (useOffer(turn, run, offer)) offers.delete(offer.id.value);
+    if (round.attempts > maxAttemptsPerStep && !round.uses.has(offer.id.value)) continue;
+    if (useOffer(turn, round, offer)) offers.delete(offer.id.value);
   }
   if (offers.size > 0) setTimer(turn, "match-offers", turn.nowMs, { kind: "matchOffers" });
   const isWatched = ({ allocation_info, unavailability }: Offer): boolean =>
     revive.watched.has(allocation_info?.role ?? config.mesosRole) && !unavailability;
-  const watched = run.declined.filter(isWatched);
+  const watched = round.declined.filter(isWatched);
   decline(turn, watched, Math.max(watchedRoleFilterMs, config.declineOfferDurationMs));
-  decline(turn, watched.length === 0 ? run.declined : run.declined.filter((o) => !isWatched(o)), config.declineOfferDurationMs);
-  decline(turn, run.resent, undefined);
-  if (run.resent.length > 0) turn.state.revive.lackedTokens = true;
+  decline(
+    turn,
+    watched.length === 0 ? round.declined : round.declined.filter((o) => !isWatched(o)),
+    config.declineOfferDurationMs,
+  );
+  decline(turn, round.resent, undefined);
+  if (round.resent.length > 0) turn.state.revive.lackedTokens = true;
 }
 
 /** Without a duration, Mesos applies its short default filter and the offer returns soon. */
@@ -94,20 +98,20 @@ function decline(turn: Turn, offers: readonly Offer[], durationMs: number | unde
 }
 
 /** @returns false if no app has matched so far and the remaining apps must be tried in the next step */
-function useOffer(turn: Turn, run: MatchRound, offer: Offer): boolean {
+function useOffer(turn: Turn, round: MatchRound, offer: Offer): boolean {
   const { state } = turn;
-  const use = useOf(turn, run, offer);
+  const use = useOf(turn, round, offer);
   const { halfTried } = state;
-  const next = halfTried?.offerId === offer.id.value ? run.candidates.indexOf(halfTried.nextApp) : 0;
-  for (const appId of run.candidates.slice(Math.max(0, next))) {
+  const next = halfTried?.offerId === offer.id.value ? round.candidates.indexOf(halfTried.nextApp) : 0;
+  for (const appId of round.candidates.slice(Math.max(0, next))) {
     if (!canLaunchMore(turn, use)) break;
-    if (run.attempts > maxAttemptsPerStep) {
+    if (round.attempts > maxAttemptsPerStep) {
       if (use.operations.length + launchCount(use) > 0) break;
       state.halfTried = { offerId: offer.id.value, nextApp: appId };
       return false;
     }
     const app = specOf(state, appId);
-    if (app) launchFrom(turn, run, app, use);
+    if (app) launchFrom(turn, round, app, use);
   }
   if (launchCount(use) > 0) state.counters["mesos.offers.used"]++;
   if (use.tasks.length > 0) use.operations.push({ type: "LAUNCH", launch: { task_infos: use.tasks } });
@@ -115,15 +119,15 @@ function useOffer(turn: Turn, run: MatchRound, offer: Offer): boolean {
   if (use.operations.length > 0) {
     // While launches are pending, request the rest of the offer back immediately instead of after Mesos's default five seconds.
     // This speeds up large scale-ups.
-    const filters = run.candidates.length > 0 || use.isWantedBack ? { refuse_seconds: 0 } : undefined;
+    const filters = round.candidates.length > 0 || use.isWantedBack ? { refuse_seconds: 0 } : undefined;
     turn.call({ type: "ACCEPT", accept: { offer_ids: [offer.id], operations: use.operations, filters } });
-  } else if (state.launchTokens <= 0 && (run.candidates.length > 0 || use.isWantedBack)) run.resent.push(offer);
-  else run.declined.push(offer);
+  } else if (state.launchTokens <= 0 && (round.candidates.length > 0 || use.isWantedBack)) round.resent.push(offer);
+  else round.declined.push(offer);
   return true;
 }
 
 /** Launches as many instances of one app as fit into the offer. */
-function launchFrom(turn: Turn, run: MatchRound, app: App, use: OfferUse): void {
+function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse): void {
   const { state, nowMs } = turn;
   const { offer } = use;
   const stats = queueEntry(turn, app.id).stats;
@@ -132,10 +136,10 @@ function launchFrom(turn: Turn, run: MatchRound, app: App, use: OfferUse): void 
   const { config, random, homeRegion } = state;
   const specs = launchSpecs(turn, app);
   for (const spec of specs) {
-    const placed = placedOf(turn, run, spec);
-    for (const start of launchCandidates(turn, run, spec, use)) {
+    const placed = placedOf(turn, round, spec);
+    for (const start of launchCandidates(turn, round, spec, use)) {
       if (!canLaunchMore(turn, use)) break;
-      run.attempts++;
+      round.attempts++;
       const others = start.instance.reservation ? placed.filter(({ id }) => id !== start.instance.id) : placed;
       const result = matchOffer(spec, offer, start.pool, others, { config, random, nowMs, homeRegion });
       if (!result.ok) {
@@ -143,11 +147,11 @@ function launchFrom(turn: Turn, run: MatchRound, app: App, use: OfferUse): void 
         if (start.pool === use.pool) break; // The remaining instances have the same requirements.
         continue;
       }
-      launch(turn, run, spec, use, start, result.match);
+      launch(turn, round, spec, use, start, result.match);
       recordUsed(stats, offer.agent_id.value, nowMs);
     }
   }
-  if (launchCount(use) > before) return moveToEnd(turn, run, app, specs);
+  if (launchCount(use) > before) return moveToEnd(turn, round, app, specs);
   if (app.spread) return; // `launchSpread` has already matched the app against all offers.
   unused ??= isResident(app) ? [{ reason: "NoCorrespondingReservationFound" }] : undefined;
   if (unused) recordUnused(stats, offer, unused, nowMs);
@@ -157,13 +161,13 @@ function launchFrom(turn: Turn, run: MatchRound, app: App, use: OfferUse): void 
  * Yields the instances to try on an offer: first those whose persistent volumes are in it, then scheduled instances for as long
  * as they fit.
  */
-function* launchCandidates(turn: Turn, run: MatchRound, app: App, { offer, pool }: OfferUse): Generator<LaunchCandidate> {
+function* launchCandidates(turn: Turn, round: MatchRound, app: App, { offer, pool }: OfferUse): Generator<LaunchCandidate> {
   if (isResident(app)) {
     const isOwn = launchedFrom(turn.state, app);
     yield* candidatesWithVolumes(turn.state, app, offer, pool).filter(({ instance }) => isOwn(instance));
   }
   if (app.spread) return;
-  const scheduled = scheduledOf(turn, run, app);
+  const scheduled = scheduledOf(turn, round, app);
   for (let [instance] = scheduled; instance; [instance] = scheduled) {
     yield { instance, pool };
     scheduled.shift(); // The caller resumes the generator only after launching this instance.

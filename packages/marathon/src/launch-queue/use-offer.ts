@@ -15,7 +15,7 @@ import { podOf } from "../runspec/pod/pod.ts";
 import type { Turn } from "../turn.ts";
 import { launchedFrom } from "../versions/canaries.ts";
 import { releaseFrom } from "../volumes/unowned-reservations.ts";
-import { markGoneIfVolumesOffered, reservedLaunchOf, type LaunchCandidate } from "../volumes/use-kept.ts";
+import { markGoneIfVolumesOffered, reservedLaunchOf, type LaunchCandidate } from "../volumes/reserved-launch.ts";
 import { launchableCount } from "./launch-limit.ts";
 
 /** The state shared by all offer matching in one step. */
@@ -50,13 +50,13 @@ export interface OfferUse {
 /** A launch takes as much time as this many failed match attempts (measured). */
 const attemptsPerLaunch = 20;
 
-export function useOf(turn: Turn, run: MatchRound, offer: Offer): OfferUse {
-  const known = run.uses.get(offer.id.value);
+export function useOf(turn: Turn, round: MatchRound, offer: Offer): OfferUse {
+  const known = round.uses.get(offer.id.value);
   if (known) return known;
   markGoneIfVolumesOffered(turn, offer);
   const operations = [...releaseFrom(turn, offer)];
   const use: OfferUse = { offer, pool: new OfferPool(offer), operations, tasks: [], groups: [], isWantedBack: false };
-  run.uses.set(offer.id.value, use);
+  round.uses.set(offer.id.value, use);
   return use;
 }
 
@@ -69,7 +69,7 @@ export function canLaunchMore({ state: { config, launchTokens } }: Turn, use: Of
   return launchCount(use) < config.maxInstancesPerOffer && launchTokens > 0;
 }
 
-export function launch(turn: Turn, run: MatchRound, app: App, use: OfferUse, start: LaunchCandidate, match: Match): Instance {
+export function launch(turn: Turn, round: MatchRound, app: App, use: OfferUse, start: LaunchCandidate, match: Match): Instance {
   const { state } = turn;
   const { offer, operations, tasks, groups } = use;
   const reserved = isResident(app) ? reservedLaunchOf(state, app, start, match) : undefined;
@@ -84,8 +84,8 @@ export function launch(turn: Turn, run: MatchRound, app: App, use: OfferUse, sta
   else tasks.push(taskInfo(numbered(app, instance), instance.task.id, offer, fitted, config, random, enforceRole));
   state.launchTokens--;
   state.counters["tasks.launched"]++;
-  run.attempts += attemptsPerLaunch;
-  if (!start.instance.reservation) placedOf(turn, run, app).push(instance); // An instance with a reservation is already in the list.
+  round.attempts += attemptsPerLaunch;
+  if (!start.instance.reservation) placedOf(turn, round, app).push(instance); // An instance with a reservation is already in the list.
   return instance;
 }
 
@@ -93,13 +93,13 @@ export function launch(turn: Turn, run: MatchRound, app: App, use: OfferUse, sta
  * Returns the scheduled instances that the over-capacity limit allows to launch. The queue entry is not used, because it may be
  * stale.
  */
-export function scheduledOf({ state }: Turn, run: MatchRound, app: App): Instance[] {
-  const known = run.scheduled.get(keyOf(app));
+export function scheduledOf({ state }: Turn, round: MatchRound, app: App): Instance[] {
+  const known = round.scheduled.get(keyOf(app));
   if (known) return known;
   const scheduled = state.instances.unboundOf(app.id);
   const limit = launchableCount(state, state.root.apps.get(app.id) ?? app, scheduled.length);
   const launchable = scheduled.filter(launchedFrom(state, app)).slice(0, limit);
-  run.scheduled.set(keyOf(app), launchable);
+  round.scheduled.set(keyOf(app), launchable);
   return launchable;
 }
 
@@ -111,20 +111,20 @@ function keyOf({ id, versionInfo }: App): string {
  * Moves an app behind the other candidates after a launch, or removes it if it has nothing left to launch.
  * @param specs the definitions that the app is launched from
  */
-export function moveToEnd({ state }: Turn, run: MatchRound, app: App, specs: readonly App[]): void {
-  run.candidates.splice(run.candidates.indexOf(app.id), 1);
-  const hasUnbound = specs.some((spec) => (run.scheduled.get(keyOf(spec))?.length ?? 0) > 0);
-  if (hasUnbound || (isResident(app) && state.instances.tallyOf(app.id).scheduled > 0)) run.candidates.push(app.id);
+export function moveToEnd({ state }: Turn, round: MatchRound, app: App, specs: readonly App[]): void {
+  round.candidates.splice(round.candidates.indexOf(app.id), 1);
+  const hasUnbound = specs.some((spec) => (round.scheduled.get(keyOf(spec))?.length ?? 0) > 0);
+  if (hasUnbound || (isResident(app) && state.instances.tallyOf(app.id).scheduled > 0)) round.candidates.push(app.id);
 }
 
 /**
  * Returns the placed instances that constraints and `spread` are evaluated against. The list starts empty for an app with
  * neither, to avoid scanning thousands of instances for each offer.
  */
-export function placedOf(turn: Turn, run: MatchRound, app: App): Instance[] {
+export function placedOf(turn: Turn, round: MatchRound, app: App): Instance[] {
   const hasRules = app.constraints.length > 0 || app.spread !== undefined;
-  const known = run.placed.get(keyOf(app)) ?? (hasRules ? placedInstances(turn.state, app) : []);
-  run.placed.set(keyOf(app), known);
+  const known = round.placed.get(keyOf(app)) ?? (hasRules ? placedInstances(turn.state, app) : []);
+  round.placed.set(keyOf(app), known);
   return known;
 }
 

@@ -10,7 +10,7 @@ import {
   toMillis,
 } from "@mesolite/resources";
 import type { Offer, Resource } from "@mesolite/wire";
-import { hasVolume, holderOf, type KeptVolume, volumeOf } from "../model/reservation.ts";
+import { hasVolume, holderOf, type ReservedVolume, volumeOf } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { type LocalVolume, localVolumesOf } from "../runspec/app/resident.ts";
 import type { Disk } from "./disk-match.ts";
@@ -52,7 +52,7 @@ export class OfferPool {
   /** @param owner the instance that the pool is for, and the general pool of the same offer */
   constructor(
     offer: Offer,
-    owner?: { readonly instanceId: string; readonly volumes: readonly KeptVolume[]; readonly others: OfferPool },
+    owner?: { readonly instanceId: string; readonly volumes: readonly ReservedVolume[]; readonly others: OfferPool },
   ) {
     const { instanceId, volumes = [], others } = owner ?? {};
     this.instanceId = instanceId;

@@ -6,12 +6,12 @@ import { instanceIdOfTask } from "./task-id.ts";
 export interface Reservation {
   /** The framework that made the reservation, as recorded in its labels. */
   readonly frameworkId: string;
-  readonly volumes: readonly KeptVolume[];
+  readonly volumes: readonly ReservedVolume[];
   /** Whether the agent has reported a task that uses the reservation. Until then, the ACCEPT that creates it may have failed. */
   readonly isConfirmed: boolean;
 }
 
-export interface KeptVolume {
+export interface ReservedVolume {
   readonly containerPath: string;
   readonly uuid: string;
   /** Absent in records of older releases and of Apache Marathon. */
@@ -20,26 +20,29 @@ export interface KeptVolume {
   readonly isPending?: true | undefined;
 }
 
-export function confirmedVolumes(volumes: readonly KeptVolume[]): readonly KeptVolume[] {
+export function confirmedVolumes(volumes: readonly ReservedVolume[]): readonly ReservedVolume[] {
   return volumes.filter(({ isPending }) => !isPending);
 }
 
-export function hasVolume(volumes: readonly KeptVolume[], volume: KeptVolume | undefined): boolean {
+export function hasVolume(volumes: readonly ReservedVolume[], volume: ReservedVolume | undefined): boolean {
   return volumes.some(({ uuid }) => uuid === volume?.uuid);
 }
 
-export function volumesExcept(volumes: readonly KeptVolume[], excluded: readonly KeptVolume[] = []): readonly KeptVolume[] {
+export function volumesExcept(
+  volumes: readonly ReservedVolume[],
+  excluded: readonly ReservedVolume[] = [],
+): readonly ReservedVolume[] {
   return volumes.filter((volume) => !hasVolume(excluded, volume));
 }
 
 /** The inverse of {@link persistenceIdOf}. Returns undefined for a resource that is not a volume of Marathon. */
-export function volumeOf({ disk, scalar }: Resource): KeptVolume | undefined {
+export function volumeOf({ disk, scalar }: Resource): ReservedVolume | undefined {
   const [, containerPath, uuid] = /^[^#]+#(.+)#([^#]+)$/s.exec(disk?.persistence?.id ?? "") ?? [];
   return containerPath === undefined || uuid === undefined ? undefined : { containerPath, uuid, sizeMiB: scalar?.value };
 }
 
 /** Returns the name of the volume's directory on the agent: "/db/pg", "data" -> "db_pg#data#<uuid>". */
-export function persistenceIdOf(appId: string, { containerPath, uuid }: KeptVolume): string {
+export function persistenceIdOf(appId: string, { containerPath, uuid }: ReservedVolume): string {
   return `${underscoredId(appId)}#${containerPath}#${uuid}`;
 }
 

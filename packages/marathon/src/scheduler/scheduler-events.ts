@@ -1,5 +1,5 @@
 import type { scheduler } from "@mesolite/wire";
-import { restartDiscovery } from "../every-agent/follow-agents.ts";
+import { restartDiscovery } from "../every-agent/update-coverage.ts";
 import { resumeKills } from "../instances/kill-service.ts";
 import { reconcileInstances, reconcileAgent, reconcileUnconfirmed } from "../instances/reconcile.ts";
 import { expungeInstance, putInstance } from "../instances/update-instance.ts";

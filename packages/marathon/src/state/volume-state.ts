@@ -1,5 +1,5 @@
 import type { AgentInfo, Instance } from "../model/instance.ts";
-import { confirmedVolumes, type KeptVolume } from "../model/reservation.ts";
+import { confirmedVolumes, type ReservedVolume } from "../model/reservation.ts";
 
 /** Persistent volumes that were created for one instance. The labels of their reservation name that instance. */
 export interface InstanceVolumes {
@@ -8,7 +8,7 @@ export interface InstanceVolumes {
   readonly frameworkId: string;
   readonly role: string;
   readonly agent: AgentInfo;
-  readonly volumes: readonly KeptVolume[];
+  readonly volumes: readonly ReservedVolume[];
   /** When the record was created. */
   readonly sinceMs: number;
 }

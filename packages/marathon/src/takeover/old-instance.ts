@@ -6,7 +6,7 @@ import { Attribute, decodeBase64, type MessageCodec, TaskStatus } from "@mesolit
 import { z } from "zod";
 import { type Condition, conditionOf, isTerminal } from "../model/condition.ts";
 import type { AgentInfo, ContainerRun, Instance, Task } from "../model/instance.ts";
-import type { KeptVolume, Reservation } from "../model/reservation.ts";
+import type { ReservedVolume, Reservation } from "../model/reservation.ts";
 import type { Pod } from "../runspec/pod/pod.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { msOfOldTime } from "./old-values.ts";
@@ -141,7 +141,7 @@ function conditionOfWord(word: string, mesos: TaskStatus | undefined): Condition
 function keptFor(old: OldInstance, oldTask: OldTask | undefined, frameworkId: string, hasTask: boolean): Reservation | undefined {
   const kept = old.reservation ?? oldTask?.reservation;
   if (!kept || (kept.state.name === "new" && !hasTask)) return undefined;
-  const volumes: KeptVolume[] = kept.volumeIds.map(({ containerPath, uuid }) => ({ containerPath, uuid }));
+  const volumes: ReservedVolume[] = kept.volumeIds.map(({ containerPath, uuid }) => ({ containerPath, uuid }));
   return { frameworkId, volumes, isConfirmed: true };
 }
 

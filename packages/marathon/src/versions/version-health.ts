@@ -60,7 +60,7 @@ export function recordIfSteady(turn: Turn, appId: string): void {
   const entry = state.queue.get(appId);
   if (scheduled > 0 && entry && validBackoff(entry, app, nowMs)) return;
   const launched = state.instances.ofApp(appId).filter((instance) => counts(instance) && hasLiveTask(instance));
-  if (launched.length === 0 || !launched.every((instance) => runsWell(app, instance))) return;
+  if (launched.length === 0 || !launched.every((instance) => isHealthyOnVersion(app, instance))) return;
   const steadyAtMs = launched.reduce((last, { sinceMs }) => Math.max(last, sinceMs), 0) + steadyMs;
   if (steadyAtMs <= nowMs) markHealthy(turn, app);
   else setTimer(turn, `healthy/${appId}`, steadyAtMs, { kind: "steadyCheck", appId });
@@ -68,11 +68,11 @@ export function recordIfSteady(turn: Turn, appId: string): void {
 
 /** Whether at least `wanted` instances of a definition are healthy and steady now, even if it was replaced before that was recorded. */
 export function isRunningWell({ instances }: Pick<MarathonState, "instances">, app: App, wanted: number, nowMs: number): boolean {
-  const isSteady = (instance: Instance): boolean => runsWell(app, instance) && instance.sinceMs + steadyMs <= nowMs;
+  const isSteady = (instance: Instance): boolean => isHealthyOnVersion(app, instance) && instance.sinceMs + steadyMs <= nowMs;
   return wanted > 0 && instances.countWhere(app.id, isSteady) >= wanted;
 }
 
-function runsWell(app: App, instance: Instance): boolean {
+function isHealthyOnVersion(app: App, instance: Instance): boolean {
   return isNew(app, instance) && isHealthy(instance, app.healthChecks.length > 0);
 }
 

@@ -1,6 +1,6 @@
 import type { Volume } from "@mesolite/api";
 import { type Instance, isSuspended } from "../model/instance.ts";
-import { hasVolume, type KeptVolume, persistenceIdOf, volumesExcept } from "../model/reservation.ts";
+import { hasVolume, type ReservedVolume, persistenceIdOf, volumesExcept } from "../model/reservation.ts";
 import { localVolumesOf } from "../runspec/app/resident.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -31,7 +31,7 @@ export function retainedVolumes(state: VolumeView, kept: RetainedVolumes): reado
   return kept.volumes.map((volume) => ({ ...infoOf(state, kept, volume, "retained"), ...retention }));
 }
 
-function infoOf({ root, volumes }: VolumeView, owner: InstanceVolumes, volume: KeptVolume, status: Volume["state"]): Volume {
+function infoOf({ root, volumes }: VolumeView, owner: InstanceVolumes, volume: ReservedVolume, status: Volume["state"]): Volume {
   const { appId, instanceId, role, agent } = owner;
   const { uuid, containerPath } = volume;
   const defined = localVolumesOf(root.apps.get(appId) ?? {}).find((one) => one.containerPath === containerPath);

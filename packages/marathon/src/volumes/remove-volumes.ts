@@ -2,7 +2,7 @@
 import { decommission } from "../instances/update-instance.ts";
 import { recordDeletion } from "../instances/volume-records.ts";
 import type { Instance } from "../model/instance.ts";
-import type { KeptVolume } from "../model/reservation.ts";
+import type { ReservedVolume } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import type { RootChange } from "../runspec/root.ts";
@@ -14,7 +14,7 @@ import { reusableVolumes } from "./reuse-retained.ts";
  * Removes an instance at a client's request, and destroys its volumes.
  * @param only the volumes to destroy, if not all; the others are retained
  */
-export function wipeInstance(turn: Turn, instance: Instance, only?: readonly KeptVolume[]): void {
+export function wipeInstance(turn: Turn, instance: Instance, only?: readonly ReservedVolume[]): void {
   const owner = volumesOfInstance(instance, turn.nowMs);
   if (owner) recordDeletion(turn, owner, only);
   decommission(turn, instance);

@@ -1,7 +1,7 @@
 import type { Offer_Operation, Resource } from "@mesolite/wire";
 import type { Match } from "../matching/match-offer.ts";
 import type { OfferPool } from "../matching/offer-pool.ts";
-import { type Holder, holderOf, type KeptVolume, persistenceIdOf, reservationLabels } from "../model/reservation.ts";
+import { type Holder, holderOf, type ReservedVolume, persistenceIdOf, reservationLabels } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { LocalVolume } from "../runspec/app/resident.ts";
 
@@ -18,7 +18,7 @@ export interface Claim extends Holder {
 export function reserveFor(
   app: App,
   match: Match,
-  volumes: readonly KeptVolume[],
+  volumes: readonly ReservedVolume[],
   claim: Claim,
 ): { readonly operations: readonly Offer_Operation[]; readonly match: Match } {
   const reserved = (resource: Resource): Resource => reservedFor(resource, app.role, claim);
@@ -80,7 +80,7 @@ export function releaseOperations(resources: readonly Resource[]): readonly Offe
 export function addVolumes(
   app: App,
   disks: readonly Resource[],
-  volumes: readonly KeptVolume[],
+  volumes: readonly ReservedVolume[],
   claim: Claim,
 ): ReturnType<typeof reserveFor> {
   const made = reserveFor(app, { resources: [], executorResources: [], disks, hostPorts: [] }, volumes, claim);
@@ -91,7 +91,7 @@ export function newVolumes(
   wanted: readonly LocalVolume[],
   disks: readonly Resource[],
   uuid: () => string,
-): readonly KeptVolume[] {
+): readonly ReservedVolume[] {
   return wanted.map(({ containerPath }, i) => ({ containerPath, uuid: uuid(), sizeMiB: disks[i]?.scalar?.value }));
 }
 
@@ -101,7 +101,7 @@ function reservedFor(resource: Resource, role: string, claim: Claim): Resource {
   return { ...resource, reservations: [...(resource.reservations ?? []), { type: "DYNAMIC", role, principal, labels }] };
 }
 
-function asVolume(reserved: Resource, appId: string, volume: KeptVolume, principal: string | undefined): Resource {
+function asVolume(reserved: Resource, appId: string, volume: ReservedVolume, principal: string | undefined): Resource {
   const persistence = { id: persistenceIdOf(appId, volume), principal };
   return { ...reserved, disk: { ...reserved.disk, persistence, volume: { container_path: volume.containerPath, mode: "RW" } } };
 }

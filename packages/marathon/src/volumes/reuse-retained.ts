@@ -1,7 +1,7 @@
 import { terminatedTask } from "../instances/provision.ts";
 import { expungeInstance } from "../instances/update-instance.ts";
 import type { Instance } from "../model/instance.ts";
-import type { KeptVolume } from "../model/reservation.ts";
+import type { ReservedVolume } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -11,7 +11,7 @@ import type { Turn } from "../turn.ts";
 type Owners = Pick<MarathonState, "volumes" | "instances">;
 
 /** Returns the retained volumes that an app with the same ID can use, matched by container path. Size and type are ignored. */
-export function usableBy(app: App, { role, volumes }: RetainedVolumes): readonly KeptVolume[] {
+export function usableBy(app: App, { role, volumes }: RetainedVolumes): readonly ReservedVolume[] {
   const paths = localVolumesOf(app).map(({ containerPath }) => containerPath);
   // If two volumes have the same path, the later one was used most recently.
   return role === app.role ? paths.flatMap((path) => volumes.findLast(({ containerPath }) => containerPath === path) ?? []) : [];

@@ -9,7 +9,7 @@ import {
   confirmedVolumes,
   hasVolume,
   holderOf,
-  type KeptVolume,
+  type ReservedVolume,
   type Reservation,
   volumeOf,
   volumesExcept,
@@ -47,7 +47,7 @@ export function candidatesWithVolumes(
   });
 }
 
-function volumesIn({ volumes }: OfferPool): readonly KeptVolume[] {
+function volumesIn({ volumes }: OfferPool): readonly ReservedVolume[] {
   return volumes.flatMap((resource) => volumeOf(resource) ?? []);
 }
 
