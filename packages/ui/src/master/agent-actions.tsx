@@ -3,52 +3,52 @@ import { type ReactNode, useState } from "react";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
 import type { Agent } from "./cluster/cluster.ts";
 import { type OperatorCall, useOperatorCalls } from "./operator-call.ts";
-import { RightButton } from "./rights.tsx";
+import { PermissionButton } from "./rights.tsx";
 import { messages } from "./messages.ts";
 
-type Act = "drain" | "deactivate" | "reactivate";
+type AgentAction = "drain" | "deactivate" | "reactivate";
 
-/** What an operator can do to an agent, each with a sentence of what will happen, before it does. */
+/** The operator actions for an agent. Each opens a confirmation dialog that describes its effect. */
 export function AgentActions({ agent, tasks }: { agent: Agent; tasks: number }): ReactNode {
-  const [act, setAct] = useState<Act>();
+  const [act, setAct] = useState<AgentAction>();
   const isOffered = agent.state === "active" || agent.state === "disconnected";
   const drain = (
-    <RightButton needs={["drain_agents"]} onClick={() => setAct("drain")}>
+    <PermissionButton needs={["drain_agents"]} onClick={() => setAct("drain")}>
       {messages.drain}
-    </RightButton>
+    </PermissionButton>
   );
   return (
     <>
       {isOffered ? (
         <>
-          <RightButton needs={["deactivate_agents"]} onClick={() => setAct("deactivate")}>
+          <PermissionButton needs={["deactivate_agents"]} onClick={() => setAct("deactivate")}>
             {messages.deactivate}
-          </RightButton>
+          </PermissionButton>
           {drain}
         </>
       ) : (
         <>
           {agent.state === "deactivated" && drain}
           {agent.state !== "draining" && (
-            <RightButton needs={["reactivate_agents"]} look="main" onClick={() => setAct("reactivate")}>
+            <PermissionButton needs={["reactivate_agents"]} look="main" onClick={() => setAct("reactivate")}>
               {messages.reactivate}
-            </RightButton>
+            </PermissionButton>
           )}
         </>
       )}
-      {act && <Asking key={act} act={act} agent={agent} tasks={tasks} close={() => setAct(undefined)} />}
+      {act && <ConfirmAction key={act} act={act} agent={agent} tasks={tasks} close={() => setAct(undefined)} />}
     </>
   );
 }
 
-interface AskingProps {
-  readonly act: Act;
+interface ConfirmActionProps {
+  readonly act: AgentAction;
   readonly agent: Agent;
   readonly tasks: number;
   readonly close: () => void;
 }
 
-function Asking({ act, agent, tasks, close }: AskingProps): ReactNode {
+function ConfirmAction({ act, agent, tasks, close }: ConfirmActionProps): ReactNode {
   const [grace, setGrace] = useState<number | string>("");
   const { mutate, isPending, error } = useOperatorCalls(close);
   const { title, what, confirm } = texts(act, agent.host, tasks);
@@ -73,7 +73,7 @@ function Asking({ act, agent, tasks, close }: AskingProps): ReactNode {
 }
 
 function texts(
-  act: Act,
+  act: AgentAction,
   host: string,
   tasks: number,
 ): { readonly title: string; readonly what: string; readonly confirm: string } {
@@ -87,7 +87,7 @@ function texts(
   }
 }
 
-function callOf(act: Act, id: string, grace: number | string): OperatorCall {
+function callOf(act: AgentAction, id: string, grace: number | string): OperatorCall {
   const agent_id = { value: id };
   if (act === "deactivate") return { type: "DEACTIVATE_AGENT", deactivate_agent: { agent_id } };
   if (act === "reactivate") return { type: "REACTIVATE_AGENT", reactivate_agent: { agent_id } };

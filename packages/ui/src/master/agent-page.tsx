@@ -11,8 +11,8 @@ import { StateWord } from "../shared/state-word.tsx";
 import { Tabs } from "../shared/tabs.tsx";
 import { AgentActions } from "./agent-actions.tsx";
 import type { Agent, Cluster } from "./cluster/cluster.ts";
-import { roomOf } from "./cluster/summary.ts";
-import { isEnded } from "./cluster/tasks.ts";
+import { capacityOf } from "./cluster/summary.ts";
+import { isTerminal } from "./cluster/tasks.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { Loading } from "./loading.tsx";
 import { Meters } from "./meters.tsx";
@@ -23,7 +23,7 @@ import { messages } from "./messages.ts";
 
 const UsageCharts = lazy(async () => ({ default: (await import("./usage-charts.tsx")).UsageCharts }));
 
-/** Is this machine well? */
+/** The page of one agent, with its resources, tasks, reservations and log. */
 export function AgentPage(): ReactNode {
   const { agentId = "" } = useParams({ strict: false }) as { agentId?: string };
   const { tab = "overview" } = useSearch({ strict: false }) as { tab?: string };
@@ -34,7 +34,7 @@ export function AgentPage(): ReactNode {
     () => [...tasks.agentId.keys()].filter((row) => tasks.agentId[row] === agentId),
     [tasks, revision, agentId],
   );
-  const running = here.filter((row) => !isEnded(tasks.state[row] ?? ""));
+  const running = here.filter((row) => !isTerminal(tasks.state[row] ?? ""));
   const tabs = [
     { key: "overview", text: messages.overview },
     { key: "tasks", text: messages.tasks, count: running.length },
@@ -82,7 +82,7 @@ function Overview({ agent, cluster }: { agent: Agent; cluster: Cluster }): React
   ];
   return (
     <>
-      <Meters room={roomOf(cluster, agent)} />
+      <Meters capacity={capacityOf(cluster, agent)} />
       <div className="card pad">
         <dl className="facts">
           {facts.map(([name, value]) => (
@@ -100,7 +100,7 @@ function Overview({ agent, cluster }: { agent: Agent; cluster: Cluster }): React
   );
 }
 
-/** What is reserved on an agent, and the persistent volumes in it. Asked for anew when the agent changes. */
+/** Lists an agent's reservations and their persistent volumes. Refetched whenever the agent changes. */
 function Reservations({ agentId, revision }: { agentId: string; revision: number }): ReactNode {
   const { data, error } = useQuery({
     queryKey: ["reserved", agentId, revision],

@@ -17,7 +17,7 @@ import { messages } from "./messages.ts";
 
 const states = ["unreachable", "active", "draining", "drained", "deactivated", "disconnected"] as const;
 
-/** Which machines are there, and how are they? */
+/** Lists all agents with their state and resource allocation. */
 export function AgentsPage(): ReactNode {
   const { cluster, revision } = useCluster();
   const { q, state, change } = useListSearch();
@@ -59,7 +59,7 @@ export function AgentsPage(): ReactNode {
   );
 }
 
-/** An agent in the list: one that is out of reach has nothing that could be used. */
+/** A row of the agent list. An unreachable agent is listed with no resources. */
 interface Listed extends Omit<Agent, "state"> {
   readonly state: string;
 }
@@ -87,7 +87,7 @@ function textOf({ id, host, attributes }: Listed): string {
   return `${host} ${id} ${attributesText(attributes)}`.toLowerCase();
 }
 
-/** "rack:r4 ssd:true" */
+/** Formats attributes as "rack:r4 ssd:true". */
 export function attributesText(attributes: Agent["attributes"]): string {
   return Object.entries(attributes)
     .map(([name, value]) => `${name}:${value}`)

@@ -7,9 +7,9 @@ import type { Agent, Cluster } from "./cluster/cluster.ts";
 import { shortAgentId } from "./states.ts";
 import { messages } from "./messages.ts";
 
-const mostShown = 8;
+const maxShown = 8;
 
-/** What a person should know of, the gravest first, each with the page that says more. */
+/** Lists the problems that need an operator's attention, most severe first, each with a link to the details. */
 export function AttentionCard({ cluster }: { cluster: Cluster }): ReactNode {
   const nowMs = Date.now();
   const items = attention(cluster, nowMs);
@@ -17,10 +17,10 @@ export function AttentionCard({ cluster }: { cluster: Cluster }): ReactNode {
     <section className="card pad">
       <h2>{messages.attention}</h2>
       {items.length === 0 ? (
-        <span className="muted">{messages.allWell}</span>
+        <span className="muted">{messages.noProblems}</span>
       ) : (
         <ol className="steps">
-          {items.slice(0, mostShown).map((item, i) => {
+          {items.slice(0, maxShown).map((item, i) => {
             const { word, tone, text, to, params, search } = lineOf(item, nowMs);
             return (
               <li key={i}>
@@ -33,7 +33,7 @@ export function AttentionCard({ cluster }: { cluster: Cluster }): ReactNode {
               </li>
             );
           })}
-          {items.length > mostShown && <li className="muted">{messages.moreOfIt(String(items.length - mostShown))}</li>}
+          {items.length > maxShown && <li className="muted">{messages.andMore(String(items.length - maxShown))}</li>}
         </ol>
       )}
     </section>

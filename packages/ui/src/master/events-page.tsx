@@ -18,14 +18,14 @@ import { messages } from "./messages.ts";
 const subjects = { task: messages.taskEvents, agent: messages.agentEvents, framework: messages.frameworkEvents } as const;
 type Subject = keyof typeof subjects;
 
-/** What happened? */
+/** Lists the state transitions of tasks, agents and frameworks. */
 export function EventsPage(): ReactNode {
   const { cluster } = useCluster();
   const { q, state: subject, change } = useListSearch();
   const { events, revisions } = cluster;
   const rows = useMemo(() => {
     const wanted = q.trim().toLowerCase();
-    // Newest first: of what happened within a millisecond the last comes first as well.
+    // Reverse the list, so that events within the same millisecond are also shown newest first.
     return events
       .toReversed()
       .filter(
@@ -70,7 +70,7 @@ export function EventsPage(): ReactNode {
 const keys = new WeakMap<ClusterEvent, string>();
 let nextKey = 0;
 
-/** The same may happen to the same twice in a millisecond. */
+/** Identical events can occur within one millisecond, so each event object gets a generated key. */
 function keyOf(event: ClusterEvent): string {
   const known = keys.get(event) ?? String(nextKey++);
   keys.set(event, known);

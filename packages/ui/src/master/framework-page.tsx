@@ -5,7 +5,7 @@ import { PlanDialog } from "../shared/plan-dialog.tsx";
 import { StateWord } from "../shared/state-word.tsx";
 import { Tabs } from "../shared/tabs.tsx";
 import type { Framework } from "./cluster/cluster.ts";
-import { isEnded } from "./cluster/tasks.ts";
+import { isTerminal } from "./cluster/tasks.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { Loading } from "./loading.tsx";
 import { OffersExplained } from "./offers-explained.tsx";
@@ -14,7 +14,7 @@ import { frameworkState } from "./states.ts";
 import { TaskTable } from "./task-table.tsx";
 import { messages } from "./messages.ts";
 
-/** One framework: who it is, and what it runs. */
+/** The page of one framework, with its details and tasks. */
 export function FrameworkPage(): ReactNode {
   const { frameworkId = "" } = useParams({ strict: false }) as { frameworkId?: string };
   const { tab = "tasks" } = useSearch({ strict: false }) as { tab?: string };
@@ -25,8 +25,8 @@ export function FrameworkPage(): ReactNode {
     () => [...tasks.frameworkId.keys()].filter((row) => tasks.frameworkId[row] === frameworkId),
     [tasks, revision, frameworkId],
   );
-  const ended = own.filter((row) => isEnded(tasks.state[row] ?? ""));
-  const running = own.filter((row) => !isEnded(tasks.state[row] ?? ""));
+  const ended = own.filter((row) => isTerminal(tasks.state[row] ?? ""));
+  const running = own.filter((row) => !isTerminal(tasks.state[row] ?? ""));
   const tabs = [
     { key: "tasks", text: messages.tasks, count: running.length },
     { key: "ended", text: messages.ended, count: ended.length },
@@ -63,7 +63,7 @@ export function FrameworkPage(): ReactNode {
   );
 }
 
-/** A framework names its page itself: only a web address becomes a link, never a script. */
+/** The framework supplies this URL, so only http and https URLs become links. Anything else could run a script. */
 function WebPage({ url }: { url: string }): ReactNode {
   if (!/^https?:\/\//.test(url)) return null;
   return (
@@ -96,15 +96,15 @@ function Details({ framework: { id, user, host, roles, webUi, sinceMs } }: { fra
   );
 }
 
-function TearDown({ framework: { id, name, mayEnd }, tasks }: { framework: Framework; tasks: number }): ReactNode {
+function TearDown({ framework: { id, name, mayTearDown }, tasks }: { framework: Framework; tasks: number }): ReactNode {
   const [isOpen, setIsOpen] = useState(false);
   const close = (): void => setIsOpen(false);
   const { mutate, isPending, error } = useOperatorCalls(close);
   return (
     <>
       <Button
-        disabled={!mayEnd}
-        title={mayEnd ? undefined : messages.takesRight("teardown_frameworks")}
+        disabled={!mayTearDown}
+        title={mayTearDown ? undefined : messages.needsPermission("teardown_frameworks")}
         onClick={() => setIsOpen(true)}
       >
         {messages.teardown}

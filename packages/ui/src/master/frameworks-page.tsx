@@ -9,21 +9,21 @@ import { PlainLink } from "../shared/plain-link.tsx";
 import { SearchBox } from "../shared/search-box.tsx";
 import { StateWord } from "../shared/state-word.tsx";
 import type { Framework } from "./cluster/cluster.ts";
-import { type FrameworkShare, frameworkShares, roomOf } from "./cluster/summary.ts";
+import { type FrameworkShare, frameworkShares, capacityOf } from "./cluster/summary.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { useListSearch } from "./list-search.ts";
 import { Loading } from "./loading.tsx";
 import { frameworkState } from "./states.ts";
-import { useLack } from "./rights.tsx";
+import { useMissingPermission } from "./rights.tsx";
 import { messages } from "./messages.ts";
 
-/** Who asks for resources, and who holds how much? */
+/** Lists the frameworks with their resource shares. */
 export function FrameworksPage(): ReactNode {
   const { cluster, revision } = useCluster();
   const { q, state, change } = useListSearch();
-  const hidden = useLack(["view_frameworks"]);
+  const hidden = useMissingPermission(["view_frameworks"]);
   const shares = useMemo(
-    () => new Map(frameworkShares(cluster, roomOf(cluster).total).map((share) => [share.framework.id, share])),
+    () => new Map(frameworkShares(cluster, capacityOf(cluster).total).map((share) => [share.framework.id, share])),
     [cluster, revision],
   );
   const all = useMemo(() => [...cluster.frameworks.values()], [cluster, cluster.revisions.frameworks]);

@@ -1,6 +1,6 @@
 import { useNavigate, useSearch } from "@tanstack/react-router";
 
-/** What a list is narrowed to: in its address, so that it can be sent to somebody. */
+/** The filters of a list. They are stored in the URL, so that a filtered view can be shared. */
 export interface ListSearch {
   readonly q: string;
   readonly state: string;

@@ -65,7 +65,7 @@ const router = createRouter({
       lazyRouteComponent(() => import("./maintenance-page.tsx"), "MaintenancePage"),
     ),
     page(executor, lazyRouteComponent(files, "SandboxPage")),
-    // Addresses of the original's pages.
+    // URLs of the Apache Mesos web UI.
     page(`${executor}/browse`, lazyRouteComponent(files, "SandboxPage")),
     page(`${executor}/tasks/$taskId/browse`, lazyRouteComponent(files, "SandboxPage")),
     page("/agents/$agentId/browse", lazyRouteComponent(files, "OldFilePage")),
@@ -78,9 +78,9 @@ const router = createRouter({
   defaultNotFoundComponent: () => <p>{shared.noSuchPage}</p>,
 });
 
-/** Draws the pages of the master, with the one that the address means. */
-export function start(place: HTMLElement): Promise<void> {
-  return mountPage(place, <RouterProvider router={router} />);
+/** Mounts the master UI and shows the page that the URL selects. */
+export function start(container: HTMLElement): Promise<void> {
+  return mountPage(container, <RouterProvider router={router} />);
 }
 
 function Shell(): ReactNode {
@@ -116,7 +116,9 @@ function Shell(): ReactNode {
   );
 }
 
-/** Marathon says itself where its pages are. Undefined until it is known whether there is one. */
+/**
+ * Returns the web UI URL that Marathon registered with, null if there is no Marathon, or undefined while that is not yet known.
+ */
 function marathonOf({ frameworks, isComplete }: Cluster): string | null | undefined {
   for (const { name, state, webUi } of frameworks.values()) if (name === "marathon" && state === "active" && webUi) return webUi;
   return isComplete ? null : undefined;

@@ -12,34 +12,34 @@ import { tasksByAgent } from "./cluster/summary.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { Loading } from "./loading.tsx";
 import { type OperatorCall, useOperatorCalls } from "./operator-call.ts";
-import { type Right, RightButton, useLack } from "./rights.tsx";
+import { type Permission, PermissionButton, useMissingPermission } from "./rights.tsx";
 import { messages } from "./messages.ts";
 
 type Act = "takeDown" | "bringUp" | "remove";
 
-/** The schedule is replaced as a whole: who can't see it would end what others have planned. */
-const replaces: readonly Right[] = ["update_maintenance_schedules", "get_maintenance_schedules"];
-const rights: Readonly<Record<Act, readonly Right[]>> = {
+/** The schedule is replaced as a whole, so a user who cannot read it would erase the windows that others have scheduled. */
+const replaces: readonly Permission[] = ["update_maintenance_schedules", "get_maintenance_schedules"];
+const permissions: Readonly<Record<Act, readonly Permission[]>> = {
   takeDown: ["start_maintenances"],
   bringUp: ["stop_maintenances"],
   remove: replaces,
 };
 
-/** Which machines will be away, and which are? */
+/** Lists the machines that are scheduled for maintenance or are down. */
 export function MaintenancePage(): ReactNode {
   const { cluster } = useCluster();
   const [isPlanning, setIsPlanning] = useState(false);
-  const hidden = useLack(["get_maintenance_schedules"]);
-  const [asked, setAsked] = useState<{ readonly act: Act; readonly machine: Machine }>();
-  const columns = useMemo(() => columnsWith((act, machine) => setAsked({ act, machine })), []);
+  const hidden = useMissingPermission(["get_maintenance_schedules"]);
+  const [pending, setPending] = useState<{ readonly act: Act; readonly machine: Machine }>();
+  const columns = useMemo(() => columnsWith((act, machine) => setPending({ act, machine })), []);
   return (
     <>
       <div className="bar">
         <h1>{messages.maintenance}</h1>
         <span className="push" />
-        <RightButton needs={replaces} look="main" onClick={() => setIsPlanning(true)}>
+        <PermissionButton needs={replaces} look="main" onClick={() => setIsPlanning(true)}>
           {messages.plan}
-        </RightButton>
+        </PermissionButton>
       </div>
       <p className="hint">{messages.maintenanceHint}</p>
       <Loading>
@@ -53,7 +53,7 @@ export function MaintenancePage(): ReactNode {
         />
       </Loading>
       {isPlanning && <PlanWindow machines={cluster.machines} close={() => setIsPlanning(false)} />}
-      {asked && <Asking {...asked} cluster={cluster} close={() => setAsked(undefined)} />}
+      {pending && <ConfirmAction {...pending} cluster={cluster} close={() => setPending(undefined)} />}
     </>
   );
 }
@@ -97,7 +97,7 @@ function columnsWith(ask: (act: Act, machine: Machine) => void): readonly CellCo
       width: "20%",
       isOptional: true,
       value: ({ durationMs }) => durationMs,
-      cell: ({ durationMs }) => (durationMs > 0 ? span(durationMs) : messages.forGood),
+      cell: ({ durationMs }) => (durationMs > 0 ? span(durationMs) : messages.indefinite),
     },
     {
       key: "acts",
@@ -123,25 +123,25 @@ function columnsWith(ask: (act: Act, machine: Machine) => void): readonly CellCo
 
 function Act({ ask, act, machine }: { ask: (act: Act, machine: Machine) => void; act: Act; machine: Machine }): ReactNode {
   return (
-    <RightButton
-      needs={rights[act]}
+    <PermissionButton
+      needs={permissions[act]}
       isSmall
       aria-label={`${messages[act]}: ${nameOf(machine)}`}
       onClick={() => ask(act, machine)}
     >
       {messages[act]}
-    </RightButton>
+    </PermissionButton>
   );
 }
 
-interface AskingProps {
+interface ConfirmActionProps {
   readonly act: Act;
   readonly machine: Machine;
   readonly cluster: Cluster;
   readonly close: () => void;
 }
 
-function Asking({ act, machine, cluster, close }: AskingProps): ReactNode {
+function ConfirmAction({ act, machine, cluster, close }: ConfirmActionProps): ReactNode {
   const { mutate, isPending, error } = useOperatorCalls(close);
   const tasks = tasksOn(cluster, machine);
   const name = nameOf(machine);
@@ -181,7 +181,7 @@ function callOf(act: Act, machine: Machine, machines: readonly Machine[]): Opera
   return scheduleOf(machines.filter((other) => keyOf(other) !== keyOf(machine)));
 }
 
-/** The schedule is replaced as a whole: what is to stay has to be in it. */
+/** The schedule is replaced as a whole, so it must include every window that should remain. */
 function scheduleOf(machines: readonly Machine[]): OperatorCall {
   const windows = new Map<string, { machine_ids: Readonly<Record<string, string>>[]; unavailability: unknown }>();
   for (const machine of machines) {
@@ -199,12 +199,12 @@ function scheduleOf(machines: readonly Machine[]): OperatorCall {
   return { type: "UPDATE_MAINTENANCE_SCHEDULE", update_maintenance_schedule: { schedule } };
 }
 
-/** A machine that is busy now needs time to be left. */
-const usualLeadMs = 3_600_000;
+/** The default lead time, which lets frameworks vacate a busy machine. */
+const defaultLeadMs = 3_600_000;
 
 function PlanWindow({ machines, close }: { machines: readonly Machine[]; close: () => void }): ReactNode {
   const [hosts, setHosts] = useState("");
-  const [start, setStart] = useState(() => localInput(Date.now() + usualLeadMs));
+  const [start, setStart] = useState(() => localInput(Date.now() + defaultLeadMs));
   const [minutes, setMinutes] = useState<number | string>(60);
   const { mutate, isPending, error } = useOperatorCalls(close);
   const run = (): void => {
@@ -241,7 +241,7 @@ function PlanWindow({ machines, close }: { machines: readonly Machine[]; close: 
   );
 }
 
-/** As `<input type="datetime-local">` has it. */
+/** Formats a time for `<input type="datetime-local">`. */
 function localInput(ms: number): string {
   const offsetMs = new Date(ms).getTimezoneOffset() * 60_000;
   return new Date(ms - offsetMs).toISOString().slice(0, 16);

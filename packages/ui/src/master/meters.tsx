@@ -1,39 +1,39 @@
 import type { ReactNode } from "react";
 import { mib, trim } from "../shared/format.ts";
-import { type Kind, ratio, type Room } from "./cluster/summary.ts";
+import { type Kind, ratio, type Capacity } from "./cluster/summary.ts";
 import { messages } from "./messages.ts";
 
-export const kindWords: Readonly<Record<Kind, string>> = {
+export const kindLabels: Readonly<Record<Kind, string>> = {
   cpus: messages.cpu,
   mem: messages.memory,
   disk: messages.disk,
   gpus: messages.gpu,
 };
 
-/** "3.5" CPUs, "2 GiB" of memory. */
+/** Formats an amount: "3.5" for CPUs, "2 GiB" for memory. */
 export function amountText(kind: string, amount: number): string {
   return kind === "mem" || kind === "disk" ? mib(amount) : trim(amount);
 }
 
-/** The three resources that matter most: graphics processors where there are some, else disks. */
-export function Meters({ room }: { room: Room }): ReactNode {
-  const shown: readonly Kind[] = ["cpus", "mem", room.total.gpus > 0 ? "gpus" : "disk"];
+/** Shows meters for CPUs, memory and GPUs, or for disk if there are no GPUs. */
+export function Meters({ capacity }: { capacity: Capacity }): ReactNode {
+  const shown: readonly Kind[] = ["cpus", "mem", capacity.total.gpus > 0 ? "gpus" : "disk"];
   return (
     <div className="meters">
       {shown.map((kind) => (
-        <Meter key={kind} kind={kind} room={room} />
+        <Meter key={kind} kind={kind} capacity={capacity} />
       ))}
     </div>
   );
 }
 
-function Meter({ kind, room: { total, used, offered } }: { kind: Kind; room: Room }): ReactNode {
+function Meter({ kind, capacity: { total, used, offered } }: { kind: Kind; capacity: Capacity }): ReactNode {
   const free = Math.max(0, total[kind] - used[kind] - offered[kind]);
   const text = (amount: number): string => amountText(kind, amount);
   return (
     <div className="card pad">
       <div className="meter-head">
-        <h2>{kindWords[kind]}</h2>
+        <h2>{kindLabels[kind]}</h2>
         <span className="push muted">
           <b>{text(used[kind])}</b> {messages.of("", text(total[kind]))}
         </span>
@@ -59,7 +59,7 @@ function Meter({ kind, room: { total, used, offered } }: { kind: Kind; room: Roo
 
 const nearlyFull = 0.9;
 
-/** "3.2 of 8" with a thin meter, for a row. */
+/** Shows "3.2 of 8" with a thin meter, for use in a table row. */
 export function UsedOf({ kind, used, total }: { kind: Kind; used: number; total: number }): ReactNode {
   if (total === 0) return messages.none;
   const part = ratio(used, total);

@@ -10,15 +10,15 @@ import type { CellColumn } from "../shared/table-look.tsx";
 import { ratio } from "./cluster/summary.ts";
 import { messages } from "./messages.ts";
 
-/** The master keeps no record of it: it is asked what holds at the moment. */
-const askMs = 3_000;
+/** The master keeps no history of these reasons, so the page polls for the current ones. */
+const pollMs = 3_000;
 
-/** Why a framework is not offered more than it is: how many agents each rule keeps away, and what would change that. */
+/** Explains why a framework does not get more offers: how many agents each rule excludes, and what would change that. */
 export function OffersExplained({ frameworkId }: { frameworkId: string }): ReactNode {
   const { data, error } = useQuery({
     queryKey: ["explain", frameworkId],
     queryFn: ({ signal }) => master.explain({ frameworkId }, { signal }),
-    refetchInterval: askMs,
+    refetchInterval: pollMs,
   });
   return (
     <>
@@ -27,7 +27,7 @@ export function OffersExplained({ frameworkId }: { frameworkId: string }): React
         .flatMap(({ roles }) => roles)
         .map((role) => (
           <section key={role.role} className="offers-of-role">
-            <Rules answer={role} agents={data.agents.registered} />
+            <Rules offers={role} agents={data.agents.registered} />
             {role.agents.length > 0 && (
               <DataTable
                 label={messages.agents}
@@ -43,12 +43,12 @@ export function OffersExplained({ frameworkId }: { frameworkId: string }): React
   );
 }
 
-function Rules({ answer, agents }: { answer: RoleOffers; agents: number }): ReactNode {
-  const { role, reason, summary } = answer;
+function Rules({ offers, agents }: { offers: RoleOffers; agents: number }): ReactNode {
+  const { role, reason, summary } = offers;
   return (
     <div className="card pad rules">
       <h2>{messages.offersOfRole(role)}</h2>
-      {(reason !== undefined || summary.length === 0) && <p>{roleOffersText(answer) || messages.nothingInTheWay}</p>}
+      {(reason !== undefined || summary.length === 0) && <p>{roleOffersText(offers) || messages.noObstacles}</p>}
       {reason === undefined && (
         <div className="rule-counts">
           {summary.map((rule) => (

@@ -10,7 +10,7 @@ import { Loading } from "./loading.tsx";
 import { hostOf } from "./states.ts";
 import { messages } from "./messages.ts";
 
-/** Who holds resources in offers, and since when? */
+/** Lists the outstanding offers, with the framework that holds each one and its age. */
 export function OffersPage(): ReactNode {
   const { cluster, revision } = useCluster();
   const rows = useMemo(() => [...cluster.offers.values()], [cluster, revision]);

@@ -1,9 +1,14 @@
 import { expect, test } from "vitest";
-import { placeOf } from "./old-links.ts";
+import { parseSandboxPath } from "./old-links.ts";
 
-test("a path on an agent's disk leads to the file in the task's sandbox", () => {
+test("maps a path on an agent's disk to the file in the task's sandbox", () => {
   const sandbox = "/var/lib/mesos/slaves/S1/frameworks/F/executors/web.1/runs/c-1";
-  expect(placeOf(`${sandbox}/logs/a b.txt`)).toEqual({ frameworkId: "F", executorId: "web.1", run: "c-1", path: "logs/a b.txt" });
-  expect(placeOf(sandbox)?.path).toBe("");
-  expect(placeOf("/etc/passwd")).toBeUndefined();
+  expect(parseSandboxPath(`${sandbox}/logs/a b.txt`)).toEqual({
+    frameworkId: "F",
+    executorId: "web.1",
+    run: "c-1",
+    path: "logs/a b.txt",
+  });
+  expect(parseSandboxPath(sandbox)?.path).toBe("");
+  expect(parseSandboxPath("/etc/passwd")).toBeUndefined();
 });

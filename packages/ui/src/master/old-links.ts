@@ -1,18 +1,18 @@
-/** Where a file of a task is, by its address in the pages. */
-export interface SandboxPlace {
+/** The location of a task's file, as the UI's URLs express it. */
+export interface SandboxLocation {
   readonly frameworkId: string;
   readonly executorId: string;
-  /** "latest", or the container of an earlier run. */
+  /** "latest", or the container id of an earlier run. */
   readonly run: string;
-  /** Below the sandbox; "" is the sandbox itself. */
+  /** The path relative to the sandbox. "" is the sandbox itself. */
   readonly path: string;
 }
 
 /**
- * What an address of the original's pages meant, `#/agents/ID/browse?path=…`: there the path is the one on the agent's disk,
+ * Parses the path in an Apache Mesos web UI link, `#/agents/ID/browse?path=…`. That path is absolute on the agent's disk:
  * `/var/lib/mesos/slaves/ID/frameworks/F/executors/E/runs/C/stdout`.
  */
-export function placeOf(diskPath: string): SandboxPlace | undefined {
+export function parseSandboxPath(diskPath: string): SandboxLocation | undefined {
   const found = /\/frameworks\/([^/]+)\/executors\/([^/]+)\/runs\/([^/]+)\/?(.*)$/.exec(diskPath);
   if (!found) return undefined;
   const [, frameworkId = "", executorId = "", run = "", path = ""] = found;

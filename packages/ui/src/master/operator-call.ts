@@ -7,7 +7,10 @@ export interface OperatorCall {
   readonly [member: string]: unknown;
 }
 
-/** Sends calls to the master, one after the other; the first that it refuses is the error. What has changed comes by the stream. */
+/**
+ * Sends calls to the master in sequence and fails on the first one that is rejected. The resulting changes arrive through the
+ * stream.
+ */
 export function useOperatorCalls(done: () => void): UseMutationResult<void, Error, readonly OperatorCall[]> {
   return useMutation({
     mutationFn: async (calls: readonly OperatorCall[]) => {

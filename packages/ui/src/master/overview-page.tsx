@@ -2,18 +2,18 @@ import { Link } from "@tanstack/react-router";
 import { type ReactNode, useMemo } from "react";
 import { locale, numberText } from "../shared/language.ts";
 import { AttentionCard } from "./attention-card.tsx";
-import { type FrameworkShare, frameworkShares, roomOf } from "./cluster/summary.ts";
+import { type FrameworkShare, frameworkShares, capacityOf } from "./cluster/summary.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { Loading } from "./loading.tsx";
 import { Meters } from "./meters.tsx";
 import { frameworkTones, Topology } from "./topology.tsx";
 import { messages } from "./messages.ts";
 
-/** Is there room, and who has it? */
+/** Shows the cluster's capacity and how it is allocated. */
 export function OverviewPage(): ReactNode {
   const { cluster, revision } = useCluster();
-  const room = useMemo(() => roomOf(cluster), [cluster, revision]);
-  const shares = useMemo(() => frameworkShares(cluster, room.total), [cluster, revision, room]);
+  const capacity = useMemo(() => capacityOf(cluster), [cluster, revision]);
+  const shares = useMemo(() => frameworkShares(cluster, capacity.total), [cluster, revision, capacity]);
   const { agents, tasks, about } = cluster;
   const sums = [messages.agentsOf(agents.size), messages.frameworksOf(shares.length), messages.tasksOf(tasks.size - tasks.ended)];
   return (
@@ -23,7 +23,7 @@ export function OverviewPage(): ReactNode {
         <span className="muted">{sums.join(" · ")}</span>
       </div>
       <Loading>
-        <Meters room={room} />
+        <Meters capacity={capacity} />
         <div className="split">
           <Topology cluster={cluster} revision={revision} />
           <div className="side">
@@ -37,11 +37,11 @@ export function OverviewPage(): ReactNode {
 }
 
 const percent = new Intl.NumberFormat(locale, { style: "percent", maximumFractionDigits: 0 });
-const mostShown = 12;
+const maxShown = 12;
 
 function Shares({ shares }: { shares: readonly FrameworkShare[] }): ReactNode {
   const tones = frameworkTones(shares.map(({ framework }) => framework.id));
-  const isShared = shares.filter((share) => share.tasks > 0).length > 1; // Then the agents' tasks have the same colours.
+  const isShared = shares.filter((share) => share.tasks > 0).length > 1; // If so, the topology colours tasks by framework, with the same colours.
   if (shares.length === 0) return <div className="card empty">{messages.noFramework}</div>;
   return (
     <div className="card">
@@ -57,7 +57,7 @@ function Shares({ shares }: { shares: readonly FrameworkShare[] }): ReactNode {
           </tr>
         </thead>
         <tbody>
-          {shares.slice(0, mostShown).map(({ framework, share, tasks }) => (
+          {shares.slice(0, maxShown).map(({ framework, share, tasks }) => (
             <tr key={framework.id}>
               <td>
                 {isShared && <span className={`swatch ${tones.get(framework.id)}`} aria-hidden />}

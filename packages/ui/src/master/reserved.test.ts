@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { reservedOn } from "./reserved.ts";
 
-it("lists what is kept for each role, and which volumes are in use", () => {
+it("lists the reservations of each role, and which volumes are in use", () => {
   const volume = { name: "disk", scalar: { value: 100 }, disk: { persistence: { id: "pg" } } };
   const ports = {
     name: "ports",

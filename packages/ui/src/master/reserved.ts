@@ -1,4 +1,4 @@
-/** A resource as the master's GET /slaves has it. */
+/** A resource as returned by the master's GET /slaves. */
 interface Resource {
   readonly name: string;
   readonly scalar?: { readonly value: number };
@@ -12,15 +12,15 @@ export interface AgentResources {
   readonly used_resources_full: readonly (Resource & { readonly role?: string })[];
 }
 
-/** A row: as much of one resource, kept for a role. */
+/** A table row: an amount of one resource that is reserved for a role. */
 export interface Reserved {
   readonly key: string;
   readonly role: string;
   readonly name: string;
   readonly amount: string;
-  /** Its id; empty for what is none. */
+  /** The persistent volume id, or "" if the resource is not a volume. */
   readonly volume: string;
-  /** Only told of volumes: of other resources a part may be. */
+  /** Only set for volumes, because other resources can be partly in use. */
   readonly isUsed: boolean;
 }
 

@@ -4,21 +4,21 @@ import { Button } from "../shared/button.tsx";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { messages } from "./messages.ts";
 
-export type Right = NonNullable<ClusterLine["about"]>["lacks"][number];
+export type Permission = NonNullable<ClusterLine["about"]>["lacks"][number];
 
-/** Which of these rights whoever looks does not have, as a sentence; undefined when he has them all. */
-export function useLack(needed: readonly Right[]): string | undefined {
+/** Returns a message that names a required permission that the user lacks, or undefined if the user has all of them. */
+export function useMissingPermission(needed: readonly Permission[]): string | undefined {
   const lacks = useCluster().cluster.about?.lacks ?? [];
-  const missing = needed.find((right) => lacks.includes(right));
-  return missing && messages.takesRight(missing);
+  const missing = needed.find((permission) => lacks.includes(permission));
+  return missing && messages.needsPermission(missing);
 }
 
 interface Props extends ComponentProps<typeof Button> {
-  readonly needs: readonly Right[];
+  readonly needs: readonly Permission[];
 }
 
-/** A button for those who may do it; others read which right it takes. */
-export function RightButton({ needs, ...rest }: Props): ReactNode {
-  const lack = useLack(needs);
-  return lack === undefined ? <Button {...rest} /> : <Button {...rest} disabled title={lack} />;
+/** A button that is disabled, with a tooltip naming the missing permission, if the user may not perform the action. */
+export function PermissionButton({ needs, ...rest }: Props): ReactNode {
+  const reason = useMissingPermission(needs);
+  return reason === undefined ? <Button {...rest} /> : <Button {...rest} disabled title={reason} />;
 }

@@ -8,9 +8,9 @@ import { master } from "./client.ts";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
 import { Problem } from "../shared/problem.tsx";
 import { useCluster } from "./cluster/use-cluster.ts";
-import { amountText, kindWords } from "./meters.tsx";
+import { amountText, kindLabels } from "./meters.tsx";
 import { type OperatorCall, useOperatorCalls } from "./operator-call.ts";
-import { type Right, useLack } from "./rights.tsx";
+import { type Permission, useMissingPermission } from "./rights.tsx";
 import { messages } from "./messages.ts";
 
 type Scalars = Readonly<Record<string, number>>;
@@ -19,19 +19,19 @@ type Scalars = Readonly<Record<string, number>>;
 interface Role {
   readonly name: string;
   readonly weight: number;
-  /** Absent where whoever looks may not see it. */
+  /** Absent if the user lacks permission to view it. */
   readonly quota?: { readonly guarantee: Scalars; readonly limit: Scalars; readonly consumed: Scalars };
-  /** What he may not change of it; absent when he may. */
-  readonly lacks?: readonly Right[];
+  /** The permissions that the user lacks for changing this role. Absent if none are missing. */
+  readonly lacks?: readonly Permission[];
   readonly allocated: Scalars;
   readonly frameworks: readonly string[];
 }
 
-/** Who may have what? */
+/** Lists the roles with their weights, quotas and allocations. */
 export function RolesPage(): ReactNode {
   const { data, error } = useRoles();
   const [edited, setEdited] = useState<Role>();
-  const hidden = useLack(["view_roles"]);
+  const hidden = useMissingPermission(["view_roles"]);
   return (
     <>
       <div className="bar">
@@ -53,36 +53,36 @@ export function RolesPage(): ReactNode {
   );
 }
 
-/** The master sums up roles when it is asked; it is asked anew after something has changed, and at most so often. */
-const leastPauseMs = 2_000;
+/** The master aggregates the roles on each request, so refetches after a cluster change are debounced by this delay. */
+const refetchDelayMs = 2_000;
 
 function useRoles() {
   const { cluster } = useCluster();
   const { agents, frameworks, roles } = cluster.revisions;
-  const answer = useQuery({
+  const query = useQuery({
     queryKey: ["roles"],
     queryFn: ({ signal }) => master.connection.get<{ readonly roles: readonly Role[] }>("/roles", { signal }),
   });
-  const { refetch } = answer;
+  const { refetch } = query;
   useEffect(() => {
-    const timer = setTimeout(() => void refetch(), leastPauseMs / 4);
+    const timer = setTimeout(() => void refetch(), refetchDelayMs / 4);
     return () => clearTimeout(timer);
   }, [roles, refetch]);
   useEffect(() => {
-    const timer = setTimeout(() => void refetch(), leastPauseMs);
+    const timer = setTimeout(() => void refetch(), refetchDelayMs);
     return () => clearTimeout(timer);
   }, [agents, frameworks, refetch]);
-  return answer;
+  return query;
 }
 
 const quotaKinds = ["cpus", "mem", "disk", "gpus"] as const;
 
-/** "4 CPU, 8 GiB" */
+/** Formats resources as "4 CPU, 8 GiB". */
 function scalarsText(scalars: Scalars): string {
   const parts = quotaKinds.flatMap((kind) => {
     const amount = scalars[kind];
     if (amount === undefined) return [];
-    return [kind === "mem" ? amountText(kind, amount) : `${amountText(kind, amount)} ${kindWords[kind]}`];
+    return [kind === "mem" ? amountText(kind, amount) : `${amountText(kind, amount)} ${kindLabels[kind]}`];
   });
   return parts.length === 0 ? messages.none : parts.join(", ");
 }
@@ -134,7 +134,7 @@ function columnsWith(edit: (role: Role) => void): readonly CellColumn<Role>[] {
       value: () => "",
       cell: (role) => {
         const { lacks = [], name } = role;
-        const lack = lacks.length > 1 ? messages.takesRight(lacks.join(", ")) : undefined;
+        const lack = lacks.length > 1 ? messages.needsPermission(lacks.join(", ")) : undefined;
         return (
           <Button isSmall disabled={!!lack} title={lack} onClick={() => edit(role)} aria-label={`${messages.edit}: ${name}`}>
             {messages.edit}
@@ -156,8 +156,8 @@ function EditRole({ role, close }: { role: Role; close: () => void }): ReactNode
   const [limit, setLimit] = useState<Typed>(quota.limit);
   const [force, setForce] = useState(false);
   const { mutate, isPending, error } = useOperatorCalls(close);
-  // What can't be seen must not be replaced either.
-  const quotaRight = role.quota ? lacks.find((right) => right === "update_quotas") : "get_quotas";
+  // A user who cannot view the quota must not replace it either.
+  const quotaPermission = role.quota ? lacks.find((permission) => permission === "update_quotas") : "get_quotas";
   const mayHaveQuota = !name.includes("/");
   const run = (): void => {
     const calls: OperatorCall[] = [];
@@ -181,14 +181,14 @@ function EditRole({ role, close }: { role: Role; close: () => void }): ReactNode
       <div className="form">
         <NumberInput
           label={messages.weight}
-          description={lacks.includes("update_weights") ? messages.takesRight("update_weights") : messages.weightHint}
+          description={lacks.includes("update_weights") ? messages.needsPermission("update_weights") : messages.weightHint}
           disabled={lacks.includes("update_weights")}
           min={0.01}
           value={newWeight}
           onChange={setWeight}
         />
-        {quotaRight !== undefined ? (
-          <p className="muted">{messages.takesRight(quotaRight)}</p>
+        {quotaPermission !== undefined ? (
+          <p className="muted">{messages.needsPermission(quotaPermission)}</p>
         ) : mayHaveQuota ? (
           <>
             <p className="muted">{messages.quotaHint}</p>
@@ -199,7 +199,7 @@ function EditRole({ role, close }: { role: Role; close: () => void }): ReactNode
               {quotaKinds.map((kind) => (
                 <QuotaRow
                   key={kind}
-                  text={kind === "mem" || kind === "disk" ? `${kindWords[kind]}, ${messages.megabytes}` : kindWords[kind]}
+                  text={kind === "mem" || kind === "disk" ? `${kindLabels[kind]}, ${messages.megabytes}` : kindLabels[kind]}
                   guarantee={guarantee[kind] ?? ""}
                   limit={limit[kind] ?? ""}
                   changeGuarantee={(value) => setGuarantee({ ...guarantee, [kind]: value })}
@@ -238,7 +238,7 @@ function QuotaRow({ text, guarantee, limit, changeGuarantee, changeLimit }: Quot
   );
 }
 
-/** Fields that are empty set nothing. */
+/** Empty fields are omitted. */
 function scalarsOf(typed: Typed): Readonly<Record<string, { readonly value: number }>> {
   const entries = Object.entries(typed).filter(([, value]) => typeof value === "number");
   return Object.fromEntries(entries.sort().map(([kind, value]) => [kind, { value: Number(value) }]));

@@ -4,28 +4,28 @@ import { FileBrowser } from "../shared/file-browser.tsx";
 import { sandboxFiles, sandboxPath } from "../shared/sandbox.ts";
 import { StateWord } from "../shared/state-word.tsx";
 import { Tabs } from "../shared/tabs.tsx";
-import { isEnded } from "./cluster/tasks.ts";
+import { isTerminal } from "./cluster/tasks.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
-import { placeOf } from "./old-links.ts";
+import { parseSandboxPath } from "./old-links.ts";
 import { hostOf, taskState } from "./states.ts";
 import { messages } from "./messages.ts";
 
 const Terminal = lazy(async () => ({ default: (await import("./terminal.tsx")).Terminal }));
 
 type Params = Readonly<Record<"agentId" | "frameworkId" | "executorId", string>> & {
-  /** In addresses of the original's pages. */
+  /** Present in URLs of the Apache Mesos web UI. */
   readonly taskId?: string;
 };
 
 interface Search {
   readonly path?: string;
   readonly run?: string;
-  /** Of an executor's tasks the one that was meant. */
+  /** Selects one of the executor's tasks. */
   readonly task?: string;
   readonly tab?: string;
 }
 
-/** What does a task say? Its files, and a shell where it runs. */
+/** Shows a task's files, and a shell in its container while it runs. */
 export function SandboxPage(): ReactNode {
   const { agentId, frameworkId, executorId, ...params } = useParams({ strict: false }) as Params;
   const search = useSearch({ strict: false }) as Search;
@@ -33,7 +33,7 @@ export function SandboxPage(): ReactNode {
   const { tasks } = cluster;
   const taskId = search.task ?? params.taskId ?? executorId;
   const row = tasks.find(frameworkId, taskId);
-  const isRunning = row !== undefined && !isEnded(tasks.state[row] ?? "");
+  const isRunning = row !== undefined && !isTerminal(tasks.state[row] ?? "");
   const shown = row === undefined ? undefined : taskState(tasks.state[row] ?? "", tasks.health[row]);
   const tab = search.tab === "terminal" ? "terminal" : "files";
   const tabs = [
@@ -83,11 +83,11 @@ function Files({ agentId, root, path }: { agentId: string; root: string; path: s
   return <FileBrowser files={files} root={root} path={path} open={open} />;
 }
 
-/** An address of the original's pages: a path on the agent's disk. */
+/** Handles an Apache Mesos web UI link, which contains a path on the agent's disk. */
 export function OldFilePage(): ReactNode {
   const { agentId = "" } = useParams({ strict: false }) as { agentId?: string };
   const { path = "" } = useSearch({ strict: false }) as Search;
-  const place = placeOf(String(path));
+  const place = parseSandboxPath(String(path));
   if (!place) return <p className="hint">{messages.noSandbox}</p>;
   return (
     <>

@@ -7,8 +7,8 @@ import { startCluster } from "./cluster/use-cluster.ts";
 const root = startPage();
 if (root) void start(root);
 
-/** What the master says of the cluster is read while the page itself is still on its way. */
-async function start(place: HTMLElement): Promise<void> {
+/** Starts loading the cluster state while the main bundle is still downloading. */
+async function start(container: HTMLElement): Promise<void> {
   startCluster();
-  await (await import("./main.tsx")).start(place);
+  await (await import("./main.tsx")).start(container);
 }

@@ -2,7 +2,7 @@ import type { Tone } from "../shared/state-word.tsx";
 import type { AgentState, Cluster, FrameworkState } from "./cluster/cluster.ts";
 import { messages } from "./messages.ts";
 
-/** A state as people see it: the same words and colours on every page. */
+/** The display form of a state, so that every page uses the same text and colour. */
 export interface ShownState {
   readonly text: string;
   readonly tone: Tone;
@@ -25,10 +25,10 @@ const ofTasks: Readonly<Record<string, ShownState>> = {
 };
 const unhealthy: ShownState = { text: messages.unhealthy, tone: "bad" };
 
-/** @param health 0 when its check fails */
+/** @param health 0 if the task's health check is failing */
 export function taskState(state: string, health = -1): ShownState {
   if (state === "TASK_RUNNING" && health === 0) return unhealthy;
-  return ofTasks[state] ?? { text: state, tone: "idle" }; // Of a newer master.
+  return ofTasks[state] ?? { text: state, tone: "idle" }; // A newer master may send unknown states.
 }
 
 const ofAgents: Readonly<Record<AgentState | "gone" | "unreachable", ShownState>> = {
@@ -61,7 +61,7 @@ export function hostOf({ agents, unreachable }: Cluster, agentId: string): strin
   return agents.get(agentId)?.host ?? (unreachable.find(({ id }) => id === agentId)?.host || shortAgentId(agentId));
 }
 
-/** "S12" of an agent's id: the part that tells it from the others. */
+/** Returns the distinctive suffix of an agent id, such as "S12". */
 export function shortAgentId(id: string): string {
   return id.slice(id.lastIndexOf("-") + 1);
 }

@@ -8,23 +8,23 @@ import { StateWord } from "../shared/state-word.tsx";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { Tasks } from "./cluster/tasks.ts";
 import { hostOf, taskState } from "./states.ts";
-import { useLack } from "./rights.tsx";
+import { useMissingPermission } from "./rights.tsx";
 import { messages } from "./messages.ts";
 
 interface Props {
   readonly cluster: Cluster;
-  /** Of `cluster.tasks`. */
+  /** Row indexes into `cluster.tasks`. */
   readonly rows: readonly number[];
   readonly empty: string;
-  /** The page's main list, which it filters by itself. */
+  /** Whether this is the page's main list, which the page filters itself. */
   readonly isMain?: boolean;
-  /** What the page is about needs no column. */
+  /** The column to omit, because the page is already about one agent or framework. */
   readonly without?: "host" | "framework";
 }
 
-/** Tasks with ways to their files and into them. */
+/** A table of tasks with links to their sandboxes. */
 export function TaskTable({ cluster, rows, empty, isMain, without }: Props): ReactNode {
-  const hidden = useLack(["view_frameworks", "view_tasks"]);
+  const hidden = useMissingPermission(["view_frameworks", "view_tasks"]);
   const columns = useMemo(
     () => columnsOf(cluster).filter(({ key }) => key !== without),
     [cluster, cluster.revisions.agents, cluster.revisions.frameworks, without],
@@ -42,7 +42,7 @@ export function TaskTable({ cluster, rows, empty, isMain, without }: Props): Rea
   );
 }
 
-/** Where a task's files are. */
+/** Returns the route parameters of a task's sandbox. */
 export function sandboxOf(
   tasks: Tasks,
   row: number,

@@ -2,7 +2,7 @@ import { type ReactNode, useDeferredValue, useMemo } from "react";
 import { Chips } from "../shared/chips.tsx";
 import { SearchBox } from "../shared/search-box.tsx";
 import type { Cluster } from "./cluster/cluster.ts";
-import { isEnded } from "./cluster/tasks.ts";
+import { isTerminal } from "./cluster/tasks.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { useListSearch } from "./list-search.ts";
 import { Loading } from "./loading.tsx";
@@ -19,11 +19,11 @@ const groupTexts: Readonly<Record<Group, string>> = {
   ended: messages.ended,
 };
 
-/** What runs, and where? */
+/** Lists all tasks and the agents that they run on. */
 export function TasksPage(): ReactNode {
   const { cluster, revision } = useCluster();
   const { q, state, change } = useListSearch();
-  const wanted = useDeferredValue(q.trim().toLowerCase()); // Typing goes first: 100,000 tasks take longer to search than a key to press.
+  const wanted = useDeferredValue(q.trim().toLowerCase()); // Deferred to keep typing responsive: searching 100,000 tasks takes longer than a keystroke.
   const groupOf = useMemo(() => groupsOf(cluster), [cluster, revision]);
   const rows = useMemo(() => rowsOf(cluster, groupOf, state, wanted), [cluster, groupOf, state, wanted]);
   const counts = useMemo(() => {
@@ -58,15 +58,15 @@ function groupsOf({ tasks }: Cluster): readonly Group[] {
   return tasks.state.map((state, row) => {
     const { tone } = taskState(state, tasks.health[row]);
     if (tone === "bad") return "trouble";
-    if (isEnded(state)) return "ended";
+    if (isTerminal(state)) return "ended";
     return tone === "busy" ? "starting" : "running";
   });
 }
 
-/** The rows of a group, or of all, of which a text has what is wanted. */
+/** Returns the rows in the selected group, or in all groups, that match the search text. */
 function rowsOf(cluster: Cluster, groupOf: readonly Group[], state: string, wanted: string): readonly number[] {
   const { tasks, frameworks } = cluster;
-  // Agents and frameworks are few: whether they fit is known before the tasks are looked at.
+  // There are far fewer agents and frameworks than tasks, so the match result is cached for each of them.
   const fits = (text: string): boolean => text.toLowerCase().includes(wanted);
   const fitting = new Map<string, boolean>();
   const fitsId = (id: string, name: () => string): boolean => {

@@ -7,26 +7,26 @@ import { ownPage } from "../shared/http.ts";
 import { Problem } from "../shared/problem.tsx";
 import { messages } from "./messages.ts";
 
-/** A shell in a task's container, through the master. */
+/** A shell in a task's container, proxied by the master. */
 export function Terminal({ frameworkId, taskId }: { frameworkId: string; taskId: string }): ReactNode {
-  const place = useRef<HTMLDivElement>(null);
+  const container = useRef<HTMLDivElement>(null);
   const [attempt, setAttempt] = useState(0);
   const [end, setEnd] = useState<{ readonly text: string; readonly error?: Error }>();
   useEffect(() => {
-    if (!place.current) return undefined;
+    if (!container.current) return undefined;
     setEnd(undefined);
-    const left = new AbortController();
-    const screen = openScreen(place.current);
+    const controller = new AbortController();
+    const screen = openScreen(container.current);
     const resized = new ResizeObserver(() => screen.fit.fit());
-    resized.observe(place.current);
-    talk(screen.terminal, new URLSearchParams({ framework_id: frameworkId, task_id: taskId }), left.signal).then(
+    resized.observe(container.current);
+    runSession(screen.terminal, new URLSearchParams({ framework_id: frameworkId, task_id: taskId }), controller.signal).then(
       () => setEnd({ text: messages.terminalEnded }),
       (error: unknown) => {
-        if (!left.signal.aborted) setEnd({ text: "", error: error instanceof Error ? error : new Error(String(error)) });
+        if (!controller.signal.aborted) setEnd({ text: "", error: error instanceof Error ? error : new Error(String(error)) });
       },
     );
     return () => {
-      left.abort();
+      controller.abort();
       resized.disconnect();
       screen.terminal.dispose();
     };
@@ -42,7 +42,7 @@ export function Terminal({ frameworkId, taskId }: { frameworkId: string; taskId:
         )}
       </div>
       <Problem error={end?.error ?? null} />
-      <div className="terminal" ref={place} />
+      <div className="terminal" ref={container} />
     </>
   );
 }
@@ -64,32 +64,32 @@ function openScreen(element: HTMLElement): { readonly terminal: Screen; readonly
   return { terminal, fit };
 }
 
-/** Shows what the shell says until it ends, and sends it what is typed. A browser can't do both on one connection. */
-async function talk(terminal: Screen, task: URLSearchParams, signal: AbortSignal): Promise<void> {
+/** Streams the shell's output until it exits, and sends it the user's input. A browser cannot do both on one connection. */
+async function runSession(terminal: Screen, task: URLSearchParams, signal: AbortSignal): Promise<void> {
   const { cols, rows } = terminal;
   const query = new URLSearchParams([...task, ["columns", String(cols)], ["rows", String(rows)]]);
-  const answer = await fetch(`./terminals?${query}`, { method: "POST", headers: ownPage, signal });
-  const id = answer.headers.get("Mesolite-Terminal");
-  if (!answer.ok || !answer.body || id === null) throw new Error((await answer.text()).trim() || `HTTP ${answer.status}`);
+  const response = await fetch(`./terminals?${query}`, { method: "POST", headers: ownPage, signal });
+  const id = response.headers.get("Mesolite-Terminal");
+  if (!response.ok || !response.body || id === null) throw new Error((await response.text()).trim() || `HTTP ${response.status}`);
   const send = inOrder(`./terminals/${encodeURIComponent(id)}`, signal);
   terminal.onData((typed) => send({ typed }));
   terminal.onResize((size) => send({ size }));
-  const reader = answer.body.getReader();
+  const reader = response.body.getReader();
   try {
-    for (let piece = await reader.read(); !piece.done; piece = await reader.read()) terminal.write(piece.value);
+    for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) terminal.write(chunk.value);
   } catch {
     throw new Error(messages.terminalBroke);
   }
 }
 
-interface Said {
+interface TerminalInput {
   readonly typed?: string;
   readonly size?: { readonly cols: number; readonly rows: number };
 }
 
-/** One request after the other, so that letters stay in order: what is typed meanwhile goes with the next one. */
-function inOrder(url: string, signal: AbortSignal): (said: Said) => void {
-  let [typed, size]: [string, Said["size"]] = ["", undefined];
+/** Sends one request at a time to keep keystrokes in order. Input that is typed in the meantime goes with the next request. */
+function inOrder(url: string, signal: AbortSignal): (input: TerminalInput) => void {
+  let [typed, size]: [string, TerminalInput["size"]] = ["", undefined];
   let isSending = false;
   const sendAll = async (): Promise<void> => {
     isSending = true;
@@ -101,10 +101,10 @@ function inOrder(url: string, signal: AbortSignal): (said: Said) => void {
     }
     isSending = false;
   };
-  return (said) => {
-    typed += said.typed ?? "";
-    size = said.size ?? size;
-    // When the connection is broken the output's end says so.
+  return (input) => {
+    typed += input.typed ?? "";
+    size = input.size ?? size;
+    // A broken connection is reported when the output stream fails.
     if (!isSending) sendAll().catch(() => undefined);
   };
 }

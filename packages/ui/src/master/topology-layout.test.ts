@@ -18,7 +18,7 @@ function clusterOf(agents: number, tasksEach: number) {
   return cluster;
 }
 
-test("tiles of any number of agents have room beside each other, and large clusters are seen at once", () => {
+test("lays out tiles without overlap for any number of agents, and fits large clusters on one screen", () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 20_000 }), fc.integer({ min: 300, max: 1_300 }), (agents, width) => {
       const grid = gridOf(agents, width);
@@ -29,7 +29,7 @@ test("tiles of any number of agents have room beside each other, and large clust
   );
 });
 
-test("on a small tile the tasks of an application are one piece", () => {
+test("merges the tasks of an app into one mark on a small tile", () => {
   const cluster = clusterOf(1_000, 3);
   cluster.tasks.name.fill("web");
   const [tile] = layOut(cluster, "cpus", gridOf(1_000, 580));
@@ -40,7 +40,7 @@ test("on a small tile the tasks of an application are one piece", () => {
 test.each([
   [12, "named"],
   [1_000, "tasks"],
-])("%i agents: every task is found where it is drawn", (agents, detail) => {
+])("%i agents: hit testing finds every task where it is drawn", (agents, detail) => {
   const grid = gridOf(agents, 580);
   expect(grid.detail).toBe(detail);
   const tiles = layOut(clusterOf(agents, 3), "cpus", grid);

@@ -1,7 +1,7 @@
 import type { Agent, Cluster } from "./cluster/cluster.ts";
 import { type Kind, ratio, tasksByAgent } from "./cluster/summary.ts";
 
-/** How much a tile shows: the name with a mark for each task, its tasks only, or how full it is. */
+/** The level of detail of a tile: the agent's name and a mark per task, only the tasks, or only the utilization. */
 export type Detail = "named" | "tasks" | "fill";
 
 export interface Grid {
@@ -13,16 +13,16 @@ export interface Grid {
   readonly height: number;
 }
 
-const named = { leastWidth: 118, height: 80, gap: 8, most: 80 };
-/** Larger clusters share so much height: all of it should be seen at once. */
+const named = { minWidth: 118, height: 80, gap: 8, maxAgents: 80 };
+/** Large clusters are fitted into this height, so that all agents are visible without scrolling. */
 const sharedHeightPx = 520;
-/** Smaller tiles have no room for single tasks. */
-const leastForTasksPx = 11;
+/** Smaller tiles are too small to show individual tasks. */
+const minTileForTasksPx = 11;
 
-/** Where tiles for so many agents have room in a width. */
+/** Computes a grid that fits the given number of agents into the given width. */
 export function gridOf(agents: number, width: number): Grid {
-  if (agents <= named.most) {
-    const columns = Math.max(1, Math.floor((width + named.gap) / (named.leastWidth + named.gap)));
+  if (agents <= named.maxAgents) {
+    const columns = Math.max(1, Math.floor((width + named.gap) / (named.minWidth + named.gap)));
     const tileWidth = (width - (columns - 1) * named.gap) / columns;
     const rows = Math.ceil(agents / columns);
     const height = Math.max(0, rows * (named.height + named.gap) - named.gap);
@@ -32,11 +32,11 @@ export function gridOf(agents: number, width: number): Grid {
   const gap = pitch >= 12 ? 3 : 1;
   const columns = Math.max(1, Math.floor((width + gap) / pitch));
   const tile = (width + gap) / columns - gap;
-  const detail = tile >= leastForTasksPx ? "tasks" : "fill";
+  const detail = tile >= minTileForTasksPx ? "tasks" : "fill";
   return { detail, columns, tileWidth: tile, tileHeight: pitch - gap, gap, height: Math.ceil(agents / columns) * pitch - gap };
 }
 
-/** The part of a task in its agent's tile, in pixels of the tile's own room. A task that is wider than a line goes on in the next one. */
+/** A task's rectangle, in pixels relative to its agent's tile. A task that is wider than a line continues on the next one. */
 export interface Mark {
   readonly row: number;
   readonly x: number;
@@ -47,23 +47,23 @@ export interface Mark {
 
 export interface Tile {
   readonly agent: Agent;
-  /** Its host, or its port where one machine has several agents. */
+  /** The agent's host name, or its port if the machine runs several agents. */
   readonly name: string;
   readonly x: number;
   readonly y: number;
-  /** 0 to 1. */
+  /** The allocated fraction, from 0 to 1. */
   readonly used: number;
   readonly marks: readonly Mark[];
 }
 
 const lineHeightPx = 12;
 const spacePx = 2;
-/** The inner edge and the name's line of a tile with a name. */
+/** The padding and the number of lines of marks in a named tile. `top` leaves space for the name. */
 export const inset = { x: 8, top: 29, lines: 3 };
-/** A task that holds next to nothing is seen all the same. */
-const leastMarkPx = 4;
+/** The minimum mark width, which keeps very small tasks visible. */
+const minMarkPx = 4;
 
-/** Tiles in the order of the agents' hosts, each with marks as wide as the share that its tasks hold. */
+/** Lays out the tiles, sorted by host. The size of each mark is proportional to the task's share of the agent. */
 export function layOut(cluster: Cluster, kind: Kind, grid: Grid): readonly Tile[] {
   const byAgent = grid.detail === "fill" ? undefined : tasksByAgent(cluster);
   const marks = grid.detail === "named" ? marksInLines : marksInColumn;
@@ -72,7 +72,7 @@ export function layOut(cluster: Cluster, kind: Kind, grid: Grid): readonly Tile[
   const hosts = new Map<string, number>();
   for (const { host } of cluster.agents.values()) hosts.set(host, (hosts.get(host) ?? 0) + 1);
   return [...cluster.agents.values()].sort(byHost).map((agent, i) => {
-    // Tasks of one application side by side.
+    // Place the tasks of one app next to each other.
     const rows = [...(byAgent?.get(agent.id) ?? [])].sort(
       (a, b) => compare(names[a] ?? "", names[b] ?? "") || compare(frameworks[a] ?? "", frameworks[b] ?? ""),
     );
@@ -80,7 +80,8 @@ export function layOut(cluster: Cluster, kind: Kind, grid: Grid): readonly Tile[
     for (const row of rows) {
       const share = ratio(column[row] ?? 0, agent.total[kind]);
       const last = shares.at(-1);
-      // On a small tile an application is one piece: 40 tasks would be thinner than a pixel each.
+      // On a small tile, the tasks of an app are merged into one mark, because 40 separate marks would each be thinner than a
+      // pixel.
       const isSame = last && names[last.row] === names[row] && frameworks[last.row] === frameworks[row];
       if (grid.detail === "tasks" && isSame) last.share += share;
       else shares.push({ row, share });
@@ -97,7 +98,7 @@ export function layOut(cluster: Cluster, kind: Kind, grid: Grid): readonly Tile[
 }
 
 function byHost(a: Agent, b: Agent): number {
-  // "agent-2" before "agent-10": shorter names first among those of one kind.
+  // Shorter names come first, so that "agent-2" sorts before "agent-10".
   return a.host.length - b.host.length || compare(a.host, b.host) || a.port - b.port;
 }
 
@@ -107,20 +108,20 @@ function compare(a: string, b: string): number {
 
 type Share = { readonly row: number; readonly share: number };
 
-/** One after the other, line by line, as far as there is room: a full agent fills all lines. */
+/** Places the marks left to right, line by line, until the space runs out. A full agent fills all lines. */
 function marksInLines(shares: readonly Share[], { tileWidth }: Grid): readonly Mark[] {
   const lineWidth = tileWidth - 2 * inset.x;
   const marks: Mark[] = [];
   let [line, at] = [0, 0];
   for (const { row, share } of shares) {
-    let left = Math.max(leastMarkPx, share * inset.lines * lineWidth - spacePx);
+    let left = Math.max(minMarkPx, share * inset.lines * lineWidth - spacePx);
     while (left > 0 && line < inset.lines) {
       const width = Math.min(left, lineWidth - at);
-      if (width >= leastMarkPx)
+      if (width >= minMarkPx)
         marks.push({ row, x: inset.x + at, y: inset.top + line * (lineHeightPx + spacePx), width, height: lineHeightPx });
       left -= Math.max(width, 0);
       at += width + spacePx;
-      if (at < lineWidth - leastMarkPx) continue;
+      if (at < lineWidth - minMarkPx) continue;
       line++;
       at = 0;
     }
@@ -128,7 +129,7 @@ function marksInLines(shares: readonly Share[], { tileWidth }: Grid): readonly M
   return marks;
 }
 
-/** One on top of the other, from the bottom, as in a glass that is filled. */
+/** Stacks the marks from the bottom of the tile upwards. */
 function marksInColumn(shares: readonly Share[], { tileWidth, tileHeight }: Grid): readonly Mark[] {
   const marks: Mark[] = [];
   let y = tileHeight;
@@ -140,7 +141,7 @@ function marksInColumn(shares: readonly Share[], { tileWidth, tileHeight }: Grid
   return marks;
 }
 
-/** What is at a point: a tile, and the task below the point if there is one. */
+/** Returns the tile at a point, and the task at that point if there is one. */
 export function hit(
   tiles: readonly Tile[],
   grid: Grid,

@@ -3,43 +3,49 @@ import { type PointerEvent, type ReactNode, useEffect, useLayoutEffect, useMemo,
 import { locale } from "../shared/language.ts";
 import { useScheme } from "../shared/use-scheme.ts";
 import type { Cluster } from "./cluster/cluster.ts";
-import { frameworkShares, ratio, roomOf } from "./cluster/summary.ts";
-import { isEnded } from "./cluster/tasks.ts";
+import { frameworkShares, ratio, capacityOf } from "./cluster/summary.ts";
+import { isTerminal } from "./cluster/tasks.ts";
 import { type Grid, gridOf, hit, inset, layOut, type Mark, type Tile } from "./topology-layout.ts";
 import { messages } from "./messages.ts";
 
 const kindTexts = { cpus: messages.cpu, mem: messages.memory, disk: messages.disk } as const;
 type ShownKind = keyof typeof kindTexts;
 
-/** Colours of the greatest frameworks; the others share the last. `frameworkTones` gives tables the same ones. */
+/**
+ * The colours of the largest frameworks. All other frameworks share the last one. Tables get the same colours from
+ * `frameworkTones`.
+ */
 const tones = ["accent", "busy", "wait", "idle"] as const;
 
 export function frameworkTones(frameworkIds: readonly string[]): ReadonlyMap<string, string> {
   return new Map(frameworkIds.map((id, i) => [id, tones[Math.min(i, tones.length - 1)] ?? "idle"]));
 }
 
-/** Tasks in the colours of their frameworks; where one framework has all of them, in those of its greatest applications. */
+/** Colours tasks by framework. If one framework owns all tasks, they are coloured by its largest apps instead. */
 function tonesOfTasks(cluster: Cluster): (row: number) => string {
   const { tasks } = cluster;
-  const shares = frameworkShares(cluster, roomOf(cluster).total);
+  const shares = frameworkShares(cluster, capacityOf(cluster).total);
   const isShared = shares.filter((share) => share.tasks > 0).length > 1;
   const keys = isShared ? tasks.frameworkId : tasks.name;
-  const tones = frameworkTones(isShared ? shares.map(({ framework }) => framework.id) : greatest(cluster));
+  const tones = frameworkTones(isShared ? shares.map(({ framework }) => framework.id) : largestApps(cluster));
   return (row) => tones.get(keys[row] ?? "") ?? "idle";
 }
 
-/** The names of the tasks that hold most processors together. */
-function greatest({ tasks }: Cluster): readonly string[] {
+/** Returns the task names with the largest total CPU allocation. */
+function largestApps({ tasks }: Cluster): readonly string[] {
   const sums = new Map<string, number>();
   for (const [row, name] of tasks.name.entries())
-    if (!isEnded(tasks.state[row] ?? "")) sums.set(name, (sums.get(name) ?? 0) + (tasks.cpus[row] ?? 0));
+    if (!isTerminal(tasks.state[row] ?? "")) sums.set(name, (sums.get(name) ?? 0) + (tasks.cpus[row] ?? 0));
   return [...sums]
     .sort(([, a], [, b]) => b - a)
     .slice(0, tones.length - 1)
     .map(([name]) => name);
 }
 
-/** All agents, how full each is, and with what. On a canvas: 10,000 agents are as many rectangles, not elements. */
+/**
+ * Shows all agents with their utilization and their tasks. It uses a canvas, because 10,000 agents would need too many DOM
+ * elements.
+ */
 export function Topology({ cluster, revision }: { cluster: Cluster; revision: number }): ReactNode {
   const [chosen, setKind] = useState<ShownKind>();
   const kind = chosen ?? fullest(cluster);
@@ -62,19 +68,19 @@ export function Topology({ cluster, revision }: { cluster: Cluster; revision: nu
   );
 }
 
-/** What runs out first is what people look for. */
+/** The default resource is the one closest to exhaustion, which is what operators look for. */
 function fullest(cluster: Cluster): ShownKind {
-  const { used, total } = roomOf(cluster);
+  const { used, total } = capacityOf(cluster);
   return ratio(used.cpus, total.cpus) > ratio(used.mem, total.mem) ? "cpus" : "mem";
 }
 
-/** "web: 6 tasks on 4 agents" */
+/** Describes the app of a task: "web: 6 tasks on 4 agents". */
 function describe({ tasks }: Cluster, row: number): string {
   const agents = new Set<string>();
   let count = 0;
   for (const [other, name] of tasks.name.entries()) {
     if (name !== tasks.name[row] || tasks.frameworkId[other] !== tasks.frameworkId[row]) continue;
-    if (isEnded(tasks.state[other] ?? "")) continue;
+    if (isTerminal(tasks.state[other] ?? "")) continue;
     count++;
     agents.add(tasks.agentId[other] ?? "");
   }
@@ -97,7 +103,7 @@ function Canvas({ cluster, revision, kind, hovered, hover }: CanvasProps): React
   const grid = useMemo(() => gridOf(cluster.agents.size, width), [cluster.agents.size, width]);
   const tiles = useMemo(() => layOut(cluster, kind, grid), [cluster, kind, grid, revision]);
   const toneOf = useMemo(() => tonesOfTasks(cluster), [cluster, revision]);
-  // What is below the pointer changes far more often than the picture: that is painted once, and lies ready.
+  // The hover state changes far more often than the picture, so the picture is painted once and cached.
   const layers = useMemo(
     () => (width === 0 ? undefined : paint({ tiles, grid, cluster, toneOf, width })),
     [tiles, grid, cluster, toneOf, width, scheme],
@@ -176,7 +182,7 @@ function layer({ width, grid }: Picture): { readonly image: HTMLCanvasElement; r
   return { image, context };
 }
 
-/** The tokens as the page has them now. */
+/** Reads the current values of the CSS design tokens. */
 function coloursNow(): (name: string) => string {
   const style = getComputedStyle(document.documentElement);
   const names = ["line", "sunken", "muted", "text", "bad", "sans", "mono-family", ...tones];
@@ -215,15 +221,15 @@ function drawMark(
   { cluster: { tasks }, grid, toneOf }: Picture,
   colour: (name: string) => string,
 ): void {
-  const isIll = tasks.state[row] === "TASK_RUNNING" && tasks.health[row] === 0;
-  context.fillStyle = colour(isIll ? "bad" : toneOf(row));
+  const isUnhealthy = tasks.state[row] === "TASK_RUNNING" && tasks.health[row] === 0;
+  context.fillStyle = colour(isUnhealthy ? "bad" : toneOf(row));
   if (grid.detail !== "named") return context.fillRect(tile.x + x, tile.y + y, width, height > 3 ? height - 0.5 : height);
   context.beginPath();
   context.roundRect(tile.x + x, tile.y + y, width, height, 2);
   context.fill();
 }
 
-/** The tasks of one application, wherever they are. */
+/** Highlights all tasks of one app, on every agent. */
 function highlight(context: CanvasRenderingContext2D, picture: Picture, hovered: number): void {
   const { tasks } = picture.cluster;
   const colour = coloursNow();
@@ -258,18 +264,21 @@ function drawFrame(
   context.font = `11.5px ${colour("sans")}`;
   const amount = percent.format(used);
   context.fillText(amount, x + width - inset.x, y + 16);
-  const room = width - 2 * inset.x - context.measureText(amount).width - 6;
+  const capacity = width - 2 * inset.x - context.measureText(amount).width - 6;
   context.textAlign = "left";
   context.font = `11.5px ${colour("mono-family")}`;
-  context.fillText(fitted(context, name, room), x + inset.x, y + 16);
+  context.fillText(fitted(context, name, capacity), x + inset.x, y + 16);
 }
 
-/** The end of a host's name tells it from its neighbours more often than its domain, and its beginning most often: that stays. */
-function fitted(context: CanvasRenderingContext2D, text: string, room: number): string {
-  if (context.measureText(text).width <= room) return text;
+/**
+ * Shortens a host name to fit. It drops the domain first, then the start of the name, because the end usually distinguishes a
+ * host from its neighbours.
+ */
+function fitted(context: CanvasRenderingContext2D, text: string, capacity: number): string {
+  if (context.measureText(text).width <= capacity) return text;
   const short = text.split(".", 1)[0] ?? text;
-  if (context.measureText(short).width <= room) return short;
+  if (context.measureText(short).width <= capacity) return short;
   const charWidth = context.measureText("m").width;
-  const chars = Math.max(1, Math.floor(room / charWidth) - 1);
+  const chars = Math.max(1, Math.floor(capacity / charWidth) - 1);
   return `…${short.slice(-chars)}`;
 }

@@ -6,14 +6,14 @@ import { errorText } from "../shared/http.ts";
 import { master } from "./client.ts";
 import { useScheme } from "../shared/use-scheme.ts";
 import type { Agent } from "./cluster/cluster.ts";
-import { kindWords } from "./meters.tsx";
+import { kindLabels } from "./meters.tsx";
 import { type ContainerUsage, type Sample, sampleOf } from "./usage.ts";
 import { messages } from "./messages.ts";
 
-const lookMs = 2_000;
-const keptSamples = 60;
+const pollMs = 2_000;
+const maxSamples = 60;
 
-/** What the containers of an agent really use, measured by the agent while somebody looks. */
+/** Charts the actual usage of an agent's containers. The agent is polled only while the browser tab is visible. */
 export function UsageCharts({ agent }: { agent: Agent }): ReactNode {
   const { samples, error } = useSamples(agent.id);
   return (
@@ -25,8 +25,8 @@ export function UsageCharts({ agent }: { agent: Agent }): ReactNode {
         </p>
       ) : (
         <div className="split even">
-          <Chart kind="cpus" samples={samples} most={agent.total.cpus} />
-          <Chart kind="mem" samples={samples} most={agent.total.mem} />
+          <Chart kind="cpus" samples={samples} limit={agent.total.cpus} />
+          <Chart kind="mem" samples={samples} limit={agent.total.mem} />
         </div>
       )}
     </section>
@@ -37,28 +37,28 @@ function useSamples(agentId: string): { readonly samples: readonly Sample[]; rea
   const [samples, setSamples] = useState<readonly Sample[]>([]);
   const [error, setError] = useState<Error>();
   useEffect(() => {
-    const left = new AbortController();
+    const controller = new AbortController();
     let before: readonly ContainerUsage[] | undefined;
-    const look = async (): Promise<void> => {
+    const poll = async (): Promise<void> => {
       if (document.hidden) return;
       try {
         const now = await master.connection.get<readonly ContainerUsage[]>(
           `/agents/${encodeURIComponent(agentId)}/monitor/statistics`,
-          { signal: left.signal },
+          { signal: controller.signal },
         );
         const last = before;
         before = now;
         setError(undefined);
-        if (last) setSamples((known) => [...known, sampleOf(last, now, Date.now() / 1000)].slice(-keptSamples));
+        if (last) setSamples((known) => [...known, sampleOf(last, now, Date.now() / 1000)].slice(-maxSamples));
       } catch (cause) {
-        if (!left.signal.aborted) setError(cause instanceof Error ? cause : new Error(String(cause)));
+        if (!controller.signal.aborted) setError(cause instanceof Error ? cause : new Error(String(cause)));
       }
     };
     setSamples([]);
-    void look();
-    const timer = setInterval(() => void look(), lookMs);
+    void poll();
+    const timer = setInterval(() => void poll(), pollMs);
     return () => {
-      left.abort();
+      controller.abort();
       clearInterval(timer);
     };
   }, [agentId]);
@@ -67,15 +67,15 @@ function useSamples(agentId: string): { readonly samples: readonly Sample[]; rea
 
 const heightPx = 120;
 
-function Chart({ kind, samples, most }: { kind: "cpus" | "mem"; samples: readonly Sample[]; most: number }): ReactNode {
-  const place = useRef<HTMLDivElement>(null);
+function Chart({ kind, samples, limit }: { kind: "cpus" | "mem"; samples: readonly Sample[]; limit: number }): ReactNode {
+  const container = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>(null);
   const scheme = useScheme();
   const last = samples.at(-1)?.[kind];
   useEffect(() => {
-    const element = place.current;
+    const element = container.current;
     if (!element) return undefined;
-    const made = new uPlot(optionsFor(kind, element.clientWidth, most), [[], []], element);
+    const made = new uPlot(optionsFor(kind, element.clientWidth, limit), [[], []], element);
     plot.current = made;
     const observer = new ResizeObserver(() => made.setSize({ width: element.clientWidth, height: heightPx }));
     observer.observe(element);
@@ -83,23 +83,23 @@ function Chart({ kind, samples, most }: { kind: "cpus" | "mem"; samples: readonl
       observer.disconnect();
       made.destroy();
     };
-  }, [kind, most, scheme]);
+  }, [kind, limit, scheme]);
   useEffect(() => {
     plot.current?.setData([samples.map(({ at }) => at), samples.map((sample) => sample[kind])]);
-  }, [samples, kind, most, scheme]);
+  }, [samples, kind, limit, scheme]);
   const text = last === undefined ? messages.connecting : kind === "mem" ? mib(last) : trim(last);
   return (
     <div className="card pad">
       <div className="meter-head">
-        <span className="muted">{messages.usageOf(kindWords[kind])}</span>
+        <span className="muted">{messages.usageOf(kindLabels[kind])}</span>
         <b className="push">{text}</b>
       </div>
-      <div ref={place} role="img" aria-label={`${kindWords[kind]}: ${text}`} />
+      <div ref={container} role="img" aria-label={`${kindLabels[kind]}: ${text}`} />
     </div>
   );
 }
 
-function optionsFor(kind: "cpus" | "mem", width: number, most: number): uPlot.Options {
+function optionsFor(kind: "cpus" | "mem", width: number, limit: number): uPlot.Options {
   const style = getComputedStyle(document.documentElement);
   const colour = (name: string): string => style.getPropertyValue(`--${name}`);
   const axis = {
@@ -113,8 +113,8 @@ function optionsFor(kind: "cpus" | "mem", width: number, most: number): uPlot.Op
     height: heightPx,
     legend: { show: false },
     cursor: { show: false },
-    // Small loads are seen as well: the scale grows with them, up to what the agent has.
-    scales: { y: { range: (_, __, max) => [0, Math.min(most, Math.max(max * 1.3, most / 50)) || 1] } },
+    // The scale grows with the load, up to the agent's capacity, so that small loads are visible too.
+    scales: { y: { range: (_, __, max) => [0, Math.min(limit, Math.max(max * 1.3, limit / 50)) || 1] } },
     axes: [
       {
         ...axis,

@@ -1,4 +1,4 @@
-/** What a container has used so far, as an agent's /monitor/statistics says. */
+/** The cumulative usage of a container, as reported by an agent's /monitor/statistics. */
 export interface ContainerUsage {
   readonly executor_id: string;
   readonly framework_id: string;
@@ -10,16 +10,19 @@ export interface ContainerUsage {
   };
 }
 
-/** What all containers of an agent used at a moment. */
+/** The total usage of an agent's containers at one point in time. */
 export interface Sample {
   /** Seconds since the epoch. */
   readonly at: number;
   readonly cpus: number;
-  /** MiB */
+  /** In MiB. */
   readonly mem: number;
 }
 
-/** CPUs follow from how much processor time went by since the last look; a container that is new since counts from the next one on. */
+/**
+ * CPU usage is computed from the processor time since the previous sample, so a new container only counts from the next sample
+ * on.
+ */
 export function sampleOf(before: readonly ContainerUsage[], now: readonly ContainerUsage[], at: number): Sample {
   const known = new Map(before.map((usage) => [keyOf(usage), usage.statistics]));
   let [cpus, mem] = [0, 0];

@@ -4,18 +4,20 @@ import { locale } from "./language.ts";
 import { withStill } from "./markup.ts";
 import { messages } from "./messages.ts";
 
-/** "3 min ago" for a moment in milliseconds since the epoch, kept true while it is on the page. The exact moment is its title. */
+/**
+ * Shows a timestamp in milliseconds since the epoch as "3 min ago", and keeps the text current. The tooltip has the exact time.
+ */
 export function Ago({ atMs }: { atMs: number }): ReactNode {
   return <Moment atMs={atMs} text={ago} />;
 }
 
-/** The same for a column that says what happened then: "3 min", and "now" within the first minute. */
+/** A short form of `Ago` for table columns: "3 min", or "now" within the first minute. */
 export function Since({ atMs }: { atMs: number }): ReactNode {
   return <Moment atMs={atMs} text={sinceText} />;
 }
 
-/** Only who points at one wants to read it, and a table has dozens. */
-function tellMoment({ currentTarget }: PointerEvent<HTMLTimeElement>): void {
+/** The tooltip is only formatted on hover, because a table has dozens of timestamps. */
+function setTooltip({ currentTarget }: PointerEvent<HTMLTimeElement>): void {
   currentTarget.title = new Date(currentTarget.dateTime).toLocaleString(locale);
 }
 
@@ -29,20 +31,20 @@ interface Props {
 }
 
 const Moment = withStill<Props>(
-  // The text, not the time: only where it changes is anything drawn again.
+  // Subscribe to the text instead of the time, so that a cell only re-renders when its text changes.
   ({ atMs, text }) => <Time atMs={atMs}>{useSyncExternalStore(subscribe, () => text(atMs, tickMs))}</Time>,
   ({ atMs, text }) => <Time atMs={atMs}>{text(atMs, Date.now())}</Time>,
 );
 
 function Time({ atMs, children }: { atMs: number; children: string }): ReactNode {
   return (
-    <time dateTime={new Date(atMs).toISOString()} onPointerEnter={tellMoment}>
+    <time dateTime={new Date(atMs).toISOString()} onPointerEnter={setTooltip}>
       {children}
     </time>
   );
 }
 
-// One clock for all cells of all tables.
+// All table cells share one timer.
 const periodMs = 1000;
 let tickMs = Date.now();
 let timer: ReturnType<typeof setInterval> | undefined;

@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { Ago } from "./ago.tsx";
 import { messages } from "./messages.ts";
 
-/** What is true of the whole page: something is broken, since when, what happens next. */
+/** A notice about the whole page, such as what is broken, since when, and what happens next. */
 export function Banner({ isBad, children }: { isBad?: boolean; children: ReactNode }): ReactNode {
   return (
     <div className={isBad ? "banner bad" : "banner"} role="status">
@@ -11,7 +11,7 @@ export function Banner({ isBad, children }: { isBad?: boolean; children: ReactNo
   );
 }
 
-/** The event stream is broken, and the page polls. */
+/** Shown while the event stream is disconnected and the page is polling. */
 export function StreamBanner({ sinceMs }: { sinceMs: number | undefined }): ReactNode {
   if (sinceMs === undefined) return null;
   return (
@@ -24,7 +24,7 @@ export function StreamBanner({ sinceMs }: { sinceMs: number | undefined }): Reac
   );
 }
 
-/** Keeps what was last known, greyed and with its age, while `isOld`. */
+/** While `isOld` is set, shows the last known data greyed out and with its age. */
 export function Aged({ isOld, sinceMs, children }: { isOld: boolean; sinceMs: number; children: ReactNode }): ReactNode {
   return (
     <>

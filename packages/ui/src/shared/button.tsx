@@ -1,7 +1,7 @@
 import type { ButtonHTMLAttributes, ReactNode } from "react";
 
 interface Props extends ButtonHTMLAttributes<HTMLButtonElement> {
-  /** One `main` button a page: what most people come for. */
+  /** Use one `main` button per page, for its primary action. */
   readonly look?: "main" | "danger" | "quiet";
   readonly isSmall?: boolean;
   readonly isPending?: boolean;

@@ -14,7 +14,7 @@ interface Props<Value extends string> {
   readonly choose: (value: Value) => void;
 }
 
-/** What a list can be narrowed to, each with how many there are. */
+/** Filter chips for a list, each with the number of matching items. */
 export function Chips<Value extends string>({ label, chips, value, choose }: Props<Value>): ReactNode {
   return (
     <div className="chips" role="group" aria-label={label}>

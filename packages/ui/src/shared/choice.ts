@@ -1,6 +1,6 @@
 /**
- * What a reader chose, kept in cookies: those count for all ports of a host, so that the pages of the master and of Marathon agree.
- * Their path is the whole host, for the same reason.
+ * Reads a user preference. Preferences are stored in cookies, which apply to all ports of a host, so that the master and Marathon
+ * UIs agree. The cookie path is `/` for the same reason.
  */
 export function chosen(name: string): string | undefined {
   if (typeof document === "undefined") return undefined;

@@ -15,25 +15,25 @@ interface Props<Row> {
   readonly empty: ReactNode;
   readonly initialOrder?: Order;
   readonly label: string;
-  /** A table that the page filters by itself; others get a search box when they are long. */
+  /** Whether the page filters the rows itself. Otherwise a long table gets its own search box. */
   readonly isFiltered?: boolean;
-  /** Rows that come in an order of their own, such as a tree's. */
+  /** Whether the rows already have a fixed order, as in a tree. */
   readonly isOrdered?: boolean;
-  /** The page's main list: arrow keys go through its rows. */
+  /** Whether this is the page's main list, which the arrow keys navigate. */
   readonly isMain?: boolean;
 }
 
-const asTheyCome: Order = { key: "", descending: false };
-const mostKeys = 5_000;
-/** Fewer rows are seen at a glance. */
+const unsorted: Order = { key: "", descending: false };
+const maxKeyedRows = 5_000;
+/** Shorter tables do not need a search box. */
 const filterFromRows = 10;
 
-/** A table with sortable columns that scrolls with the page and draws only the rows in view. */
+/** A table with sortable columns that scrolls with the page and renders only the visible rows. */
 export function DataTable<Row>(props: Props<Row>): ReactNode {
   const { rows, columns, empty, initialOrder, label, isFiltered } = props;
   const [filter, setFilter] = useState("");
   const [chosen, setOrder] = useState<Order>(initialOrder ?? firstOrder(columns));
-  const order = props.isOrdered ? asTheyCome : chosen;
+  const order = props.isOrdered ? unsorted : chosen;
   const index = useMemo(() => orderRows(rows, columns, filter, order), [rows, columns, filter, order]);
   if (rows.length === 0) return <div className="card empty">{empty}</div>;
   return (
@@ -64,13 +64,13 @@ function Rows<Row>({ rows, index, columns, rowKey, label, isMain, order, setOrde
     count: index.length,
     estimateSize: () => rowHeightPx,
     overscan: 12,
-    // The first rows are drawn at once, not only when the table has been measured.
+    // Render the first rows immediately, before the table has been measured.
     initialRect: { width: window.innerWidth, height: window.innerHeight },
     initialOffset: () => window.scrollY,
     scrollMargin: topPx + rowHeightPx,
     scrollPaddingStart: rowHeightPx,
-    // It asks for the keys of all rows at once: of very many that takes longer than to draw some anew.
-    getItemKey: (at) => (index.length > mostKeys ? at : rowKey(rows[index[at] ?? -1] as Row)),
+    // The virtualizer computes the keys of all rows at once. For very large tables that is slower than re-rendering a few rows.
+    getItemKey: (at) => (index.length > maxKeyedRows ? at : rowKey(rows[index[at] ?? -1] as Row)),
   });
   const items = virtual.getVirtualItems();
   const startPx = topPx + rowHeightPx;
@@ -96,7 +96,7 @@ function Rows<Row>({ rows, index, columns, rowKey, label, isMain, order, setOrde
   );
 }
 
-/** How far a table is from the top of the document: what stands above it may come, go and grow. */
+/** Tracks a table's offset from the top of the document, which changes as the content above it appears, disappears or grows. */
 function useTop(table: RefObject<HTMLElement | null>): number {
   const [topPx, setTopPx] = useState(0);
   useLayoutEffect(() => {
@@ -112,7 +112,7 @@ interface ArrowProps {
   readonly reveal: (index: number) => void;
 }
 
-/** The arrow keys lead from row to row, to the link of each. */
+/** Lets the arrow keys move the focus between the links of adjacent rows. */
 function ArrowKeys({ table, count, reveal }: ArrowProps): null {
   const move = (step: number): void => {
     const row = document.activeElement?.closest("tr[data-index]");
@@ -128,7 +128,7 @@ function ArrowKeys({ table, count, reveal }: ArrowProps): null {
   return null;
 }
 
-/** A row that was out of view is drawn some frames after the page scrolled to it. */
+/** Retries for a few frames, because a row that was out of view is only rendered after the page has scrolled to it. */
 function focusRow(table: RefObject<HTMLElement | null>, index: number, frames: number): void {
   const link = table.current?.querySelector<HTMLElement>(`tr[data-index="${index}"] :is(a, button)`);
   if (link) link.focus({ preventScroll: true });

@@ -10,7 +10,7 @@ interface Props {
   readonly children: ReactNode;
 }
 
-/** A dialog that is open as long as it is on the page. */
+/** A dialog that is open for as long as it is mounted. */
 export function Dialog({ title, close, size = 520, children }: Props): ReactNode {
   return (
     <Mantine>

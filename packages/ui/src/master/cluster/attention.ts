@@ -1,6 +1,6 @@
 import type { Agent, Cluster, LostAgent } from "./cluster.ts";
 
-/** Something that a person should know of, the gravest kind first. */
+/** A problem that needs an operator's attention. The kinds are listed from most to least severe. */
 export type Attention =
   | { readonly kind: "unreachable"; readonly agent: LostAgent; readonly tasks: number }
   | { readonly kind: "disconnected"; readonly agent: Agent; readonly tasks: number }
@@ -18,18 +18,18 @@ export type Attention =
 interface TasksOfName {
   readonly name: string;
   readonly tasks: number;
-  /** Finds them in the list of tasks. */
+  /** A search string that finds these tasks in the task list. */
   readonly search: string;
 }
 
-/** An agent that was lost longer ago has been replaced, or is no news. */
+/** An agent that became unreachable longer ago than this has been replaced, or the operator already knows about it. */
 const recentMs = 24 * 3_600_000;
-/** Frameworks decide within seconds; who needs longer keeps others waiting. */
+/** Frameworks normally respond to an offer within seconds. One that takes longer than this keeps other frameworks waiting. */
 const longHeldMs = 60_000;
-/** Tasks that failed earlier have been replaced, or somebody knows. */
+/** Tasks that failed longer ago than this have been replaced, or the operator already knows about them. */
 const failedMs = 10 * 60_000;
-/** One failure happens; more of the same within `failedMs` are a fault. */
-const leastFailures = 3;
+/** An occasional failure is normal. This many failures of the same task name within `failedMs` indicate a problem. */
+const minFailures = 3;
 
 export function attention(cluster: Cluster, nowMs: number): readonly Attention[] {
   const onAgent = new Map<string, number>();
@@ -52,7 +52,7 @@ export function attention(cluster: Cluster, nowMs: number): readonly Attention[]
       .map((agent) => ({ kind: "unreachable" as const, agent, tasks: onAgent.get(agent.id) ?? 0 })),
     ...ofState("disconnected").map((item) => ({ kind: "disconnected" as const, ...item })),
     ...[...unhealthy.values()].map((item) => ({ kind: "unhealthy" as const, ...item })),
-    ...[...failing.values()].filter((item) => item.tasks >= leastFailures).map((item) => ({ kind: "failing" as const, ...item })),
+    ...[...failing.values()].filter((item) => item.tasks >= minFailures).map((item) => ({ kind: "failing" as const, ...item })),
     ...[...frameworks.values()]
       .filter(({ state }) => state === "disconnected" || state === "recovered")
       .map(({ id, name }) => ({ kind: "frameworkAway" as const, id, name })),
@@ -62,7 +62,7 @@ export function attention(cluster: Cluster, nowMs: number): readonly Attention[]
   ];
 }
 
-/** Tasks of a pod, whose ids Marathon makes, have only their container's name. */
+/** Matches the ids that Marathon gives to pod tasks. Such a task is named only after its container. */
 const podTask = /^(.+)\.instance-[0-9a-f-]{36}\.(?!_app)[^.]+(?:\.\d+)?$/;
 
 function count(sums: Map<string, TasksOfName>, { name: names, id }: Cluster["tasks"], row: number): void {

@@ -2,7 +2,7 @@ import type { ClusterLine } from "@mesolite/master";
 import { expect, test } from "vitest";
 import { attention } from "./attention.ts";
 import { applyLine, type Cluster, newCluster } from "./cluster.ts";
-import { frameworkShares, roomOf, tasksByAgent } from "./summary.ts";
+import { frameworkShares, capacityOf, tasksByAgent } from "./summary.ts";
 
 type Row<K extends keyof ClusterLine> = Extract<NonNullable<ClusterLine[K]>, readonly unknown[]>[number];
 
@@ -54,7 +54,7 @@ const usual: ClusterLine[] = [
   { complete: true },
 ];
 
-test("rows of the same id replace each other, and what is gone is gone", () => {
+test("replaces rows that have the same id, and deletes rows that are reported as gone", () => {
   const cluster = clusterOf(...usual, { agents: [agent("A", "draining")], agentsGone: ["B"] });
   expect([...cluster.agents.values()].map(({ id, state }) => [id, state])).toEqual([["A", "draining"]]);
   expect(cluster.tasks.size).toBe(3);
@@ -73,13 +73,13 @@ test("rows of the same id replace each other, and what is gone is gone", () => {
   expect(cluster.tasks.ended).toBe(2);
 });
 
-test("a check's result does not change since when a task runs", () => {
+test("keeps the start time of a running task when a check result arrives", () => {
   const cluster = clusterOf(...usual, { taskStates: [["F", "t1", "TASK_RUNNING", 9_000, 0, "no answer"]] });
   const row = cluster.tasks.find("F", "t1") ?? -1;
   expect([cluster.tasks.sinceMs[row], cluster.tasks.health[row]]).toEqual([1_000, 0]);
 });
 
-test("what happened before the page was opened is told in order, and then what happens", () => {
+test("lists the events from before the page was opened in order, followed by new events", () => {
   const cluster = clusterOf(...usual, { taskStates: [["F", "t1", "TASK_FINISHED", 5_000, -1, ""]] });
   expect(cluster.events.map(({ subject, id, state }) => `${subject} ${id} ${state}`).slice(-2)).toEqual([
     "framework F active",
@@ -88,7 +88,7 @@ test("what happened before the page was opened is told in order, and then what h
   expect(cluster.events).toHaveLength(3 + 2 + 1 + 1);
 });
 
-test("a tab that is open for weeks forgets the oldest ended tasks, and finds the others", () => {
+test("drops the oldest terminal tasks in a long-lived tab, and still finds the others", () => {
   const { tasks } = clusterOf(...usual);
   for (let i = 0; i < 10; i++) tasks.put(task(`e${i}`, "TASK_FINISHED", 2_000 + i));
   tasks.trim(4);
@@ -97,16 +97,16 @@ test("a tab that is open for weeks forgets the oldest ended tasks, and finds the
   expect(tasks.find("F", "e5")).toBeUndefined();
 });
 
-test("sums up agents and frameworks; ended tasks hold nothing", () => {
+test("sums the resources of agents and frameworks, ignoring terminal tasks", () => {
   const cluster = clusterOf(...usual);
   applyLine(cluster, { offers: [["O", "F", "A", "*", 1_000, [2, 0, 0, 0]]] });
-  const { total, used, offered } = roomOf(cluster);
+  const { total, used, offered } = capacityOf(cluster);
   expect([total.cpus, used.cpus, offered.cpus]).toEqual([8, 2, 2]);
   expect(frameworkShares(cluster, total)).toMatchObject([{ tasks: 2, share: 0.25, held: { cpus: 2, mem: 256 } }]);
   expect(tasksByAgent(cluster).get("A")).toEqual([0, 1]);
 });
 
-test("a container that needs attention is named with its pod, one of an application by its task's name", () => {
+test("names a container that needs attention with its pod, and an app's task by its task name", () => {
   const instance = "instance-2f0a4b1c-7f5e-4c52-9d5d-0a1b2c3d4e5f";
   const sick = [`shop_clock.${instance}.writer.1`, `shop_web.${instance}._app.1`].map((id): Row<"tasks"> => {
     const [, ...rest] = task(id);
@@ -119,7 +119,7 @@ test("a container that needs attention is named with its pod, one of an applicat
   ]);
 });
 
-test("names what needs attention, the gravest first, and nothing when all is well", () => {
+test("lists problems with the most severe first, and none for a healthy cluster", () => {
   const cluster = clusterOf(...usual);
   expect(attention(cluster, 10_000)).toEqual([]);
   applyLine(cluster, {

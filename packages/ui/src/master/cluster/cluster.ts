@@ -27,10 +27,10 @@ export interface Framework {
   readonly roles: readonly string[];
   readonly webUi: string;
   readonly sinceMs: number;
-  /** 0 while it has not ended. */
+  /** When the framework completed, or 0 if it has not. */
   readonly endedMs: number;
-  /** Whether whoever looks may tear it down. */
-  readonly mayEnd: boolean;
+  /** Whether the current user has permission to tear the framework down. */
+  readonly mayTearDown: boolean;
 }
 
 export interface Offer {
@@ -45,7 +45,7 @@ export interface Offer {
 export interface LostAgent {
   readonly id: string;
   readonly sinceMs: number;
-  /** "" when the master has forgotten it. */
+  /** Empty if the master no longer knows the host name. */
   readonly host: string;
 }
 
@@ -61,11 +61,14 @@ export interface Machine {
   readonly ip: string;
   readonly mode: "DRAINING" | "DOWN";
   readonly startMs: number;
-  /** 0 when nobody said how long. */
+  /** 0 if the maintenance window has no duration. */
   readonly durationMs: number;
 }
 
-/** What the master said of the cluster, as tables. Changes in place: `revisions` tell which of them did. */
+/**
+ * The cluster state received from the master, as tables. The tables are mutated in place, and `revisions` shows which ones
+ * changed.
+ */
 export interface Cluster {
   about: ClusterLine["about"];
   readonly agents: Map<string, Agent>;
@@ -75,9 +78,9 @@ export interface Cluster {
   readonly offers: Map<string, Offer>;
   roles: readonly RoleSettings[];
   machines: readonly Machine[];
-  /** Newest last. */
+  /** Sorted oldest first. */
   readonly events: ClusterEvent[];
-  /** Everything was told once. */
+  /** Whether the initial snapshot has been received completely. */
   isComplete: boolean;
   readonly revisions: Record<Part, number>;
 }
@@ -100,7 +103,7 @@ export function newCluster(): Cluster {
   };
 }
 
-/** Takes in one line of the master's `/cluster`. */
+/** Applies one line of the master's `/cluster` stream. */
 export function applyLine(cluster: Cluster, line: ClusterLine): void {
   if (line.about) cluster.about = line.about;
   if (line.frameworks) applyFrameworks(cluster, line.frameworks);
@@ -117,7 +120,7 @@ export function applyLine(cluster: Cluster, line: ClusterLine): void {
   }
   if (line.complete) {
     cluster.isComplete = true;
-    cluster.tasks.begun();
+    cluster.tasks.markSnapshotComplete();
     cluster.events.push(...pastEvents(cluster));
     cluster.revisions.events++;
   }
@@ -139,9 +142,9 @@ function applyAgents(cluster: Cluster, { agents = [], agentsGone = [], unreachab
 }
 
 function applyFrameworks(cluster: Cluster, rows: NonNullable<ClusterLine["frameworks"]>): void {
-  for (const [id, name, state, user, host, roles, webUi, sinceMs, endedMs, mayEnd] of rows) {
+  for (const [id, name, state, user, host, roles, webUi, sinceMs, endedMs, mayTearDown] of rows) {
     const before = cluster.frameworks.get(id);
-    cluster.frameworks.set(id, { id, name, state, user, host, roles, webUi, sinceMs, endedMs, mayEnd });
+    cluster.frameworks.set(id, { id, name, state, user, host, roles, webUi, sinceMs, endedMs, mayTearDown });
     if (before?.state !== state) addEvent(cluster, { subject: "framework", id, name, state });
   }
   cluster.revisions.frameworks++;
@@ -158,7 +161,7 @@ function applyTasks(cluster: Cluster, { tasks = [], taskStates = [] }: ClusterLi
     const known = cluster.tasks.find(frameworkId, id);
     const before = known === undefined ? undefined : cluster.tasks.state[known];
     const row = cluster.tasks.change(change);
-    // A task that is staged starts: once is enough.
+    // TASK_STARTING is displayed like TASK_STAGING, which already has an event.
     if (row === undefined || before === state || state === "TASK_STARTING") continue;
     addEvent(cluster, { subject: "task", id, name: cluster.tasks.name[row] ?? id, state, message, frameworkId });
   }

@@ -1,6 +1,6 @@
 import type { Tasks } from "./tasks.ts";
 
-/** Something that happened to a task, an agent or a framework: it came into this state. */
+/** A state transition of a task, an agent or a framework. */
 export interface ClusterEvent {
   readonly atMs: number;
   readonly subject: "task" | "agent" | "framework";
@@ -8,11 +8,11 @@ export interface ClusterEvent {
   readonly name: string;
   readonly state: string;
   readonly message?: string;
-  /** Of a task. */
+  /** Set only for a task. */
   readonly frameworkId?: string;
 }
 
-interface Told {
+interface EventLog {
   readonly events: ClusterEvent[];
   readonly isComplete: boolean;
   readonly revisions: { events: number };
@@ -39,23 +39,26 @@ interface Tables {
   readonly frameworks: ReadonlyMap<string, Framework>;
 }
 
-/** More are read by nobody; the oldest go. */
-const mostEvents = 5_000;
-/** Of what happened before the page was opened. */
-const mostPast = 500;
+/** The maximum number of events to keep. The oldest are dropped. */
+const maxEvents = 5_000;
+/** The maximum number of events from before the page was opened. */
+const maxPastEvents = 500;
 
-/** Tells an event of this moment, once the state is whole: what it begins with has happened before. */
-export function addEvent(cluster: Told, event: Omit<ClusterEvent, "atMs">, atMs = Date.now()): void {
+/** Records an event. Ignored until the initial snapshot is complete, because the snapshot describes the past. */
+export function addEvent(cluster: EventLog, event: Omit<ClusterEvent, "atMs">, atMs = Date.now()): void {
   if (!cluster.isComplete) return;
   cluster.events.push({ ...event, atMs });
-  if (cluster.events.length > mostEvents * 1.2) cluster.events.splice(0, cluster.events.length - mostEvents);
+  if (cluster.events.length > maxEvents * 1.2) cluster.events.splice(0, cluster.events.length - maxEvents);
   cluster.revisions.events++;
 }
 
-/** The newest of what the state itself tells: since when each task, agent and framework is what it is. Oldest first. */
+/**
+ * Derives the most recent events from the snapshot, using the time at which each task, agent and framework entered its state.
+ * Sorted oldest first.
+ */
 export function pastEvents({ tasks, agents, frameworks }: Tables): readonly ClusterEvent[] {
   const events: ClusterEvent[] = [];
-  for (const row of newest(tasks.sinceMs, mostPast)) {
+  for (const row of newest(tasks.sinceMs, maxPastEvents)) {
     const [id, name, state, message, frameworkId] = [tasks.id, tasks.name, tasks.state, tasks.message, tasks.frameworkId].map(
       (column) => column[row] ?? "",
     ) as [string, string, string, string, string];
@@ -68,21 +71,21 @@ export function pastEvents({ tasks, agents, frameworks }: Tables): readonly Clus
   return events
     .filter(({ atMs }) => atMs > 0)
     .sort((a, b) => a.atMs - b.atMs)
-    .slice(-mostPast);
+    .slice(-maxPastEvents);
 }
 
-/** The rows of the highest values, without sorting them all. */
-function newest(values: readonly number[], most: number): readonly number[] {
+/** Returns the rows with the highest values, without sorting all of them. */
+function newest(values: readonly number[], limit: number): readonly number[] {
   let rows: number[] = [];
-  let least = 0;
+  let threshold = 0;
   const cut = (): void => {
-    rows = rows.sort((a, b) => (values[b] ?? 0) - (values[a] ?? 0)).slice(0, most);
-    if (rows.length === most) least = values[rows.at(-1) ?? 0] ?? 0;
+    rows = rows.sort((a, b) => (values[b] ?? 0) - (values[a] ?? 0)).slice(0, limit);
+    if (rows.length === limit) threshold = values[rows.at(-1) ?? 0] ?? 0;
   };
   for (const [row, value] of values.entries()) {
-    if (value <= least) continue;
+    if (value <= threshold) continue;
     rows.push(row);
-    if (rows.length >= 4 * most) cut();
+    if (rows.length >= 4 * limit) cut();
   }
   cut();
   return rows;

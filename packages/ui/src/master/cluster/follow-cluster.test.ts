@@ -10,7 +10,7 @@ afterEach(() => {
   for (const close of closers.splice(0).reverse()) close();
 });
 
-/** A master that streams, or only answers, and a page that follows it. */
+/** Starts a fake master that supports either streaming or only polling, and a client that follows it. */
 async function follow(streams: () => boolean) {
   const server = createServer((request, response) => {
     const isStream = request.url === "/cluster?follow=true";
@@ -27,30 +27,30 @@ async function follow(streams: () => boolean) {
     server.closeAllConnections();
     server.close();
   });
-  const told: { cluster?: Cluster; connections: Connection["kind"][] } = { connections: [] };
+  const received: { cluster?: Cluster; connections: Connection["kind"][] } = { connections: [] };
   void followCluster(
     `http://127.0.0.1:${(server.address() as AddressInfo).port}/cluster`,
     {
-      changed: (cluster) => (told.cluster = cluster),
+      changed: (cluster) => (received.cluster = cluster),
       connection: ({ kind }) => {
-        if (told.connections.at(-1) !== kind) told.connections.push(kind);
+        if (received.connections.at(-1) !== kind) received.connections.push(kind);
       },
     },
     end.signal,
   );
-  return { told, server };
+  return { received, server };
 }
 
-test("a stream that breaks is opened again", async () => {
-  const { told, server } = await follow(() => true);
-  await expect.poll(() => told.connections).toEqual(["live"]);
-  expect(told.cluster?.agents.size).toBe(1);
+test("reconnects when the stream breaks", async () => {
+  const { received, server } = await follow(() => true);
+  await expect.poll(() => received.connections).toEqual(["live"]);
+  expect(received.cluster?.agents.size).toBe(1);
   server.closeAllConnections();
-  await expect.poll(() => told.connections).toEqual(["live", "lost", "live"]);
+  await expect.poll(() => received.connections).toEqual(["live", "lost", "live"]);
 });
 
-test("where streams don't get through it asks for whole answers", async () => {
-  const { told } = await follow(() => false);
-  await expect.poll(() => told.connections).toEqual(["lost", "polling"]);
-  expect(told.cluster?.isComplete).toBe(true);
+test("falls back to polling when streams are blocked", async () => {
+  const { received } = await follow(() => false);
+  await expect.poll(() => received.connections).toEqual(["lost", "polling"]);
+  expect(received.cluster?.isComplete).toBe(true);
 });

@@ -1,43 +1,44 @@
 import type { ClusterLine } from "@mesolite/master";
 import { applyLine, type Cluster, newCluster } from "./cluster.ts";
 
-/** How the page hears of the cluster. */
+/** How the page receives cluster updates. */
 export type Connection =
   | { readonly kind: "connecting" }
   | { readonly kind: "live" }
-  /** The stream does not get through, whole answers do: since then they are asked for again and again. */
+  /** Streaming is blocked but plain requests work, so the page has been polling since `sinceMs`. */
   | { readonly kind: "polling"; readonly sinceMs: number }
-  /** Nothing gets through; what is shown was true until then. */
+  /** All requests fail. The displayed data was current until `sinceMs`. */
   | { readonly kind: "lost"; readonly sinceMs: number };
 
 export interface Follower {
-  /** Something of the cluster that is to be shown has changed. Called in bursts. */
+  /** Called when displayed cluster state has changed. Calls come in bursts. */
   readonly changed: (cluster: Cluster) => void;
   readonly connection: (connection: Connection) => void;
 }
 
-/** The master sends a sign of life every 5 s. */
-const silenceMs = 12_000;
-/** A page parses so long at a time, and lets the browser draw. */
+/** The master sends a heartbeat every 5 s. */
+const heartbeatTimeoutMs = 12_000;
+/** The page parses for this long at a time, then yields so that the browser can render. */
 const sliceMs = 10;
-const firstPauseMs = 500;
-const longestPauseMs = 10_000;
-const leastPollMs = 5_000;
-/** A large answer is asked for less often, so that it costs the master 5 % of its time at most. */
+const initialBackoffMs = 500;
+const maxBackoffMs = 10_000;
+const minPollMs = 5_000;
+/** Large responses are polled less often, so that polling takes at most 5 % of the master's time. */
 const pollShare = 20;
 
 /**
- * Follows the master's `/cluster` until the signal ends it. A stream that breaks is opened again, and begins with the whole state: what was known stays
- * in view until that is there. Where streams don't get through, but answers do, it asks for whole answers, and tries the stream again in between.
- * @param known what is shown already
+ * Follows the master's `/cluster` until the signal is aborted. A broken stream is reopened and starts with a full snapshot, and
+ * the previous state stays visible until that snapshot is complete. If streams are blocked but plain requests work, the function
+ * polls for snapshots and retries the stream between polls.
+ * @param known the state that is already displayed
  */
 export async function followCluster(url: string, follower: Follower, signal: AbortSignal, known?: Cluster): Promise<void> {
   let shown = known;
   let knownUntilMs = Date.now();
   let pollingSinceMs = 0;
-  let pauseMs = firstPauseMs;
+  let backoffMs = initialBackoffMs;
   const show = (cluster: Cluster): void => {
-    // Until the first state is whole its beginning is better than nothing; later the old one is.
+    // A partial first snapshot is better than nothing. After that, a complete old snapshot is better than a partial new one.
     if (cluster !== shown && shown?.isComplete && !cluster.isComplete) return;
     if (cluster !== shown && shown) keepEvents(shown, cluster);
     shown = cluster;
@@ -46,26 +47,26 @@ export async function followCluster(url: string, follower: Follower, signal: Abo
   while (!signal.aborted) {
     try {
       await readLines(`${url}?follow=true`, show, signal, () => {
-        [pauseMs, pollingSinceMs, knownUntilMs] = [firstPauseMs, 0, Date.now()];
+        [backoffMs, pollingSinceMs, knownUntilMs] = [initialBackoffMs, 0, Date.now()];
         follower.connection({ kind: "live" });
       });
     } catch {
-      // Whatever is in the way: what follows is the same.
+      // All errors are handled alike, by the retry below.
     }
     if (signal.aborted) return;
     const startMs = Date.now();
-    // A master that has just ended a stream is no reason to ask for whole answers: the next one may lead within a second.
-    if (pauseMs > firstPauseMs && (await poll(url, show, signal))) {
+    // Do not start polling right after a stream has closed: a new master may become leader within a second.
+    if (backoffMs > initialBackoffMs && (await poll(url, show, signal))) {
       knownUntilMs = Date.now();
       pollingSinceMs ||= knownUntilMs;
       follower.connection({ kind: "polling", sinceMs: pollingSinceMs });
-      await pause(Math.max(leastPollMs, pollShare * (knownUntilMs - startMs)), signal);
+      await pause(Math.max(minPollMs, pollShare * (knownUntilMs - startMs)), signal);
       continue;
     }
     if (signal.aborted) return;
     follower.connection({ kind: "lost", sinceMs: knownUntilMs });
-    await pause(pauseMs, signal);
-    pauseMs = Math.min(2 * pauseMs, longestPauseMs);
+    await pause(backoffMs, signal);
+    backoffMs = Math.min(2 * backoffMs, maxBackoffMs);
   }
 }
 
@@ -78,46 +79,52 @@ async function poll(url: string, changed: (cluster: Cluster) => void, signal: Ab
   }
 }
 
-/** A new state tells only since when everything is what it is: what was seen before it stays. */
+/** Carries the previous events over to a new snapshot, which only has the time of each object's latest transition. */
 function keepEvents(before: Cluster, now: Cluster): void {
   const lastMs = before.events.at(-1)?.atMs ?? 0;
   const newer = now.events.filter(({ atMs }) => atMs > lastMs);
   now.events.splice(0, now.events.length, ...before.events, ...newer);
 }
 
-/** @param alive called for every piece that comes once the state is whole. @throws when the answer breaks off */
+/**
+ * @param alive called for every chunk that arrives once the snapshot is complete
+ * @throws if the response is truncated
+ */
 async function readLines(
   url: string,
   changed: (cluster: Cluster) => void,
   signal: AbortSignal,
   alive: () => void,
 ): Promise<void> {
-  const left = new AbortController();
-  const leave = (): void => left.abort();
-  signal.addEventListener("abort", leave);
-  let timer = setTimeout(leave, silenceMs);
+  const controller = new AbortController();
+  const abort = (): void => controller.abort();
+  signal.addEventListener("abort", abort);
+  let timer = setTimeout(abort, heartbeatTimeoutMs);
   try {
-    const answer = await fetch(url, { signal: left.signal });
-    if (!answer.ok || !answer.body) throw new Error(`HTTP ${answer.status}`);
+    const response = await fetch(url, { signal: controller.signal });
+    if (!response.ok || !response.body) throw new Error(`HTTP ${response.status}`);
     const cluster = newCluster();
-    const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
+    const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
     let rest = "";
-    for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
+    for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
       clearTimeout(timer);
-      timer = setTimeout(leave, silenceMs);
-      rest = await takeLines(rest + piece.value, cluster, () => changed(cluster));
+      timer = setTimeout(abort, heartbeatTimeoutMs);
+      rest = await applyLines(rest + chunk.value, cluster, () => changed(cluster));
       if (cluster.isComplete) alive();
     }
     if (!cluster.isComplete) throw new Error("The answer broke off");
   } finally {
     clearTimeout(timer);
-    signal.removeEventListener("abort", leave);
-    leave();
+    signal.removeEventListener("abort", abort);
+    abort();
   }
 }
 
-/** Applies whole lines, with pauses in which the browser can draw. @returns what is left of a line */
-async function takeLines(text: string, cluster: Cluster, changed: () => void): Promise<string> {
+/**
+ * Applies the complete lines, yielding periodically so that the browser can render.
+ * @returns the incomplete last line
+ */
+async function applyLines(text: string, cluster: Cluster, changed: () => void): Promise<string> {
   let from = 0;
   let startMs = performance.now();
   let isNew = false;

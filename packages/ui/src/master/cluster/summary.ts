@@ -1,10 +1,10 @@
 import type { Agent, Cluster, Framework } from "./cluster.ts";
-import { type Amounts, isEnded } from "./tasks.ts";
+import { type Amounts, isTerminal } from "./tasks.ts";
 
 export const kinds = ["cpus", "mem", "disk", "gpus"] as const;
 export type Kind = (typeof kinds)[number];
 
-export interface Room {
+export interface Capacity {
   readonly total: Amounts;
   readonly used: Amounts;
   readonly offered: Amounts;
@@ -12,8 +12,8 @@ export interface Room {
 
 const nothing: Amounts = { cpus: 0, gpus: 0, mem: 0, disk: 0 };
 
-/** What the cluster has, or one agent of it, and what of that is used, and held in offers. */
-export function roomOf(cluster: Cluster, only?: Agent): Room {
+/** Returns the total, used and offered resources of the cluster or of one agent. */
+export function capacityOf(cluster: Cluster, only?: Agent): Capacity {
   const [total, used, offered] = [{ ...nothing }, { ...nothing }, { ...nothing }];
   for (const agent of only ? [only] : cluster.agents.values()) {
     add(total, agent.total);
@@ -31,15 +31,15 @@ export interface FrameworkShare {
   readonly framework: Framework;
   readonly tasks: number;
   readonly held: Amounts;
-  /** Of the cluster, of what the framework holds most of; 0 to 1. */
+  /** The framework's dominant share of the cluster, from 0 to 1. */
   readonly share: number;
 }
 
-/** Frameworks that have not ended with what their tasks hold, the greatest share first. */
+/** Lists the frameworks that have not completed, with the resources of their tasks, largest share first. */
 export function frameworkShares({ frameworks, tasks }: Cluster, total: Amounts): readonly FrameworkShare[] {
   const sums = new Map<string, { tasks: number; held: { -readonly [K in Kind]: number } }>();
   for (const [row, frameworkId] of tasks.frameworkId.entries()) {
-    if (isEnded(tasks.state[row] ?? "")) continue;
+    if (isTerminal(tasks.state[row] ?? "")) continue;
     let sum = sums.get(frameworkId);
     if (!sum) sums.set(frameworkId, (sum = { tasks: 0, held: { ...nothing } }));
     sum.tasks++;
@@ -61,11 +61,11 @@ export function ratio(part: number, whole: number): number {
   return whole > 0 ? part / whole : 0;
 }
 
-/** Rows of the tasks of each agent that have not ended. */
+/** Maps each agent to the rows of its non-terminal tasks. */
 export function tasksByAgent({ tasks }: Cluster): ReadonlyMap<string, readonly number[]> {
   const byAgent = new Map<string, number[]>();
   for (const [row, agentId] of tasks.agentId.entries()) {
-    if (isEnded(tasks.state[row] ?? "")) continue;
+    if (isTerminal(tasks.state[row] ?? "")) continue;
     const known = byAgent.get(agentId);
     if (known) known.push(row);
     else byAgent.set(agentId, [row]);

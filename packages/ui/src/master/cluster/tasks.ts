@@ -3,7 +3,7 @@ import type { ClusterLine } from "@mesolite/master";
 type TaskRow = NonNullable<ClusterLine["tasks"]>[number];
 type TaskStateRow = NonNullable<ClusterLine["taskStates"]>[number];
 
-/** What a task holds; memory and disk in MiB. */
+/** The resources of a task. Memory and disk are in MiB. */
 export interface Amounts {
   readonly cpus: number;
   readonly gpus: number;
@@ -11,8 +11,11 @@ export interface Amounts {
   readonly disk: number;
 }
 
-/** Ended tasks that a tab keeps beyond those that it began with: one that is open for weeks must not grow. */
-const mostNewlyEnded = 20_000;
+/**
+ * The maximum number of terminal tasks to keep beyond those in the initial snapshot. It bounds the memory of a tab that stays
+ * open for weeks.
+ */
+const maxNewTerminalTasks = 20_000;
 
 const ended = new Set([
   "TASK_FINISHED",
@@ -25,13 +28,13 @@ const ended = new Set([
   "TASK_GONE_BY_OPERATOR",
 ]);
 
-export function isEnded(state: string): boolean {
+export function isTerminal(state: string): boolean {
   return ended.has(state);
 }
 
 /**
- * All tasks in columns, a row for each: 100,000 of them as objects would be ten times as large. Texts that many tasks share are one text. Rows keep
- * their place until `trim` drops the oldest ended tasks.
+ * All tasks in columnar form, one row per task, because 100,000 task objects would take ten times as much memory. Strings that
+ * many tasks share are interned. Row indexes are stable until `trim` drops the oldest terminal tasks.
  */
 export class Tasks {
   id: string[] = [];
@@ -40,23 +43,23 @@ export class Tasks {
   agentId: string[] = [];
   /** "" for a command task, whose executor has the task's id. */
   executorId: string[] = [];
-  /** 1 for a task of a group: its files lie in a folder of their own. */
+  /** 1 for a task in a task group, whose files are in a subdirectory of the sandbox. */
   isInGroup: number[] = [];
   role: string[] = [];
   state: string[] = [];
   /** Milliseconds since the epoch. */
   sinceMs: number[] = [];
-  /** 1 or 0 as the last check said, -1 where nothing checks it. */
+  /** 1 if the last health check passed, 0 if it failed, and -1 if the task is not checked. */
   health: number[] = [];
-  /** What is said of its trouble, or "". */
+  /** The status message that describes the task's problem, or "". */
   message: string[] = [];
   cpus: number[] = [];
   gpus: number[] = [];
   mem: number[] = [];
   disk: number[] = [];
-  /** How many have ended. */
+  /** The number of terminal tasks. */
   ended = 0;
-  #mostEnded = Number.POSITIVE_INFINITY;
+  #maxTerminal = Number.POSITIVE_INFINITY;
   #rows = new Map<string, Map<string, number>>();
   readonly #shared = new Map<string, string>();
 
@@ -64,7 +67,7 @@ export class Tasks {
     return this.id.length;
   }
 
-  /** The row of a task; undefined when it is not known. */
+  /** Returns the row of a task, or undefined if the task is unknown. */
   find(frameworkId: string, taskId: string): number | undefined {
     return this.#rows.get(frameworkId)?.get(taskId);
   }
@@ -74,12 +77,12 @@ export class Tasks {
     let ofFramework = this.#rows.get(frameworkId);
     if (!ofFramework) this.#rows.set(frameworkId, (ofFramework = new Map()));
     const known = ofFramework.get(id);
-    // The state lists ended tasks last, and one of them may have had the id of one that runs.
-    if (known !== undefined && isEnded(state) && (this.sinceMs[known] ?? 0) > sinceMs) return;
+    // The snapshot lists terminal tasks last, and one of them may have the same id as a running task.
+    if (known !== undefined && isTerminal(state) && (this.sinceMs[known] ?? 0) > sinceMs) return;
     const row = known ?? this.size;
     if (known === undefined) ofFramework.set(id, row);
-    else if (isEnded(this.state[row] ?? "")) this.ended--;
-    if (isEnded(state)) this.ended++;
+    else if (isTerminal(this.state[row] ?? "")) this.ended--;
+    if (isTerminal(state)) this.ended++;
     const isInGroup = executor.startsWith("/");
     this.id[row] = id;
     this.name[row] = name === id ? id : this.#share(name, this.name[row - 1]);
@@ -98,36 +101,36 @@ export class Tasks {
     this.disk[row] = disk;
   }
 
-  /** @returns its row, or undefined for a task that is not known */
+  /** @returns the task's row, or undefined if the task is unknown */
   change([frameworkId, id, state, atMs, health, message]: TaskStateRow): number | undefined {
     const row = this.find(frameworkId, id);
     if (row === undefined) return undefined;
     const before = this.state[row] ?? "";
-    this.ended += Number(isEnded(state)) - Number(isEnded(before));
+    this.ended += Number(isTerminal(state)) - Number(isTerminal(before));
     if (before !== state) this.sinceMs[row] = atMs;
     this.state[row] = this.#share(state);
     this.health[row] = health;
     this.message[row] = this.#share(message);
-    if (this.ended > this.#mostEnded) this.trim(this.#mostEnded - mostNewlyEnded / 2);
+    if (this.ended > this.#maxTerminal) this.trim(this.#maxTerminal - maxNewTerminalTasks / 2);
     return row;
   }
 
-  /** From now on ended tasks are added one by one. */
-  begun(): void {
-    this.#mostEnded = this.ended + mostNewlyEnded;
+  /** Marks the end of the initial snapshot, after which the number of terminal tasks is limited. */
+  markSnapshotComplete(): void {
+    this.#maxTerminal = this.ended + maxNewTerminalTasks;
   }
 
-  /** Keeps the newest `most` of the ended tasks. */
-  trim(most: number): void {
-    const surplus = this.ended - most;
+  /** Keeps only the newest `max` terminal tasks. */
+  trim(max: number): void {
+    const surplus = this.ended - max;
     if (surplus <= 0) return;
     const old = [...this.id.keys()]
-      .filter((row) => isEnded(this.state[row] ?? ""))
+      .filter((row) => isTerminal(this.state[row] ?? ""))
       .sort((a, b) => (this.sinceMs[a] ?? 0) - (this.sinceMs[b] ?? 0));
     const dropped = new Set(old.slice(0, surplus));
     const kept = <T>(column: T[]): T[] => column.filter((_, row) => !dropped.has(row));
     for (const name of columnNames) (this[name] as unknown[]) = kept<unknown>(this[name]);
-    this.ended = most;
+    this.ended = max;
     this.#rows = new Map();
     for (const [row, id] of this.id.entries()) {
       const frameworkId = this.frameworkId[row] ?? "";
@@ -141,7 +144,10 @@ export class Tasks {
     return { cpus: this.cpus[row] ?? 0, gpus: this.gpus[row] ?? 0, mem: this.mem[row] ?? 0, disk: this.disk[row] ?? 0 };
   }
 
-  /** @param near what may well be the same: the text of the row before. To compare is cheaper than to look up. */
+  /**
+   * Interns a string.
+   * @param near the value in the previous row, which is often the same; comparing it is cheaper than a map lookup
+   */
   #share(text: string, near?: string): string {
     if (text === near) return near;
     const known = this.#shared.get(text);

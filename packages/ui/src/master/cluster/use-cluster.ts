@@ -2,18 +2,21 @@ import { useSyncExternalStore } from "react";
 import { type Cluster, newCluster } from "./cluster.ts";
 import { type Connection, followCluster } from "./follow-cluster.ts";
 
-/** Tables of a large cluster take tens of milliseconds to sort: they are drawn anew less often, also while its state still comes. */
+/**
+ * The tables of a large cluster take tens of milliseconds to sort, so they are re-rendered less often. The same applies while the
+ * snapshot is loading.
+ */
 const quickMs = 150;
 const slowMs = 1_000;
 const largeTasks = 20_000;
-/** A failover takes less: nobody needs to hear of it. */
-const patienceMs = 2_000;
-/** Browsers open six connections to a server, for all tabs together: one that nobody looks at gives its own back. */
+/** A lost connection is reported only after this delay, so that a normal failover goes unnoticed. */
+const lostDelayMs = 2_000;
+/** Browsers allow six connections per server across all tabs, so a tab that has been hidden for this long closes its stream. */
 const hiddenMs = 60_000;
 
 interface Shown {
   readonly cluster: Cluster;
-  /** Grows whenever something of the cluster is to be drawn anew. */
+  /** Incremented whenever the cluster has to be re-rendered. */
   readonly revision: number;
   readonly connection: Connection;
 }
@@ -24,7 +27,7 @@ let timer: ReturnType<typeof setTimeout> | undefined;
 let lostTimer: ReturnType<typeof setTimeout> | undefined;
 let following: AbortController | undefined;
 
-/** The cluster as the page knows it, live. One stream serves all that is on the page. */
+/** Returns the live cluster state. All components on the page share one stream. */
 export function useCluster(): Shown {
   return useSyncExternalStore(subscribe, () => shown);
 }
@@ -34,10 +37,10 @@ function subscribe(listener: () => void): () => void {
   return () => void listeners.delete(listener);
 }
 
-/** Begins to listen to the master. Once, when the page starts. */
+/** Starts following the master. Call it once, at page startup. */
 export function startCluster(): void {
   follow();
-  document.addEventListener("visibilitychange", restWhileHidden);
+  document.addEventListener("visibilitychange", pauseWhileHidden);
 }
 
 function follow(): void {
@@ -48,7 +51,7 @@ function follow(): void {
 
 let hiddenTimer: ReturnType<typeof setTimeout> | undefined;
 
-function restWhileHidden(): void {
+function pauseWhileHidden(): void {
   clearTimeout(hiddenTimer);
   if (document.hidden) hiddenTimer = setTimeout(() => following?.abort(), hiddenMs);
   else if (following?.signal.aborted) follow();
@@ -56,7 +59,7 @@ function restWhileHidden(): void {
 
 function connection(now: Connection): void {
   if (now.kind === "lost" && shown.connection.kind === "live") {
-    lostTimer ??= setTimeout(() => show({ connection: now }), patienceMs);
+    lostTimer ??= setTimeout(() => show({ connection: now }), lostDelayMs);
     return;
   }
   clearTimeout(lostTimer);
@@ -69,11 +72,11 @@ function changed(cluster: Cluster): void {
   stage = cluster.isComplete ? "complete" : cluster.tasks.size > 0 ? "tasks" : "agents";
   const isOther = cluster !== shown.cluster || stage !== before;
   shown = { ...shown, cluster };
-  if (isOther) show({}); // The first rows, all of them, or another master's.
+  if (isOther) show({}); // Render immediately for the first rows, the complete snapshot, or a snapshot from another master.
   else timer ??= setTimeout(() => show({}), !cluster.isComplete || cluster.tasks.size > largeTasks ? slowMs : quickMs);
 }
 
-/** How much of the present state has come. */
+/** How much of the current snapshot has arrived. */
 let stage: "agents" | "tasks" | "complete" = "agents";
 
 function show(change: Partial<Shown>): void {

@@ -3,12 +3,12 @@ import { catalogue, plural } from "../../shared/language.ts";
 export const maintenanceMessages = catalogue({
   en: {
     noMaintenance: "No maintenance is scheduled.",
-    takesRight: (right: string) => `This requires the ${right} permission, which you do not have.`,
+    needsPermission: (right: string) => `This requires the ${right} permission, which you do not have.`,
     maintenanceHint: "When a machine is scheduled for maintenance, its offers include the maintenance window.",
     machine: "Machine",
     start: "Start",
     duration: "Duration",
-    forGood: "indefinite",
+    indefinite: "indefinite",
     plan: "Schedule maintenance",
     planWhat:
       "Frameworks are asked to vacate these machines, but no tasks are stopped. Drain the agents before you shut the machines down.",
@@ -27,12 +27,12 @@ export const maintenanceMessages = catalogue({
   },
   zh: {
     noMaintenance: "没有计划离线的机器。",
-    takesRight: (right: string) => `这需要 ${right} 权限，您没有该权限。`,
+    needsPermission: (right: string) => `这需要 ${right} 权限，您没有该权限。`,
     maintenanceHint: "机器列入计划后，其邀约会说明它何时离线。",
     machine: "机器",
     start: "开始",
     duration: "时长",
-    forGood: "直到恢复为止",
+    indefinite: "直到恢复为止",
     plan: "计划维护窗口",
     planWhat: "框架会被请求离开这些机器，但不会强制收回资源：关机前请先排空代理节点。",
     machines: "主机，每行一个",

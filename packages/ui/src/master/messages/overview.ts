@@ -8,8 +8,8 @@ export const overviewMessages = catalogue({
     topologyLabel: (agents: string, kind: string) =>
       `${agents}, with the ${kind} allocation of each. The Agents page shows the same data as a table.`,
     attention: "Needs attention",
-    allWell: "All agents are connected, and no tasks are unhealthy or failing.",
-    moreOfIt: (n: string) => `and ${n} more`,
+    noProblems: "All agents are connected, and no tasks are unhealthy or failing.",
+    andMore: (n: string) => `and ${n} more`,
     noFramework: "No framework is registered.",
     unreachableFor: (name: string, time: string, tasks: number) =>
       `${name} for ${time}${tasks > 0 ? `, affecting ${plural(tasks, "task")}` : ""}`,
@@ -29,8 +29,8 @@ export const overviewMessages = catalogue({
     hovered: (name: string, tasks: string, agents: string) => `${name}：${tasks}，位于 ${agents}`,
     topologyLabel: (agents: string, kind: string) => `${agents}，按${kind}显示占用情况。“代理节点”页面以表格形式显示相同内容。`,
     attention: "需要关注",
-    allWell: "没有：所有节点在线，所有任务正常。",
-    moreOfIt: (n: string) => `以及另外 ${n} 项`,
+    noProblems: "没有：所有节点在线，所有任务正常。",
+    andMore: (n: string) => `以及另外 ${n} 项`,
     noFramework: "没有已注册的框架。",
     unreachableFor: (name: string, time: string, tasks: number) =>
       `${name} 已失联 ${time}${tasks > 0 ? `，涉及 ${tasks} 个任务` : ""}`,
