@@ -1,4 +1,4 @@
-// What `mesolite`, `mesolite --help` and `mesolite help` print. Each command has a longer text of its own behind `--help`.
+// The output of `mesolite`, `mesolite --help` and `mesolite help`. Each command has its own, longer `--help`.
 
 export const manual = `Usage: mesolite COMMAND [options]
 

@@ -1,4 +1,5 @@
-// marathon, and bin/start, its old name: a Marathon daemon, with Marathon's flags. Without arguments it looks for them where the package had them.
+// Entry point of `marathon` and its legacy name `bin/start`. Without arguments, it reads its flags from the files that
+// Mesosphere's package used.
 import { basename } from "node:path";
 import { marathonService } from "@mesolite/marathon-server/service";
 import { runDaemon } from "./daemon/run-daemon.ts";
@@ -6,10 +7,10 @@ import { marathonSettings } from "./settings/marathon-settings.ts";
 import { readSettings } from "./settings/read-settings.ts";
 import { writeErr } from "./terminal/print.ts";
 
-// Asked not to write to syslog, as the package's program could be: this one never does.
+// The packaged launcher accepted --no-logger to disable syslog. This program never writes to syslog.
 const args = process.argv.slice(2).filter((argument) => !/^--no[-_]logger$/.test(argument));
 process.argv.splice(2, Infinity, ...args);
-// Guides of upstart's time have `start mesos-master`.
+// Guides written for Upstart say `start mesos-master`.
 if (
   basename(process.argv[1] ?? "") === "start" &&
   /^(mesos-(master|slave|agent)|marathon|zookeeper|docker)$/.test(args[0] ?? "")

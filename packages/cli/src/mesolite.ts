@@ -1,13 +1,13 @@
-// mesolite: everything that the old programs have no door for. What a command needs is loaded when it is asked for: who wants to know
-// why an app does not run waits for no daemon's code.
+// Entry point of `mesolite`, which has the commands that Mesos and Marathon do not. Each command's code is loaded on demand, so
+// that client commands do not wait for daemon code to load.
 import { mesosVersion } from "@mesolite/runtime/mesos-version";
 import { aliases, commands, programWith } from "./commands.ts";
 import { manual } from "./help-text.ts";
 
-/** In a script that a Windows editor saved, each line ends with a carriage return: at its last word, or as one of its own. */
+/** In a script with Windows line endings, the carriage return ends up in the last argument or becomes a separate one. */
 const typed = process.argv.slice(2).flatMap((word) => (word === "\r" ? [] : [word.replace(/\r$/, "")]));
 const [first, ...rest] = typed;
-// `mesolite help logs` is `mesolite logs --help`.
+// `mesolite help logs` is the same as `mesolite logs --help`.
 const [name = "help", args] = first === "help" && rest[0] !== undefined ? [rest[0], ["--help"]] : [first, rest];
 
 // These texts contain nothing from the cluster, so they do not need print.ts.

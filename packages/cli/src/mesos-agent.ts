@@ -1,4 +1,4 @@
-// mesos-agent, and mesos-slave, its old name: an agent daemon, with Mesos's flags.
+// Entry point of `mesos-agent` and its legacy name `mesos-slave`.
 import { agentService } from "@mesolite/agent-server/service";
 import { runDaemon } from "./daemon/run-daemon.ts";
 

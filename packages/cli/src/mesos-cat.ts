@@ -1,11 +1,11 @@
-// mesos-cat: prints a file of a task's sandbox. `mesolite logs` needs no ids.
+// mesos-cat: prints a file from a task's sandbox. Unlike `mesolite logs`, it requires the framework and task IDs.
 import { deletedText } from "@mesolite/base";
-import { endWithReader, print } from "./terminal/print.ts";
+import { exitOnBrokenPipe, print } from "./terminal/print.ts";
 import { note } from "./logs/note.ts";
 import { sandboxFile, sandboxFileOptions, type SandboxFileOptions } from "./tools/sandbox-file.ts";
 import { runTool } from "./tools/tool-options.ts";
 
-endWithReader();
+exitOnBrokenPipe();
 await runTool<SandboxFileOptions>(
   { name: "mesos-cat", about: "Prints a file from a task's sandbox.", required: sandboxFileOptions },
   async (options) => {

@@ -1,4 +1,4 @@
-// The program mesos-execute: runs on import.
+// Entry point of `mesos-execute`. It runs on import.
 import { ownUser } from "@mesolite/net";
 import { readTextFile } from "@mesolite/runtime";
 import { watchMasters } from "./cluster/watch-masters.ts";
@@ -7,7 +7,7 @@ import { writeErr, writeOut } from "./terminal/print.ts";
 
 const exitCodes = { SIGINT: 130, SIGTERM: 143 } as const;
 
-/** What a shell reports of a program that wrote to a pipe which nobody reads any more, as with `mesos-execute … | head -1`. */
+/** The exit status that a shell reports for SIGPIPE, as in `mesos-execute … | head -1`. */
 const brokenPipe = 141;
 
 function onInterrupt(handler: (exitCode: number) => void): () => void {

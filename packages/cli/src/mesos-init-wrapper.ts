@@ -1,4 +1,4 @@
-// mesos-init-wrapper: starts a master or an agent with the flags that files below /etc hold, as the services of Mesosphere's packages did.
+// mesos-init-wrapper: starts a master or an agent with flags from files in /etc, like the services of Mesosphere's packages.
 import { mesosVersionText } from "@mesolite/service/define-service";
 import { runDaemon } from "./daemon/run-daemon.ts";
 import { mesosSettings } from "./settings/mesos-settings.ts";

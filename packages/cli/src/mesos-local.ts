@@ -1,4 +1,4 @@
-// mesos-local: a master and agents in one process, with the flags of both.
+// mesos-local: runs a master and agents in one process, and accepts the flags of both.
 import { localFlags } from "@mesolite/cluster";
 import { mesosVersionText } from "@mesolite/service/define-service";
 import { runDaemon } from "./daemon/run-daemon.ts";

@@ -1,4 +1,4 @@
-// mesos-master: a master daemon, with Mesos's flags.
+// Entry point of `mesos-master`.
 import { masterService } from "@mesolite/master-server/service";
 import { runDaemon } from "./daemon/run-daemon.ts";
 

@@ -1,5 +1,6 @@
-// mesos-ps: the running tasks of all frameworks with what they use, in the original's columns. `mesolite ps` says more.
-import { endWithReader, print, writeErr } from "./terminal/print.ts";
+// mesos-ps: lists the running tasks of all frameworks and their resource usage, with the columns of Apache Mesos. `mesolite ps`
+// shows more.
+import { exitOnBrokenPipe, print, writeErr } from "./terminal/print.ts";
 import { taskUsages } from "./tools/task-usages.ts";
 import { runTool } from "./tools/tool-options.ts";
 import { usageTable } from "./tools/usage-table.ts";
@@ -11,7 +12,7 @@ interface Options extends Readonly<Record<string, unknown>> {
   readonly verbose?: unknown;
 }
 
-endWithReader();
+exitOnBrokenPipe();
 await runTool<Options>(
   {
     name: "mesos-ps",
@@ -25,7 +26,7 @@ await runTool<Options>(
   async ({ master, timeout, verbose }) => {
     const timeoutMs = Number(timeout) * 1_000;
     if (!(timeoutMs > 0)) throw new CommandError(`--timeout: expected a number of seconds, got "${timeout}"`);
-    const tell = (line: string): void => void (verbose !== undefined && writeErr(`${line}\n`));
-    await print(usageTable(await taskUsages(master, { program: "mesos-ps", timeoutMs, tell })));
+    const log = (line: string): void => void (verbose !== undefined && writeErr(`${line}\n`));
+    await print(usageTable(await taskUsages(master, { program: "mesos-ps", timeoutMs, log })));
   },
 );

@@ -1,4 +1,4 @@
-// mesos-resolve: prints `IP:port` of the leading master, with the original's arguments and exit statuses.
+// mesos-resolve: prints `IP:port` of the leading master, with the arguments and exit statuses of Apache Mesos.
 import { flag, parseStoutFlags } from "@mesolite/runtime";
 import { mesosVersion } from "@mesolite/runtime/mesos-version";
 import { CommandError, report } from "./report.ts";
@@ -29,7 +29,7 @@ await report(async () => {
     throw new CommandError(
       `${program} expects exactly one master, got ${more.length + (master === undefined ? 0 : 1)}\n\n${usage}`,
     );
-  const tell = flags.verbose ? (line: string) => writeErr(`${line}\n`) : undefined;
-  const found = await leadingMaster(master, { program, timeoutMs: flags.timeout, ...(tell && { tell }) });
-  writeOut(`${found}\n`, () => process.exit(0)); // A session with ZooKeeper would go on.
+  const log = flags.verbose ? (line: string) => writeErr(`${line}\n`) : undefined;
+  const found = await leadingMaster(master, { program, timeoutMs: flags.timeout, ...(log && { log }) });
+  writeOut(`${found}\n`, () => process.exit(0)); // An open ZooKeeper session would keep the process alive.
 });

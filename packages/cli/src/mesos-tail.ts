@@ -1,14 +1,14 @@
-// mesos-tail: prints a file of a task's sandbox from its beginning, and then what is added, until it is stopped.
+// mesos-tail: prints a file from a task's sandbox from the start, and follows it until interrupted.
 import { setTimeout as delay } from "node:timers/promises";
 import { deletedText } from "@mesolite/base";
-import { endWithReader, print } from "./terminal/print.ts";
+import { exitOnBrokenPipe, print } from "./terminal/print.ts";
 import { note } from "./logs/note.ts";
 import { sandboxFile, sandboxFileOptions, type SandboxFileOptions } from "./tools/sandbox-file.ts";
 import { runTool } from "./tools/tool-options.ts";
 
 const pollMs = 500;
 
-endWithReader();
+exitOnBrokenPipe();
 await runTool<SandboxFileOptions>(
   {
     name: "mesos-tail",

@@ -1,6 +1,9 @@
 import { writeErr } from "./terminal/print.ts";
 
-/** A sentence for who typed the command, instead of a stack. Errors of daemons that carry an exit status are shown the same way. */
+/**
+ * An error that is shown to the user as a message without a stack trace. Daemon errors that have an exit status are shown the
+ * same way.
+ */
 export class CommandError extends Error {
   override readonly name = "CommandError";
   readonly exitStatus: number;
@@ -11,7 +14,7 @@ export class CommandError extends Error {
   }
 }
 
-/** Runs a command: one sentence and an exit status instead of a stack. */
+/** Runs a command. If it throws an error that has an exit status, prints the message and exits with that status. */
 export async function report(run: () => Promise<void>): Promise<void> {
   try {
     await run();

@@ -1,7 +1,7 @@
 import { nearestNames } from "@mesolite/base";
 
-/** What other programs of the kind call it, and what does it here. */
-const elsewhere: Readonly<Record<string, string>> = {
+/** Hints for command names that are familiar from similar tools. */
+const hints: Readonly<Record<string, string>> = {
   run: 'use "apply FILE" to start an app, or "job run JOB" to start a job',
   start: 'use "apply FILE" to start an app, or "job run JOB" to start a job',
   deploy: 'use "apply FILE" to create or update apps',
@@ -23,11 +23,11 @@ const elsewhere: Readonly<Record<string, string>> = {
   ssh: `use "exec -it TASK -- sh" to open a shell in a task's container`,
 };
 
-/** What to answer who typed a command that does not exist. */
+/** Returns the error message for an unknown command. */
 export function unknownCommand(name: string, commands: readonly string[]): string {
   const near = nearestNames(name, commands);
-  const hint = Object.hasOwn(elsewhere, name)
-    ? `${elsewhere[name]}.`
+  const hint = Object.hasOwn(hints, name)
+    ? `${hints[name]}.`
     : near.length > 0
       ? `did you mean ${near.join(" or ")}?`
       : `available commands are ${commands.join(", ")}.`;

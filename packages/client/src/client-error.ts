@@ -6,7 +6,7 @@ export type Service = "marathon" | "master" | "agent";
 /** The codes of Marathon's API, and those of failures that the client detects. For the master, the code is derived from the status. */
 export type ClientErrorCode =
   | ErrorCode
-  /** The connection could not be established, or it broke. */
+  /** The connection could not be established, or it was lost. */
   | "unreachable"
   | "timeout"
   /** The TLS handshake or the verification of the certificate failed. */
@@ -69,7 +69,7 @@ export class ClientError extends Error implements ErrorContext {
     this.violations = Array.isArray(rest.details) ? rest.details : [];
   }
 
-  /** Whether a later attempt, or another server, may succeed. A write may have been applied all the same, unless `isUnsent`. */
+  /** Whether a later attempt, or another server, may succeed. A write may still have been applied, unless `isUnsent` is true. */
   get isTransient(): boolean {
     return transientCodes.has(this.code) || [500, 502, 503, 504].includes(this.status);
   }

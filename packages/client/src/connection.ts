@@ -11,7 +11,7 @@ export interface ClientOptions {
   readonly credential?: { readonly principal: string; readonly secret: string } | undefined;
   /** A bearer token, used instead of `credential`. A function is called for every request, so it can renew the token. */
   readonly token?: string | (() => string) | undefined;
-  /** How long a server may send nothing before the request fails with the code `timeout`. Default 10,000. */
+  /** Idle timeout in milliseconds, after which the request fails with the code `timeout`. Default 10,000. */
   readonly timeoutMs?: number | undefined;
   /** Added to every request except GET requests, for example a CSRF header. */
   readonly writeHeaders?: Readonly<Record<string, string>> | undefined;
@@ -28,7 +28,7 @@ export type Query = Readonly<Record<string, string | number | boolean | readonly
 
 export interface RequestOptions extends CallOptions {
   readonly query?: Query | undefined;
-  /** Sent as JSON. A string is taken to be JSON text already, so that the server can report syntax errors with their position. */
+  /** Sent as JSON. A string is sent unchanged as JSON text, so that the server can report syntax errors with their position. */
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** Whether the request changes nothing, and may therefore be repeated on another server. Default: true for GET. */
@@ -53,7 +53,10 @@ interface Server {
 }
 
 const maxRedirects = 5;
-/** Larger than the state of the largest clusters. Another program at the same address might send data without end. */
+/**
+ * Larger than the state of the largest clusters. Protects against another program at the same address that sends an endless
+ * response.
+ */
 const maxBodyBytes = 400_000_000;
 
 /**
@@ -119,7 +122,7 @@ export class Connection {
         return await read(await this.#followRedirects(server, method, target, options));
       } catch (error) {
         if (!(error instanceof ClientError) || !error.isTransient) throw error;
-        // The next request starts elsewhere, even if this one cannot be repeated.
+        // The next request starts with another server, even if this one cannot be retried.
         const index = this.#servers.findIndex(({ url }) => url === server.url);
         this.#preferred = this.#servers[(index + 1) % this.#servers.length] ?? server;
         if (!error.isUnsent && !isReadOnly(method, options)) throw error;

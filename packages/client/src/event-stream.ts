@@ -5,7 +5,7 @@ export interface StreamOptions extends CallOptions {
   /** The delay before the first reconnection attempt. It doubles up to `maxBackoffMs`. Defaults 250 and 10,000. */
   readonly minBackoffMs?: number | undefined;
   readonly maxBackoffMs?: number | undefined;
-  /** The stream counts as broken after this long without data. Default 45,000, which is three of the master's heartbeats. */
+  /** The client reconnects after this long without data. Default 45,000, which is three of the master's heartbeat intervals. */
   readonly idleTimeoutMs?: number | undefined;
 }
 
@@ -14,7 +14,7 @@ export type StreamItem<Event> =
   | { readonly kind: "event"; readonly event: Event }
   /** Events were lost between two connections, for example in a failover. Read the current state again. */
   | { readonly kind: "missed" }
-  /** The stream broke, or a connection attempt failed. The client reconnects. */
+  /** The connection was lost, or a connection attempt failed. The client reconnects. */
   | { readonly kind: "disconnected"; readonly error: ClientError };
 
 /**
@@ -76,7 +76,7 @@ interface ServerSentEvent {
 /** An event of Apache Marathon can contain all apps of a cluster twice. */
 const maxEventChars = 256 * 2 ** 20;
 
-/** @throws ClientError if the response is something else, such as the login page of a proxy */
+/** @throws ClientError if the response is not an event stream, for example the login page of a proxy */
 export function requireEventStream(response: OpenResponse): OpenResponse {
   const { headers, context, status } = response;
   if (headers["content-type"]?.startsWith("text/event-stream")) return response;

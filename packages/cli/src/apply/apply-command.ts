@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { endWithReader } from "../terminal/print.ts";
+import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { filesHelp } from "./read-definitions.ts";
 import { report } from "../report.ts";
 import { apply } from "./apply.ts";
@@ -20,7 +20,7 @@ Files use the format of POST /v2/apps, /v2/pods, /v2/groups and /v1/jobs. If an 
 Ctrl-C stops waiting, but does not cancel the deployment.`,
     )
     .action((files: readonly string[], options: WaitOptions & Addresses & { readonly file?: readonly string[] }) => {
-      endWithReader();
+      exitOnBrokenPipe();
       return report(() => apply([...files, ...(options.file ?? [])], options));
     });
 }

@@ -3,7 +3,7 @@ import { spanText } from "@mesolite/base/span-text";
 import type { Addresses } from "../cluster/addresses.ts";
 import { lockedText } from "../cluster/request.ts";
 import { print } from "../terminal/print.ts";
-import { canForecast, forecastOf } from "../plan/dry-run.ts";
+import { supportsDryRuns, dryRunOf } from "../plan/dry-run.ts";
 import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { jobsInOrder } from "./jobs-in-order.ts";
@@ -11,7 +11,7 @@ import { type Definition, readDefinitions } from "./read-definitions.ts";
 import { send } from "./send.ts";
 import { waitForApps } from "./wait-for-apps.ts";
 import type { WaitOptions } from "./wait-options.ts";
-import { forecastAll, type PlannedRequest } from "../plan/dry-run-all.ts";
+import { dryRunAll, type PlannedRequest } from "../plan/dry-run-all.ts";
 import { failureOf } from "./deployments.ts";
 
 /** A definition that Marathon has accepted. */
@@ -31,7 +31,7 @@ type Accepted = DeploymentResult | ApplyResult | Job;
 export async function apply(files: readonly string[], options: WaitOptions & Addresses): Promise<void> {
   const { wait, force, marathon } = options;
   const definitions = jobsInOrder(await readDefinitions(files));
-  const isPlanned = await canForecast(marathon);
+  const isPlanned = await supportsDryRuns(marathon);
   const requests: readonly Omit<PlannedRequest, "forecast">[] = isPlanned
     ? await printPlans(definitions, marathon, force === true)
     : definitions.map((definition) => ({ definition }));
@@ -90,7 +90,7 @@ function savedText({ id, schedules, dependencies }: Job): string {
 
 /** Fails if a deployment missed its deadline or was rolled back, so that the definitions are no longer the current ones. */
 async function requireNotReverted(request: Definition, parts: readonly Started[], marathon: string): Promise<void> {
-  const { apps } = await forecastOf(request, marathon, { isQuiet: true });
+  const { apps } = await dryRunOf(request, marathon, { isQuiet: true });
   const reverted = parts.filter(({ definition: { route } }) => apps.some(({ id }) => parts.length === 1 || route?.isOurs(id)));
   if (reverted.length === 0) return;
   const messages: string[] = [];
@@ -107,7 +107,7 @@ async function printPlans(
   marathon: string,
   isForced: boolean,
 ): Promise<readonly PlannedRequest[]> {
-  const { requests, refusals } = await forecastAll(definitions, marathon);
+  const { requests, refusals } = await dryRunAll(definitions, marathon);
   const locked = requests.filter(({ forecast }) => forecast.deployments.length > 0 && !isForced);
   const errors = [...refusals, ...locked.map(({ definition }) => lockedText(definition.file))];
   const rest = definitions.length > 1 ? ["None of the files were applied."] : [];

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { addForceOption, addWaitOptions, type WaitOptions } from "../apply/wait-options.ts";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { endWithReader } from "../terminal/print.ts";
+import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { remove, restart, scale } from "./change.ts";
 import { addYesOption } from "../terminal/confirm.ts";
@@ -26,7 +26,7 @@ function add(program: Command, usage: string, description: string): Command {
 }
 
 function act(run: () => Promise<void>): Promise<void> {
-  endWithReader();
+  exitOnBrokenPipe();
   return report(run);
 }
 

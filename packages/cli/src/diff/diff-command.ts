@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { filesHelp } from "../apply/read-definitions.ts";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { endWithReader } from "../terminal/print.ts";
+import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { diff } from "./diff.ts";
 
@@ -14,7 +14,7 @@ export function addDiffCommand(program: Command): void {
   addAddresses(command)
     .addHelpText("after", "\nThe exit status is 0 if there are no differences, 1 if there are differences, and 2 on an error.")
     .action((files: readonly string[], options: Addresses & { readonly file?: readonly string[] }) => {
-      endWithReader();
+      exitOnBrokenPipe();
       return report(async () => {
         process.exitCode = await diff([...files, ...(options.file ?? [])], options);
       });

@@ -1,8 +1,8 @@
 import { readDefinitions } from "../apply/read-definitions.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { print } from "../terminal/print.ts";
-import { forecastAll } from "../plan/dry-run-all.ts";
-import { requireForecasts } from "../plan/dry-run.ts";
+import { dryRunAll } from "../plan/dry-run-all.ts";
+import { requireDryRuns } from "../plan/dry-run.ts";
 import { CommandError } from "../report.ts";
 import { diffReport } from "./diff-report.ts";
 
@@ -17,8 +17,8 @@ const [differsStatus, errorStatus] = [1, 2];
 export async function diff(files: readonly string[], { marathon }: Addresses): Promise<number> {
   try {
     const definitions = await readDefinitions(files);
-    await requireForecasts(marathon);
-    const { requests, refusals } = await forecastAll(definitions, marathon);
+    await requireDryRuns(marathon);
+    const { requests, refusals } = await dryRunAll(definitions, marathon);
     if (refusals.length > 0) throw new CommandError(refusals.join("\n"));
     const reports = requests.map(({ forecast }) => diffReport(forecast));
     await print(reports.join(""));

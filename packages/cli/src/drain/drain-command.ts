@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { endWithReader } from "../terminal/print.ts";
+import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { drain, type DrainOptions, undrain } from "./drain.ts";
 
@@ -25,7 +25,7 @@ Examples
   mesolite undrain node-a                after the reboot`,
     )
     .action((name: string, options: DrainOptions) => {
-      endWithReader();
+      exitOnBrokenPipe();
       return report(() => drain(name, options));
     });
   addAddresses(
@@ -34,7 +34,7 @@ Examples
       .argument("<agent>", agent)
       .description("Reactivate a drained or deactivated agent, so that it accepts tasks again"),
   ).action((name: string, options: Addresses) => {
-    endWithReader();
+    exitOnBrokenPipe();
     return report(() => undrain(name, options));
   });
 }

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { endWithReader } from "../terminal/print.ts";
+import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { exec, type ExecOptions } from "./exec.ts";
 
@@ -29,7 +29,7 @@ Examples
   mesolite exec -i db -- sh -c 'cat > dump.sql' < dump.sql`,
     )
     .action((task: string, argv: readonly string[], options: ExecOptions & Addresses) => {
-      endWithReader();
+      exitOnBrokenPipe();
       return report(() => exec(task, argv[0] === "--" ? argv.slice(1) : argv, options));
     });
 }

@@ -9,30 +9,30 @@ import { taskFromFlags } from "./task-from-flags.ts";
 import { taskFromJson } from "./task-from-json.ts";
 import type { ExecuteFlags } from "./flags.ts";
 
-/** What one run of mesos-execute is to do. */
+/** The options of one mesos-execute run. */
 export interface ExecuteOptions {
-  /** `--master` as typed, for messages. */
+  /** The value of `--master`, for messages. */
   readonly master: string;
   readonly locator: MasterLocator;
   readonly framework: FrameworkOptions;
   readonly credential?: Login | undefined;
-  /** In its place. */
+  /** Used instead of `credential`. */
   readonly token?: string | undefined;
   readonly task: UnplacedTask;
   readonly contentKind: ContentKind;
-  /** From the first TASK_RUNNING on. */
+  /** Measured from the first TASK_RUNNING. */
   readonly killAfterMs: number | undefined;
 }
 
 export interface OptionSources {
-  /** Name of the user that tasks run as. */
+  /** The user that tasks run as. */
   readonly user: string;
   readonly readFile: (path: string) => string;
-  /** The group of a `zk://` master. */
+  /** Watches the leader of a `zk://` master. */
   readonly masters?: LeaderWatch | undefined;
 }
 
-/** Checks all flags before anything is sent. The error is one sentence that names the flag. */
+/** Validates all flags before anything is sent. The error message names the invalid flag. */
 export function executeOptions(flags: ExecuteFlags, sources: OptionSources): Result<ExecuteOptions> {
   const task = taskOf(flags);
   if (!task.ok) return task;
@@ -65,7 +65,7 @@ export function executeOptions(flags: ExecuteFlags, sources: OptionSources): Res
   });
 }
 
-/** Flags that describe the task which `--task` gives as a whole. */
+/** Flags that describe parts of a task, and therefore conflict with `--task`. */
 const taskParts = ["name", "command", "env", "docker_image"] as const;
 
 function taskOf(flags: ExecuteFlags): Result<UnplacedTask> {
@@ -91,7 +91,7 @@ function frameworkOf(flags: ExecuteFlags, user: string, principal: string | unde
   const capabilities: FrameworkInfo_Capability_Type[] = ["RESERVATION_REFINEMENT", "TASK_KILLING_STATE"];
   if (flags.partition_aware) capabilities.push("PARTITION_AWARE");
   for (const capability of new Set(flags.framework_capabilities)) {
-    // The others would bring offers and updates that one plain task does not need and that are not handled here.
+    // Other capabilities would enable offers and updates that mesos-execute does not handle.
     if (capability !== "GPU_RESOURCES")
       return err(`--framework_capabilities: only GPU_RESOURCES is supported, got "${capability}"`);
     capabilities.push(capability);

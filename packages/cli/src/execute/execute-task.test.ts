@@ -81,7 +81,7 @@ async function launched(argv: readonly string[] = hi, options: RunOptions = {}):
   return started;
 }
 
-test("one task from subscription to its end, as the original prints it", async () => {
+test("runs a task from subscription to completion, with the output of Apache Mesos", async () => {
   const { master, out, err, exitCode } = await run([...hi, "--checkpoint", "--principal=p"]);
   await offered(master, offer("S0", 0.5), offer("S1"), offer("S2"));
   const { accept } = await master.waitForCall("ACCEPT");
@@ -132,7 +132,7 @@ test("one task from subscription to its end, as the original prints it", async (
   });
 });
 
-test("a master that wants to know who asks is told of at once", async () => {
+test("fails immediately if the master requires authentication", async () => {
   const { master, err, exitCode } = await run(hi, { prepare: (locked) => locked.refuse("SUBSCRIBE", 401, "who are you?") });
   expect(await exitCode).toBe(1);
   expect(err).toEqual([
@@ -148,7 +148,7 @@ test("a secret in the master's address is not printed", async () => {
 });
 
 test.each<TaskState>(["TASK_FAILED", "TASK_KILLED", "TASK_ERROR", "TASK_LOST", "TASK_DROPPED", "TASK_GONE", "TASK_UNKNOWN"])(
-  "%s gives exit status 1",
+  "exits with status 1 after %s",
   async (state) => {
     const { master, exitCode } = await launched();
     update(master, state);
@@ -156,7 +156,7 @@ test.each<TaskState>(["TASK_FAILED", "TASK_KILLED", "TASK_ERROR", "TASK_LOST", "
   },
 );
 
-test("an unreachable agent is waited for; updates of other tasks don't count", async () => {
+test("waits for an unreachable agent and ignores updates of other tasks", async () => {
   const { master, out, exitCode } = await launched([...hi, "--content_type=json"]);
   update(master, "TASK_FAILED", { task_id: { value: "other" } });
   update(master, "TASK_UNREACHABLE");
@@ -165,7 +165,7 @@ test("an unreachable agent is waited for; updates of other tasks don't count", a
   expect(out.filter((line) => line.startsWith("Received"))).toHaveLength(2);
 });
 
-test("an interrupt kills the task, and its last update ends the run", async () => {
+test("an interrupt kills the task, and the run exits on its terminal update", async () => {
   const { master, out, exitCode, interrupt } = await launched();
   interrupt();
   expect((await master.waitForCall("KILL")).kill).toEqual({ task_id: { value: "hi" }, agent_id: { value: "S1" } });
@@ -174,7 +174,7 @@ test("an interrupt kills the task, and its last update ends the run", async () =
   expect(out).toContain("Asked to kill task 'hi' on agent 'S1'");
 });
 
-test("a second interrupt, or a task that does not end, tears the framework down", async () => {
+test("tears down the framework on a second interrupt or if the task does not stop", async () => {
   const twice = await launched();
   twice.interrupt();
   twice.interrupt();
@@ -187,7 +187,7 @@ test("a second interrupt, or a task that does not end, tears the framework down"
   expect(stubborn.err).toEqual([expect.stringContaining("did not stop in time")]);
 });
 
-test("an interrupt before any launch ends the run at once", async () => {
+test("exits immediately on an interrupt before the launch", async () => {
   const { master, exitCode, interrupt } = await run(hi);
   await master.waitForCall("SUBSCRIBE");
   interrupt();
@@ -204,7 +204,7 @@ test("--kill_after counts from the first TASK_RUNNING", async () => {
   expect(master.calls.filter(({ type }) => type === "KILL")).toHaveLength(1);
 });
 
-test("an absent master gives one sentence", async () => {
+test("prints one error message if the master is unreachable", async () => {
   const { err, exitCode } = await run(hi, { address: "127.0.0.1:1", times: { unreachableMs: 250 } });
   expect(await exitCode).toBe(1);
   expect(err).toEqual([
@@ -212,7 +212,7 @@ test("an absent master gives one sentence", async () => {
   ]);
 });
 
-test("a master that refuses the subscription is quoted", async () => {
+test("prints the master's reason for rejecting the subscription", async () => {
   const { err, exitCode } = await run(hi, {
     prepare: (master) => master.refuse("SUBSCRIBE", 503, "Not leading"),
     times: { unreachableMs: 250 },
@@ -221,28 +221,28 @@ test("a master that refuses the subscription is quoted", async () => {
   expect(err).toEqual([expect.stringContaining("503 Not leading")]);
 });
 
-test("says why no offer fits, and goes on waiting", async () => {
+test("explains why no offer fits, and keeps waiting", async () => {
   const { master, err, exitCode } = await run([...hi, "--resources=cpus:3;mem:64;gpus:1"], {
     times: { noFitMs: 10, stillNoFitMs: 10 },
   });
   await offered(master, offer("S1", 8), offer("S2", 2));
-  const sentence =
+  const message =
     "Still waiting: no offer fits (required: cpus:3; mem:64; gpus:1). On host-S1, the best match of 2 agents that made offers: gpus: 1 required, none offered.";
-  await vi.waitFor(() => expect(err).toContain(sentence));
+  await vi.waitFor(() => expect(err).toContain(message));
   await vi.waitFor(() => expect(master.calls.filter(({ type }) => type === "DECLINE")).toHaveLength(2));
   master.send({ type: "ERROR", error: { message: "enough" } });
   expect(await exitCode).toBe(1);
   expect(err.at(-1)).toBe("The master terminated the framework: enough");
 });
 
-test("says that no offer came", async () => {
+test("reports that no offers were received", async () => {
   const { err, exitCode, interrupt } = await run(hi, { times: { noFitMs: 5 } });
   await vi.waitFor(() => expect(err[0]).toMatch(/no offers received \(required: cpus:1; mem:128\)/));
   interrupt();
   await exitCode;
 });
 
-test("a lost master is found again, and the task asked for", async () => {
+test("reconnects to the master and reconciles the task", async () => {
   const { master, err, exitCode } = await launched();
   master.disconnect();
   const { reconcile } = await master.waitForCall("RECONCILE");
@@ -252,14 +252,14 @@ test("a lost master is found again, and the task asked for", async () => {
   expect(err).toEqual(["Lost the connection to the master (the master closed the stream); reconnecting"]);
 });
 
-test("a master that stays lost ends the run", async () => {
+test("exits if it cannot reconnect to the master", async () => {
   const { master, err, exitCode } = await launched(hi, { times: { lostMs: 30 } });
   await master.close();
   expect(await exitCode).toBe(1);
   expect(err.at(-1)).toMatch(/^Cannot subscribe to the master at --master=/);
 });
 
-test("a refused launch ends the run with the master's words", async () => {
+test("exits with the master's message if the launch is rejected", async () => {
   const { master, err, exitCode } = await run(hi, {
     prepare: (fake) => fake.refuse("ACCEPT", 400, "Failed to validate scheduler::Call"),
   });

@@ -5,27 +5,30 @@ import type { ExecuteOptions } from "./execute-options.ts";
 import { OfferReport } from "./offer-report.ts";
 import { statusLines } from "./status-lines.ts";
 
-/** The world of one run. */
+/** The output and signal handling of one run. */
 export interface ExecuteIo {
-  /** Prints a line about the task: standard output. */
+  /** Prints a line about the task to standard output. */
   out(line: string): void;
-  /** Prints a line about the run itself: standard error. */
+  /** Prints a line about the run itself to standard error. */
   err(line: string): void;
-  /** Calls back at each SIGINT or SIGTERM, with the exit status that the signal stands for. @returns how to stop that */
+  /**
+   * Calls the handler on each SIGINT or SIGTERM, with the signal's exit status.
+   * @returns a function that removes the handler
+   */
   onInterrupt(handler: (exitCode: number) => void): () => void;
 }
 
 export interface ExecuteTimes {
-  /** Without a subscription for so long after the start, the run ends. */
+  /** Timeout for the first subscription. */
   readonly unreachableMs: number;
-  /** The same after a subscription was lost: long enough for another master to be elected. */
+  /** Timeout for resubscribing after a disconnect. Long enough for another master to be elected. */
   readonly lostMs: number;
-  /** Without a fitting offer, says so after `noFitMs` and then each `stillNoFitMs`. */
+  /** If no offer fits, this is reported after `noFitMs`, and then every `stillNoFitMs`. */
   readonly noFitMs: number;
   readonly stillNoFitMs: number;
-  /** Beyond its own grace period, an interrupted task gets so long to end. */
+  /** How long an interrupted task may take to stop, in addition to its grace period. */
   readonly killMs: number;
-  /** For the last call, which ends the framework. */
+  /** Timeout for the final TEARDOWN call. */
   readonly teardownMs: number;
 }
 
@@ -38,13 +41,13 @@ export const executeTimes: ExecuteTimes = {
   teardownMs: 2_000,
 };
 
-/** What an agent gives a task between SIGTERM and SIGKILL unless the task says otherwise. */
+/** The agent's default grace period between SIGTERM and SIGKILL. */
 const agentGraceMs = 3_000;
 
 /**
- * Runs one task on a cluster and tells of its states.
- * @returns the exit status: 0 when the task finished; 1 when it ended otherwise, or when the master can't be had or refuses; a signal's
- * own when the run was interrupted before the task had ended
+ * Runs one task on a cluster and prints its status updates.
+ * @returns the exit status: 0 if the task finished; 1 if it reached another terminal state, or if the master is unreachable or
+ * rejects a call; the signal's exit status if the run was interrupted before the task terminated
  */
 export function executeTask(options: ExecuteOptions, io: ExecuteIo, times: ExecuteTimes = executeTimes): Promise<number> {
   return new Execution(options, io, times).run();
@@ -57,8 +60,8 @@ class Execution {
   readonly #scheduler: Scheduler;
   readonly #report: OfferReport;
   readonly #timers = new Set<NodeJS.Timeout>();
-  #end: (exitCode: number) => void = () => {};
-  /** Why there is no subscription. */
+  #exit: (exitCode: number) => void = () => {};
+  /** Why the last subscription attempt failed. */
   #lastReason = "no response";
   #masterDeadline: NodeJS.Timeout | undefined;
   #wasSubscribed = false;
@@ -66,7 +69,7 @@ class Execution {
   #killAfterRuns = false;
   #isKillWanted = false;
   #isInterrupted = false;
-  #hasEnded = false;
+  #hasExited = false;
 
   constructor(options: ExecuteOptions, io: ExecuteIo, times: ExecuteTimes) {
     this.#options = options;
@@ -88,24 +91,24 @@ class Execution {
   }
 
   async run(): Promise<number> {
-    const ended = new Promise<number>((resolve) => (this.#end = resolve));
+    const ended = new Promise<number>((resolve) => (this.#exit = resolve));
     const stopListening = this.#io.onInterrupt((exitCode) => this.#interrupted(exitCode));
     this.#masterDeadline = this.#after(this.#times.unreachableMs, () => this.#masterMissing());
     void this.#scheduler.start();
     const exitCode = await ended;
-    this.#hasEnded = true;
+    this.#hasExited = true;
     for (const timer of this.#timers) clearTimeout(timer);
-    await this.#leave();
+    await this.#teardown();
     stopListening();
     return exitCode;
   }
 
-  /** The framework must not stay behind with its task, but a master that hangs must not keep the run from ending. */
-  async #leave(): Promise<void> {
+  /** Tears down the framework and its task, with a timeout so that an unresponsive master cannot block the exit. */
+  async #teardown(): Promise<void> {
     if (this.#scheduler.masterUrl === undefined) return this.#scheduler.stop();
     let timeout: NodeJS.Timeout | undefined;
-    const patience = new Promise<void>((resolve) => (timeout = setTimeout(resolve, this.#times.teardownMs)));
-    await Promise.race([this.#scheduler.teardown(), patience]);
+    const timedOut = new Promise<void>((resolve) => (timeout = setTimeout(resolve, this.#times.teardownMs)));
+    await Promise.race([this.#scheduler.teardown(), timedOut]);
     clearTimeout(timeout);
     this.#scheduler.stop();
   }
@@ -158,25 +161,25 @@ class Execution {
     this.#io.out(`Submitted task '${task.name}' to agent '${offer.agent_id.value}'`);
     const launch = this.#scheduler.accept(offer, [{ type: "LAUNCH", launch: { task_infos: placed.value.tasks } }]);
     void this.#scheduler.suppress();
-    void launch.then((outcome) => this.#launchAnswered(outcome));
+    void launch.then((outcome) => this.#onLaunchOutcome(outcome));
     return true;
   }
 
-  #launchAnswered(outcome: CallOutcome): void {
+  #onLaunchOutcome(outcome: CallOutcome): void {
     if (outcome.kind === "refused") this.#fail(`The master rejected the launch: ${outcome.status} ${outcome.message}`);
-    if (outcome.kind !== "failed" || this.#hasEnded) return;
+    if (outcome.kind !== "failed" || this.#hasExited) return;
     this.#io.err(`The launch request may not have reached the master: ${outcome.message}`);
     if (this.#scheduler.masterUrl !== undefined) this.#reconcile();
   }
 
-  /** Asks for an update, as some, or the answer to the launch, may have been missed. */
+  /** Requests the task's state, because an update or the response to the launch may have been lost. */
   #reconcile(): void {
     void this.#scheduler.reconcile([{ taskId: this.#options.task.task_id, agentId: this.#agentId }]);
   }
 
   #stillNoFit(): void {
     if (this.#agentId) return;
-    this.#io.err(this.#report.sentence());
+    this.#io.err(this.#report.message());
     this.#after(this.#times.stillNoFitMs, () => this.#stillNoFit());
   }
 
@@ -184,8 +187,8 @@ class Execution {
     const { task, killAfterMs } = this.#options;
     if (status.task_id.value !== task.task_id.value) return;
     for (const line of statusLines(status)) this.#io.out(line);
-    // The master does not know the task: the launch was lost.
-    if (isTerminal(status.state) || status.state === "TASK_UNKNOWN") return this.#end(status.state === "TASK_FINISHED" ? 0 : 1);
+    // TASK_UNKNOWN means that the launch was lost.
+    if (isTerminal(status.state) || status.state === "TASK_UNKNOWN") return this.#exit(status.state === "TASK_FINISHED" ? 0 : 1);
     if (status.state !== "TASK_RUNNING" || killAfterMs === undefined || this.#killAfterRuns) return;
     this.#killAfterRuns = true;
     this.#after(killAfterMs, () => this.#kill());
@@ -196,28 +199,28 @@ class Execution {
     this.#isKillWanted = true;
     this.#io.out(`Asked to kill task '${task_id.value}' on agent '${this.#agentId?.value}'`);
     void this.#scheduler.kill(task_id, { agentId: this.#agentId }).then((outcome) => {
-      if (outcome.kind !== "accepted" && !this.#hasEnded) this.#io.err(`The kill request failed: ${outcome.message}`);
+      if (outcome.kind !== "accepted" && !this.#hasExited) this.#io.err(`The kill request failed: ${outcome.message}`);
     });
   }
 
   #interrupted(exitCode: number): void {
-    if (!this.#agentId || this.#isInterrupted || this.#scheduler.masterUrl === undefined) return this.#end(exitCode);
+    if (!this.#agentId || this.#isInterrupted || this.#scheduler.masterUrl === undefined) return this.#exit(exitCode);
     this.#isInterrupted = true;
     this.#kill();
     const graceMs = (this.#options.task.kill_policy?.grace_period?.nanoseconds ?? agentGraceMs * 1e6) / 1e6;
     this.#after(graceMs + this.#times.killMs, () => {
       this.#io.err("The task did not stop in time; tearing down the framework and its task");
-      this.#end(exitCode);
+      this.#exit(exitCode);
     });
   }
 
   #fail(message: string): void {
     this.#io.err(message);
-    this.#end(1);
+    this.#exit(1);
   }
 
   #after(ms: number, action: () => void): NodeJS.Timeout {
-    // Node would take a longer time, of some 25 days, for 1 ms.
+    // Node treats a delay of more than about 25 days as 1 ms.
     const timer = setTimeout(action, Math.min(ms, 2 ** 31 - 1));
     this.#timers.add(timer);
     return timer;

@@ -29,7 +29,7 @@ async function run(
   return { exitCode, out, err };
 }
 
-test("--help and --version are printed, not run", async () => {
+test("--help and --version print their text and run nothing", async () => {
   expect(await run(["--help"])).toMatchObject({ exitCode: 0, out: [expect.stringMatching(/^Usage: mesos-execute/)], err: [] });
   expect(await run(["--version"])).toMatchObject({ exitCode: 0, out: [expect.stringMatching(/^mesos \d+\.\d+\.\d+$/)], err: [] });
 });
@@ -38,11 +38,11 @@ test.each([
   [["--name=x"], /^--master is missing/],
   [["--master=h", "--nam=x"], /^There is no flag --nam\. Did you mean --name\?/],
   [["--master=h", "--command=x"], /^--name is missing.* See mesos-execute --help$/],
-])("%j is refused in one sentence", async (argv, message) => {
+])("rejects %j with one error message", async (argv, message) => {
   expect(await run(argv)).toEqual({ exitCode: 1, out: [], err: [expect.stringMatching(message)] });
 });
 
-test("flags come from the environment too, and those without effect are told", async () => {
+test("reads flags from the environment, and warns about flags without effect", async () => {
   const { exitCode, err } = await run(["--overwrite"], { MESOS_MASTER: "127.0.0.1:1", MESOS_NAME: "x", MESOS_COMMAND: "y" });
   expect(exitCode).toBe(1);
   expect(err).toEqual([
@@ -51,7 +51,7 @@ test("flags come from the environment too, and those without effect are told", a
   ]);
 });
 
-test("--master=zk://… follows the leading master, and a bad one is one sentence", async () => {
+test("follows the leading master of --master=zk://…, and reports an invalid address", async () => {
   const argv = ["--master=zk://h:2181/mesos", "--name=x", "--command=y"];
   const leader = new TextEncoder().encode('{"id":"m","ip":0,"port":1,"address":{"ip":"127.0.0.1","port":1}}');
   const watch = {
@@ -60,7 +60,7 @@ test("--master=zk://… follows the leading master, and a bad one is one sentenc
       return { stop: () => {} };
     },
   };
-  // Long enough for the refused connection to be told.
+  // Long enough for the refused connection to be reported.
   expect((await run(argv, {}, async () => ok(watch), 2_000)).err).toEqual([
     expect.stringMatching(/^Cannot subscribe to the master at --master=zk:\/\/h:2181\/mesos: .*127\.0\.0\.1:1/),
   ]);

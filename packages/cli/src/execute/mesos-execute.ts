@@ -7,14 +7,14 @@ import { type ExecuteIo, type ExecuteTimes, executeTask } from "./execute-task.t
 
 export interface MesosExecuteInput extends Pick<FlagsInput, "argv" | "env" | "readFile"> {
   readonly io: ExecuteIo;
-  /** Name of this process's user. */
+  /** The user that this process runs as. */
   readonly user: string;
   readonly times?: ExecuteTimes;
-  /** Follows the leading master of a `zk://` address; the error names the flag. */
+  /** Watches the leading master of a `zk://` address. The error message names the flag. */
   readonly watchMasters: (url: string) => Promise<Result<LeaderWatch>>;
 }
 
-/** mesos-execute from its command line to its exit status. Never rejects for bad input or an absent master. */
+/** Runs mesos-execute and returns its exit status. Never rejects because of invalid input or an unreachable master. */
 export async function mesosExecute({ argv, env, readFile, io, user, times, watchMasters }: MesosExecuteInput): Promise<number> {
   const parsed = parseStoutFlags({
     program: "mesos-execute",

@@ -7,7 +7,7 @@ interface Miss {
   readonly shortfalls: readonly Shortfall[];
 }
 
-/** Why no offer could be used so far: the latest miss of each agent. */
+/** Explains why no offer has matched so far, from the latest mismatch of each agent. */
 export class OfferReport {
   readonly #wanted: Resources;
   readonly #misses = new Map<string, Miss>();
@@ -20,8 +20,8 @@ export class OfferReport {
     this.#misses.set(agent_id.value, { hostname, shortfalls });
   }
 
-  /** One line for people. */
-  sentence(): string {
+  /** Returns the explanation as a one-line message. */
+  message(): string {
     const wanted = `required: ${formatResources(this.#wanted)}`;
     const closest = [...this.#misses.values()].reduce<Miss | undefined>(
       (best, miss) => (best && missing(best) <= missing(miss) ? best : miss),

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { statusLines } from "./status-lines.ts";
 
-test("everything that an update may tell", () => {
+test("prints all fields of a status update", () => {
   expect(
     statusLines({
       task_id: { value: "t" },
@@ -24,7 +24,7 @@ test("everything that an update may tell", () => {
   ]);
 });
 
-test("what is absent is not printed", () => {
+test("omits absent fields", () => {
   expect(statusLines({ task_id: { value: "t" }, state: "TASK_RUNNING" })).toEqual([
     "Received status update TASK_RUNNING for task 't'",
   ]);

@@ -1,7 +1,7 @@
 import { formatResources } from "@mesolite/resources";
 import { CheckStatusInfo, type TaskStatus } from "@mesolite/wire";
 
-/** An update as mesos-execute prints it: scripts look for these words, so they are the original's. */
+/** Formats a status update. The wording matches Apache Mesos, because scripts parse it. */
 export function statusLines(status: TaskStatus): readonly string[] {
   const { message, source, reason, healthy, check_status, limitation } = status;
   const lines = [`Received status update ${status.state} for task '${status.task_id.value}'`];

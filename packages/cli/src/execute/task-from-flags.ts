@@ -4,7 +4,7 @@ import { environmentOf, type UnplacedTask } from "@mesolite/sdk";
 import type { CommandInfo, ContainerInfo, Environment } from "@mesolite/wire";
 import type { ExecuteFlags } from "./flags.ts";
 
-/** The task that `--name`, `--command` and the flags around them describe. The task's id is its name. */
+/** Builds the task from `--name`, `--command` and related flags. The name is also the task ID. */
 export function taskFromFlags(flags: ExecuteFlags): Result<UnplacedTask> {
   const name = flags.name;
   if (name === undefined) return err("--name is missing: specify a task name, or a complete task with --task");

@@ -3,7 +3,7 @@ import { toPostRefinement, validateResources } from "@mesolite/resources";
 import type { UnplacedTask } from "@mesolite/sdk";
 import { TaskInfo } from "@mesolite/wire";
 
-/** The TaskInfo that `--task` gives as JSON. Its agent is chosen later, so `agent_id` may be absent and does not count. */
+/** Parses the JSON TaskInfo of `--task`. The agent is chosen later, so `agent_id` is optional and ignored. */
 export function taskFromJson(text: string): Result<UnplacedTask> {
   const expected = "--task: expected a TaskInfo as JSON, or the absolute path of a file that contains one";
   let value: unknown;

@@ -27,7 +27,7 @@ function countText({ running, wanted }: Explanation): string {
   return `${running} of ${wanted} ${wanted === 1 ? "instance" : "instances"} running`;
 }
 
-/** That an offer which did not fit was declined is no news; undefined when nothing else is left to say. */
+/** Removes the declined offers that the report already lists as not fitting. Returns undefined if nothing remains. */
 function withoutMisfits(role: RoleOffers, misfits: readonly UnmatchedAgent[]): RoleOffers | undefined {
   const known = new Set(misfits.map(({ agentId }) => agentId));
   const agents = role.agents.filter(({ agentId, reason }) => reason.kind !== "filtered" || !known.has(agentId));
@@ -38,13 +38,13 @@ function withoutMisfits(role: RoleOffers, misfits: readonly UnmatchedAgent[]): R
   return role.reason === undefined && summary.length === 0 ? undefined : { ...role, agents, summary };
 }
 
-/** What a task that failed said last. Nobody has to look for it on the agent. */
+/** Formats the last stderr lines of a failed task, so that the operator does not have to fetch them from the agent. */
 export function stderrLines(cause: Cause, appId: string): string[] {
   if (cause.kind !== "tasksFail" && cause.kind !== "healthUnknown") return [];
   const { kind, stderr, taskId } = cause;
   if (stderr === undefined) return [];
   if ("problem" in stderr) return [`    cannot read the task's stderr: ${stderr.problem}`];
-  // The app's other tasks may run: their logs are not what is meant.
+  // Name the failed task, because the logs of the app would show its other, running tasks.
   const task = taskId === undefined ? appId : shortId({ id: taskId });
   if (stderr.lines.length === 0) return [`    the task's stderr is empty; "mesolite logs ${task}" shows its stdout`];
   const head = kind === "tasksFail" ? [`    last lines of stderr (run "mesolite logs ${task}" for the full log):`] : [];
@@ -75,7 +75,7 @@ function misfitLines(agents: readonly UnmatchedAgent[], nowMs: number): string[]
   return [...shown, ...more(agents.length - maxAgents)];
 }
 
-/** What even the empty agent does not have. */
+/** Lists the resources for which the app needs more than the agent's total. */
 function tooBig({ changes, total }: UnmatchedAgent): string[] {
   if (total === undefined) return [];
   return changes.flatMap((change) => {

@@ -1,12 +1,11 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { endWithReader, print } from "../terminal/print.ts";
+import { exitOnBrokenPipe, print } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { appReport } from "./app-report.ts";
 import { findExplanation } from "./find-explanation.ts";
 import { frameworksReport } from "./role-report.ts";
 
-/** Adds `explain`. */
 export function addExplainCommand(program: Command): void {
   const command = program
     .command("explain")
@@ -15,16 +14,16 @@ export function addExplainCommand(program: Command): void {
   addAddresses(command)
     .option("--json", "print the full explanation as JSON")
     .action((name: string, options: Addresses & { readonly json?: true }) => {
-      endWithReader();
+      exitOnBrokenPipe();
       return report(() => explain(name, options));
     });
 }
 
 async function explain(name: string, { json, ...addresses }: Addresses & { readonly json?: true }): Promise<void> {
   const found = await findExplanation(name, addresses);
-  await print(json === true ? `${JSON.stringify(found.explanation, null, 2)}\n` : words(found));
+  await print(json === true ? `${JSON.stringify(found.explanation, null, 2)}\n` : textOf(found));
 }
 
-function words(found: Awaited<ReturnType<typeof findExplanation>>): string {
+function textOf(found: Awaited<ReturnType<typeof findExplanation>>): string {
   return found.kind === "app" ? appReport(found.explanation, Date.now()) : frameworksReport(found.explanation);
 }

@@ -5,7 +5,7 @@ import { findExplanation } from "./find-explanation.ts";
 
 type Answer = readonly [status: number, body: string];
 
-/** @returns the address, without `http://` */
+/** @returns the server's address without `http://` */
 async function serverOf(answer: (request: IncomingMessage) => Answer): Promise<string> {
   const url = await serve((request, response) => {
     const [status, body] = answer(request);
@@ -16,7 +16,7 @@ async function serverOf(answer: (request: IncomingMessage) => Answer): Promise<s
 
 const frameworks = { frameworks: [{ id: "F", name: "spark" }] };
 
-/** A master that knows the framework `spark`. */
+/** Starts a mock master that knows the framework `spark`. */
 function master(): Promise<string> {
   return serverOf(({ url = "" }) => {
     if (url === "/state-summary" || url === "/explain?framework_id=F") return [200, JSON.stringify(frameworks)];
@@ -24,7 +24,7 @@ function master(): Promise<string> {
   });
 }
 
-describe("a framework is explained though Marathon's port", () => {
+describe("explains a framework although the server on Marathon's port", () => {
   it.each<[string, Answer]>([
     ["wants credentials", [401, "Unauthorized"]],
     ["has no leader", [503, "Could not determine the current leader"]],
@@ -35,14 +35,14 @@ describe("a framework is explained though Marathon's port", () => {
   });
 });
 
-it("a name that nobody has says what was wrong with Marathon", async () => {
+it("includes Marathon's error if the name is not found", async () => {
   const addresses = { marathon: `http://${await serverOf(() => [503, "no leader"])}`, master: `http://${await master()}` };
   await expect(findExplanation("flink", addresses)).rejects.toThrow(
     /No framework or role is named flink.*returned 503: no leader/,
   );
 });
 
-it("a framework that is hidden names the right that is missing; one that is not is found by its name", async () => {
+it("names the missing permission for a hidden framework, and finds a visible one by name", async () => {
   const master = await serverOf(({ url = "" }) => {
     if (url === "/state-summary" || url === "/explain?framework_id=F") return [200, JSON.stringify(frameworks)];
     return [403, "Principal 'eve' is not authorized for view_frameworks"];
@@ -52,12 +52,12 @@ it("a framework that is hidden names the right that is missing; one that is not 
   await expect(findExplanation("flink", addresses)).rejects.toThrow(/framework_id=flink: .* view_frameworks$/);
 });
 
-it("an app needs Marathon", async () => {
+it("explaining an app requires Marathon", async () => {
   const addresses = { marathon: `http://${await serverOf(() => [200, "<html>other"])}`, master: `http://${await master()}` };
   await expect(findExplanation("/web", addresses)).rejects.toThrow("did not return JSON");
 });
 
-it("sends the address's name and password, and never shows them", async () => {
+it("sends the credentials of the address, and never prints them", async () => {
   const marathon = await serverOf(({ headers }) => {
     const expected = `Basic ${Buffer.from("me:p@ss").toString("base64")}`;
     return headers.authorization === expected ? [200, '{"appId":"/web"}'] : [401, "Unauthorized"];

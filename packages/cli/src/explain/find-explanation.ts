@@ -9,7 +9,10 @@ export type Found =
   | { readonly kind: "app"; readonly explanation: Explanation }
   | { readonly kind: "frameworks"; readonly explanation: OfferExplanation };
 
-/** An app or a job by its id, else a framework by its id or name, else a role. @throws CommandError with a sentence */
+/**
+ * Looks up the name as an app or job ID, then as a framework ID or name, then as a role.
+ * @throws CommandError
+ */
 export async function findExplanation(name: string, { marathon, master }: Addresses): Promise<Found> {
   const app = await attempt(marathonAt(marathon).apps.explain(name));
   if (app.kind === "found") return { kind: "app", explanation: app.value };
@@ -21,14 +24,13 @@ export async function findExplanation(name: string, { marathon, master }: Addres
       `Marathon at ${shown(marathon)} has no app ${name}. The apps are listed at ${shown(marathon)}/v2/apps`,
     );
   }
-  // From here on only the master is needed; what was wrong with Marathon matters if the name turns out to be nobody's.
-  // So does what is hidden from whoever asks.
+  // The remaining lookups need only the master. Marathon's error and any ACL denials are reported only if the name is not found.
   const hidden: string[] = [];
   const explain = async (query: { frameworkId?: string; role?: string }): Promise<OfferExplanation | undefined> => {
-    const asked = await attempt(masterAt(master).explain(query));
-    if (asked.kind === "found") return asked.value;
-    if (asked.kind === "failed" && !asked.isForbidden) throw new CommandError(asked.message);
-    if (asked.kind === "failed") hidden.push(asked.message);
+    const outcome = await attempt(masterAt(master).explain(query));
+    if (outcome.kind === "found") return outcome.value;
+    if (outcome.kind === "failed" && !outcome.isForbidden) throw new CommandError(outcome.message);
+    if (outcome.kind === "failed") hidden.push(outcome.message);
     return undefined;
   };
   const found =
@@ -36,10 +38,10 @@ export async function findExplanation(name: string, { marathon, master }: Addres
   if (found !== undefined) return { kind: "frameworks", explanation: found };
   const [refusal] = hidden;
   if (refusal !== undefined) throw new CommandError(refusal);
-  const [alone] = (await standaloneContainers({ master })).tasks.filter(({ id }) => id === name);
-  if (alone)
+  const [standalone] = (await standaloneContainers({ master })).tasks.filter(({ id }) => id === name);
+  if (standalone)
     throw new CommandError(
-      `${name} is a standalone container on ${alone.host}: it does not need offers and is not restarted. Run "mesolite ps --standalone" to list standalone containers`,
+      `${name} is a standalone container on ${standalone.host}: it does not need offers and is not restarted. Run "mesolite ps --standalone" to list standalone containers`,
     );
   const ids = `App IDs begin with "/".`;
   if (app.kind === "notFound")

@@ -1,11 +1,11 @@
-/** More do not help a tired reader; --json has them all. */
+/** Maximum number of agents shown. `--json` lists all of them. */
 export const maxAgents = 5;
 
 export function bullet(text: string): string[] {
   return [`  - ${text}`];
 }
 
-/** A heading and what is under it. */
+/** Formats a heading with indented lines below it. */
 export function details(head: string, lines: readonly string[]): string[] {
   return [`    ${head}`, ...lines.map((line) => `      ${line}`)];
 }

@@ -39,8 +39,8 @@ const role: RoleExplanation = {
   ],
 };
 
-describe("an app", () => {
-  it("that does not fit", () => {
+describe("the app report", () => {
+  it("explains an app that does not fit", () => {
     expect(appReport({ ...app, master: role }, nowMs)).toBe(
       `/big: 1 of 2 instances running, 1 waiting for an offer (for 5 min)
 
@@ -63,7 +63,7 @@ Offer status on the master for role *
     );
   });
 
-  it("quotes how the stderr of a task that failed ends", () => {
+  it("quotes the last stderr lines of a failed task", () => {
     const said = (stderr: NonNullable<Explanation["causes"][number]["stderr"]>): string =>
       appReport({ ...app, agents: [], causes: [{ kind: "tasksFail", text: "its last task ended", stderr }] }, nowMs);
     expect(said({ lines: ["no database", "giving up"] })).toContain(
@@ -77,7 +77,7 @@ Offer status on the master for role *
     expect(said({ problem: "its agent is gone" })).toContain("    cannot read the task's stderr: its agent is gone\n");
   });
 
-  it("leaves out that what did not fit was declined", () => {
+  it("omits declined offers that are already listed as not fitting", () => {
     const declined = { kind: "filtered", agents: 1, text: "declined by the framework a while ago" };
     const agents = role.agents.map((agent) => ({ ...agent, reason: { kind: "filtered" } }));
     const text = (count: number): string =>
@@ -96,13 +96,13 @@ Offer status on the master for role *
     expect(text).toContain("and 3 more agents");
   });
 
-  it("whose master cannot be asked", () => {
+  it("says if the master's offer status is unavailable", () => {
     expect(appReport({ ...app, agents: [], master: { problem: "it answered 404" } }, nowMs)).toContain(
       "The master's offer status is unavailable\n  - it answered 404\n",
     );
   });
 
-  it("that is as it is wanted", () => {
+  it("describes an app that is running as defined", () => {
     const fine: Explanation = {
       ...app,
       running: 2,
@@ -115,8 +115,8 @@ Offer status on the master for role *
   });
 });
 
-describe("a framework", () => {
-  it("with a role that is suppressed and one that waits", () => {
+describe("the framework report", () => {
+  it("shows a suppressed role and a waiting role", () => {
     const suppressed: RoleExplanation = {
       role: "dev",
       reason: { kind: "suppressed" },

@@ -1,7 +1,7 @@
 import type { FrameworkOffers, OfferExplanation, RoleOffers } from "@mesolite/api";
 import { bullet, details, joined, maxAgents, more } from "./layout.ts";
 
-/** What the master says of frameworks, in plain words. */
+/** Formats the master's explanation of the offers for each framework. */
 export function frameworksReport({ frameworks, leftOut }: OfferExplanation): string {
   const lines = frameworks.flatMap((framework) => [...frameworkLines(framework), ""]);
   if (leftOut > 0)
@@ -19,7 +19,7 @@ function frameworkLines({ name, frameworkId, phase, held, unacknowledged, roles 
   ];
 }
 
-/** Why agents are not offered (more) in one role: the counts, then some agents one by one. */
+/** Explains why a role receives no further offers: the number of agents for each reason, then details for a few agents. */
 export function roleLines({ reason, text, summary, agents }: RoleOffers): string[] {
   if (reason !== undefined) return bullet(text);
   const counted = summary.flatMap((one) => bullet(`${one.agents} ${one.agents === 1 ? "agent" : "agents"}: ${one.text}`));

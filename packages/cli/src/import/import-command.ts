@@ -1,9 +1,8 @@
 import type { Command } from "commander";
-import { endWithReader } from "../terminal/print.ts";
+import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { importMarathon, type ImportTyped } from "./import.ts";
 
-/** Adds `import`, which so far has one thing to import. */
 export function addImportCommand(program: Command): void {
   program
     .command("import")
@@ -29,7 +28,7 @@ Examples
   marathon --zk=zk://10.0.0.1:2181/marathon --master=zk://10.0.0.1:2181/mesos`,
     )
     .action((typed: ImportTyped) => {
-      endWithReader();
+      exitOnBrokenPipe();
       return report(() => importMarathon(typed));
     });
 }

@@ -5,7 +5,7 @@ import { importReport } from "./import-report.ts";
 
 const versionMs = Date.UTC(2020, 0, 1, 8);
 
-test("the report of an import: numbers first, then what it would cost, then what hinders it", () => {
+test("the import report lists counts, then warnings, then blocking problems", () => {
   const old = new OldMarathon("1.9", "8d1c-0000");
   const host: Field = [34, [[1, 1]]];
   const app = (id: string) => ({ id, versionMs, fields: appFields(id, versionMs, [host]) });

@@ -2,7 +2,7 @@ import { oneLine } from "@mesolite/base";
 import type { Found, Remark, Takeover } from "@mesolite/marathon-server/import";
 import { joined } from "../explain/layout.ts";
 
-/** In the order of what hurts most. */
+/** Ordered by severity, most severe first. */
 const headings: Readonly<Record<Remark["kind"], string>> = {
   ends: "Tasks that would be killed",
   lacks: "Tasks that keep running, but would lose settings on restart",
@@ -11,7 +11,7 @@ const headings: Readonly<Record<Remark["kind"], string>> = {
   differs: "Differences in behavior",
 };
 
-/** What an import finds, and what it would cost. */
+/** Formats the state that an import found, with its warnings and blocking problems. */
 export function importReport(zk: string, { takeover, hindrances }: Found): string {
   const { remarks, from } = takeover;
   const sections = (Object.keys(headings) as Remark["kind"][]).flatMap((kind) => {
@@ -34,7 +34,7 @@ function countLines({ frameworkId, root, versions, instances, deployments, failu
     ["framework", frameworkId ?? "none"],
     ["apps", specs.length - pods],
     ["pods", pods],
-    ["groups", root.groups.size - 1], // The root group is always there.
+    ["groups", root.groups.size - 1], // Excludes the root group, which always exists.
     ["versions", versions.length],
     ["instances", `${instances.length}, ${running} of them running`],
     ["deployments", `${deployments.length} in progress`],

@@ -13,19 +13,28 @@ export interface ImportTyped {
   readonly force?: true;
 }
 
-const say = (message: string): void => writeErr(`${message}\n`);
+const logLine = (message: string): void => writeErr(`${message}\n`);
 
-/** What is found is printed before anything is written. @throws what carries an exit status */
+/**
+ * Prints the report before anything is written.
+ * @throws an error that has an exit status
+ */
 export async function importMarathon(typed: ImportTyped): Promise<void> {
   const { zk, to, mesos_role: role, default_network_name: defaultNetworkName, replace = false } = typed;
   const where = takeover.withoutCredentials(to ?? zk);
-  // A Marathon that finds its masters in ZooKeeper keeps its state there as well.
+  // A Marathon that discovers its masters through ZooKeeper also stores its state there.
   const flags = where.startsWith("zk://")
     ? `--zk=${where} and its other existing flags`
     : `--data_dir=${where} and --master=HOST:PORT, and without --zk`;
   let isWritten = false;
   await takeover.importMarathon(
-    { zk, to, defaults: { role, defaultNetworkName }, replace, log: { debug: () => {}, info: say, warn: say, error: say } },
+    {
+      zk,
+      to,
+      defaults: { role, defaultNetworkName },
+      replace,
+      log: { debug: () => {}, info: logLine, warn: logLine, error: logLine },
+    },
     async (found) => {
       await print(importReport(takeover.withoutCredentials(zk), found));
       if (typed.dryRun) return false;

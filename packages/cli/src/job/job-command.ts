@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { endWithReader, print, writeErr } from "../terminal/print.ts";
+import { exitOnBrokenPipe, print, writeErr } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { jobReport, jobTable, scheduleText } from "./job-table.ts";
 import { marathonAt } from "../cluster/request.ts";
@@ -14,7 +14,7 @@ interface ScheduleOptions {
   readonly off?: true;
 }
 
-/** Adds `job` with its own commands. */
+/** Adds `job` with its subcommands. */
 export function addJobCommand(program: Command): void {
   const job = program
     .command("job")
@@ -46,7 +46,7 @@ function command(job: Command, name: string, description: string, options = {}):
 }
 
 function act(run: () => Promise<void>): Promise<void> {
-  endWithReader();
+  exitOnBrokenPipe();
   return report(run);
 }
 

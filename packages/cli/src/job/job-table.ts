@@ -4,7 +4,7 @@ import { cleanText } from "../terminal/print.ts";
 import { columns } from "../terminal/columns.ts";
 import type { Job } from "./jobs-api.ts";
 
-/** All jobs, one a line. */
+/** Formats a table with one row for each job. */
 export function jobTable(jobs: readonly Job[], nowMs: number, width?: number): string {
   const rows = [...jobs]
     .sort((a, b) => (a.id < b.id ? -1 : 1))
@@ -39,7 +39,7 @@ function finishedRuns({ history: { successfulFinishedRuns, failedFinishedRuns } 
   return [...succeeded, ...failed].sort((a, b) => Date.parse(b.run.finishedAt) - Date.parse(a.run.finishedAt));
 }
 
-/** One job: its schedules, and its runs, the newest first. */
+/** Formats one job with its schedules and its runs, newest first. */
 export function jobReport(job: Job, nowMs: number, width?: number): string {
   const head = [job.id, ...(job.description ? [`: ${cleanText(job.description)}`] : [])].join("");
   const runs = [

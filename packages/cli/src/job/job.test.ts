@@ -34,7 +34,7 @@ const active = {
   tasks: [{ id: "t", status: "TASK_RUNNING", host: "node-b" }],
 };
 
-test("a table of jobs says how the last run ended, what runs, and what comes next", () => {
+test("the job table shows the last result, the active runs and the next run", () => {
   const jobs = [
     job("sum", { dependencies: [{ id: "report" }] }),
     job("report", {
@@ -71,7 +71,10 @@ r0   succeeded  1 h ago   30 s      1      node-a  Command exited with status 3
   );
 });
 
-/** A Marathon that answers so, by method and path below /v1/jobs. @returns what it was sent, what was printed, and the exit status */
+/**
+ * Runs a job command against a mock Marathon whose responses are keyed by method and path below /v1/jobs.
+ * @returns the requests, the output and the exit status
+ */
 async function typed(answers: Readonly<Record<string, readonly unknown[]>>, ...args: readonly string[]) {
   const asked: string[] = [];
   const left = new Map(Object.entries(answers).map(([question, all]) => [question, [...all]]));
@@ -108,7 +111,7 @@ async function typed(answers: Readonly<Record<string, readonly unknown[]>>, ...a
 const whole = "?embed=activeRuns&embed=history";
 const run = { id: "r1", status: "STARTING", createdAt: failed.createdAt, tasks: [] };
 
-test("run waits until the run is over, and the exit status tells how", async () => {
+test("run waits for the run to finish, and the exit status reflects the result", async () => {
   const over = (history: Partial<Job["history"]>) =>
     job("j", { history: { successfulFinishedRuns: [], failedFinishedRuns: [], ...history } });
   const answers = { "POST /j/runs": [run], [`GET /j${whole}`]: [job("j"), over({ successfulFinishedRuns: [failed] })] };
@@ -124,7 +127,7 @@ test("run waits until the run is over, and the exit status tells how", async () 
   });
 });
 
-test("stop ends all runs that are under way, or the one that is named", async () => {
+test("stop stops all active runs, or the named one", async () => {
   const answers = {
     "GET /j/runs": [[run, { ...run, id: "r2" }]],
     "POST /j/runs/r1/actions/stop": [run],
@@ -138,7 +141,7 @@ test("stop ends all runs that are under way, or the one that is named", async ()
   expect((await typed(answers, "stop", "j", "r2")).asked).toEqual(["POST /j/runs/r2/actions/stop {}"]);
 });
 
-test("schedule changes the one that there is, or adds the first", async () => {
+test("schedule updates the existing schedule, or adds the first one", async () => {
   const first = await typed({ [`GET /j${whole}`]: [job("j")], "POST /j/schedules": [nightly] }, "schedule", "j", "30 2 * * *");
   expect(first.asked[1]).toBe('POST /j/schedules {"id":"default","cron":"30 2 * * *"}');
   const answers = { [`GET /j${whole}`]: [job("j", { schedules: [nightly] })], "PUT /j/schedules/nightly": [nightly] };
@@ -147,7 +150,7 @@ test("schedule changes the one that there is, or adds the first", async () => {
   expect((await typed(two, "schedule", "j", "--off")).printed).toMatch("--schedule nightly or noon");
 });
 
-test("a job that is not there is told as such", async () => {
+test("reports a job that does not exist", async () => {
   expect(await typed({}, "x")).toMatchObject({
     status: "exit 1",
     printed: `Job 'x' does not exist. Run "mesolite job" to list jobs\n`,

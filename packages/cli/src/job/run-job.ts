@@ -9,34 +9,37 @@ import { CommandError } from "../report.ts";
 import { findJob, jobRequest } from "./jobs-api.ts";
 
 const pollMs = 500;
-/** Who has waited for so long wants to know what for. */
-const patienceMs = 3_000;
-/** And what has changed after as long. */
-const laterMs = 10_000;
+/** Delay before the first message that explains what the run is waiting for. */
+const firstExplainMs = 3_000;
+/** Interval for checking whether that reason has changed. */
+const explainIntervalMs = 10_000;
 
-/** Starts a run, and waits until it is over. @throws CommandError when it fails */
+/**
+ * Starts a run and waits until it finishes.
+ * @throws CommandError if the run fails
+ */
 export async function runJob(id: string, { wait, ...addresses }: Addresses & { readonly wait: boolean }): Promise<void> {
   const { body: run } = await jobRequest(marathonAt(addresses.marathon).jobs.startRun(id));
   await print(`Started run ${run.id} of ${id}\n`);
   if (!wait) return;
-  let told = "";
-  let askAtMs = performance.now() + patienceMs;
+  let reportedKind = "";
+  let explainAtMs = performance.now() + firstExplainMs;
   for (;;) {
     await sleep(pollMs);
     const { history } = await findJob(addresses, id);
-    const isIt = (one: FinishedJobRun): boolean => one.id === run.id;
-    const done = history.successfulFinishedRuns.find(isIt);
+    const isThisRun = (one: FinishedJobRun): boolean => one.id === run.id;
+    const done = history.successfulFinishedRuns.find(isThisRun);
     if (done)
       return print(
         `The run succeeded after ${spanText(Date.parse(done.finishedAt) - Date.parse(done.createdAt))}. Run "mesolite logs ${id}" to see its output\n`,
       );
-    const failed = history.failedFinishedRuns.find(isIt);
+    const failed = history.failedFinishedRuns.find(isThisRun);
     if (failed) throw new CommandError(await failureText(id, failed, addresses));
-    if (performance.now() < askAtMs) continue;
+    if (performance.now() < explainAtMs) continue;
     const cause = (await explained(id, addresses))?.causes.find(({ kind }) => kind !== "nothingToLaunch");
-    if (cause && cause.kind !== told) writeErr(`${[cause.text, ...stderrLines(cause, id)].join("\n")}\n`);
-    told = cause?.kind ?? "";
-    askAtMs = performance.now() + laterMs;
+    if (cause && cause.kind !== reportedKind) writeErr(`${[cause.text, ...stderrLines(cause, id)].join("\n")}\n`);
+    reportedKind = cause?.kind ?? "";
+    explainAtMs = performance.now() + explainIntervalMs;
   }
 }
 

@@ -32,14 +32,14 @@ test.each([
   expect(present(name)).toEqual(expected);
 });
 
-test("a part that several have is told with what to choose from; one that nobody has is nobody's", () => {
+test("lists the candidates for an ambiguous ID fragment, and finds nothing for an unknown one", () => {
   expect(present("ca")).toBe(`ca matches the IDs of 2 tasks. Specify one of them:
   ca76825c.1  /shop/web, failed
   ca000000.1  /shop/web, running`);
   expect(present("nobody")).toBeUndefined();
 });
 
-test("an app of which nothing runs: its last task", () => {
+test("selects the last task of an app that has no running tasks", () => {
   const target = targetOf([second, first], "/shop/web");
   expect(typeof target === "object" && presentTasks([second, first], target)).toEqual([second]);
 });

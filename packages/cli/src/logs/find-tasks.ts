@@ -1,19 +1,19 @@
 import { instanceKey, lastEnded, shortId, type Task } from "../cluster/task.ts";
 
-/** What somebody means by a name: all tasks of an app, one instance with the tasks that replace one another, or one task alone. */
+/** The tasks that a name selects: all tasks of an app, the successive tasks of one instance, or a single task. */
 export interface Target {
   readonly kind: "app" | "instance" | "task";
-  /** For sentences. */
+  /** The name to use in messages. */
   readonly name: string;
   includes(task: Task): boolean;
 }
 
-/** More do not help to choose. */
+/** Maximum number of tasks listed in an error message. */
 const maxNamed = 10;
 
 /**
- * An app by its id (the first "/" may be missing), else a task by its id or a part of it that only one has. undefined: nobody has that name.
- * A string says between what to choose.
+ * Resolves a name as an app ID (the leading "/" is optional), then as a task ID or a unique part of one. Returns undefined if
+ * nothing matches, and an error message that lists the candidates if the name is ambiguous.
  */
 export function targetOf(tasks: readonly Task[], name: string): Target | string | undefined {
   const isOfApp = ({ app }: Task): boolean => app === name || app === `/${name}`;
@@ -36,7 +36,7 @@ function severalText(name: string, tasks: readonly Task[]): string {
   return [`${name} matches the IDs of ${tasks.length} tasks. Specify one of them:`, ...named, ...more].join("\n");
 }
 
-/** Those that have not ended; where there are none the one that ended last. */
+/** Returns the target's active tasks or, if there are none, the task that terminated last. */
 export function presentTasks(tasks: readonly Task[], { includes }: Target): readonly Task[] {
   const own = tasks.filter((task) => includes(task));
   const alive = own.filter(({ hasEnded }) => !hasEnded);

@@ -4,18 +4,18 @@ import { shortId, type Task } from "../cluster/task.ts";
 import type { Target } from "./find-tasks.ts";
 import { LogProblem } from "./log-file.ts";
 import { endText, note } from "./note.ts";
-import { closeTask, type LogChoice, type OpenedTask, openTask, readOn } from "./task-logs.ts";
+import { closeTask, type LogChoice, type OpenedTask, openTask, printNewOutput } from "./task-logs.ts";
 
-/** Each is asked for its news once a second. */
+/** Maximum number of tasks to follow. Each is polled once a second. */
 export const maxTasks = 50;
 const pollMs = 1_000;
-/** The list of all tasks may be large: the master spends at most a part of its time on it. */
-const listShare = 20;
+/** The task list can be large, so the delay between listings is at least this multiple of the time that one took. */
+const listDelayFactor = 20;
 
-/** So many ended tasks are remembered, so that none is printed twice when a new master hears of it again. */
+/** Maximum number of terminated tasks to remember, so that none is printed twice when a new master reports it again. */
 const maxSeen = 10_000;
 
-/** Prints what comes, also of tasks that begin later. Returns when the one task that was asked for has ended. */
+/** Prints new output, including that of tasks that start later. If the target is a single task, returns when it terminates. */
 export async function follow(
   target: Target,
   known: readonly Task[],
@@ -44,12 +44,12 @@ export async function follow(
   }
 }
 
-/** Each task has a loop of its own: an agent that does not answer keeps only its own tasks waiting. */
+/** Each task has its own loop, so that an unresponsive agent delays only its own tasks. */
 async function followTask(one: OpenedTask, state: () => Task | undefined, label: () => string | undefined): Promise<void> {
   for (;;) {
-    // Looked up first: all that a task printed before it ended is there to be read then.
+    // Get the state before reading, so that a terminated task's output is complete when it is read.
     const task = state();
-    for (const reading of one.readings) await readOn(reading, label()).catch(ignoreProblem);
+    for (const reading of one.readings) await printNewOutput(reading, label()).catch(ignoreProblem);
     if (task?.hasEnded) {
       await closeTask(one, label());
       note(endText(task, Date.now()));
@@ -59,20 +59,20 @@ async function followTask(one: OpenedTask, state: () => Task | undefined, label:
   }
 }
 
-/** The cluster's tasks again and again. A master that does not answer is asked on. */
+/** Polls the cluster's tasks, and keeps retrying if the master does not respond. */
 async function* listings(options: LogChoice): AsyncGenerator<readonly Task[]> {
   let problem: string | undefined;
   for (;;) {
-    const askedAtMs = performance.now();
-    const answer = await clusterTasks(options).catch((error: Error) => error.message);
-    if (typeof answer !== "string") yield answer.tasks;
-    else if (answer !== problem) note(`${answer}. Retrying`);
-    problem = typeof answer === "string" ? answer : undefined;
-    await delay(Math.max(pollMs, (performance.now() - askedAtMs) * listShare));
+    const requestedAtMs = performance.now();
+    const result = await clusterTasks(options).catch((error: Error) => error.message);
+    if (typeof result !== "string") yield result.tasks;
+    else if (result !== problem) note(`${result}. Retrying`);
+    problem = typeof result === "string" ? result : undefined;
+    await delay(Math.max(pollMs, (performance.now() - requestedAtMs) * listDelayFactor));
   }
 }
 
-/** An agent that does not answer for a while is asked again. */
+/** Ignores an unresponsive agent, because the next poll retries. */
 function ignoreProblem(error: unknown): void {
   if (!(error instanceof LogProblem)) throw error;
 }

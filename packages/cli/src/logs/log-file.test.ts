@@ -9,7 +9,9 @@ interface ServedFile {
   readonly first?: number;
 }
 
-/** An agent with one file, which answers as agents do: 64 KiB at most, bytes that are no UTF-8 as U+FFFD. */
+/**
+ * Starts a mock agent that serves one file like a real agent: at most 64 KiB per response, with invalid UTF-8 replaced by U+FFFD.
+ */
 function agentWith(file: ServedFile, prefix = ""): Promise<string> {
   return serve(({ url = "" }, response) => {
     const { pathname, searchParams: query } = new URL(url, "http://agent");
@@ -56,12 +58,12 @@ async function textFrom(file: LogFile, offset: number): Promise<string> {
   }
 }
 
-test("characters that lie across two answers stay whole", async () => {
+test("preserves characters that span two responses", async () => {
   const text = `x${"äö€😀\n".repeat(20_000)}`;
   expect(await textFrom(await openFile({ bytes: Buffer.from(text) }), 0)).toBe(text);
 });
 
-test("a binary file is read to its end, once", async () => {
+test("reads a binary file to its end exactly once", async () => {
   const bytes = Buffer.alloc(150_000, 0xff);
   expect(await textFrom(await openFile({ bytes }), 0)).toHaveLength(150_000);
 });
@@ -80,7 +82,7 @@ describe("the last lines", () => {
     }
   });
 
-  test("of lines longer than an answer, and of empty ones", async () => {
+  test("handles empty lines and lines longer than one response", async () => {
     const long = [`a${"ä".repeat(70_000)}`, "", `b${"€".repeat(70_000)}`, ""];
     const file = await openFile({ bytes: Buffer.from(`${long.join("\n")}\n`) });
     for (const count of [1, 2, 3, 4]) {
@@ -91,7 +93,7 @@ describe("the last lines", () => {
   });
 });
 
-test("a file that was cut off is read again from its beginning; one that is not there yet is empty", async () => {
+test("rereads a truncated file from the start, and treats a missing file as empty", async () => {
   const served: { bytes?: Buffer } = {};
   const file = await openFile(served);
   expect([await file.size(), await file.read(0)]).toEqual([0, { text: "", next: 0 }]);
@@ -116,7 +118,7 @@ test("the last lines of a rotated log reach back to the first byte that is kept"
   expect(await startOfLines(file, 30_000, 200_000)).toBe(0);
 });
 
-test("where the master has no such path the agent is asked; where nobody answers that is told", async () => {
+test("falls back to the agent if the master has no proxy route, and reports if no server responds", async () => {
   const other = await agentWith({ bytes: Buffer.from("x") }, "/elsewhere");
   const agentAddress = (await agentWith({ bytes: Buffer.from("of the agent") })).replace("http://", "");
   const file = logFile({ ...task, agentAddress }, "stdout", { master: other, marathon: nobody });

@@ -4,21 +4,24 @@ import { agentAt, attempt } from "../cluster/request.ts";
 import { agentUrl } from "../cluster/credentials.ts";
 import type { Task } from "../cluster/task.ts";
 
-/** The most that an agent answers at once. */
+/** Maximum size of one read response from an agent. */
 export const pageBytes = 65_536;
 
 export type LogName = "stdout" | "stderr";
 
-/** A file of a task's sandbox. A file that does not exist yet is an empty one. @throws LogProblem when nobody can be asked about it */
+/**
+ * A file in a task's sandbox. A file that does not exist yet reads as empty.
+ * @throws LogProblem if no server can be reached
+ */
 export interface LogFile {
-  /** Its path in the sandbox. */
+  /** The path in the sandbox. */
   readonly name: string;
   exists(): Promise<boolean>;
   /** For a task log, sizes and offsets count all bytes since the task started, including those in rotated files. */
   size(): Promise<number>;
-  /** Up to `length` bytes (at most, and usually, 64 KiB) from `offset` on. */
+  /** Reads up to `length` bytes from `offset`. The default and maximum length is 64 KiB. */
   read(offset: number, length?: number): Promise<LogPage>;
-  /** All bytes that it has now, and the offset of the first. */
+  /** Returns the file's current content and the offset of its first byte. */
   download(): Promise<{ readonly start: number; readonly chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array> }>;
 }
 
@@ -34,12 +37,15 @@ export class LogProblem extends Error {
   override readonly name = "LogProblem";
 }
 
-/** Asked through the master or Marathon, so that no route to agents is needed; where neither helps (Apache Mesos), of the agent itself. */
+/**
+ * Reads through the master or Marathon, so that the client needs no route to the agents. If neither can proxy the request, as
+ * with Apache Mesos, reads from the agent directly.
+ */
 export function logFile(task: Task, name: string, { master, marathon }: Partial<Addresses>): LogFile {
   const { id, frameworkId, executorId, agentId, agentAddress, container } = task;
-  // A task of a group has a sandbox of its own within that of its executor, which has this link to it.
-  const place = container?.parent ? `tasks/${id}/` : "";
-  const path = `/frameworks/${frameworkId}/executors/${executorId}/runs/latest/${place}${name}`;
+  // A task in a task group has its own sandbox, which is linked from the executor's sandbox at this path.
+  const subdirectory = container?.parent ? `tasks/${id}/` : "";
+  const path = `/frameworks/${frameworkId}/executors/${executorId}/runs/latest/${subdirectory}${name}`;
   const proxies = [master, marathon].flatMap((server) =>
     server === undefined ? [] : [`${server}/agents/${encodeURIComponent(agentId)}`],
   );
@@ -67,14 +73,14 @@ export function logFile(task: Task, name: string, { master, marathon }: Partial<
     name,
     exists: async () => (await page(-1, 0)) !== undefined,
     size,
-    read: async (offset, most = pageBytes) => {
-      const found = await page(offset, most);
+    read: async (offset, maxLength = pageBytes) => {
+      const found = await page(offset, maxLength);
       // The file is also missing while its agent restarts, so the offset stays.
       if (found === undefined) return { text: "", next: offset };
       if (found.offset < offset) return { text: "", next: 0 };
       if (!found.data.includes("\uFFFD")) return pageOf(offset, found, Buffer.byteLength(found.data));
-      // Bytes that are no text, or a character that was cut in two: how many bytes came is only known when so many were asked for.
-      const end = Math.min(found.offset + most, await size());
+      // The data has invalid UTF-8 or a split character, so its byte length is unknown. Request an exact range instead.
+      const end = Math.min(found.offset + maxLength, await size());
       const exact = end > found.offset ? await page(found.offset, end - found.offset) : undefined;
       if (exact === undefined) return { text: "", next: offset };
       if (exact.offset !== found.offset) return pageOf(offset, { offset: exact.offset, data: "" }, 0);
@@ -87,24 +93,27 @@ export function logFile(task: Task, name: string, { master, marathon }: Partial<
   };
 }
 
-/** @param length of the page's data in the file, in bytes */
+/** @param length the size of the page's data in the file, in bytes */
 function pageOf(requested: number, { offset, data }: Page, length: number): LogPage {
   return { text: data, next: offset + length, ...(offset > requested && { deletedBytes: offset - requested }) };
 }
 
-/** Leaves a character that was cut at the end for the next page. */
+/** Defers a character that is split at the end of the page to the next page. */
 function wholeCharacters(page: LogPage, length: number): LogPage {
   const text = page.text.replace(/\uFFFD$/, "");
   const cut = length - Buffer.byteLength(text);
   return text !== "" && cut > 0 && cut < 4 ? { ...page, text, next: page.next - cut } : page;
 }
 
-/** Where the last `lines` lines of a file's first `size` bytes begin. Looks at them from their end, a page at a time. Returns 0 if fewer lines remain. */
+/**
+ * Returns the offset of the last `lines` lines within the first `size` bytes of a file, reading backwards one page at a time.
+ * Returns 0 if there are fewer lines.
+ */
 export async function startOfLines(file: LogFile, lines: number, size: number): Promise<number> {
   if (lines === 0) return size;
   let end = size;
   let left = lines;
-  // A line break at the end ends the last line and begins no other.
+  // A trailing line break terminates the last line and does not start a new one.
   let isCounted = true;
   // The first byte that log rotation has not deleted.
   let first = 0;
@@ -121,7 +130,7 @@ export async function startOfLines(file: LogFile, lines: number, size: number): 
       at = text.lastIndexOf("\n", at - 1);
       if (at >= 0 && --left === 0) return end - Buffer.byteLength(text.slice(at + 1));
     }
-    // The next page ends behind a line break, or at least behind a whole character.
+    // End the next page after a line break, or at least on a character boundary.
     const firstBreak = text.indexOf("\n");
     isCounted = firstBreak >= 0 && firstBreak < last;
     end = isCounted ? end - Buffer.byteLength(text.slice(firstBreak + 1)) : begin + cutAtStart(text);
@@ -130,7 +139,7 @@ export async function startOfLines(file: LogFile, lines: number, size: number): 
   return 0;
 }
 
-/** How many bytes at the beginning belong to a character that began before: each came as a U+FFFD of its own. */
+/** Counts the leading bytes that belong to a character that started on the previous page. Each is decoded as one U+FFFD. */
 function cutAtStart(text: string): number {
   return /^\uFFFD{0,3}/.exec(text)![0].length;
 }

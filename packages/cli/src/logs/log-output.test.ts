@@ -13,7 +13,7 @@ function collector() {
   return { to, bytes: () => Buffer.concat(chunks), text: () => Buffer.concat(chunks).toString() };
 }
 
-test("a log that goes to a file or a program comes byte for byte", async () => {
+test("writes a log unchanged to a file or pipe", async () => {
   const { to, bytes } = collector();
   const output = logOutput({ to, isTerminal: false, isRed: false });
   const binary = Buffer.from([0, 255, 10, 27, 7, 195]);
@@ -23,7 +23,7 @@ test("a log that goes to a file or a program comes byte for byte", async () => {
   expect(bytes()).toEqual(Buffer.concat([binary, binary]));
 });
 
-test("on a terminal colours stay, also one that comes in two parts, and nothing else moves the cursor", async () => {
+test("keeps colours on a terminal, even if split across chunks, and replaces other control characters", async () => {
   const { to, text } = collector();
   const output = logOutput({ to, isTerminal: true, isRed: false });
   await output.write(Buffer.from("a\u001b[3"));
@@ -37,7 +37,7 @@ test("stderr is red on a terminal", async () => {
   expect(text()).toBe("\u001b[31moh no\n\u001b[39m");
 });
 
-test("between others each whole line has its label, and a line that has no end does not grow for ever", async () => {
+test("labels each complete line of interleaved logs, and limits the buffer for an unterminated line", async () => {
   const { to, text } = collector();
   const output = logOutput({ to, isTerminal: false, isRed: false });
   await output.write(Buffer.from("one\n\ntw"), "a");

@@ -2,24 +2,24 @@ import { StringDecoder } from "node:string_decoder";
 import type { Writable } from "node:stream";
 import { openColourAt, print, terminalText } from "../terminal/print.ts";
 
-/** A line that has no end is printed in pieces of this size. */
+/** An unterminated line is flushed when it exceeds this length. */
 const maxLineChars = 65_536;
 
 export interface LogOutput {
-  /** @param label stands before each line; absent when nothing else is printed beside it */
+  /** @param label a prefix for each line; undefined if only one task's logs are printed */
   write(bytes: Uint8Array, label?: string): Promise<void>;
-  /** Prints a last line that has no end. */
+  /** Flushes an unterminated last line. */
   end(label?: string): Promise<void>;
 }
 
 interface Options {
   readonly to: Writable;
-  /** A terminal gets no control characters but colours: a log must not change how it works. */
+  /** On a terminal, control characters other than colours are replaced, so that a log cannot change the terminal's state. */
   readonly isTerminal: boolean;
   readonly isRed: boolean;
 }
 
-/** Prints one log: byte for byte, unless it goes to a terminal or its lines stand between those of others. */
+/** Prints one log. The bytes are unchanged unless they go to a terminal or are interleaved with other logs. */
 export function logOutput({ to, isTerminal, isRed }: Options): LogOutput {
   const decoder = new StringDecoder("utf8");
   let rest = "";
@@ -31,7 +31,7 @@ export function logOutput({ to, isTerminal, isRed }: Options): LogOutput {
     write: async (bytes, label) => {
       if (label === undefined && !isTerminal && rest === "") return print(bytes, to);
       const text = rest + decoder.write(Buffer.from(bytes));
-      // On a terminal the beginning of a colour waits for its end, between other logs every line does.
+      // Buffer an incomplete colour sequence or, if logs are interleaved, an incomplete line.
       const end = label === undefined ? openColourAt(text) : text.lastIndexOf("\n") + 1;
       const until = end === 0 && text.length > maxLineChars ? text.length : end;
       rest = text.slice(until);

@@ -1,10 +1,9 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { endWithReader } from "../terminal/print.ts";
+import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { logs, type LogsOptions } from "./logs.ts";
 
-/** Adds `logs`. */
 export function addLogsCommand(program: Command): void {
   const command = program
     .command("logs")
@@ -22,7 +21,7 @@ By default, a task's stdout is printed to standard output and its stderr to stan
 For several instances, the last 10 lines of each are printed, prefixed with the short task ID that "mesolite ps" shows.`,
     )
     .action((name: string, options: LogsOptions & Addresses) => {
-      endWithReader();
+      exitOnBrokenPipe();
       return report(() => logs(name, options));
     });
 }

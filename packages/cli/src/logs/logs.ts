@@ -5,17 +5,22 @@ import { CommandError } from "../report.ts";
 import { presentTasks, type Target, targetOf } from "./find-tasks.ts";
 import { follow, maxTasks } from "./follow.ts";
 import { endText, note } from "./note.ts";
-import { closeTask, type LogChoice, openTask, printEnd } from "./task-logs.ts";
+import { closeTask, type LogChoice, openTask, printTail } from "./task-logs.ts";
 
 export interface LogsOptions extends LogChoice {
   readonly follow?: true;
-  /** Lines; Infinity for all. Absent: all of one task, the last ten of each of several. */
+  /**
+   * The number of lines, or Infinity for all. The default is all lines for a single task, and the last ten of each for several.
+   */
   readonly tail?: number;
 }
 
 const linesOfSeveral = 10;
 
-/** `mesolite logs`. @throws CommandError */
+/**
+ * Runs `mesolite logs`.
+ * @throws CommandError
+ */
 export async function logs(name: string, options: LogsOptions): Promise<void> {
   const { tasks, hidden } = await clusterTasks(options);
   const target = targetOf(tasks, name) ?? (await appWithoutTasks(name, options, hidden));
@@ -31,10 +36,10 @@ export async function logs(name: string, options: LogsOptions): Promise<void> {
   let isSilent = tail > 0;
   for (const one of followed) {
     const label = present.length > 1 ? shortId(one.task) : undefined;
-    if (await printEnd(one, tail, label)) isSilent = false;
+    if (await printTail(one, tail, label)) isSilent = false;
     if (options.follow !== true || one.task.hasEnded) await closeTask(one, label);
   }
-  // Last, as a long log would carry it away.
+  // Printed last, so that a long log does not scroll it away.
   for (const task of present) if (task.hasEnded) note(endText(task, Date.now()));
   if (options.follow !== true) {
     if (isSilent) note(nothingText(target, present, options) + beforeText(target, tasks));
@@ -46,12 +51,12 @@ export async function logs(name: string, options: LogsOptions): Promise<void> {
 }
 
 /**
- * An app or a job that Marathon knows and that has had no task.
- * @param hidden why there may be one
- * @throws CommandError when nobody knows the name
+ * Resolves an app or job that Marathon knows but that has had no tasks.
+ * @param hidden a message that says why tasks may be hidden
+ * @throws CommandError if the name is unknown
  */
 async function appWithoutTasks(name: string, { marathon, follow }: LogsOptions, hidden: string | undefined): Promise<Target> {
-  const none = (sentence: string): CommandError => new CommandError(hidden === undefined ? sentence : `${sentence}. ${hidden}`);
+  const none = (message: string): CommandError => new CommandError(hidden === undefined ? message : `${message}. ${hidden}`);
   const client = marathonAt(marathon);
   if ((await bestEffort(client.jobs.get(name)))?.id === name) {
     if (follow !== true) throw none(`${name} has not had any tasks yet. Start it with "mesolite job run ${name}"`);
@@ -67,7 +72,9 @@ async function appWithoutTasks(name: string, { marathon, follow }: LogsOptions, 
   return { kind: "app", name: appId, includes: ({ app }) => app === appId };
 }
 
-/** What crashes again and again has mostly just been started, and its reason is in the log of the task before. */
+/**
+ * Points to the previous task. In a crash loop the current task has usually just started, and the cause is in the previous log.
+ */
 function beforeText({ kind, includes }: Target, tasks: readonly Task[]): string {
   const ended = tasks.filter((task) => task.hasEnded && includes(task)).toSorted((a, b) => b.sinceMs - a.sinceMs);
   const [last] = kind === "task" ? [] : ended;

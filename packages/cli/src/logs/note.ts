@@ -2,7 +2,7 @@ import { spanText } from "@mesolite/base/span-text";
 import { shortId, type Task } from "../cluster/task.ts";
 import { cleanText, writeErr } from "../terminal/print.ts";
 
-/** Beside the log, so that what is piped on is the log alone. */
+/** Writes to stderr, so that piped output contains only the log. */
 export function note(text: string): void {
   writeErr(`mesolite: ${text}\n`);
 }

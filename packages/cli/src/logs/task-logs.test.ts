@@ -4,9 +4,9 @@ import { expect, test } from "vitest";
 import type { Task } from "../cluster/task.ts";
 import type { LogFile } from "./log-file.ts";
 import { logOutput } from "./log-output.ts";
-import { printEnd } from "./task-logs.ts";
+import { printTail } from "./task-logs.ts";
 
-test("the last lines of a file that grows on are those that it had when it was looked at", async () => {
+test("the last lines of a growing file are those it had when its size was read", async () => {
   let content = "one\ntwo\nthree\n";
   const file: LogFile = {
     name: "stdout",
@@ -21,7 +21,7 @@ test("the last lines of a file that grows on are those that it had when it was l
   };
   const to = new PassThrough();
   const reading = { file, output: logOutput({ to, isTerminal: false, isRed: false }), next: 0 };
-  expect(await printEnd({ task: {} as Task, readings: [reading] }, 2, undefined)).toBe(true);
+  expect(await printTail({ task: {} as Task, readings: [reading] }, 2, undefined)).toBe(true);
   to.end();
   expect(await text(to)).toBe("two\nthree\n");
 });

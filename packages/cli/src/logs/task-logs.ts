@@ -5,7 +5,7 @@ import { type LogFile, logFile, type LogName, pageBytes, startOfLines } from "./
 import { type LogOutput, logOutput } from "./log-output.ts";
 import { note } from "./note.ts";
 
-/** One file of one task, read up to `next`. */
+/** The read position in one log file of a task. */
 interface Reading {
   readonly file: LogFile;
   readonly output: LogOutput;
@@ -17,7 +17,7 @@ export interface OpenedTask {
   readonly readings: readonly Reading[];
 }
 
-/** Which files: both, or one that is chosen. */
+/** Selects stdout, stderr or both. */
 export interface LogChoice extends Addresses {
   readonly stdout?: true;
   readonly stderr?: true;
@@ -27,7 +27,7 @@ export function openTask(task: Task, options: LogChoice): OpenedTask {
   const names: readonly LogName[] =
     options.stdout === options.stderr ? ["stdout", "stderr"] : [options.stderr ? "stderr" : "stdout"];
   const readings = names.map((name) => {
-    // Both at once go where a program's own would go, as docker logs has it; one alone is what was asked for.
+    // With both logs, each goes to the matching stream, as in `docker logs`. A single selected log goes to stdout.
     const to = names.length === 2 ? process[name] : process.stdout;
     const isRed = names.length === 2 && name === "stderr" && to.isTTY && !process.env["NO_COLOR"];
     return { file: logFile(task, name, options), output: logOutput({ to, isTerminal: to.isTTY, isRed }), next: 0 };
@@ -35,8 +35,8 @@ export function openTask(task: Task, options: LogChoice): OpenedTask {
   return { task, readings };
 }
 
-/** Prints the last lines of all files of a task. Returns whether there was anything to say. */
-export async function printEnd({ task, readings }: OpenedTask, tail: number, label: string | undefined): Promise<boolean> {
+/** Prints the last lines of each log of a task. Returns whether anything was printed. */
+export async function printTail({ task, readings }: OpenedTask, tail: number, label: string | undefined): Promise<boolean> {
   let isSilent = true;
   for (const reading of readings) {
     const { file } = reading;
@@ -60,7 +60,10 @@ export async function printEnd({ task, readings }: OpenedTask, tail: number, lab
   return !isSilent;
 }
 
-/** At once, and byte for byte. Who reads slowly, as in a pager, loses the connection in the end: then page by page from there on. */
+/**
+ * Downloads the whole log unchanged. A slow reader such as a pager eventually loses the connection, and the rest is then read
+ * page by page.
+ */
 async function printWhole(reading: Reading, label: string | undefined): Promise<void> {
   const { start, chunks } = await reading.file.download();
   reading.next = start;
@@ -71,19 +74,19 @@ async function printWhole(reading: Reading, label: string | undefined): Promise<
       reading.next += chunk.length;
     }
   } catch {
-    await readOn(reading, label);
+    await printNewOutput(reading, label);
   }
 }
 
-/** Prints the last lines that have no end. */
+/** Flushes unterminated last lines. */
 export async function closeTask({ readings }: OpenedTask, label: string | undefined): Promise<void> {
   for (const { output } of readings) await output.end(label);
 }
 
-/** Prints what has come since, up to the end that the file has now: one that grows faster than it is read must not keep others waiting. */
-export async function readOn(reading: Reading, label: string | undefined): Promise<void> {
+/** Prints new output up to the file's current size, so that a fast-growing file cannot starve the others. */
+export async function printNewOutput(reading: Reading, label: string | undefined): Promise<void> {
   const size = await reading.file.size();
-  // The size is also 0 while a restarting agent cannot find the file. Only a read can tell that from truncation.
+  // The size is also 0 while a restarting agent cannot find the file. Only a read can distinguish that from truncation.
   if (size < reading.next && (await reading.file.read(reading.next, 1)).next === 0) reading.next = 0;
   await readUntil(size, reading, label);
 }

@@ -3,9 +3,9 @@ import { jobProblems } from "../apply/jobs-in-order.ts";
 import type { Definition } from "../apply/read-definitions.ts";
 import { MissingRouteError } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
-import { forecastOf } from "./dry-run.ts";
+import { dryRunOf } from "./dry-run.ts";
 
-/** One request to Marathon, and what it would do. */
+/** A request to Marathon and the result of its dry run. */
 export interface PlannedRequest {
   readonly definition: Definition;
   /** The definitions that the request consists of, if there are several. */
@@ -20,16 +20,16 @@ export interface PlannedRequests {
 }
 
 /**
- * Validates all definitions and changes nothing. Several apps, pods and groups become one request, because definitions that are valid
- * one by one may conflict with or depend on each other. Each job is a request of its own.
+ * Validates all definitions without changing anything. Several apps, pods and groups become one request, because definitions that
+ * are valid individually may conflict with or depend on each other. Each job is a separate request.
  */
-export async function forecastAll(definitions: readonly Definition[], marathon: string): Promise<PlannedRequests> {
+export async function dryRunAll(definitions: readonly Definition[], marathon: string): Promise<PlannedRequests> {
   const results = new Map<Definition, Plan | CommandError>();
   // A dry run of each definition reports its errors and warnings with the name of its file.
-  for (const definition of definitions) results.set(definition, await attempt(forecastOf(definition, marathon)));
+  for (const definition of definitions) results.set(definition, await attempt(dryRunOf(definition, marathon)));
   const parts = definitions.filter(({ route }) => route && !route.isJob);
   const combined = parts.length > 1 ? combine(parts) : undefined;
-  const together = combined && (await attempt(forecastOf(combined, marathon, { isQuiet: true })));
+  const together = combined && (await attempt(dryRunOf(combined, marathon, { isQuiet: true })));
   const isRejectedAlone = parts.some((part) => results.get(part) instanceof CommandError);
   if (
     combined &&

@@ -1,11 +1,10 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { endWithReader } from "../terminal/print.ts";
+import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { filesHelp } from "../apply/read-definitions.ts";
 import { report } from "../report.ts";
 import { plan, type PlanOptions } from "./plan.ts";
 
-/** Adds `plan`. */
 export function addPlanCommand(program: Command): void {
   const command = program
     .command("plan")
@@ -20,7 +19,7 @@ export function addPlanCommand(program: Command): void {
 The files are planned together, as apply sends them. The exit status is 0 if all instances fit, 2 if an instance would wait, and 1 on an error or if the available capacity is unknown.`,
     )
     .action((files: readonly string[], options: PlanOptions & Addresses & { readonly file?: readonly string[] }) => {
-      endWithReader();
+      exitOnBrokenPipe();
       return report(async () => {
         process.exitCode = await plan([...files, ...(options.file ?? [])], options);
       });

@@ -2,7 +2,7 @@ import type { AppPlan, GroupPlan, Plan, VolumeChange } from "@mesolite/api";
 import { joined } from "../explain/layout.ts";
 import { volumeText } from "../volumes/volume.ts";
 
-/** What a change would do, in plain words. */
+/** Formats the result of a dry run. */
 export function planReport({ apps, groups = [], steps, deployments, excluded = [] }: Plan): string {
   if (apps.length + groups.length === 0) return "Nothing would change.\n";
   const lines = [...groups.map(groupLines), ...apps.map(appLines)].flatMap((one) => [...one, ""]);
@@ -62,7 +62,7 @@ function volumeLines(volumes: readonly VolumeChange[]): string[] {
   return volumes.map((volume) => `  ${volumeTexts[volume.action](volumeText(volume))}`);
 }
 
-/** Of agents that lack something the nearest say enough. */
+/** Only the closest matches among the agents that do not fit are shown. */
 const maxShown = 3;
 const maxPlaces = 20;
 

@@ -27,10 +27,13 @@ const web = {
 const restart = { actions: [{ action: "RestartApplication", app: "/web" }] };
 const waits = { ...nothing, steps: [restart], apps: [web] };
 
-/** @returns what `plan` prints and its status, of a file with /web and a Marathon with these answers; and what that was asked */
+/**
+ * Runs `plan` for /web against a mock Marathon with these two responses.
+ * @returns the output, the exit status and the requests
+ */
 async function planned(first: unknown, second: unknown) {
-  const folder = mkdtempSync(join(tmpdir(), "mesolite-plan-"));
-  const file = join(folder, "web.json");
+  const directory = mkdtempSync(join(tmpdir(), "mesolite-plan-"));
+  const file = join(directory, "web.json");
   writeFileSync(file, '{"id":"/web"}');
   const asked: string[] = [];
   const marathon = await serve((request, response) => {
@@ -40,7 +43,7 @@ async function planned(first: unknown, second: unknown) {
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   onTestFinished(() => {
     write.mockRestore();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
   const status = plan([file], { marathon, master: "" });
   const settled = await status.catch((error: Error) => error.message);
@@ -56,7 +59,7 @@ test("the status is 0 when everything fits, and 2 when something would wait", as
   expect((await planned(nothing, waits)).status).toBe(2);
 });
 
-test("a Marathon that would make the change is not sent it", async () => {
+test("does not send the definition to a Marathon without dry runs", async () => {
   const { status, asked } = await planned({ steps: [] }, {});
   expect([status, asked]).toEqual([
     expect.stringMatching(/does not support dry runs .* nothing was sent/),
@@ -64,13 +67,13 @@ test("a Marathon that would make the change is not sent it", async () => {
   ]);
 });
 
-test("that nobody knows where it would run is an error, after what is known", async () => {
+test("prints the known changes and then fails if the placement is unknown", async () => {
   const { status, text } = await planned(nothing, { ...nothing, apps: [{ ...web, placement: undefined }], problem: "no master" });
   expect(status).toBe("Cannot predict the placement: no master");
   expect(text).toContain("/web: 2 instances replaced by 3 new");
 });
 
-test("the report", () => {
+test("formats the plan report", () => {
   const remove = { actions: [{ action: "StopApplication", app: "/old" }] };
   const old = {
     ...web,

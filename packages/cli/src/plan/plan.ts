@@ -2,11 +2,11 @@ import { type Definition, readDefinitions } from "../apply/read-definitions.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { print } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
-import { forecastAll, type PlannedRequest } from "./dry-run-all.ts";
-import { requireForecasts } from "./dry-run.ts";
+import { dryRunAll, type PlannedRequest } from "./dry-run-all.ts";
+import { requireDryRuns } from "./dry-run.ts";
 import { planReport } from "./plan-report.ts";
 
-/** Exit status when instances would find no place. */
+/** Exit status if some instances cannot be placed. */
 const wouldWait = 2;
 
 export interface PlanOptions {
@@ -19,8 +19,8 @@ export interface PlanOptions {
  */
 export async function plan(files: readonly string[], { json, marathon }: PlanOptions & Addresses): Promise<number> {
   const definitions = await readDefinitions(files);
-  await requireForecasts(marathon);
-  const { requests, refusals } = await forecastAll(definitions, marathon);
+  await requireDryRuns(marathon);
+  const { requests, refusals } = await dryRunAll(definitions, marathon);
   if (json) for (const definition of definitions) await print(jsonLine(definition, requests));
   else for (const { forecast } of requests) await print(planReport(forecast));
   if (refusals.length > 0) throw new CommandError(refusals.join("\n"));
@@ -29,7 +29,7 @@ export async function plan(files: readonly string[], { json, marathon }: PlanOpt
   return requests.some(({ forecast }) => forecast.apps.some(({ waiting = 0 }) => waiting > 0)) ? wouldWait : 0;
 }
 
-/** The part of the plan that concerns one definition. Empty for a rejected definition. */
+/** Returns the part of the plan that concerns one definition, or an empty string if the definition was rejected. */
 function jsonLine(definition: Definition, requests: readonly PlannedRequest[]): string {
   const request = requests.find((one) => one.definition === definition || one.parts?.includes(definition));
   if (!request) return "";

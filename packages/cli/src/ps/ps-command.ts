@@ -3,7 +3,7 @@ import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { standaloneContainers } from "../cluster/standalone-containers.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import { marathonTasks, ofPresentApps, withMarathon } from "../cluster/marathon-tasks.ts";
-import { endWithReader, print, writeErr } from "../terminal/print.ts";
+import { exitOnBrokenPipe, print, writeErr } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { rowsOf, taskTable } from "./task-table.ts";
 
@@ -13,7 +13,6 @@ interface Options extends Addresses {
   readonly standalone?: true;
 }
 
-/** Adds `ps`. */
 export function addPsCommand(program: Command): void {
   const command = program
     .command("ps")
@@ -30,7 +29,7 @@ LAST EXIT shows why a task terminated; for a running task, it refers to the task
 Pass the value of TASK to "mesolite logs".`,
     )
     .action((name: string | undefined, options: Options) => {
-      endWithReader();
+      exitOnBrokenPipe();
       return report(() => ps(name, options));
     });
 }
@@ -45,8 +44,8 @@ async function ps(name: string | undefined, { json, all, standalone, ...addresse
   if (problem !== undefined) writeErr(`${problem}\nShowing only Marathon's tasks.\n`);
   if (hidden !== undefined) writeErr(`${hidden}\n`);
   const isChosen = name !== undefined || all === true;
-  const told = marathon === undefined ? known : withMarathon(known, marathon);
-  const tasks = marathon === undefined || isChosen ? told : ofPresentApps(told, marathon);
+  const merged = marathon === undefined ? known : withMarathon(known, marathon);
+  const tasks = marathon === undefined || isChosen ? merged : ofPresentApps(merged, marathon);
   const nowMs = Date.now();
   const rows = rowsOf([...tasks, ...(alone?.tasks ?? [])], { name, all }, nowMs);
   if (json === true)

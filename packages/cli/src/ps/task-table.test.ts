@@ -58,7 +58,7 @@ const cluster = tasksOf(
   }),
 );
 
-test("what runs with the end of the task before it, and the last task of an app that fails again and again", () => {
+test("lists running tasks with the exit of their predecessor, and the last task of a crash-looping app", () => {
   expect(taskTable(rowsOf(cluster, {}, nowMs), nowMs)).toBe(
     `FRAMEWORK  APP        TASK        STATE    FOR    HEALTH     ADDRESS             LAST EXIT
 marathon   /shop/web  aaaaaaaa.2  running  60 s   unhealthy  node-a:31000,31001  failed 70 s ago: Command exited with status 3
@@ -68,7 +68,7 @@ marathon   loop       loop-2      failed   10 s   -          node-a:31000,31001 
   );
 });
 
-test("an update that fails is shown beside the tasks that it was to replace, with the first part of a long reason", () => {
+test("shows a failing update next to the tasks it should replace, with the first part of a long reason", () => {
   const message = "Memory limit exceeded\n\nMEMORY STATISTICS:\ncache 0";
   const tasks = tasksOf(
     state({
@@ -86,13 +86,13 @@ test("an update that fails is shown beside the tasks that it was to replace, wit
   ]);
 });
 
-test("Marathon knows since when a task runs whose last status told of its health, and the host of a lost agent", () => {
+test("takes the start time and the host of a lost agent from Marathon", () => {
   const [web] = cluster;
   const marathon = { frameworkId: "F", apps: new Set(["/shop/web"]), tasks: [{ ...web!, sinceMs: 1_000 }] };
   expect(withMarathon([{ ...web!, host: web!.agentId }], marathon)).toMatchObject([{ sinceMs: 1_000, host: "node-a" }]);
 });
 
-test("a task that its agent holds back is marked", () => {
+test("marks a throttled task", () => {
   const held = {
     ...task("job-1", "job"),
     statuses: [{ state: "TASK_RUNNING", reason: "REASON_CONTAINER_LIMITATION", message: "held" }],
@@ -100,7 +100,7 @@ test("a task that its agent holds back is marked", () => {
   expect(taskTable(rowsOf(tasksOf(state({ tasks: [held] })), {}, nowMs), nowMs)).toMatch(/ throttled +node-a/);
 });
 
-test("Marathon knows why it killed a task, and which apps there are no more", () => {
+test("takes the kill reason from Marathon, and hides deleted apps", () => {
   const [web, job] = cluster;
   const ended = { ...web!, id: instance("cccccccc", 1), app: "/gone", state: "failed", hasEnded: true };
   const marathon = {
@@ -113,7 +113,7 @@ test("Marathon knows why it killed a task, and which apps there are no more", ()
   expect(ofPresentApps(withMarathon([killed, job!, ended, other], marathon), marathon)).toEqual([marathon.tasks[0], job, other]);
 });
 
-test("an instance that keeps data is shown while it does not run, also by a master that was elected since", () => {
+test("shows a resident instance that is not running, even after a master failover", () => {
   const [web] = cluster;
   const idle = {
     ...web!,
@@ -130,7 +130,7 @@ test("an instance that keeps data is shown while it does not run, also by a mast
   );
 });
 
-test("-a adds those that ended; a name leaves out other apps", () => {
+test("-a includes terminated tasks, and a name filters out other apps", () => {
   const ids = (name: string | undefined, all: boolean) => rowsOf(cluster, { name, all }, nowMs).map((row) => row.task.id);
   expect(ids(undefined, true)).toHaveLength(7);
   expect(ids("loop", true)).toEqual(["loop-1", "loop-2"]);
@@ -141,7 +141,7 @@ test("-a adds those that ended; a name leaves out other apps", () => {
   expect(ids("nobody", true)).toEqual([]);
 });
 
-test("1,000 tasks are 1,000 lines that fit the terminal", () => {
+test("prints 1,000 tasks as 1,000 lines that fit the terminal", () => {
   const many = Array.from({ length: 1000 }, (_, i) => task(`t-${i}`, `app-${i % 10}`));
   const completed = many.map((one) => ({ ...one, state: "TASK_FAILED", statuses: [{ ...failed, message: "x".repeat(500) }] }));
   const lines = taskTable(rowsOf(tasksOf(state({ completed_tasks: completed })), { all: true }, nowMs), nowMs, 80).split("\n");
@@ -149,7 +149,7 @@ test("1,000 tasks are 1,000 lines that fit the terminal", () => {
   expect(Math.max(...lines.map(({ length }) => length))).toBe(80);
 });
 
-test("a terminal that does not tell its width, as a serial console, gets whole lines", () => {
+test("does not truncate lines if the terminal reports no width, as a serial console does", () => {
   const rows = rowsOf(cluster, {}, nowMs);
   expect(taskTable(rows, nowMs, 0)).toBe(taskTable(rows, nowMs));
 });

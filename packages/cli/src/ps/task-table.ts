@@ -3,13 +3,16 @@ import { cleanText } from "../terminal/print.ts";
 import { columns } from "../terminal/columns.ts";
 import { instanceKey, lastEnded, marathonId, shortId, type Task } from "../cluster/task.ts";
 
-/** An app whose tasks keep failing has none for up to five minutes (Marathon's longest delay), and one that is updated has its old ones. */
+/**
+ * How long a failed task stays listed. A crash-looping app has no task for up to five minutes (Marathon's maximum backoff), and
+ * an app that is being updated still shows its old tasks.
+ */
 const recentMs = 10 * 60_000;
 
 export interface Shown {
-  /** Only of this app, framework, or task. */
+  /** Show only the tasks of this app or framework, or this one task. */
   readonly name?: string | undefined;
-  /** Ended ones too. */
+  /** Include terminated tasks. */
   readonly all?: boolean | undefined;
 }
 
@@ -20,14 +23,14 @@ export interface Row {
 }
 
 /**
- * What there is to show: what has not ended, the last tasks of instances that keep data, and that of an app that failed a while ago and that
- * no other has replaced.
+ * Selects the rows to show: active tasks, the last task of each resident instance, and an app's last task if it failed recently
+ * and has not been replaced.
  */
 export function rowsOf(tasks: readonly Task[], { name, all = false }: Shown, nowMs: number): Row[] {
-  const asked = name === undefined ? tasks : tasks.filter((task) => isNamed(task, name));
+  const selected = name === undefined ? tasks : tasks.filter((task) => isNamed(task, name));
   const newest = new Map<string, Task>();
-  const replaced = new Set(asked.filter(({ hasEnded }) => !hasEnded).map(instanceKey));
-  const ended = asked.filter(({ hasEnded }) => hasEnded).sort(byTime);
+  const replaced = new Set(selected.filter(({ hasEnded }) => !hasEnded).map(instanceKey));
+  const ended = selected.filter(({ hasEnded }) => hasEnded).sort(byTime);
   const previous = new Map<Task, Task | undefined>();
   for (const task of ended) {
     previous.set(task, newest.get(instanceKey(task)));
@@ -47,7 +50,7 @@ export function rowsOf(tasks: readonly Task[], { name, all = false }: Shown, now
       nowMs - task.sinceMs < recentMs &&
       !replaced.has(instanceKey(task)) &&
       lastOfApp.get(appKey(task)) === task);
-  return asked
+  return selected
     .filter(isShown)
     .sort((a, b) => compare(a.framework, b.framework) || compare(a.app, b.app) || byTime(a, b) || compare(a.id, b.id))
     .map((task) => ({ task, before: task.hasEnded ? previous.get(task) : newest.get(instanceKey(task)) }));
@@ -77,7 +80,7 @@ function compare(a: string, b: string): number {
 
 const heads = ["FRAMEWORK", "APP", "TASK", "STATE", "FOR", "HEALTH", "ADDRESS", "LAST EXIT"] as const;
 
-/** @param width of the terminal */
+/** @param width the terminal width */
 export function taskTable(rows: readonly Row[], nowMs: number, width?: number): string {
   return columns([heads, ...rows.map((row) => cellsOf(row, nowMs))], width);
 }
@@ -101,14 +104,14 @@ function cellsOf({ task, before }: Row, nowMs: number): string[] {
   ].map(cleanText);
 }
 
-/** `failed 12 s ago: Command exited with status 3` */
+/** Returns a text such as `failed 12 s ago: Command exited with status 3`. */
 export function endText(task: Task | undefined, nowMs: number): string {
   if (task === undefined) return "-";
   const why = firstPart(task.message);
   return `${task.state} ${spanText(nowMs - task.sinceMs)} ago${why === undefined ? "" : `: ${why}`}`;
 }
 
-/** Mesos writes pages of the kernel's numbers below a sentence. */
+/** Returns the first paragraph, because Mesos appends pages of kernel statistics to some messages. */
 function firstPart(message: string | undefined): string | undefined {
   return message?.split("\n\n", 1)[0];
 }

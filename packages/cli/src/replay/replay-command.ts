@@ -3,7 +3,6 @@ import { report } from "../report.ts";
 import { replay, type ReplayOptions } from "./replay.ts";
 import { writeOut } from "../terminal/print.ts";
 
-/** Adds `replay`. */
 export function addReplayCommand(program: Command): void {
   program
     .command("replay")

@@ -12,7 +12,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true }));
 
-/** Some minutes with everything that a master has to do with: many tasks, lost agents, its own end. */
+/** Records a few minutes of varied master activity: many tasks, lost agents and optionally a crash. */
 async function record(crash: boolean): Promise<void> {
   const cluster = await testCluster({ agents: 4, record: dir });
   let launched = 0;
@@ -46,7 +46,7 @@ async function record(crash: boolean): Promise<void> {
   await cluster.close();
 }
 
-test("a busy master reaches the recorded state again", async () => {
+test("replaying a busy master reproduces the recorded state", async () => {
   await record(false);
   const { text, exitStatus } = replay(dir, {});
   expect(text).toMatch(/\d{4,} events from 2026-01-01T00:00:00\.000Z to 2026-01-01T00:1[12]:/);
@@ -54,7 +54,7 @@ test("a busy master reaches the recorded state again", async () => {
   expect(exitStatus).toBe(0);
 });
 
-test("the state at a moment has the lost agent and the reasons for no offers", async () => {
+test("the state at a given time shows the lost agent and why no offers are made", async () => {
   await record(false);
   const { text } = replay(dir, { until: "+4mins" });
   expect(text).toMatch(/State at 2026-01-01T00:04:00\.\d{3}Z/);
@@ -65,7 +65,7 @@ test("the state at a moment has the lost agent and the reasons for no offers", a
   expect(text).toMatch(/Why offers are not made:\nFramework busy/);
 });
 
-test("each life of a master is a recording of its own", async () => {
+test("each run of a master has its own recording", async () => {
   await record(true);
   const newest = replay(dir, {});
   expect(newest.exitStatus).toBe(0);
@@ -76,7 +76,7 @@ test("each life of a master is a recording of its own", async () => {
   expect(() => replay(dir, { recording: "other" })).toThrow("--recording other:");
 });
 
-test("what can't be replayed is refused in a sentence", async () => {
+test("rejects what cannot be replayed with an error message", async () => {
   expect(() => replay(dir, {})).toThrow(StartError);
   await record(false);
   expect(() => replay(dir, { until: "yesterday" })).toThrow("mesolite replay: --until yesterday: expected a time");

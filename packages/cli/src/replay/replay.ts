@@ -7,14 +7,14 @@ import { untilMs } from "./until.ts";
 
 export interface ReplayOptions {
   readonly until?: string | undefined;
-  /** One of several recordings of the directory; by default the newest. */
+  /** Selects one of the recordings in the directory. Defaults to the newest. */
   readonly recording?: string | undefined;
 }
 
 /**
- * Replays what `mesos-master --record=DIR` wrote.
- * @returns what to print, and 0, or 1 when the state is not the recorded one, or the core breaks
- * @throws StartError with a sentence when the recording can't be read
+ * Replays a recording made with `mesos-master --record=DIR`.
+ * @returns the text to print and the exit status, which is 1 if the state differs from the recording or the core crashes
+ * @throws StartError if the recording cannot be read
  */
 export function replay(dir: string, options: ReplayOptions): { readonly text: string; readonly exitStatus: number } {
   try {
@@ -45,7 +45,7 @@ function run(dir: string, options: ReplayOptions): { readonly text: string; read
   return { text: `${lines.join("\n").trimEnd()}\n`, exitStatus: isAsRecorded ? 0 : 1 };
 }
 
-/** The moment, and the last segment at which a replay up to it can begin. */
+/** Parses `--until`, and finds the last segment from which a replay up to that time can start. */
 function momentOf(text: string, recording: RecordingReader): { readonly ms: number; readonly from: number } {
   const starts = recording.starts.map((segment) => ({ segment, ...beginningOf(recording, segment) }));
   const moment = untilMs(text, starts[0]?.firstMs ?? 0);
@@ -57,7 +57,7 @@ function momentOf(text: string, recording: RecordingReader): { readonly ms: numb
   throw new StartError(`mesolite replay: --until ${text}: the recording begins at ${iso(fromMs)}${removed}`);
 }
 
-/** Of the master's first event, and of the moment at which a replay from this segment begins. */
+/** Returns the time of the master's first event, and the time at which a replay from this segment starts. */
 function beginningOf(recording: RecordingReader, segment: number): { readonly firstMs: number; readonly fromMs: number } {
   const snapshot = recording.snapshotHead(segment);
   if (snapshot) return { firstMs: snapshot.firstMs, fromMs: snapshot.lastMs };

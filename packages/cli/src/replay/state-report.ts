@@ -5,10 +5,10 @@ import type { Resource } from "@mesolite/wire";
 import type { OfferExplanation } from "@mesolite/api";
 import { frameworksReport } from "../explain/role-report.ts";
 
-/** Rows of one kind that are printed; more do not help. */
+/** Maximum number of rows in each section. */
 const maxRows = 50;
 
-/** What a master knows at a moment, in plain words: agents, frameworks, tasks, offers, and why frameworks get no (more) offers. */
+/** Formats a master's state at a given time: agents, frameworks, tasks, offers, and why frameworks receive no further offers. */
 export function stateReport(master: Master, nowMs: number): string {
   const { state } = master;
   const offers = [...state.offers.values()];
@@ -72,7 +72,7 @@ function activity({ connected, deactivated }: { readonly connected: boolean; rea
   return deactivated ? "deactivated" : "active";
 }
 
-/** Sums by name: `cpus 2.5, mem 1024`; ports and sets as how many. */
+/** Sums resources by name, as in `cpus 2.5, mem 1024`. Ranges and sets count their elements. */
 function amounts(resources: readonly Resource[]): string {
   const sums = new Map<string, number>();
   for (const resource of resources) sums.set(resource.name, (sums.get(resource.name) ?? 0) + amountOf(resource));
@@ -91,7 +91,7 @@ function explanations(master: Master, nowMs: number): string[] {
   });
 }
 
-/** What the master would have answered at that moment. */
+/** Returns the response that the master would have sent at that time. */
 function get(master: Master, nowMs: number, path: string, query: ReadonlyMap<string, string>): unknown {
   const found = findRoute(path);
   const request = { method: "GET", path, url: path, query, headers: {}, body: new Uint8Array(0), requestId: "" };
@@ -110,7 +110,7 @@ function contextOf(master: Master, nowMs: number): ApiContext {
     build: { version: "", date: "", timeSeconds: 0, user: "" },
     flags: new Map(),
     nowMs,
-    startedAtMs: master.state.startedAtMs, // Of the term: no recording tells when the process started.
+    startedAtMs: master.state.startedAtMs, // The start of the term, because recordings do not contain the start time of the process.
     system: { load: [0, 0, 0], cpus: 0, memTotalBytes: 0, memFreeBytes: 0 },
     metrics: { gauges: new Map(), timersMs: new Map() },
     allocator: master.allocator,

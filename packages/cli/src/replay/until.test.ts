@@ -12,7 +12,7 @@ test.each([
   expect(untilMs(text, 1_000)).toEqual({ ms });
 });
 
-test.each(["soon", "+", "+5 fortnights", "12"])("%s is refused", (text) => {
+test.each(["soon", "+", "+5 fortnights", "12"])("rejects %s", (text) => {
   if (text === "12") return expect(untilMs(text, 0)).not.toEqual({ ms: 12 }); // Not read as milliseconds.
   expect(untilMs(text, 0)).toHaveProperty("problem", expect.stringContaining(`--until ${text}: expected a time`));
 });

@@ -4,9 +4,9 @@ const expected =
   'expected a time such as 2026-11-22T17:30:05Z, milliseconds since the epoch, or a time after the start such as "+90secs"';
 
 /**
- * The moment that `--until` names, in milliseconds since the epoch.
- * @param startMs of the recording's first event
- * @returns undefined with a sentence in `problem` when it is none
+ * Parses `--until` into milliseconds since the epoch.
+ * @param startMs the time of the recording's first event
+ * @returns the time, or an error message in `problem`
  */
 export function untilMs(text: string, startMs: number): { readonly ms: number } | { readonly problem: string } {
   if (text.startsWith("+")) {

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { addWaitOptions } from "../apply/wait-options.ts";
 import { addAddresses } from "../cluster/addresses.ts";
-import { endWithReader } from "../terminal/print.ts";
+import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { listVersions, promote, rollBack } from "./rollout.ts";
 
@@ -11,7 +11,7 @@ export function addRolloutCommands(program: Command): void {
     addAddresses(
       program.command(name).argument("<app>", "the ID of an app or pod, such as /shop/web").description(description),
     ).action((app: string, options: Options) => {
-      endWithReader();
+      exitOnBrokenPipe();
       return report(() => run(app, options));
     });
   addWaitOptions(add("promote", "Promote the canaries of an app or pod, so that its remaining instances are replaced", promote));

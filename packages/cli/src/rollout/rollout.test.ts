@@ -2,7 +2,10 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { serve } from "../../test/serve.ts";
 import { promote, rollBack } from "./rollout.ts";
 
-/** A Marathon without the rollback route, whose deployments are those of `lists`, one list for each time that it is asked. @returns what it was sent */
+/**
+ * Starts a mock Marathon without the rollback route. Each request for deployments returns the next entry of `lists`.
+ * @returns the requests it received
+ */
 async function marathon(lists: unknown[][], versions: readonly string[] = [], version = versions[0], upgradeStrategy = {}) {
   const asked: string[] = [];
   const events: object[] = [];
@@ -35,7 +38,7 @@ async function marathon(lists: unknown[][], versions: readonly string[] = [], ve
 
 const deployment = { id: "d", affectedApps: ["/web"], currentActions: [] };
 
-test("promote has the deployment go on that is paused, and refuses where none is", async () => {
+test("promote resumes a paused deployment, and fails if there is none", async () => {
   const { asked, options } = await marathon([[{ ...deployment, isPaused: true }], []]);
   await promote("web", options);
   expect(asked).toEqual(["POST /v2/deployments/d/promote?app=%2Fweb {}"]);
@@ -48,28 +51,28 @@ test("a command fails if its deployment misses the deadline, although the previo
   await expect(promote("web", options)).rejects.toThrow(/deployment of \/web failed: the deployment did not finish within 60 s/);
 });
 
-test("rollback takes back what is under way, else the last change", async () => {
+test("rollback reverts the deployment in progress, or else the last change", async () => {
   const { asked, options } = await marathon([[deployment], []], ["v3", "v2", "v1"]);
   await rollBack("/web/", options);
   await rollBack("/web", options);
   expect(asked).toEqual(["DELETE /v2/deployments/d", 'PUT /v2/apps/web {"version":"v2"}']);
 });
 
-test("a pod goes back, too: to the whole of what it was", async () => {
+test("rollback restores the complete previous definition of a pod", async () => {
   const { asked, options } = await marathon([[{ ...deployment, affectedApps: [], affectedPods: ["/pod"] }], []], ["v2", "v1"]);
   await rollBack("pod", options);
   await rollBack("pod", options);
   expect(asked).toEqual(["DELETE /v2/deployments/d", 'PUT /v2/pods/pod {"id":"/pod","containers":[]}']);
 });
 
-test("who does not want to wait, or only so long, does not", async () => {
+test("honours --no-wait and --timeout", async () => {
   const { write, options } = await marathon([[{ ...deployment, isPaused: true }], [deployment]]);
   await promote("web", { ...options, wait: false });
   expect(write).toHaveBeenLastCalledWith("/web: deployment d started\n");
   await expect(rollBack("web", { ...options, timeout: 1 })).rejects.toThrow("Timed out after");
 });
 
-test("what ran before needs no canaries", async () => {
+test("a rollback skips the canary pause", async () => {
   const { asked, options } = await marathon([[], []], ["v2", "v1"], "v2", { canary: { instances: 1 } });
   await rollBack("web", options);
   expect(asked).toEqual(['PUT /v2/apps/web {"version":"v1"}', "POST /v2/deployments/e/promote {}"]);
@@ -78,7 +81,7 @@ test("what ran before needs no canaries", async () => {
 test.each([
   ["was never changed", ["v1"], "v1"],
   ["has had its only change taken back", ["v2", "v1"], "v1"],
-])("an app that %s has nothing to go back to", async (_what, versions, version) => {
+])("an app that %s has no version to roll back to", async (_what, versions, version) => {
   const { asked, options } = await marathon([[]], versions, version);
   await expect(rollBack("/web", options)).rejects.toThrow("/web has no earlier version.");
   expect(asked).toEqual([]);

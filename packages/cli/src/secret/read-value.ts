@@ -4,10 +4,10 @@ import type { ReadStream } from "node:tty";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 
-/** More than Marathon takes: it says how much that is. */
-const mostBytes = 2 ** 20;
+/** Higher than Marathon's limit, so that Marathon reports the actual limit. */
+const maxBytes = 2 ** 20;
 
-/** The value of a secret: of a file, or what is typed or comes by a pipe. */
+/** Reads a secret's value from a file, a prompt or a pipe. */
 export async function readValue(name: string, file: string | undefined): Promise<Buffer> {
   if (file === undefined && process.stdin.isTTY) return readHidden(`Value of ${name} (input is hidden): `, process.stdin);
   const value = await readAll(file === undefined ? process.stdin : createReadStream(file)).catch((error: Error) => {
@@ -22,12 +22,15 @@ async function readAll(input: Readable): Promise<Buffer> {
   for await (const chunk of input as AsyncIterable<Buffer>) {
     chunks.push(chunk);
     length += chunk.length;
-    if (length > mostBytes) break;
+    if (length > maxBytes) break;
   }
   return Buffer.concat(chunks);
 }
 
-/** `echo` and editors end a line that nobody means: a password with one is refused everywhere. Files of several lines stay as they are. */
+/**
+ * Removes the trailing line break that `echo` and editors add, because it would make a password invalid. Multi-line values are
+ * unchanged.
+ */
 export function withoutBreak(value: Buffer): Buffer {
   const end = value.indexOf("\n");
   if (end === -1 || end !== value.length - 1) return value;

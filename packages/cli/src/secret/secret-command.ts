@@ -1,10 +1,10 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { endWithReader } from "../terminal/print.ts";
+import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { listSecrets, removeSecret, setSecret } from "./secrets.ts";
 
-/** Adds `secret` with its own commands. */
+/** Adds `secret` with its subcommands. */
 export function addSecretCommand(program: Command): void {
   const secret = program
     .command("secret")
@@ -30,6 +30,6 @@ function command(secret: Command, name: string, description: string, options = {
 }
 
 function act(run: () => Promise<void>): Promise<void> {
-  endWithReader();
+  exitOnBrokenPipe();
   return report(run);
 }

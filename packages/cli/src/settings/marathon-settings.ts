@@ -5,16 +5,16 @@ import { hasVariable, type Settings } from "./settings.ts";
 import { shellVariables } from "./shell-variables.ts";
 
 /**
- * The settings of Marathon as the program of its package read them: the files of /etc/marathon/conf, over them the variables of
- * /etc/default/marathon and of the service, and for `--master` and `--zk` at last /etc/mesos/zk. All of them become variables, because
- * that is how the original hands them on, and variables that it does not know do no harm.
+ * Reads Marathon's settings like the launcher of Mesosphere's package. Variables from /etc/default/marathon and the service
+ * override the files in /etc/marathon/conf, and /etc/mesos/zk is the fallback for `--master` and `--zk`. All settings become
+ * variables, because that launcher passed them this way and unknown variables are harmless.
  */
 export function marathonSettings(root: string, processEnv: NodeJS.ProcessEnv): Settings {
   const defaults = join(root, "default/marathon");
-  const { variables, complaints } = shellVariables(defaults, processEnv);
+  const { variables, outputLines } = shellVariables(defaults, processEnv);
   const env: Record<string, string> = { ...variables };
   const sources = new Map(Object.keys(variables).map((name) => [name, defaults]));
-  const warnings = [...complaints];
+  const warnings = [...outputLines];
   const set = (flag: string, value: string, source: string): void => {
     const variable = `MARATHON_${flag.toUpperCase()}`;
     if (hasVariable({ ...processEnv, ...env }, variable)) return;
@@ -22,10 +22,10 @@ export function marathonSettings(root: string, processEnv: NodeJS.ProcessEnv): S
     sources.set(variable, source);
   };
 
-  const { files, passedOver } = settingFiles(join(root, "marathon/conf"));
+  const { files, skipped } = settingFiles(join(root, "marathon/conf"));
   for (const { name, path, text } of files) {
     const flag = name.replace(/^\?/, "");
-    if (/^no[-_]logger$/.test(flag)) continue; // Lines go to whoever started Marathon, never to syslog.
+    if (/^no[-_]logger$/.test(flag)) continue; // Marathon never logs to syslog, so this setting is ignored.
     if (knownFlags().has(flag)) set(flag, name === flag ? text : "", path);
     else warnings.push(`${path} is ignored: Marathon has no flag --${flag}`);
   }
@@ -36,7 +36,7 @@ export function marathonSettings(root: string, processEnv: NodeJS.ProcessEnv): S
     if (ensemble) set("zk", `${ensemble}/marathon`, zookeeper);
     set("master", masters, zookeeper);
   }
-  return { args: [], env, limits: "", sources, passedOver, warnings };
+  return { args: [], env, limits: "", sources, skipped, warnings };
 }
 
 function knownFlags(): ReadonlySet<string> {

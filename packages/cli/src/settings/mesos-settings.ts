@@ -5,38 +5,38 @@ import { shellVariables } from "./shell-variables.ts";
 
 export type MesosDaemon = "master" | "slave" | "agent";
 
-/** Variables of /etc/default/mesos* that stand for flags. */
+/** The variables in /etc/default/mesos* that map to flags. */
 const flagsOfVariables: Readonly<Record<MesosDaemon, Readonly<Record<string, string>>>> = {
   master: { ZK: "zk", IP: "ip", PORT: "port", CLUSTER: "cluster", LOGS: "log_dir" },
   slave: { MASTER: "master", IP: "ip", LOGS: "log_dir", ISOLATION: "isolation" },
   agent: { MASTER: "master", IP: "ip", LOGS: "log_dir", ISOLATION: "isolation" },
 };
 
-/** Flags that variables of other packages stood for; Mesosphere's did not read these either, but said nothing. */
+/** Variables that other packages mapped to flags. Mesosphere's packages also ignored them, but without a warning. */
 const formerVariables: Readonly<Record<string, string>> = { PORT: "port", WORKDIR: "work_dir", WHITELIST: "whitelist" };
 
-/** A file of the packages said so, and people who follow their guides rely on it: these guides leave it out. */
+/** The packages set this default in a file, so the guides written for them omit --work_dir. */
 const packagedWorkDir = "/var/lib/mesos";
 
 /**
- * HOST:5050 in /etc/mesos/zk: all machines may have the same file, also where a master without ZooKeeper is one of them. ZooKeeper's own
- * port is none of a master: somebody forgot `zk://`, and each master would lead by itself.
+ * Matches a master address (HOST:5050) in /etc/mesos/zk. All machines may share that file, including a master without ZooKeeper.
+ * Port 2181 is excluded: it means that `zk://` was forgotten, and every master would otherwise become its own leader.
  */
 const addressOfMaster = /^[^/,]+:(?!2181$)\d+$/;
 
-/** A flag as a file has it. */
+/** A flag that was read from a file. */
 interface FoundFlag {
   readonly name: string;
-  /** Undefined: a switch without a value. */
+  /** Undefined for a boolean flag without a value. */
   readonly value?: string;
   readonly source: string;
 }
 
 /**
- * The settings of a master or an agent, as `mesos-init-wrapper` of Mesosphere's packages read them: /etc/default/mesos, then
- * /etc/default/mesos-master, /etc/mesos/zk, and the files of /etc/mesos-master. Where two name the same flag the later one counts;
- * the original's daemon refused to start.
- * @param typed arguments that count more than any file
+ * Reads the settings of a master or an agent like `mesos-init-wrapper` of Mesosphere's packages: /etc/default/mesos, then
+ * /etc/default/mesos-master, /etc/mesos/zk, and the files in /etc/mesos-master. If two sources set the same flag, the later one
+ * wins, whereas Apache Mesos refused to start.
+ * @param typed command-line arguments, which override all files
  */
 export function mesosSettings(
   daemon: MesosDaemon,
@@ -46,7 +46,7 @@ export function mesosSettings(
 ): Settings {
   const defaults = readDefaults([join(root, "default/mesos"), join(root, `default/mesos-${daemon}`)], processEnv);
   const env = { ...processEnv, ...defaults.env };
-  const folder = filesOfDaemon(daemon, join(root, `mesos-${daemon}`));
+  const directory = filesOfDaemon(daemon, join(root, `mesos-${daemon}`));
 
   const clusterFlag = daemon === "master" ? "zk" : "master";
   const address = readSetting(join(root, "mesos/zk"));
@@ -57,8 +57,8 @@ export function mesosSettings(
   if (cluster && !hasVariable(env, `MESOS_${clusterFlag}`))
     add({ name: clusterFlag, value: cluster, source: join(root, "mesos/zk") });
   flagsOf(daemon, env, defaults.sources).forEach(add);
-  folder.flags.forEach(add);
-  // The original sends its lines to syslog unless it is told not to; here they go to whoever started the daemon.
+  directory.flags.forEach(add);
+  // Mesosphere's wrapper logs to syslog unless that is disabled. This one never does, so `logger` is dropped.
   for (const name of ["logger", ...typed.map(nameOf)]) for (const spelling of [name, `no-${name}`]) flags.delete(spelling);
 
   const variables = [...defaults.sources].filter(([name]) => flagsOfVariables[daemon][name] === undefined);
@@ -67,12 +67,12 @@ export function mesosSettings(
     env: defaults.env,
     limits: env["ULIMIT"] ?? "",
     sources: new Map([...variables, ...[...flags.values()].map(({ name, source }) => [`--${name}`, source] as const)]),
-    passedOver: folder.passedOver,
+    skipped: directory.skipped,
     warnings: [...defaults.warnings, ...withoutEffect(daemon, root, defaults)],
   };
 }
 
-/** A sentence for each variable of a file that looks like a flag's and is none. */
+/** Returns a warning for each variable that looks like it sets a flag but has no effect. */
 function withoutEffect(daemon: MesosDaemon, root: string, { env, sources }: ReturnType<typeof readDefaults>): readonly string[] {
   return Object.entries(formerVariables)
     .filter(([name]) => env[name] && flagsOfVariables[daemon][name] === undefined)
@@ -82,21 +82,21 @@ function withoutEffect(daemon: MesosDaemon, root: string, { env, sources }: Retu
     });
 }
 
-/** Files of variables, each of which sees those of the files before it. */
+/** Reads files of shell variables. Each file sees the variables of the earlier ones. */
 function readDefaults(paths: readonly string[], processEnv: NodeJS.ProcessEnv) {
   const env: Record<string, string> = {};
   const sources = new Map<string, string>();
   const warnings: string[] = [];
   for (const path of paths) {
-    const { variables, complaints } = shellVariables(path, { ...processEnv, ...env });
+    const { variables, outputLines } = shellVariables(path, { ...processEnv, ...env });
     Object.assign(env, variables);
     for (const name of Object.keys(variables)) sources.set(name, path);
-    warnings.push(...complaints);
+    warnings.push(...outputLines);
   }
   return { env, sources, warnings };
 }
 
-/** The flags that variables such as LOGS stand for. An empty variable is none. */
+/** Converts variables such as LOGS to flags. Empty variables are ignored. */
 function flagsOf(daemon: MesosDaemon, env: NodeJS.ProcessEnv, sources: ReadonlyMap<string, string>): readonly FoundFlag[] {
   return Object.entries(flagsOfVariables[daemon]).flatMap(([variable, name]) => {
     const value = env[variable]?.trim();
@@ -105,21 +105,24 @@ function flagsOf(daemon: MesosDaemon, env: NodeJS.ProcessEnv, sources: ReadonlyM
   });
 }
 
-/** /etc/mesos-slave: a flag a file, and folders of attributes and resources, whose files are joined to one value. */
-function filesOfDaemon(daemon: MesosDaemon, folder: string) {
+/**
+ * Reads a directory such as /etc/mesos-slave, which has one file per flag. The files in its `attributes` and `resources`
+ * subdirectories are joined into one value each.
+ */
+function filesOfDaemon(daemon: MesosDaemon, directory: string) {
   const joined = daemon === "master" ? [] : ["attributes", "resources"];
-  const { files, passedOver } = settingFiles(folder, joined);
+  const { files, skipped } = settingFiles(directory, joined);
   const flags: FoundFlag[] = files.map(({ name, path, text }) =>
     name.startsWith("?") ? { name: name.slice(1), source: path } : { name, value: text, source: path },
   );
-  const unread = [...passedOver];
+  const unread = [...skipped];
   for (const name of joined) {
-    const parts = settingFiles(join(folder, name));
+    const parts = settingFiles(join(directory, name));
     const pairs = parts.files.filter(({ text }) => text !== "").map((part) => `${part.name}:${part.text}`);
-    if (pairs.length > 0) flags.push({ name, value: pairs.join(";"), source: `${join(folder, name)}/` });
-    unread.push(...parts.passedOver);
+    if (pairs.length > 0) flags.push({ name, value: pairs.join(";"), source: `${join(directory, name)}/` });
+    unread.push(...parts.skipped);
   }
-  return { flags, passedOver: unread };
+  return { flags, skipped: unread };
 }
 
 /** `--no-quiet` and `--quiet=true` → `quiet`. */

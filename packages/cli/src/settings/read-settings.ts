@@ -4,8 +4,8 @@ import { type Settings, settingsLine, settingsRoot } from "./settings.ts";
 import { writeErr } from "../terminal/print.ts";
 
 /**
- * Makes settings from files those of this process: its arguments, variables and limits are then as if a shell had started it with them.
- * A file that can't be read ends the process with a sentence.
+ * Applies settings from files to this process's arguments, environment and limits, as if a shell had started it with them. Exits
+ * with an error message if a file cannot be read.
  */
 export function readSettings(read: (root: string, env: NodeJS.ProcessEnv) => Settings): ReadBefore {
   const root = settingsRoot(process.env);

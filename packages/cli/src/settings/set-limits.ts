@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 
-/** The letters of `ulimit`: what `prlimit` calls them, and how many of its units one of `ulimit`'s has. */
+/** Maps each `ulimit` option to its `prlimit` name and the factor that converts its unit. */
 const limits: Readonly<Record<string, readonly [string, number]>> = {
   c: ["core", 1024],
   d: ["data", 1024],
@@ -13,7 +13,10 @@ const limits: Readonly<Record<string, readonly [string, number]>> = {
   v: ["as", 1024],
 };
 
-/** `-n 8192 -Sc unlimited`, as `ulimit` takes it, in the words of util-linux's `prlimit`; undefined when it can't be read. */
+/**
+ * Converts `ulimit` options such as `-n 8192 -Sc unlimited` to arguments of util-linux's `prlimit`. Returns undefined if they are
+ * invalid.
+ */
 export function prlimitArguments(text: string): readonly string[] | undefined {
   const found = [...text.matchAll(/-([SH]*)([a-z])\s*(\d+|unlimited)(?=\s|$)/g)];
   const rest = found.reduce((left, [part]) => left.replace(part, ""), text);
@@ -27,7 +30,10 @@ export function prlimitArguments(text: string): readonly string[] | undefined {
   return args.includes(undefined) ? undefined : (args as string[]);
 }
 
-/** Gives this process the limits of a ULIMIT setting. What does not work is told: a daemon with the old limits is better than none. */
+/**
+ * Applies a ULIMIT setting to this process. Failures are returned as warnings, because a daemon with the old limits is better
+ * than no daemon.
+ */
 export function setLimits(text: string, env: NodeJS.ProcessEnv): readonly string[] {
   if (text.trim() === "") return [];
   const args = prlimitArguments(text);
@@ -35,6 +41,6 @@ export function setLimits(text: string, env: NodeJS.ProcessEnv): readonly string
   const done = spawnSync("prlimit", ["--pid", String(process.pid), ...args], { encoding: "utf8" });
   if (done.status !== 0) return [`ULIMIT="${text}" has no effect: ${done.error?.message ?? done.stderr.trim()}`];
   const [, openFiles] = /-S?n\s*(\w+)/.exec(text) ?? [];
-  if (openFiles !== undefined) env["MESOLITE_OPEN_FILES"] = openFiles; // What an agent gives its tasks.
+  if (openFiles !== undefined) env["MESOLITE_OPEN_FILES"] = openFiles; // The agent passes this limit on to its tasks.
   return [];
 }

@@ -3,36 +3,39 @@ import { join } from "node:path";
 import { readTextFile } from "@mesolite/runtime";
 import { splitLines } from "@mesolite/base";
 
-/** One file of a folder of settings: its name is a flag's, its content the value. */
+/** A file in a settings directory. Its name is the flag and its content is the value. */
 export interface SettingFile {
   readonly name: string;
   readonly path: string;
-  /** Without the blanks and line ends around it. */
+  /** The content, with surrounding whitespace removed. */
   readonly text: string;
 }
 
-/** What editors, package managers and careful people leave beside a file. */
+/** Matches the backup and temporary files that editors, package managers and operators leave behind. */
 const leftover = /^\.|~$|^#.*#$|\.(sw[a-p]|bak|backup|orig|old|save|tmp|dpkg-[a-z]+|ucf-[a-z]+|rpm(new|save|orig))$/i;
 
-/** The files of a folder in the order of their names; none when there is no such folder. What is no setting is named in `passedOver`. */
+/**
+ * Reads the files of a directory, sorted by name. A missing directory has none. Entries that are not settings are listed in
+ * `skipped`.
+ */
 export function settingFiles(
-  folder: string,
-  knownFolders: readonly string[] = [],
-): { readonly files: readonly SettingFile[]; readonly passedOver: readonly string[] } {
+  directory: string,
+  knownDirectories: readonly string[] = [],
+): { readonly files: readonly SettingFile[]; readonly skipped: readonly string[] } {
   const files: SettingFile[] = [];
-  const passedOver: string[] = [];
-  for (const name of namesIn(folder)) {
-    const path = join(folder, name);
+  const skipped: string[] = [];
+  for (const name of namesIn(directory)) {
+    const path = join(directory, name);
     const isOne = isFile(path);
     if (isOne && !leftover.test(name)) files.push({ name, path, text: readSetting(path) ?? "" });
-    else if (isOne || !knownFolders.includes(name)) passedOver.push(path);
+    else if (isOne || !knownDirectories.includes(name)) skipped.push(path);
   }
-  return { files, passedOver };
+  return { files, skipped };
 }
 
 /**
- * The content of one file, without the blanks and line ends around it; undefined when there is no such file.
- * @throws Error that names the file and what is wrong with it
+ * Returns the trimmed content of a file, or undefined if it does not exist.
+ * @throws Error that names the file and the problem
  */
 export function readSetting(path: string): string | undefined {
   if (!isFile(path)) return undefined;
@@ -47,6 +50,6 @@ export function isFile(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
 }
 
-function namesIn(folder: string): readonly string[] {
-  return statSync(folder, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(folder).toSorted() : [];
+function namesIn(directory: string): readonly string[] {
+  return statSync(directory, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(directory).toSorted() : [];
 }

@@ -12,7 +12,7 @@ const env = { PATH: process.env["PATH"] };
 beforeEach(() => (root = mkdtempSync(join(tmpdir(), "mesolite-etc-"))));
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-/** Writes files below the folder that stands for /etc. */
+/** Writes files into the directory that replaces /etc. */
 function files(texts: Readonly<Record<string, string | Uint8Array>>): void {
   for (const [name, text] of Object.entries(texts)) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
@@ -20,13 +20,13 @@ function files(texts: Readonly<Record<string, string | Uint8Array>>): void {
   }
 }
 
-/** Flags without the one that needs no file. */
+/** Returns the flags, excluding the default --work_dir. */
 function args(...given: Parameters<typeof mesosSettings>): readonly string[] {
   return mesosSettings(...given).args.filter((flag) => flag !== "--work_dir=/var/lib/mesos");
 }
 
-describe("a master and an agent", () => {
-  test("an installation as the packages made it", () => {
+describe("master and agent settings", () => {
+  test("reads an installation made by Mesosphere's packages", () => {
     files({
       "default/mesos": 'LOGS=/var/log/m\nULIMIT="-n 8192"\n',
       "default/mesos-master": `PORT=5050\nZK=\`cat ${root}/mesos/zk\`\n`,
@@ -40,13 +40,13 @@ describe("a master and an agent", () => {
     expect(master.args.toSorted()).toEqual(
       ["--log_dir=/var/log/m", "--port=5050", "--quorum=2", "--work_dir=/d", "--zk=zk://a:2181,b:2181/mesos"].toSorted(),
     );
-    expect(master).toMatchObject({ limits: "-n 8192", warnings: [], passedOver: [] });
+    expect(master).toMatchObject({ limits: "-n 8192", warnings: [], skipped: [] });
     expect(mesosSettings("slave", root, env).args.toSorted()).toEqual(
       ["--log_dir=/var/log/m", "--master=zk://a:2181,b:2181/mesos", "--work_dir=/d"].toSorted(),
     );
   });
 
-  test("files that Windows wrote are read; an older encoding may be that of a comment, and of no value", () => {
+  test("reads files from Windows, and accepts a legacy encoding in comments but not in values", () => {
     files({
       "default/mesos": Buffer.from("# configuración\nLOGS=/var/log/m\n", "latin1"),
       "mesos/zk": Buffer.from("\uFEFFzk://a:2181/mesos\r\n", "utf16le"),
@@ -66,20 +66,20 @@ describe("a master and an agent", () => {
     expect(mesosSettings("master", root, { ...env, MESOS_ZK: "zk://b:2181/mesos", MESOS_WORK_DIR: "/d" }).args).toEqual([]);
   });
 
-  test("the address of a master in /etc/mesos/zk is for its agents: the master itself has no ZooKeeper", () => {
+  test("a master address in /etc/mesos/zk applies to agents, and the master runs without ZooKeeper", () => {
     files({ "mesos/zk": "h:5050\n" });
     expect(args("master", root, env)).toEqual([]);
     expect(args("slave", root, env)).toEqual(["--master=h:5050"]);
   });
 
-  test("a forgotten zk:// is refused, so that no master leads by itself", () => {
+  test("passes on an address without zk:// to be rejected, so that no master becomes its own leader", () => {
     for (const text of ["a:2181\n", "a:2181,b:2181/mesos\n", "a:2181/mesos\n"]) {
       files({ "mesos/zk": text });
       expect(args("master", root, env)).toEqual([`--zk=${text.trim()}`]);
     }
   });
 
-  test("a variable that other packages had for a flag is told where it goes", () => {
+  test("warns about a variable from other packages, and names the file to use instead", () => {
     files({ "default/mesos-slave": "PORT=5151\nWORKDIR=/d\nCHECKPOINT=\nJAVA_HOME=/j\n", "default/mesos-master": "PORT=5150\n" });
     expect(mesosSettings("slave", root, env).warnings).toEqual([
       `PORT in ${root}/default/mesos-slave has no effect: write its value to ${root}/mesos-slave/port`,
@@ -88,12 +88,12 @@ describe("a master and an agent", () => {
     expect(mesosSettings("master", root, env).warnings).toEqual([]);
   });
 
-  test("switches are named by their files, and syslog is nobody's business", () => {
+  test("reads boolean flags from file names, and ignores the syslog setting", () => {
     files({ "mesos-slave/?switch_user": "", "mesos-slave/?no-hostname_lookup": "ignored", "mesos-slave/?no-logger": "" });
     expect(args("slave", root, env)).toEqual(["--no-hostname_lookup", "--switch_user"]);
   });
 
-  test("attributes and resources of a file each are joined; an empty one is none", () => {
+  test("joins the files of attributes and resources, and skips empty ones", () => {
     files({
       "mesos-slave/attributes/rack": "north\r\n",
       "mesos-slave/attributes/zone": "2\n",
@@ -105,10 +105,10 @@ describe("a master and an agent", () => {
     const read = mesosSettings("slave", root, env);
     expect(read.args).toContain("--attributes=rack:north;zone:2");
     expect(read.args).toContain("--resources=cpus:4;ports:[31000-32000]");
-    expect(read.passedOver).toEqual([join(root, "mesos-slave/attributes/old~")]);
+    expect(read.skipped).toEqual([join(root, "mesos-slave/attributes/old~")]);
   });
 
-  test("blanks, carriage returns and a byte-order mark mean nothing; links are followed", () => {
+  test("ignores whitespace, carriage returns and a byte-order mark, and follows symlinks", () => {
     files({
       "mesos/zk": "\ufeff zk://a:2181/mesos \r\n",
       "default/mesos": "CLUSTER=shop\r\n\r\nexport MESOS_HOSTNAME=h\r\n",
@@ -121,7 +121,7 @@ describe("a master and an agent", () => {
   });
 
   test.each(["zk~", ".zk.swp", "#zk#", "zk.dpkg-old", "zk.dpkg-dist", "zk.rpmnew", "zk.bak", "zk.orig"])(
-    "%s is passed over, and the log says so",
+    "skips %s and logs it",
     (name) => {
       files({ [`mesos-master/${name}`]: "zk://old:2181/mesos\n" });
       expect(args("master", root, env)).toEqual([]);
@@ -129,7 +129,7 @@ describe("a master and an agent", () => {
     },
   );
 
-  test("the file of a flag counts more than its variable, what is typed more than both; the log names the one that counts", () => {
+  test("the command line overrides a flag's file, which overrides its variable, and the log names the source", () => {
     files({ "default/mesos-master": "PORT=1\nIP=10.0.0.1\n", "mesos-master/port": "2\n", "mesos-master/?hostname_lookup": "" });
     expect(args("master", root, env)).toEqual(["--ip=10.0.0.1", "--port=2", "--hostname_lookup"]);
     const line = settingsLine(mesosSettings("master", root, env), root);
@@ -138,7 +138,7 @@ describe("a master and an agent", () => {
     expect(args("master", root, env, ["--port=3", "--no-hostname_lookup"])).toEqual(["--ip=10.0.0.1"]);
   });
 
-  test("a file of variables that no shell can read is refused by name; one whose command fails is told", () => {
+  test("rejects a variable file that the shell cannot read, and warns about a failed command in one", () => {
     files({ "default/mesos": "IP=`cat /nowhere/ip`\nPORT=7\n" });
     expect(mesosSettings("master", root, env)).toMatchObject({
       args: expect.arrayContaining(["--port=7"]),
@@ -162,12 +162,12 @@ describe("Marathon", () => {
     expect(marathonSettings(root, env).env).toEqual({ MARATHON_MASTER: "h:5050", MARATHON_zk: "zk://c:2181/x" });
   });
 
-  test("one address of a master is no ZooKeeper", () => {
+  test("does not use a master address as the ZooKeeper address", () => {
     files({ "mesos/zk": "h:5050\n" });
     expect(marathonSettings(root, env).env).toEqual({ MARATHON_MASTER: "h:5050" });
   });
 
-  test("variables count more than files, and a file without a flag is named", () => {
+  test("variables override files, and a file that matches no flag causes a warning", () => {
     files({
       "marathon/conf/http_port": "1\n",
       "marathon/conf/hostname": "h\r\n",

@@ -1,30 +1,30 @@
-/** Flags and variables of a daemon that people keep in files below /etc, where Mesosphere's packages had them. */
+/** A daemon's flags and variables, read from the files in /etc that Mesosphere's packages used. */
 export interface Settings {
-  /** Arguments, as they would stand on the command line. */
+  /** Flags in command-line form. */
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** As `ulimit` takes them: `-n 8192`. */
+  /** Options of `ulimit`, such as `-n 8192`. */
   readonly limits: string;
-  /** Which file each of them comes from: `--quorum` → `/etc/mesos-master/quorum`. */
+  /** The source of each flag and variable: `--quorum` → `/etc/mesos-master/quorum`. */
   readonly sources: ReadonlyMap<string, string>;
-  /** Files that are nobody's settings, such as an editor's backups. */
-  readonly passedOver: readonly string[];
+  /** Files that were skipped, such as editor backups. */
+  readonly skipped: readonly string[];
   readonly warnings: readonly string[];
 }
 
-/** The folder that stands for /etc: tests, and people who try something out, have their own. */
+/** Returns /etc, or the directory that replaces it in tests and experiments. */
 export function settingsRoot(env: NodeJS.ProcessEnv): string {
   return env["MESOLITE_ETC"] || "/etc";
 }
 
-/** One line: what was read from where. */
-export function settingsLine({ sources, passedOver }: Settings, root: string): string {
+/** Returns a log line that lists each setting with its source. */
+export function settingsLine({ sources, skipped }: Settings, root: string): string {
   const read = [...sources].map(([name, file]) => `${name} from ${file}`).join(", ");
-  const passed = passedOver.length === 0 ? "" : `; skipped: ${passedOver.join(", ")}`;
+  const passed = skipped.length === 0 ? "" : `; skipped: ${skipped.join(", ")}`;
   return `${read ? `settings: ${read}` : `no settings in ${root}`}${passed}`;
 }
 
-/** Whether a flag is set by a variable of the environment, `MESOS_ZK` or `MESOS_zk`. */
+/** Whether the environment has the variable, ignoring case (`MESOS_ZK` or `MESOS_zk`). */
 export function hasVariable(env: NodeJS.ProcessEnv, variable: string): boolean {
   return Object.keys(env).some((name) => name.toUpperCase() === variable.toUpperCase());
 }

@@ -4,24 +4,24 @@ import { decodeText, splitLines } from "@mesolite/base";
 import { isFile } from "./setting-files.ts";
 
 export interface ShellVariables {
-  /** Those that the file sets or changes. */
+  /** The variables that the file sets or changes. */
   readonly variables: Readonly<Record<string, string>>;
-  /** What its commands complained about. */
-  readonly complaints: readonly string[];
+  /** The lines that the file's commands printed. */
+  readonly outputLines: readonly string[];
 }
 
-/** Set by the shell for itself. */
+/** Variables that the shell sets itself. */
 const ownOfShell = new Set(["_", "SHLVL", "PWD", "OLDPWD"]);
 
 /**
- * The variables of a file as /etc/default has them. A shell reads it, because such files use commands: that of Mesosphere's package says
- * ZK=`cat /etc/mesos/zk`. Throws when the shell can't read it: half of the settings would start a daemon that joins the wrong cluster.
+ * Reads a file in the format of /etc/default. A shell evaluates it, because such files run commands: Mesosphere's package has
+ * ZK=`cat /etc/mesos/zk`. Throws if the shell fails, because a daemon with partial settings could join the wrong cluster.
  */
 export function shellVariables(path: string, env: NodeJS.ProcessEnv): ShellVariables {
-  if (!isFile(path)) return { variables: {}, complaints: [] };
+  if (!isFile(path)) return { variables: {}, outputLines: [] };
   const bytes = readFileSync(path);
   const decoded = decodeText(bytes);
-  // Letters of an older encoding do no harm in a comment: they become U+FFFD, which no value may have.
+  // Characters in a legacy encoding become U+FFFD. That is harmless in a comment, and rejected in a value.
   const text = splitLines(decoded.ok ? decoded.value : bytes.toString("utf8"))
     .join("\n")
     .trim();
@@ -41,6 +41,6 @@ export function shellVariables(path: string, env: NodeJS.ProcessEnv): ShellVaria
     if (!decoded.ok && value.includes("\uFFFD")) throw new Error(`${path}: ${decoded.error}`);
     variables[name] = value.trim();
   }
-  const complaints = stderr.split("\n").filter((line) => line !== "");
-  return { variables, complaints: complaints.map((line) => (line.startsWith(path) ? line : `${path}: ${line}`)) };
+  const outputLines = stderr.split("\n").filter((line) => line !== "");
+  return { variables, outputLines: outputLines.map((line) => (line.startsWith(path) ? line : `${path}: ${line}`)) };
 }

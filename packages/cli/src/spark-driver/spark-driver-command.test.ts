@@ -1,11 +1,11 @@
 import { expect, test, vi } from "vitest";
-import { sayWhereDriverIs } from "./spark-driver-command.ts";
+import { printDriverPath } from "./spark-driver-command.ts";
 
-test("the path alone goes to standard output, and how to use it to standard error", () => {
+test("prints only the path to standard output, and a usage example to standard error", () => {
   const out = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   const err = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   try {
-    sayWhereDriverIs(import.meta.filename);
+    printDriverPath(import.meta.filename);
     expect(out.mock.calls).toEqual([[`${import.meta.filename}\n`]]);
     expect(err.mock.calls[0]?.[0]).toContain(`--driver-class-path ${import.meta.filename}`);
   } finally {
@@ -14,8 +14,6 @@ test("the path alone goes to standard output, and how to use it to standard erro
   }
 });
 
-test("a driver that was not built is missed by name, with what brings it", () => {
-  expect(() => sayWhereDriverIs("/no/driver.jar")).toThrow(
-    /^\/no\/driver\.jar is missing: no JDK was available[^]*npm run build/,
-  );
+test("names a missing driver JAR and says how to build it", () => {
+  expect(() => printDriverPath("/no/driver.jar")).toThrow(/^\/no\/driver\.jar is missing: no JDK was available[^]*npm run build/);
 });

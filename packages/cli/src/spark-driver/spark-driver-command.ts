@@ -12,19 +12,18 @@ Only the path is printed to standard output, so it can be used in a command line
 For other Java or Scala frameworks, put the JAR on the class path before the framework's Mesos JAR.
 `;
 
-/** Adds `spark-driver`. */
 export function addSparkDriverCommand(program: Command): void {
   program
     .command("spark-driver")
     .description("Print the path of the driver JAR that replaces libmesos for Spark and other JVM frameworks")
     .addHelpText("after", more)
-    .action(() => report(async () => sayWhereDriverIs(releasedFile("mesolite-driver.jar"))));
+    .action(() => report(async () => printDriverPath(releasedFile("mesolite-driver.jar"))));
 }
 
-export function sayWhereDriverIs(jar: string): void {
+export function printDriverPath(jar: string): void {
   if (!existsSync(jar)) throw new CommandError(missing(jar));
   writeOut(`${jar}\n`);
-  // In `$(mesolite spark-driver)`, typed at a terminal, the rest would be in the way.
+  // Omit the example when `$(mesolite spark-driver)` is used at a terminal.
   if (process.stderr.isTTY && !process.stdout.isTTY) return;
   writeErr(`spark-submit --master mesos://127.0.0.1:5050 --driver-class-path ${jar} app.py\n`);
 }

@@ -1,7 +1,7 @@
 /**
- * Columns as wide as what is in them; the last one is cut at the edge of a terminal.
- * @param rows the first one has the heads
- * @param width of the terminal; 0, as a serial console has it, is unknown
+ * Formats a table with columns sized to their content. Lines are truncated at the terminal width.
+ * @param rows the first row is the header
+ * @param width the terminal width; 0 means unknown, as on a serial console
  */
 export function columns(rows: readonly (readonly string[])[], width = 0): string {
   const widths = (rows[0] ?? []).map((_, column) => rows.reduce((widest, row) => Math.max(widest, row[column]!.length), 0));

@@ -11,8 +11,8 @@ export function addYesOption(command: Command): Command {
 }
 
 /**
- * Asks before data is deleted. A script has no terminal, and is not asked.
- * @throws CommandError unless the operator agrees
+ * Prompts for confirmation before data is deleted. There is no prompt without a terminal, as in a script.
+ * @throws CommandError unless the operator confirms
  */
 export async function confirmDeletion({ yes }: ConfirmOptions): Promise<void> {
   if (yes || !process.stdin.isTTY || !process.stderr.isTTY) return;

@@ -8,10 +8,10 @@ test.each([
   ["2h", 7_200_000],
   ["10mins", 600_000],
   ["500ms", 500],
-])("%s is a time", (text, value) => {
+])("parses %s", (text, value) => {
   expect(typedDurationMs(text)).toEqual({ ok: true, value });
 });
 
-test.each(["", "5", "s", "5 parsecs"])("%j is none", (text) => {
+test.each(["", "5", "s", "5 parsecs"])("rejects %j", (text) => {
   expect(typedDurationMs(text)).toMatchObject({ ok: false, error: expect.stringContaining("expected a duration") });
 });

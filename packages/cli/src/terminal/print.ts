@@ -6,7 +6,7 @@ import { once } from "node:events";
 import type { Writable } from "node:stream";
 import { escapeControls, oneLine } from "@mesolite/base/one-line";
 
-/** Writes, and waits while the reader's buffer is full: a log may be larger than the memory. */
+/** Writes, and waits while the stream's buffer is full, because a log may not fit in memory. */
 export async function print(content: string | Uint8Array, to: Writable = process.stdout): Promise<void> {
   if (!to.write(typeof content === "string" ? escapeControls(content) : content)) await once(to, "drain");
 }
@@ -21,10 +21,10 @@ export function writeErr(text: string): void {
   process.stderr.write(escapeControls(text));
 }
 
-/** Ends the program quietly when nobody reads on, as `mesolite logs /web | head` does. Another fault of the output is told. */
-export function endWithReader(): void {
+/** Exits quietly when the output pipe is closed, as in `mesolite logs /web | head`. Other output errors are reported. */
+export function exitOnBrokenPipe(): void {
   for (const stream of [process.stdout, process.stderr]) {
-    stream.setMaxListeners(0); // Many logs may wait for one reader.
+    stream.setMaxListeners(0); // Many logs may wait for the same stream to drain.
     stream.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code !== "EPIPE") process.stderr.write(`Cannot write the output: ${error.message}\n`);
       process.exit(error.code === "EPIPE" ? 0 : 1);
@@ -33,26 +33,26 @@ export function endWithReader(): void {
 }
 
 const escape = "\u001b";
-/** What a terminal takes for a colour. */
+/** Matches an ANSI colour sequence. */
 const colour = new RegExp(`${escape}\\[[\\d;]{0,40}m`, "g");
-/** Control characters that are neither a line end, a tab nor the beginning of a colour. */
+/** Matches control characters other than line breaks, tabs and the start of a colour sequence. */
 const control = new RegExp(`(?![\\n\\r\\t]|${escape}\\[[\\d;]{0,40}m)\\p{Cc}`, "gu");
 const openColour = new RegExp(`(${escape}(\\[[\\d;]{0,40})?)?$`);
 
-/** A message may quote a whole output. */
-const longestText = 1_000;
+/** Limits the length, because a message may quote a task's entire output. */
+const maxTextLength = 1_000;
 
-/** One line without colours and without what could move a terminal's cursor or ring its bell. */
+/** Converts text to one line without colours or control characters. */
 export function cleanText(text: string): string {
-  return oneLine(text.replace(colour, ""), longestText);
+  return oneLine(text.replace(colour, ""), maxTextLength);
 }
 
-/** A log for a terminal: with its lines and colours, and without all else that would change how the terminal works. */
+/** Prepares a log for a terminal. Keeps line breaks, tabs and colours, and replaces all other control characters. */
 export function terminalText(text: string): string {
   return text.replace(control, "\uFFFD");
 }
 
-/** Where a colour begins whose end has not come yet; the text's length when there is none. */
+/** Returns the offset of an incomplete colour sequence at the end of the text, or the text's length if there is none. */
 export function openColourAt(text: string): number {
   return text.search(openColour);
 }

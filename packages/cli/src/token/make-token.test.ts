@@ -21,7 +21,7 @@ test.each([
   ["90 d", 90 * 24 * hourSec],
   ["30mins", hourSec / 2],
   ["1.5m", 90],
-])("a token for %s is good so long", (expires, sec) => {
+])("a token with --expires=%s is valid for that long", (expires, sec) => {
   const token = makeToken("ann", { ...usual, expires }, nowMs);
   const keys = parseTokenKeys(secret);
   const at = (afterSec: number) => keys.ok && readOperatorToken(token, keys.value, "mesolite", nowMs / 1_000 + afterSec);
@@ -37,6 +37,6 @@ test.each([
   ["ann", { ...usual, expires: "-1h" }, /^--expires=-1h: expected/],
   ["ann", { ...usual, key: "/nowhere" }, /^--key=\/nowhere: cannot read the file: ENOENT/],
   ["ann", { ...usual, key: "/dev/null" }, /^--key=\/dev\/null: the file is empty\. Generate a secret with `head -c 32/],
-])("no token for %j with %j", (principal, options, sentence) => {
-  expect(() => makeToken(principal, options, nowMs)).toThrow(sentence);
+])("rejects the principal %j with %j", (principal, options, message) => {
+  expect(() => makeToken(principal, options, nowMs)).toThrow(message);
 });

@@ -5,14 +5,14 @@ import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { CommandError } from "../report.ts";
 
 export interface TokenOptions {
-  /** As typed. */
+  /** The unparsed value of `--expires`. */
   readonly expires: string;
-  /** The file with the key. */
+  /** Path of the key file. */
   readonly key: string;
   readonly audience: string;
 }
 
-/** @throws CommandError without a word of the key */
+/** @throws CommandError, whose message never contains the key */
 export function makeToken(principal: string, { expires, key, audience }: TokenOptions, nowMs: number): string {
   if (principal === "") throw new CommandError("Specify the principal for the token");
   const lifetime = typedDurationMs(expires);

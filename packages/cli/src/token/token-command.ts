@@ -3,7 +3,6 @@ import { print } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { makeToken, type TokenOptions } from "./make-token.ts";
 
-/** Adds `token`. */
 export function addTokenCommand(program: Command): void {
   program
     .command("token")

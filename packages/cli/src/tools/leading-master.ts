@@ -5,40 +5,43 @@ import { loginFromEnvironment, splitLogin, withLogin } from "../cluster/credenti
 import { watchMasters } from "../cluster/watch-masters.ts";
 import { CommandError } from "../report.ts";
 
-export interface LookForMaster {
+export interface MasterLookupOptions {
   readonly program: string;
   readonly timeoutMs: number;
-  /** Hears what ZooKeeper does, one line each. */
-  readonly tell?: (line: string) => void;
+  /** Receives one-line messages about ZooKeeper events. */
+  readonly log?: (line: string) => void;
 }
 
-/** As the original: -1, unlike what is wrong with the address itself. */
-const nobodyLeadsStatus = 255;
+/** Apache Mesos exits with -1 if there is no leader. An invalid address has a different status. */
+const noLeaderStatus = 255;
 
 /**
- * `IP:port` of the leading master. One that is named by its own address is taken at its word: it need not run.
- * @param master `host:port`, `zk://…`, or `file://PATH` with one of these in it
+ * Returns `IP:port` of the leading master. A direct address is only resolved, without checking that a master runs there.
+ * @param master `host:port`, `zk://…`, or `file://PATH` of a file that contains one of these
  * @throws CommandError
  */
-export async function leadingMaster(master: string, look: LookForMaster): Promise<string> {
+export async function leadingMaster(master: string, options: MasterLookupOptions): Promise<string> {
   const text = master.startsWith("file://") ? readAddress(master) : master.trim();
-  if (text.startsWith("zk://")) return electedMaster(text, look);
+  if (text.startsWith("zk://")) return electedMaster(text, options);
   const locator = masterLocator(text, { readFile: readTextFile });
-  if (!locator.ok) throw new CommandError(`${look.program}: ${locator.error}`);
+  if (!locator.ok) throw new CommandError(`${options.program}: ${locator.error}`);
   const { hostname, port } = new URL(locator.value.current() ?? "");
   try {
     const { address, family } = await lookup(hostname.replace(/^\[|\]$/g, ""), { order: "ipv4first" });
     return `${family === 6 ? `[${address}]` : address}:${port === "" ? "80" : port}`;
   } catch {
-    throw new CommandError(`${look.program}: cannot resolve the host name ${hostname} in "${text}"`);
+    throw new CommandError(`${options.program}: cannot resolve the host name ${hostname} in "${text}"`);
   }
 }
 
-/** Its URL, with the name and password of `http://NAME:PASSWORD@HOST:PORT`, or of the environment. @throws CommandError */
-export async function leadingMasterUrl(master: string, look: LookForMaster): Promise<string> {
+/**
+ * Returns the leading master's URL, with the credentials from the address or the environment.
+ * @throws CommandError
+ */
+export async function leadingMasterUrl(master: string, options: MasterLookupOptions): Promise<string> {
   const { address, login = loginFromEnvironment() } = splitLogin(master);
-  const resolved = await leadingMaster(address, look);
-  // By the name that was typed: a certificate is for that.
+  const resolved = await leadingMaster(address, options);
+  // Keep the given host name for HTTPS, because the certificate is issued for that name.
   const typed = /^https:\/\/[^/\s]+/.exec(address)?.[0];
   return withLogin(typed === undefined ? clusterUrl(resolved) : new URL(typed).origin, login);
 }
@@ -52,21 +55,21 @@ function readAddress(master: string): string {
   }
 }
 
-async function electedMaster(url: string, { program, timeoutMs, tell = () => {} }: LookForMaster): Promise<string> {
-  const watch = await watchMasters(program, "master", url, tell);
+async function electedMaster(url: string, { program, timeoutMs, log = () => {} }: MasterLookupOptions): Promise<string> {
+  const watch = await watchMasters(program, "master", url, log);
   if (!watch.ok) throw new CommandError(watch.error);
   const pid = await firstLeader(watch.value, timeoutMs);
   if (pid !== undefined) return pid.replace(/^master@/, "");
-  // A password stays out of logs and screens.
+  // Keep the password out of the error message.
   const shown = url.replace(/^zk:\/\/[^/@]*@/, "zk://");
   const waited = `within ${timeoutMs / 1_000} s`;
   throw new CommandError(
     `No leading master found at ${shown} ${waited}. Check that ZooKeeper and a master are running, or wait longer with --timeout=30secs`,
-    nobodyLeadsStatus,
+    noLeaderStatus,
   );
 }
 
-/** The pid of the first master that is seen leading; undefined when none is in time. */
+/** Returns the PID of the first leader observed, or undefined after the timeout. */
 function firstLeader(group: LeaderWatch, timeoutMs: number): Promise<string | undefined> {
   return new Promise((resolve, reject) => {
     setTimeout(() => resolve(undefined), timeoutMs);

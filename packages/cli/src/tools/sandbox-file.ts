@@ -5,7 +5,7 @@ import { type LogFile, logFile } from "../logs/log-file.ts";
 import { CommandError } from "../report.ts";
 import { leadingMasterUrl } from "./leading-master.ts";
 
-/** What `mesos-cat` and `mesos-tail` are asked for. */
+/** The required options of `mesos-cat` and `mesos-tail`. */
 export const sandboxFileOptions = {
   master: "host:port, zk://… or file://…",
   framework: "framework ID",
@@ -15,7 +15,10 @@ export const sandboxFileOptions = {
 
 export type SandboxFileOptions = Readonly<Record<keyof typeof sandboxFileOptions, string>>;
 
-/** A file of a task that runs, or has run. @throws CommandError when there is no such task or file */
+/**
+ * Opens a sandbox file of a running or terminated task.
+ * @throws CommandError if the task or file does not exist
+ */
 export async function sandboxFile(program: string, { master, framework, task, file }: SandboxFileOptions): Promise<LogFile> {
   const url = await leadingMasterUrl(master, { program, timeoutMs: 5_000 });
   const outcome = await attempt(masterAt(url).call({ type: "GET_STATE" }));

@@ -2,9 +2,9 @@ import { displayUrl } from "@mesolite/net";
 import { agentAt, attempt, masterAt } from "../cluster/request.ts";
 import { agentUrl } from "../cluster/credentials.ts";
 import { CommandError } from "../report.ts";
-import { leadingMasterUrl, type LookForMaster } from "./leading-master.ts";
+import { leadingMasterUrl, type MasterLookupOptions } from "./leading-master.ts";
 
-/** The members of an agent's `/monitor/statistics` that are shown. */
+/** The fields of an agent's `/monitor/statistics` that are shown. */
 export interface Statistics {
   readonly cpus_limit?: number;
   readonly cpus_system_time_secs?: number;
@@ -13,7 +13,7 @@ export interface Statistics {
   readonly mem_rss_bytes?: number;
 }
 
-/** One running task, and what its agent measured; absent when that did not answer. */
+/** A running task and its resource usage. `statistics` is absent if the agent did not respond. */
 export interface TaskUsage {
   readonly user: string;
   readonly framework: string;
@@ -43,16 +43,19 @@ interface Measured {
   readonly statistics: Statistics;
 }
 
-/** So many agents are asked at a time: each takes a socket. */
-const agentsAtOnce = 100;
+/** Maximum number of concurrent requests. Each one uses a socket. */
+const maxConcurrentQueries = 100;
 
-/** The running tasks of all frameworks, agent by agent. @throws CommandError */
+/**
+ * Returns the running tasks of all frameworks, grouped by agent.
+ * @throws CommandError
+ */
 export async function taskUsages(
   master: string,
-  look: LookForMaster & { readonly tell: (line: string) => void },
+  options: MasterLookupOptions & { readonly log: (line: string) => void },
 ): Promise<TaskUsage[]> {
-  const { timeoutMs, tell } = look;
-  const url = await leadingMasterUrl(master, look);
+  const { timeoutMs, log } = options;
+  const url = await leadingMasterUrl(master, options);
   const outcome = await attempt(masterAt(url, timeoutMs).connection.get<WireState>("/master/state"));
   if (outcome.kind !== "found")
     throw new CommandError(outcome.kind === "failed" ? outcome.message : `${displayUrl(url)} is not a Mesos master`);
@@ -63,10 +66,10 @@ export async function taskUsages(
     return tasks.length === 0 ? [] : [{ agent, tasks }];
   });
   const usages: TaskUsage[] = [];
-  for (let begin = 0; begin < busy.length; begin += agentsAtOnce) {
-    const some = busy.slice(begin, begin + agentsAtOnce);
+  for (let begin = 0; begin < busy.length; begin += maxConcurrentQueries) {
+    const some = busy.slice(begin, begin + maxConcurrentQueries);
     const measured = await Promise.all(
-      some.map(({ agent }) => measuredBy(agentUrl(url, agent.pid.replace(/^.*@/, "")), timeoutMs, tell)),
+      some.map(({ agent }) => measuredBy(agentUrl(url, agent.pid.replace(/^.*@/, "")), timeoutMs, log)),
     );
     for (const [index, { agent, tasks }] of some.entries())
       for (const { framework, task } of tasks) {
@@ -77,15 +80,14 @@ export async function taskUsages(
   return usages;
 }
 
-/** By framework and executor; a command task's executor has the task's id. Nothing of an agent that does not answer. */
-async function measuredBy(
-  url: string,
-  timeoutMs: number,
-  tell: (line: string) => void,
-): Promise<ReadonlyMap<string, Statistics>> {
+/**
+ * Returns an agent's statistics, keyed by framework and executor ID, or an empty map if it does not respond. The executor of a
+ * command task has the task's ID.
+ */
+async function measuredBy(url: string, timeoutMs: number, log: (line: string) => void): Promise<ReadonlyMap<string, Statistics>> {
   const outcome = await attempt(agentAt(url, timeoutMs).connection.get<readonly Measured[]>("/monitor/statistics"));
   if (outcome.kind !== "found") {
-    tell(`The agent at ${displayUrl(url)} did not report resource usage`);
+    log(`The agent at ${displayUrl(url)} did not report resource usage`);
     return new Map();
   }
   return new Map(outcome.value.map((one) => [`${one.framework_id} ${one.executor_id}`, one.statistics]));

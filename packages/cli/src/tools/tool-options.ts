@@ -3,19 +3,19 @@ import { Command } from "commander";
 import { report } from "../report.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
 
-/** What the tools of the original end with: a missing option, and one that there is not. */
+/** The exit statuses of the Apache Mesos tools for a missing option and an unknown option. */
 const missingStatus = 255;
 const unknownStatus = 2;
 
 interface Tool {
   readonly name: string;
   readonly about: string;
-  /** Each takes a value, and has to be there. */
+  /** Required options with their help texts. Each takes a value. */
   readonly required: Readonly<Record<string, string>>;
   readonly add?: (command: Command) => void;
 }
 
-/** Runs one of the small tools that ask a cluster: `--name=value` or `--name value`; Ctrl-C ends it with status 130. */
+/** Runs one of the small client tools. Options are `--name=value` or `--name value`. Ctrl-C exits with status 130. */
 export async function runTool<Options extends Readonly<Record<string, unknown>>>(
   { name, about, required, add }: Tool,
   run: (options: Options) => Promise<void>,
@@ -35,5 +35,5 @@ export async function runTool<Options extends Readonly<Record<string, unknown>>>
   }
   process.once("SIGINT", () => writeOut("\n", () => process.exit(130)));
   await report(() => run(options));
-  process.exit(0); // A session with ZooKeeper would go on.
+  process.exit(0); // An open ZooKeeper session would keep the process alive.
 }

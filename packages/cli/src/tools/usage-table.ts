@@ -2,7 +2,7 @@ import type { Statistics, TaskUsage } from "./task-usages.ts";
 
 interface Column {
   readonly title: string;
-  /** Title and blanks: scripts cut the lines at these places. */
+  /** Includes the padding. Scripts cut the lines at these positions. */
   readonly width: number;
   readonly text: (usage: TaskUsage) => string | undefined;
 }
@@ -17,14 +17,14 @@ const columns: readonly Column[] = [
   { title: "CPU (allocated)", width: 15, text: ({ statistics }) => decimal(statistics?.cpus_limit) },
 ];
 
-/** Mesos's table of running tasks. Ends in a line break. */
+/** Formats the running tasks like Apache Mesos, with a trailing line break. */
 export function usageTable(usages: readonly TaskUsage[]): string {
   const lines = usages.map((usage) => columns.map(({ width, text }) => cell(text(usage) ?? "", width)).join(""));
   return `${[columns.map(({ title, width }) => title.padEnd(width)).join(""), ...lines].join("\n")}\n`;
 }
 
 function cell(text: string, width: number): string {
-  const shown = text.replace(/\p{Cc}/gu, " "); // Names are frameworks' own: they must not move a terminal's cursor.
+  const shown = text.replace(/\p{Cc}/gu, " "); // Frameworks choose these names, so they may contain terminal control characters.
   return shown.length < width ? shown.padEnd(width) : `${shown.slice(0, width - 4)}... `;
 }
 
@@ -37,7 +37,7 @@ function size(bytes: number): string {
   return `${(bytes / 1024 ** power).toFixed(1)} ${["B", "KB", "MB", "GB"][power]}`;
 }
 
-/** Hours, minutes and seconds with six places; days are not shown, as in the original. */
+/** Formats hours, minutes and seconds with six decimals. Days are omitted, as in Apache Mesos. */
 function cpuTime({ cpus_system_time_secs: system, cpus_user_time_secs: user }: Statistics = {}): string | undefined {
   if (system === undefined || user === undefined) return undefined;
   const microseconds = Math.round((system + user) * 1e6);

@@ -9,6 +9,6 @@ test.each([
   ["a package in this folder", `${here}/node_modules/.bin/mesolite`, { PATH: "/bin" }, "node_modules/.bin/mesolite"],
   ["a checkout", `${here}/bin/mesolite`, { PATH: "/bin" }, "bin/mesolite"],
   ["a checkout's npm run up", "mesolite", { PATH: "/bin", npm_lifecycle_event: "up" }, "bin/mesolite"],
-])("programs are named as they can be typed: %s", (_what, script, environment, text) => {
+])("names programs the way the user can run them: %s", (_what, script, environment, text) => {
   expect(typed("mesolite", script, environment)).toBe(text);
 });

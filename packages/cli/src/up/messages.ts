@@ -2,8 +2,8 @@ import { delimiter, dirname, relative } from "node:path";
 import { services } from "@mesolite/cluster/services";
 import { type AllInOne, defaultUpOptions, type UpOptions } from "@mesolite/cluster/up";
 
-/** What stands on the screen once everything runs. */
-export function welcome({ urls, notes }: AllInOne, { dir }: UpOptions, tookMs: number): string {
+/** Returns the message that is printed once the cluster is up. */
+export function startupMessage({ urls, notes }: AllInOne, { dir }: UpOptions, tookMs: number): string {
   const [masterUrl = "", marathonUrl = ""] = [urls.master[0], urls.marathon[0]];
   const addresses = services.map(({ name, title }) => {
     const [first, ...others] = urls[name];
@@ -25,8 +25,11 @@ ${notes.map((note) => `\n  ${note}`).join("")}${notes.length === 0 ? "" : "\n"}
 `;
 }
 
-/** What stands there at the end. @param running undefined when nobody could count */
-export function farewell(running: number | undefined, dir: string): string {
+/**
+ * Returns the message that is printed on shutdown.
+ * @param running the number of running tasks, or undefined if it is unknown
+ */
+export function shutdownMessage(running: number | undefined, dir: string): string {
   if (running === 0) return "\nMesolite is down. No task is running.\n";
   const tasks = running === undefined ? "Its tasks keep" : running === 1 ? "1 task keeps" : `${running} tasks keep`;
   const own = dir === defaultUpOptions.dir ? [] : ["--dir", dir];
@@ -34,22 +37,22 @@ export function farewell(running: number | undefined, dir: string): string {
   return `\nMesolite is down. ${tasks} running.\n  ${up}   restarts the cluster and recovers running tasks\n  ${down}   stops all tasks\n`;
 }
 
-function commandLine(command: string, words: readonly string[]): string {
+function commandLine(command: string, args: readonly string[]): string {
   const isScript = process.env["npm_lifecycle_event"] === "up";
-  const quoted = words.map((word) => (/^[\w./:=,@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`));
-  const start = isScript ? ["npm", "run", command, ...(words.length === 0 ? [] : ["--"])] : [typed("mesolite"), command];
+  const quoted = args.map((word) => (/^[\w./:=,@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`));
+  const start = isScript ? ["npm", "run", command, ...(args.length === 0 ? [] : ["--"])] : [typed("mesolite"), command];
   return [...start, ...quoted].join(" ");
 }
 
-/** How a program that lies beside `script`, the one that runs, is typed here. */
+/** Returns the command that runs `program`, which is in the same directory as the current `script`. */
 export function typed(
   program: string,
   script = process.argv[1] ?? "",
   { PATH, npm_lifecycle_event: event } = process.env,
 ): string {
-  if (event === "npx") return `npx ${program}`; // Only there the folder is in the PATH.
-  const folder = dirname(script);
-  if ((PATH ?? "").split(delimiter).includes(folder)) return program;
-  // `npm run up` names no folder: it runs in the checkout.
-  return folder === "." ? `bin/${program}` : `${relative(process.cwd(), folder) || "."}/${program}`;
+  if (event === "npx") return `npx ${program}`; // The directory is in PATH only under npx.
+  const directory = dirname(script);
+  if ((PATH ?? "").split(delimiter).includes(directory)) return program;
+  // `npm run up` runs in the checkout, and its script path has no directory.
+  return directory === "." ? `bin/${program}` : `${relative(process.cwd(), directory) || "."}/${program}`;
 }

@@ -5,7 +5,7 @@ import { InvalidArgumentError, Option, type Command } from "commander";
 import { ignoreHangup, ignoreOutputErrors } from "../daemon/outlive-output.ts";
 import { showProcessName } from "../daemon/program-name.ts";
 import { report } from "../report.ts";
-import { farewell, welcome } from "./messages.ts";
+import { shutdownMessage, startupMessage } from "./messages.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
 
 type Typed = Pick<UpOptions, "dir" | keyof UpPorts | "agents"> & {
@@ -31,7 +31,7 @@ export function addUpCommands(program: Command): void {
     .usage("[options] [--] [daemon flags]")
     .description("Run a whole cluster on this machine: a master, agents and Marathon in one process, on 127.0.0.1")
     .addHelpText("after", moreHelp)
-    // Flags of the daemons. `--` before them is taken and not needed: npm keeps the first one for itself.
+    // Accept the daemons' flags. A preceding `--` is optional, because npm consumes the first one.
     .allowUnknownOption()
     .allowExcessArguments();
   for (const option of [...options, ...agentOptions]) up.addOption(option);
@@ -52,7 +52,7 @@ const options: readonly Option[] = [
     .argParser(wholeNumber(1, maxUpAgents)),
 ];
 
-/** Flags of the agents that are asked for often enough to stand in the help. */
+/** Agent flags that are common enough to be listed in the help. */
 const agentOptions: readonly Option[] = [
   new Option("--resources <list>", "resources of each agent, such as cpus:4;mem:4096; default: those of the machine"),
   new Option("--attributes <list>", "attributes of the agents, such as rack:a;ssd:yes"),
@@ -79,24 +79,25 @@ function wholeNumber(min: number, max: number): (text: string) => number {
   };
 }
 
-const lastMomentMs = 1_000;
+const startGraceMs = 1_000;
 
 async function runUp(options: UpOptions): Promise<void> {
   ignoreOutputErrors();
   ignoreHangup((line) => writeErr(`  ${line}\n`));
   showProcessName("mesolite");
-  process.on("SIGUSR1", () => {}); // Unless somebody listens, Node opens its debugger to every user of the machine.
+  process.on("SIGUSR1", () => {}); // Without a handler, SIGUSR1 makes Node open its debugger to every user of the machine.
   const signal = new Promise<"SIGINT" | "SIGTERM">((resolve) => {
     for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, resolve);
   });
   const startedMs = performance.now();
   const starting = startAllInOne(options, (line) => writeErr(`  ${line}\n`));
-  // Who is stopped a moment before everything runs ends in good order; a start that hangs is left, and the next one finds what there is.
-  const cluster = await Promise.race([starting, signal.then((name) => sleep(lastMomentMs, name))]);
+  // After a signal, wait briefly so that a nearly complete start can shut down cleanly. A start that hangs is abandoned, and the
+  // next one recovers its state.
+  const cluster = await Promise.race([starting, signal.then((name) => sleep(startGraceMs, name))]);
   if (typeof cluster === "string") return process.exit(cluster === "SIGINT" ? 130 : 143);
-  writeOut(welcome(cluster, options, performance.now() - startedMs));
+  writeOut(startupMessage(cluster, options, performance.now() - startedMs));
   await signal;
-  writeOut(farewell(await cluster.stop(), options.dir));
+  writeOut(shutdownMessage(await cluster.stop(), options.dir));
   process.exit(0);
 }
 

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { addAddresses } from "../cluster/addresses.ts";
 import { addYesOption } from "../terminal/confirm.ts";
-import { endWithReader } from "../terminal/print.ts";
+import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { deleteVolumes, listVolumes } from "./volumes.ts";
 
@@ -11,7 +11,7 @@ export function addVolumesCommand(program: Command): void {
     .command("volumes")
     .usage("[list] [APP] | delete ID...")
     .description("List the persistent volumes of apps and pods, or delete volumes that are not in use")
-    .hook("preSubcommand", endWithReader)
+    .hook("preSubcommand", exitOnBrokenPipe)
     .addHelpText(
       "after",
       `
