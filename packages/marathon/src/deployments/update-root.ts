@@ -49,7 +49,7 @@ export type Edit = (draft: RootDraft) => Sliced<Result<void, Refusal>>;
 
 /** Wraps an edit that changes only a few apps and therefore does not need to yield. */
 export function synchronousEdit(edit: (draft: RootDraft) => void): Edit {
-  // oxlint-disable-next-line require-yield -- It is done within one slice.
+  // oxlint-disable-next-line require-yield -- The edit finishes within one slice.
   return function* (draft) {
     edit(draft);
     return ok(undefined);

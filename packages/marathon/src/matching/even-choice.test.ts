@@ -49,13 +49,13 @@ it("uses all available capacity and spreads as evenly as it allows", () => {
   fc.assert(
     fc.property(fc.array(agent, { maxLength: 8 }), fc.integer({ min: 0, max: 20 }), (agents, count) => {
       const launched = launch(agents, ["rack"], count);
-      const roomOf = (of: readonly Agent[]): number => of.reduce((sum, { room }) => sum + room, 0);
-      expect(launched).toHaveLength(Math.min(count, roomOf(agents)));
+      const capacityOf = (of: readonly Agent[]): number => of.reduce((sum, { room }) => sum + room, 0);
+      expect(launched).toHaveLength(Math.min(count, capacityOf(agents)));
       const at = (rack: string): number => launched.filter((one) => one.rack === rack).length;
-      const most = Math.max(0, ...["a", "b", "c"].map(at));
+      const max = Math.max(0, ...["a", "b", "c"].map(at));
       // Only a full rack may be more than one instance behind the others.
       for (const rack of ["a", "b", "c"])
-        if (at(rack) < most - 1) expect(at(rack)).toBe(roomOf(agents.filter((one) => one.rack === rack)));
+        if (at(rack) < max - 1) expect(at(rack)).toBe(capacityOf(agents.filter((one) => one.rack === rack)));
     }),
   );
 });

@@ -168,17 +168,17 @@ describe("taskInfo", () => {
   });
 
   it("passes linuxInfo to both containerizers", () => {
-    const asks = (type: string, linuxInfo: object) =>
+    const linuxInfoOf = (type: string, linuxInfo: object) =>
       build({ cmd: "x", container: { type, linuxInfo, ...(type === "DOCKER" && { docker: { image: "i" } }) } }).info.container
         ?.linux_info;
     const ipcInfo = { mode: "private", shmSize: 64 };
     for (const type of ["MESOS", "DOCKER"])
-      expect(asks(type, { seccomp: { profileName: "strict" }, ipcInfo })).toEqual({
+      expect(linuxInfoOf(type, { seccomp: { profileName: "strict" }, ipcInfo })).toEqual({
         seccomp: { profile_name: "strict" },
         ipc_mode: "PRIVATE",
         shm_size: 64,
       });
-    expect(asks("MESOS", { seccomp: { unconfined: true } })).toEqual({ seccomp: { unconfined: true } });
+    expect(linuxInfoOf("MESOS", { seccomp: { unconfined: true } })).toEqual({ seccomp: { unconfined: true } });
   });
 
   it("runs args without a container as program and arguments", () => {
