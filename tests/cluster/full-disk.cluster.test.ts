@@ -1,5 +1,5 @@
-// Daemons on a full disk. They keep working from their reserve. Without one they keep responding, acknowledge nothing that they could not
-// store, and resume when there is space.
+// Tests daemons on a full disk. They keep working from their disk reserve. Without a reserve they keep responding, acknowledge
+// nothing that they could not store, and resume when space is freed.
 import { execFileSync } from "node:child_process";
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -16,10 +16,10 @@ import { freePorts, scratchFolder } from "../support/scratch.ts";
 
 onMachineWith("root");
 
-/** Larger than a page: what is left of the last page of a log on a full tmpfs does not hold it. */
+/** Larger than a page, so that it cannot fit into the rest of a log's last page on a full tmpfs. */
 const big = "x".repeat(20_000);
 
-const complaint = /no space to save state/g;
+const noSpaceMessage = /no space to save state/g;
 
 let cleanups: (() => unknown)[] = [];
 afterEach(async () => {
@@ -58,20 +58,20 @@ function fill(disk: string, resource: Resource = "blocks"): () => void {
 }
 
 /** The daemon allocates its reserve in the background after it has started. */
-async function hasReserve(storeDir: string): Promise<void> {
+async function waitForReserve(storeDir: string): Promise<void> {
   await eventually(`${storeDir} has its reserve`, () => [0, 1].every((n) => existsSync(`${storeDir}/reserve.${n}`)));
 }
 
-/** Leaves the store as an earlier release would have. */
+/** Removes the reserve, as in a store written by an earlier release. */
 async function removeReserve(storeDir: string): Promise<void> {
-  await hasReserve(storeDir);
+  await waitForReserve(storeDir);
   for (const n of [0, 1]) rmSync(`${storeDir}/reserve.${n}`);
 }
 
-async function complains(program: Program): Promise<void> {
+async function expectNoSpaceLogged(program: Program): Promise<void> {
   await program.says("no space to save state", 15_000);
-  await sleep(2_500); // Several attempts to save, and still one line.
-  expect(program.output().match(complaint)).toHaveLength(1);
+  await sleep(2_500); // Several save attempts must still log only one line.
+  expect(program.output().match(noSpaceMessage)).toHaveLength(1);
   expect(isAlive(program.pid)).toBe(true);
 }
 
@@ -93,12 +93,15 @@ async function clusterOn(
   cleanups.push(() => cluster.stop());
   const framework = await TestFramework.start(cluster.masterAddress, name);
   cleanups.push(() => framework.end());
-  await hasReserve(`${disk}/meta`);
+  await waitForReserve(`${disk}/meta`);
   return { cluster, framework, disk };
 }
 
-/** A write that can't be saved is answered all the same. @returns what the answer says */
-async function refusal(url: string, body: object): Promise<string> {
+/**
+ * Sends a write that cannot be saved, which must still get a response.
+ * @returns the response text
+ */
+async function rejectedWrite(url: string, body: object): Promise<string> {
   const response = await fetch(url, {
     method: "POST",
     headers: { "Content-Type": "application/json" },
@@ -133,7 +136,7 @@ test.each(resources)("an agent without free %s rejects launches, restarts, kills
   } as const;
   await framework.launch({ name: "kept", id: "kept", command: "sleep 1000" }, { health_check });
   await eventually("the task is healthy", () => framework.updates.some(({ healthy }) => healthy));
-  // It takes whatever becomes free, such as the agent's lock file.
+  // The task consumes any space that is freed, such as that of the agent's lock file.
   const take = resource === "blocks" ? "head -c 1000000 /dev/zero" : "i=$((i + 1)); true > $i";
   const command = `until [ -e ${cluster.folder}/go ]; do sleep 0.05; done; while :; do ${take}; sleep 0.01; done`;
   await framework.launch({ name: "chatty", id: "chatty", command });
@@ -163,7 +166,7 @@ test.each(resources)("an agent without free %s rejects launches, restarts, kills
     },
   );
   await framework.reaches("next", "TASK_RUNNING");
-  await hasReserve(`${disk}/meta`);
+  await waitForReserve(`${disk}/meta`);
   expect(framework.states("kept")).toEqual(["TASK_STARTING", "TASK_RUNNING"]);
 });
 
@@ -181,7 +184,7 @@ test("an agent without a reserve responds to pings while it waits for space", as
   await removeReserve(`${disk}/meta`);
   const free = fill(disk);
   await framework.kill("killed");
-  await complains(cluster.agent);
+  await expectNoSpaceLogged(cluster.agent);
   await sleep(3_500); // With the wait above, longer than the master tolerates missed pings.
   expect((await fetch(`http://${cluster.agentAddress}/health`)).status).toBe(200);
   expect(framework.states("kept")).toEqual(["TASK_STARTING", "TASK_RUNNING"]);
@@ -194,7 +197,7 @@ test("an agent without a reserve responds to pings while it waits for space", as
   await expect.poll(() => agentTasks(cluster)).toEqual(["kept TASK_RUNNING"]);
 });
 
-test("an agent that starts on a disk that old sandboxes fill removes them", async () => {
+test("an agent that starts on a disk full of old sandboxes removes them", async () => {
   const { cluster, framework, disk } = await clusterOn("full-sandboxes");
   await framework.launch({ name: "old", id: "old", command: "head -c 8000000 /dev/zero > zeros" });
   await framework.reaches("old", "TASK_FINISHED");
@@ -220,7 +223,7 @@ test("an agent that crashes while it waits for space has acted on nothing that i
   cluster.killAgent();
   free();
   await cluster.startAgent();
-  // What was never saved was never started, and its framework is told; the other task does not notice anything.
+  // The unsaved task was never started, and its framework is notified. The other task is unaffected.
   await eventually("the fate of the unsaved task is told", () => framework.states("unsaved").length > 0);
   expect(framework.states("unsaved")).not.toContain("TASK_RUNNING");
   expect(framework.states("kept")).toEqual(["TASK_STARTING", "TASK_RUNNING"]);
@@ -240,7 +243,7 @@ test.each(resources)(
   },
 );
 
-test("the log writer starts, and starts again, when the runtime directory has no free inodes", async () => {
+test("the log writer starts and restarts when the runtime directory has no free inodes", async () => {
   const disk = smallDisk("full-writer");
   const directory = `${disk}/logs`;
   mkdirSync(directory);
@@ -278,13 +281,13 @@ test.each(resources)("Marathon without free %s restarts, rejects new apps and de
   for (const id of ["/kept", "/deleted", "/suspended"])
     await eventually("Marathon accepts an app", () => json(`${url}/v2/apps`, { method: "POST", body: app(id, { big }) }));
   await expect.poll(running).toBe(3);
-  await hasReserve(disk);
+  await waitForReserve(disk);
 
   await marathon.stop();
   const free = fill(disk, resource);
   marathon = start("marathon", [...flags, "--audit_log", `${disk}/audit.log`]);
   await expect.poll(() => appIds(url)).toEqual(["/deleted", "/kept", "/suspended"]);
-  expect(await refusal(`${url}/v2/apps`, app("/rejected"))).toMatch(/No space to save state: .*Nothing was changed/);
+  expect(await rejectedWrite(`${url}/v2/apps`, app("/rejected"))).toMatch(/No space to save state: .*Nothing was changed/);
   await json(`${url}/v2/apps/deleted?force=true`, { method: "DELETE" });
   await json(`${url}/v2/apps/suspended?force=true`, { method: "PUT", body: { instances: 0 } });
   await expect.poll(running).toBe(1);
@@ -306,7 +309,7 @@ test("Marathon's first start on a full disk serves reads, and stores changes and
   const marathon = start("marathon", [...flags, "--backup_location", `file://${disk}/backup`]);
   cleanups.push(() => marathon.stop("SIGKILL"));
   await expect.poll(() => appIds(url)).toEqual([]);
-  expect(await refusal(`${url}/v2/apps`, app("/rejected"))).toMatch(/No space to save state: .*Nothing was changed/);
+  expect(await rejectedWrite(`${url}/v2/apps`, app("/rejected"))).toMatch(/No space to save state: .*Nothing was changed/);
 
   free();
   await eventually("Marathon accepts an app", () => json(`${url}/v2/apps`, { method: "POST", body: app("/new") }));
@@ -354,7 +357,7 @@ test("a master restarts on a full disk and stores what fits into its reserve; a 
   await master.says("leads at");
   await json(`${url}/api/v1`, { method: "POST", body: weigh(["kept"]) });
 
-  await hasReserve(`${disk}/registry`);
+  await waitForReserve(`${disk}/registry`);
   await master.stop("SIGKILL");
 
   const free = fill(disk);
@@ -363,9 +366,9 @@ test("a master restarts on a full disk and stores what fits into its reserve; a 
   await master.says("leads at");
   await json(`${url}/api/v1`, { method: "POST", body: weigh(Array.from({ length: 200 }, (_, i) => `reserve-${i}`)) });
   const many = Array.from({ length: 1_000 }, (_, i) => `${"long".repeat(400)}-${i}`);
-  expect(await refusal(`${url}/api/v1`, weigh(many))).toMatch(/No space to save state: .*may still be applied/);
-  expect(await refusal(`${url}/api/v1`, weigh(["late"]))).toMatch(/No space to save state: .*Nothing was changed/);
-  await complains(master);
+  expect(await rejectedWrite(`${url}/api/v1`, weigh(many))).toMatch(/No space to save state: .*may still be applied/);
+  expect(await rejectedWrite(`${url}/api/v1`, weigh(["late"]))).toMatch(/No space to save state: .*Nothing was changed/);
+  await expectNoSpaceLogged(master);
 
   free();
   await eventually("the master takes writes again", async () => {

@@ -1,4 +1,5 @@
-// What a task asks for is what it gets: a memory hog is ended, and busy tasks share a core by their cpus.
+// Tests that resource requests are enforced: a task that exceeds its memory is killed, and busy tasks share a core in proportion
+// to their cpus.
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, expect, test } from "vitest";
 import { startCluster, type TestCluster } from "../support/cluster.ts";
@@ -20,10 +21,10 @@ async function running(): Promise<{ cluster: TestCluster; framework: TestFramewo
   return { cluster, framework };
 }
 
-test("a task that takes more memory than it asked for is killed, and told why", async (context) => {
+test("a task that exceeds its memory limit is killed, and its status gives the reason", async (context) => {
   need(context, "root", "cgroupV1");
   const { framework } = await running();
-  // tail keeps all of an endless line. 64 MB, and the 32 that Mesos adds to a command for its executor.
+  // tail buffers the whole of an endless line. The limit is 64 MB plus the 32 MB that Mesos adds for the command executor.
   const id = await framework.launch({ name: "hog", command: "tail /dev/zero", memMiB: 64 });
   const status = await framework.reaches(id, "TASK_FAILED");
   expect(status.reason).toBe("REASON_CONTAINER_LIMITATION_MEMORY");
@@ -36,10 +37,10 @@ interface Usage {
   readonly statistics: { readonly cpus_user_time_secs: number; readonly cpus_system_time_secs: number };
 }
 
-test("two busy tasks on one core get it in proportion to their cpus", async (context) => {
+test("two busy tasks share one core in proportion to their cpus", async (context) => {
   need(context, "root", "cgroupV1");
   const { cluster, framework } = await running();
-  // The same core for both, so that they compete however many the machine has.
+  // Pin both tasks to the same core, so that they compete on a machine of any size.
   const command = "exec taskset -c 0 sh -c 'while :; do :; done'";
   const one = await framework.launch({ name: "one", command, cpus: 1 });
   const three = await framework.launch({ name: "three", command, cpus: 3 });
@@ -63,7 +64,7 @@ test("two busy tasks on one core get it in proportion to their cpus", async (con
   }
 });
 
-test("the agent tells that it limits, where its master is, and which sandboxes it shows", async (context) => {
+test("the agent reports its isolators, its master and the sandboxes that it serves", async (context) => {
   need(context, "root", "cgroupV1");
   const { cluster, framework } = await running();
   const id = await framework.launch({ name: "shown", command: "exec sleep 1000" });

@@ -1,4 +1,4 @@
-// Jobs, as people write and run them, on `mesolite up`.
+// Defines and runs jobs through the CLI on `mesolite up`.
 import { writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
@@ -24,9 +24,9 @@ beforeAll(async () => {
   env = { MESOLITE_MASTER: `127.0.0.1:${master}`, MESOLITE_MARATHON: `127.0.0.1:${port}` };
   ports = ["--master-port", `${master}`, "--agent-port", `${agent}`, "--marathon-port", `${port}`];
   await startUp();
-  // The last test sees whether it runs: that may take a minute.
+  // The last test checks that this schedule fires, which can take a minute.
   await apply("tick", "true");
-  await typed("job", "schedule", "tick", "* * * * *");
+  await cli("job", "schedule", "tick", "* * * * *");
 });
 
 afterAll(async () => {
@@ -35,25 +35,25 @@ afterAll(async () => {
   scratch.remove();
 });
 
-function typed(...args: readonly string[]): ReturnType<typeof runProgram> {
+function cli(...args: readonly string[]): ReturnType<typeof runProgram> {
   return runProgram("mesolite", args, { env });
 }
 
 async function apply(id: string, cmd: string, run: Record<string, unknown> = {}): Promise<string> {
   const file = `${scratch.path}/${id}.json`;
   writeFileSync(file, JSON.stringify({ id, run: { cmd, cpus: 0.01, mem: 32, disk: 0, ...run } }));
-  const { status, output } = await typed("apply", file);
+  const { status, output } = await cli("apply", file);
   expect(status, output).toBe(0);
   return output;
 }
 
-test("one that succeeds: its output and its history are one command away", async () => {
+test("shows the output and history of a successful job", async () => {
   expect(await apply("prod.report", "echo all is well")).toMatch(/Job prod\.report saved/);
-  const run = await typed("job", "run", "prod.report");
+  const run = await cli("job", "run", "prod.report");
   expect([run.status, run.output]).toEqual([0, expect.stringMatching(/The run succeeded after/)]);
-  expect((await typed("logs", "prod.report")).output).toMatch(/^all is well\n/);
-  expect((await typed("job", "prod.report")).output).toMatch(/ succeeded .* Command exited with status 0/);
-  expect((await typed("ps", "-a")).output).toMatch(/marathon +prod\.report .* finished/);
+  expect((await cli("logs", "prod.report")).output).toMatch(/^all is well\n/);
+  expect((await cli("job", "prod.report")).output).toMatch(/ succeeded .* Command exited with status 0/);
+  expect((await cli("ps", "-a")).output).toMatch(/marathon +prod\.report .* finished/);
 });
 
 test("Metronome's routes respond uncompressed and with a Content-Length", async () => {
@@ -66,7 +66,7 @@ test("Metronome's routes respond uncompressed and with a Content-Length", async 
   }
 });
 
-test("a run waits for the quota of its group's role, and explain says so", async () => {
+test("a run waits for the quota of its group's role, and explain reports it", async () => {
   const post = (url: string, body: object): Promise<Response> =>
     fetch(url, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) });
   const limitCpus = async (value: number): Promise<void> => {
@@ -78,38 +78,36 @@ test("a run waits for the quota of its group's role, and explain says so", async
   await apply("team.report", "true", { cpus: 0.3 });
   await post(`${jobs}/team.report/runs`, {});
   await eventually("the quota as the cause", async () =>
-    /quota limit of role team/.test((await typed("explain", "team.report")).output),
+    /quota limit of role team/.test((await cli("explain", "team.report")).output),
   );
   await limitCpus(1);
-  await eventually("the run", async () => / succeeded .* exited with status 0/.test((await typed("job", "team.report")).output));
+  await eventually("the run", async () => / succeeded .* exited with status 0/.test((await cli("job", "team.report")).output));
 });
 
-test("one that fails twice is tried again until it succeeds", async () => {
+test("a job that fails twice is retried until it succeeds", async () => {
   const count = `${scratch.path}/count`;
   await apply("stubborn", `echo x >> ${count}; [ $(wc -l < ${count}) -ge 3 ]`, { restart: { policy: "ON_FAILURE" } });
-  expect((await typed("job", "run", "stubborn")).status).toBe(0);
+  expect((await cli("job", "run", "stubborn")).status).toBe(0);
   const { history } = await json<{ history: object }>(`${jobs}/stubborn?embed=history`);
   expect(history).toMatchObject({ successCount: 1, failureCount: 0, successfulFinishedRuns: [{ taskCount: 3 }] });
 });
 
-test("one that fails says why, and so does its exit status", async () => {
+test("a failed run prints the reason and exits with a non-zero status", async () => {
   await apply("broken", "echo no database >&2; exit 3");
-  const { status, output } = await typed("job", "run", "broken");
+  const { status, output } = await cli("job", "run", "broken");
   expect(status).toBe(1);
   expect(output).toMatch(/The run failed: Command exited with status 3[^]*no database/);
-  expect((await typed("explain", "broken")).output).toMatch(
-    /the last run, .*, failed .* ago on .*: Command exited with status 3/,
-  );
+  expect((await cli("explain", "broken")).output).toMatch(/the last run, .*, failed .* ago on .*: Command exited with status 3/);
 });
 
-test("one that is stopped may clean up, and is over when its task is", async () => {
+test("a stopped run can clean up, and finishes when its task exits", async () => {
   const marks = `${scratch.path}/marks`;
   const cmd = `trap 'echo cleaning >> ${marks}; sleep 1; echo clean >> ${marks}; exit 0' TERM; echo begun > ${marks}; while :; do sleep 0.1; done`;
   await apply("endless", cmd, { taskKillGracePeriodSeconds: 20 });
-  expect((await typed("job", "run", "endless", "--no-wait")).status).toBe(0);
-  await eventually("the task runs", async () => (await typed("ps")).output.includes("running"));
+  expect((await cli("job", "run", "endless", "--no-wait")).status).toBe(0);
+  await eventually("the task runs", async () => (await cli("ps")).output.includes("running"));
   await eventually("it has begun", async () => (await runProgram("/bin/cat", [marks])).output === "begun\n");
-  expect((await typed("job", "stop", "endless")).output).toMatch(/Stopping run /);
+  expect((await cli("job", "stop", "endless")).output).toMatch(/Stopping run /);
   const { history } = await eventually("the run is over", async () => {
     const job = await json<{ activeRuns: unknown[]; history: object }>(`${jobs}/endless?embed=activeRuns&embed=history`);
     return job.activeRuns.length === 0 && job;
@@ -118,8 +116,8 @@ test("one that is stopped may clean up, and is over when its task is", async () 
   expect((await runProgram("/bin/cat", [marks])).output).toBe("begun\ncleaning\nclean\n");
 });
 
-test("a schedule outlives a restart of the cluster", async () => {
+test("a schedule survives a cluster restart", async () => {
   await up.stop();
   await startUp();
-  await eventually("a run that nobody started", async () => (await typed("job", "tick")).output.includes("succeeded"), 90_000);
+  await eventually("a run that nobody started", async () => (await cli("job", "tick")).output.includes("succeeded"), 90_000);
 });

@@ -1,4 +1,4 @@
-// What DELETE /v2/leader copies and puts back, at a Marathon whose tasks run on meanwhile.
+// Tests backup and restore through DELETE /v2/leader while Marathon's tasks keep running.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { startCluster, type TestCluster } from "../support/cluster.ts";
 import { eventually } from "../support/eventually.ts";
@@ -35,7 +35,7 @@ const running = async (): Promise<string[]> => {
   return tasks.filter(({ state }) => state === "TASK_RUNNING").map(({ id }) => id);
 };
 
-test("a copy brings back an app that was deleted since, and changes nothing for the one that was not", async () => {
+test("a restore recreates a deleted app and leaves the other app unchanged", async () => {
   for (const id of ["/kept", "/deleted"])
     await json(`${url}/apps`, { method: "POST", body: { id, cmd: "sleep 1000", cpus: 0.1, mem: 32 } });
   await eventually("both run", async () => (await running()).length === 2);
@@ -50,7 +50,7 @@ test("a copy brings back an app that was deleted since, and changes nothing for 
 
   await json(`${url}/leader?restore=${copy}`, { method: "DELETE" });
   await marathon.says(`Restored the state from ${cluster.folder}/copy`);
-  // Its old task is in the copy, and ended since.
+  // The backup still lists the app's old task, which has since been killed.
   await eventually("it has a new task", async () => (await running()).some((id) => id.startsWith("deleted") && id !== deleted));
   expect(await running()).toContain(kept);
 

@@ -1,4 +1,4 @@
-/** A cluster that asks everybody who they are: what people and programs do there, with a name and password and without. */
+/** Tests the CLI and other clients, with and without credentials, against a cluster that requires authentication. */
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { type Cluster, startCluster } from "../ui/cluster.ts";
 const scratch = scratchFolder("locked");
 const [secrets, key, app] = [`${scratch.path}/secrets`, `${scratch.path}/key`, `${scratch.path}/app.json`];
 let cluster: Cluster;
-/** The environment of who may do it, by how he says who he is. */
+/** The environment of an authorized user, by authentication method. */
 const logins: Record<"password" | "token", Record<string, string>> = {
   password: { MESOLITE_PRINCIPAL: "ann", MESOLITE_SECRET: "s3cret" },
   token: {},
@@ -35,51 +35,54 @@ afterAll(async () => {
   scratch.remove();
 });
 
-/** @param login absent: nobody says who asks */
+/** @param login the credentials; omit them for an unauthenticated request */
 function run(program: string, args: readonly string[], login = {}): Promise<{ status: number | null; output: string }> {
   return runProgram(program, args, {
     env: { MESOLITE_MASTER: cluster.masterUrl, MESOLITE_MARATHON: cluster.marathonUrl, ...login },
   });
 }
 
-test.each(["password", "token"] as const)("who shows a %s launches, lists, reads and looks into tasks", async (way) => {
-  const login = logins[way];
-  expect((await run("mesolite", ["apply", app], login)).output).toContain("/web runs at");
-  expect((await run("mesolite", ["ps"], login)).output).toMatch(/\/web .* running/);
-  expect((await run("mesolite", ["logs", "/web"], login)).output).toContain("the shop is open");
-  expect(await run("mesolite", ["exec", "/web", "--", "sh", "-c", "echo inside; exit 3"], login)).toEqual({
-    status: 3,
-    output: "inside\n",
-  });
-  const master = `--master=${new URL(cluster.masterUrl).host}`;
-  const once = ["--name=once", "--command=true"];
-  expect((await run("mesos-execute", [master, ...once], login)).status).toBe(0);
-  const typed = way === "token" ? [`--token=${login["MESOLITE_TOKEN"]}`] : ["--principal=ann", "--secret=s3cret"];
-  expect((await run("mesos-execute", [master, ...once, ...typed])).status).toBe(0);
-  expect((await run("mesos-ps", [master], login)).output).toContain("marathon");
-});
+test.each(["password", "token"] as const)(
+  "a client with a %s can launch and list tasks, read their logs and exec into them",
+  async (way) => {
+    const login = logins[way];
+    expect((await run("mesolite", ["apply", app], login)).output).toContain("/web runs at");
+    expect((await run("mesolite", ["ps"], login)).output).toMatch(/\/web .* running/);
+    expect((await run("mesolite", ["logs", "/web"], login)).output).toContain("the shop is open");
+    expect(await run("mesolite", ["exec", "/web", "--", "sh", "-c", "echo inside; exit 3"], login)).toEqual({
+      status: 3,
+      output: "inside\n",
+    });
+    const master = `--master=${new URL(cluster.masterUrl).host}`;
+    const once = ["--name=once", "--command=true"];
+    expect((await run("mesos-execute", [master, ...once], login)).status).toBe(0);
+    const typed = way === "token" ? [`--token=${login["MESOLITE_TOKEN"]}`] : ["--principal=ann", "--secret=s3cret"];
+    expect((await run("mesos-execute", [master, ...once, ...typed])).status).toBe(0);
+    expect((await run("mesos-ps", [master], login)).output).toContain("marathon");
+  },
+);
 
-test("a terminal and the files of a task are there for who came with a token to the master, also by a browser's question", async () => {
+test("a token gives access to a task's terminal and files through the master, also from a browser", async () => {
   const token = logins.token["MESOLITE_TOKEN"] ?? "";
-  const { tasks } = (await (await ask("/tasks", `Bearer ${token}`)).json()) as {
+  const { tasks } = (await (await requestMaster("/tasks", `Bearer ${token}`)).json()) as {
     tasks: { id: string; state: string; framework_id: string; slave_id: string }[];
   };
   const web = tasks.find(({ state }) => state === "TASK_RUNNING");
   const directory = `/frameworks/${web?.framework_id}/executors/${web?.id}/runs/latest/stdout`;
   for (const login of [`Bearer ${token}`, `Basic ${btoa(`:${token}`)}`]) {
-    const file = await ask(`/agents/${web?.slave_id}/files/read?offset=0&path=${encodeURIComponent(directory)}`, login);
+    const file = await requestMaster(`/agents/${web?.slave_id}/files/read?offset=0&path=${encodeURIComponent(directory)}`, login);
     expect(await file.text()).toContain("the shop is open");
-    const terminal = await ask(`/terminals?framework_id=${web?.framework_id}&task_id=${web?.id}`, login, "POST");
+    const terminal = await requestMaster(`/terminals?framework_id=${web?.framework_id}&task_id=${web?.id}`, login, "POST");
     expect([terminal.status, terminal.headers.get("mesolite-terminal")]).toEqual([200, expect.any(String)]);
     await terminal.body?.cancel();
   }
 });
 
-function ask(path: string, authorization: string, method = "GET"): Promise<Response> {
+function requestMaster(path: string, authorization: string, method = "GET"): Promise<Response> {
   return fetch(cluster.masterUrl + path, { method, headers: { Authorization: authorization } });
 }
 
-test("the audit log names the principal of a token, and nothing that is written has the token", () => {
+test("the audit log names the token's principal, and no file contains the token", () => {
   const token = logins.token["MESOLITE_TOKEN"] ?? "";
   expect(readFileSync(`${scratch.path}/audit`, "utf8")).toMatch(/"by":"ann","did":"POST \/terminals","status":200/);
   for (const folder of [scratch.path, cluster.dir]) {
@@ -98,7 +101,7 @@ test.each([
     { MESOLITE_TOKEN: "eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiJhbm4ifQ.x" },
     "rejected the token: The token is not signed",
   ],
-])("%s is told what is missing, in one sentence", async (_, login, sentence) => {
+])("%s gets a one-line error that says what is missing", async (_, login, expectedError) => {
   const master = `--master=${new URL(cluster.masterUrl).host}`;
   for (const [program, ...args] of [
     ["mesolite", "ps"],
@@ -108,6 +111,6 @@ test.each([
   ] as const) {
     const { status, output } = await run(program, args, login);
     expect([program, status]).toEqual([program, 1]);
-    expect(output).toMatch(new RegExp(`^[^\n]* ${sentence}[^\n]*\n$`));
+    expect(output).toMatch(new RegExp(`^[^\n]* ${expectedError}[^\n]*\n$`));
   }
 });

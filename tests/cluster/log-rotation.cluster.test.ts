@@ -1,4 +1,4 @@
-// Every reader of task output follows it across rotations, on an agent that is configured like one of Apache Mesos.
+// Tests that every reader of task output follows it across rotations, on an agent configured as in Apache Mesos.
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { keptOutput, numberedLines } from "../../packages/containers/test/task-output.ts";

@@ -1,4 +1,4 @@
-// mesolite ps and logs, as an operator types them, on a cluster with apps that crash, start late and have several instances.
+// Runs `mesolite ps` and `mesolite logs` against apps that crash, start late or have several instances.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { logWriterPids, numberedLines } from "../../packages/containers/test/task-output.ts";
 import { eventually } from "../support/eventually.ts";
@@ -32,8 +32,8 @@ function deploy(app: Record<string, unknown>): Promise<unknown> {
   return json(`${marathon}/v2/apps`, { method: "POST", body: { cpus: 0.01, mem: 8, ...app } });
 }
 
-/** What a command prints, once it prints this. */
-function says(args: readonly string[], wanted: RegExp): Promise<string> {
+/** Reruns a command until its output matches, and returns that output. */
+function waitForOutput(args: readonly string[], wanted: RegExp): Promise<string> {
   return eventually(`mesolite ${args.join(" ")} says ${wanted}`, async () => {
     const { output } = await runProgram("mesolite", args, { env });
     if (!wanted.test(output)) throw new Error(output);
@@ -41,17 +41,17 @@ function says(args: readonly string[], wanted: RegExp): Promise<string> {
   });
 }
 
-test("an app that crashes at once: its reason is one command away, also while none of its tasks runs", async () => {
+test("shows why an app crashes on start, even while none of its tasks is running", async () => {
   await deploy({ id: "/crash", cmd: "echo begins; echo no database >&2; exit 3", backoffSeconds: 60 });
-  const text = await says(["logs", "/crash"], /\.1 of \/crash failed .* ago: Command exited with status 3\n$/);
+  const text = await waitForOutput(["logs", "/crash"], /\.1 of \/crash failed .* ago: Command exited with status 3\n$/);
   expect(text).toContain("begins\nno database\n");
   expect((await runProgram("mesolite", ["logs", "crash", "--stderr"], { env })).output).toMatch(
     /^no database\nmesolite: .* failed/,
   );
-  await says(["ps"], /\/crash +[0-9a-f]{8}\.1 +failed .*Command exited with status 3/);
+  await waitForOutput(["ps"], /\/crash +[0-9a-f]{8}\.1 +failed .*Command exited with status 3/);
 });
 
-test("Marathon is enough where the master can't be reached", async () => {
+test("falls back to Marathon when the master is unreachable", async () => {
   const noMaster = { ...env, MESOLITE_MASTER: "127.0.0.1:1" };
   const logs = await runProgram("mesolite", ["logs", "/crash"], { env: noMaster });
   expect(logs.output).toMatch(/no database\nmesolite: .* of \/crash failed .* ago: Command exited with status 3\n/);
@@ -59,9 +59,9 @@ test("Marathon is enough where the master can't be reached", async () => {
   expect(output).toMatch(/^No response from .*--master.*\nShowing only Marathon's tasks\.\nFRAMEWORK[^]* \/crash /);
 });
 
-test("-f goes on with the next task when one ends, and ends on Ctrl-C", async () => {
+test("-f follows the next task when one exits, and stops on Ctrl-C", async () => {
   await deploy({ id: "/again", cmd: "echo task $MESOS_TASK_ID; sleep 1; exit 4", backoffSeconds: 1, maxLaunchDelaySeconds: 1 });
-  await says(["ps", "/again"], /running/);
+  await waitForOutput(["ps", "/again"], /running/);
   const following = start("mesolite", ["logs", "/again", "-f"], { env });
   await eventually("the logs of three tasks", () => (following.output().match(/^task again\..*_app\.\d+$/gm) ?? []).length >= 3);
   expect(following.output()).toMatch(/\.\d+ of \/again failed .* ago: Command exited with status 4/);
@@ -69,33 +69,33 @@ test("-f goes on with the next task when one ends, and ends on Ctrl-C", async ()
   expect(following.output()).not.toMatch(/\bat .*\.js/);
 });
 
-test("several instances: each line says whose it is; -n has the last lines of each", async () => {
+test("prefixes each line with its instance, and applies -n per instance", async () => {
   await deploy({ id: "/three", instances: 3, cmd: "for i in 1 2 3 4 5; do echo line $i; done; sleep 1000" });
-  const text = await says(["logs", "/three", "-n", "2"], /(?:[^]*\| line 5){3}/);
+  const text = await waitForOutput(["logs", "/three", "-n", "2"], /(?:[^]*\| line 5){3}/);
   expect(text.match(/^[0-9a-f]{8}\.1 \| line [45]$/gm)).toHaveLength(6);
   expect(text).not.toContain("line 3");
 });
 
-test("a log that is longer than its reader wants ends with its reader", async () => {
+test("exits when the reader closes the pipe", async () => {
   await deploy({ id: "/long", cmd: "seq 3000000; sleep 1000" });
-  await says(["logs", "/long", "-n", "1"], /^3000000$/m);
+  await waitForOutput(["logs", "/long", "-n", "1"], /^3000000$/m);
   const { status, output } = await runProgram("/bin/bash", ["-c", "bin/mesolite logs /long | head -n 2; exit ${PIPESTATUS[0]}"], {
     env,
   });
   expect({ status, output }).toEqual({ status: 0, output: "1\n2\n" });
 });
 
-test("the variables of a pod set the rotation of its containers", async () => {
+test("a pod's environment configures log rotation for its containers", async () => {
   const environment = { CONTAINER_LOGGER_MAX_STDOUT_SIZE: "4KB", CONTAINER_LOGGER_LOGROTATE_STDOUT_OPTIONS: "rotate 3" };
   const container = { name: "main", resources: { cpus: 0.01, mem: 16 }, exec: { command: { shell: "seq 9999; sleep 1000" } } };
   await json(`${marathon}/v2/pods`, { method: "POST", body: { id: "/pod", environment, containers: [container] } });
-  const text = await says(["logs", "/pod"], /^9999$/m);
+  const text = await waitForOutput(["logs", "/pod"], /^9999$/m);
   const deletedBytes = Number(/^mesolite: (\d+) bytes of stdout are not shown/m.exec(text)?.[1]);
   expect(deletedBytes).toBeGreaterThan(30_000);
   expect(text.replace(/^mesolite: .*\n/m, "")).toBe(numberedLines(9999).slice(deletedBytes));
 });
 
-test("where there is nothing to print that is said, with what helps", async () => {
+test("reports when there are no logs, and suggests a next step", async () => {
   await deploy({ id: "/large", cmd: "sleep 1", cpus: 1000 });
   const large = await runProgram("mesolite", ["logs", "/large"], { env });
   expect(large).toEqual({ status: 1, output: '/large has not had any tasks yet. Run "mesolite explain /large" to see why\n' });
@@ -104,5 +104,5 @@ test("where there is nothing to print that is said, with what helps", async () =
     output: 'App, job or task /nobody not found. Run "mesolite ps -a" to list all tasks.\n',
   });
   await deploy({ id: "/quiet", cmd: "sleep 1000" });
-  await says(["logs", "/quiet"], /^mesolite: \/quiet has printed nothing so far; use -f to wait for output$/m);
+  await waitForOutput(["logs", "/quiet"], /^mesolite: \/quiet has printed nothing so far; use -f to wait for output$/m);
 });

@@ -1,4 +1,4 @@
-// A master that listens on every address tells another pid than the name by which its agents know it.
+// A master that listens on all addresses advertises a PID that differs from the host name that its agents use.
 import { afterEach, test } from "vitest";
 import { addHosts } from "../tutorial/hosts.ts";
 import { need } from "../support/needs.ts";
@@ -6,22 +6,22 @@ import { type Program, repository, start } from "../support/program.ts";
 import { scratchFolder } from "../support/scratch.ts";
 
 const address = "10.211.7.1";
-const endings: (() => unknown)[] = [];
+const cleanups: (() => unknown)[] = [];
 
 afterEach(async () => {
-  for (const end of endings.splice(0).toReversed()) await end();
+  for (const end of cleanups.splice(0).toReversed()) await end();
 });
 
-test("an agent that knows its master by a name finds it again after a restart", { timeout: 60_000 }, async (context) => {
+test("an agent that is given the master's host name reconnects after a master restart", { timeout: 60_000 }, async (context) => {
   need(context, "netns");
   const scratch = scratchFolder("master-restart");
-  endings.push(() => scratch.remove());
+  cleanups.push(() => scratch.remove());
   const hosts = addHosts([address]);
-  endings.push(() => hosts.remove());
+  cleanups.push(() => hosts.remove());
   const run = (program: string, ...flags: readonly string[]): Program => {
     const [enter = "", ...words] = hosts.all[0]?.prefix ?? [];
     const started = start(`/usr/bin/${enter}`, [...words, `${repository}/bin/${program}`, ...flags]);
-    endings.push(() => started.stop("SIGKILL"));
+    cleanups.push(() => started.stop("SIGKILL"));
     return started;
   };
   const masterFlags = [`--work_dir=${scratch.path}/master`, "--ip=0.0.0.0", "--no-hostname_lookup"];

@@ -1,4 +1,4 @@
-// The small programs that Mesos's documentation and people's scripts call, with the arguments and the output that they expect.
+// Tests the Mesos helper programs with the arguments and output that the Mesos documentation and existing scripts expect.
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
@@ -18,7 +18,7 @@ interface State {
 }
 
 beforeAll(async () => {
-  // Its port is the system's choice, as two neighbours of a free port need not be free.
+  // Let the system choose the port, because the two ports after a free port may be in use.
   const flags = [`--work_dir=${scratch.path}/work`, `--log_dir=${scratch.path}/log`, "--port=0", "--num_slaves=2"];
   local = start("mesos-local.sh", [...flags, "--no-hostname_lookup", "--resources=cpus:2;mem:256;ports:[31000-31009]"]);
   await local.says("leads at");
@@ -29,7 +29,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await execute?.stop("SIGINT"); // Its framework goes, and the task with it.
+  await execute?.stop("SIGINT"); // This removes the framework and its task.
   await eventually("the task has ended", async () => (await json<State>(`http://${master}/state`)).frameworks.length === 0);
   await local?.stop();
   scratch.remove();
@@ -40,7 +40,7 @@ async function idsOfTask(): Promise<string[]> {
   return [`--framework=${frameworks[0]?.id}`, `--task=${frameworks[0]?.tasks[0]?.id}`];
 }
 
-test("mesos-local gives each agent the whole machine, but ports of its own", async () => {
+test("mesos-local gives each agent all machine resources and its own port range", async () => {
   const { slaves } = await json<{ slaves: { resources: { cpus: number; ports: string } }[] }>(`http://${master}/state`);
   expect(slaves.map(({ resources }) => resources.cpus)).toEqual([2, 2]);
   expect(slaves.map(({ resources }) => resources.ports).toSorted()).toEqual(["[31000-31004]", "[31005-31009]"]);
@@ -49,13 +49,13 @@ test("mesos-local gives each agent the whole machine, but ports of its own", asy
 test.each([
   ["--num_slaves=65", "from 0 to 64"],
   ["--port=65535", "up to 65534"],
-])("mesos-local %s is refused before anything starts", async (flag, expected) => {
+])("mesos-local %s is rejected before anything starts", async (flag, expected) => {
   const { status, output } = await runProgram("mesos-local", [`--work_dir=${scratch.path}/refused`, flag]);
   expect([status, output]).toEqual([1, expect.stringContaining(expected)]);
   expect(existsSync(`${scratch.path}/refused`)).toBe(false);
 });
 
-test("the sentences that scripts look for stand on the screen and in the log", () => {
+test("the messages that scripts look for appear on the console and in the log", () => {
   const file = readFileSync(`${scratch.path}/log/mesos-local.INFO`, "utf8");
   for (const text of [file, local.output()]) {
     expect(text).toContain("Elected as the leading master!");
@@ -63,13 +63,13 @@ test("the sentences that scripts look for stand on the screen and in the log", (
   }
 });
 
-test("mesos-resolve prints the address and nothing else", async () => {
+test("mesos-resolve prints only the address", async () => {
   writeFileSync(`${scratch.path}/master`, `${master}\n`);
   for (const typed of [master, master.replace("127.0.0.1", "localhost"), `master@${master}`, `file://${scratch.path}/master`])
     expect(await runProgram("mesos-resolve", [typed])).toEqual({ status: 0, output: `${master}\n` });
 });
 
-test("mesos-ps has a line for each running task", async () => {
+test("mesos-ps prints one line per running task", async () => {
   await eventually("the agent has measured the task", async () => {
     const { status, output } = await runProgram("mesos-ps", ["--master", master]);
     const [titles = "", line = "", ...more] = output.split("\n");
@@ -81,7 +81,7 @@ test("mesos-ps has a line for each running task", async () => {
   });
 });
 
-test("mesos-cat prints a file of a sandbox, and says which is not there", async () => {
+test("mesos-cat prints a sandbox file and reports a missing one", async () => {
   const ids = [`--master=${master}`, ...(await idsOfTask())];
   const { status, output } = await runProgram("mesos-cat", [...ids, "--file=stdout"]);
   expect([status, output]).toEqual([0, expect.stringMatching(/^first$/m)]);
@@ -91,13 +91,13 @@ test("mesos-cat prints a file of a sandbox, and says which is not there", async 
   expect((await runProgram("mesos-cat", ids)).status).toBe(255);
 });
 
-test("mesos-tail waits for more", async () => {
+test("mesos-tail waits for more output", async () => {
   const tail = start("mesos-tail", [`--master=${master}`, ...(await idsOfTask()), "--file=stdout"]);
   await tail.says("first");
   expect(await tail.stop("SIGINT")).toBe(130);
 });
 
-test("mesos-resolve gives up in time when no ZooKeeper answers", async () => {
+test("mesos-resolve times out when ZooKeeper is unreachable", async () => {
   const [port] = await freePorts(1);
   const { status, output } = await runProgram("mesos-resolve", ["--timeout=100ms", `zk://me:secret@127.0.0.1:${port}/mesos`]);
   expect(status).toBe(255);
@@ -105,7 +105,7 @@ test("mesos-resolve gives up in time when no ZooKeeper answers", async () => {
   expect(output).not.toContain("secret");
 });
 
-test("mesos-daemon.sh starts a daemon with this machine's environment, and returns", async () => {
+test("mesos-daemon.sh starts a daemon with the host's environment file and returns", async () => {
   const [port] = await freePorts(1);
   mkdirSync(`${scratch.path}/etc`);
   writeFileSync(`${scratch.path}/etc/mesos-master-env.sh`, "export MESOS_CLUSTER='of the file'\n");
@@ -125,14 +125,14 @@ test("mesos-daemon.sh starts a daemon with this machine's environment, and retur
   expect((await runProgram("mesos-daemon.sh", ["nothing"])).status).toBe(1);
 });
 
-/** Processes that were started with it. */
+/** Returns the processes whose command line contains the argument. */
 function withArgument(argument: string): number[] {
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
   const isOne = (pid: string): boolean => {
     try {
       return readFileSync(`/proc/${pid}/cmdline`, "utf8").includes(argument);
     } catch {
-      return false; // It has ended.
+      return false; // The process has exited.
     }
   };
   return pids.filter(isOne).map(Number);

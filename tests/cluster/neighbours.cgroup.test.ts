@@ -1,4 +1,4 @@
-// Five tasks that misbehave in five ways beside a web server.
+// Runs five tasks that misbehave in different ways next to a web server.
 import { afterAll, expect, test } from "vitest";
 import { startCluster, type TestCluster } from "../support/cluster.ts";
 import { eventually } from "../support/eventually.ts";
@@ -17,7 +17,7 @@ afterAll(async () => {
 
 const isolation = "cgroups/cpu,cgroups/mem,cgroups/pids,disk/du";
 
-/** Each with what becomes of it. */
+/** The misbehaving tasks and their expected outcomes. */
 const misbehaving = {
   loops: { command: "for i in 1 2 3 4; do (while :; do :; done) & done; wait", state: "TASK_RUNNING", reason: undefined },
   memory: { command: "tail /dev/zero", state: "TASK_FAILED", reason: "REASON_CONTAINER_LIMITATION_MEMORY" },
@@ -38,7 +38,7 @@ const misbehaving = {
   },
 } as const;
 
-test("a web server never misses a health check beside them, and each is held or ended for what it does", async (context) => {
+test("a web server passes every health check while each noisy neighbour is throttled or killed", async (context) => {
   need(context, "root", "cgroupV1");
   const flags = [`--isolation=${isolation}`, "--enforce_container_disk_quota", "--cgroups_pids_limit=60"];
   cluster = await startCluster("neighbours", flags);

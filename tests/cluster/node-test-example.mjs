@@ -1,11 +1,12 @@
-// Run by node's own test runner: a test cluster with a framework in process and one over HTTP. Nothing may keep the process alive.
+// Runs under Node's test runner: a test cluster with one in-process framework and one over HTTP. Nothing may keep the process
+// alive afterwards.
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Scheduler, task } from "@mesolite/sdk";
 import { testCluster } from "@mesolite/sdk/testing";
 
 for (const how of ["in process", "over HTTP"]) {
-  void test(`a task ends, ${how}`, async () => {
+  void test(`a task finishes, ${how}`, async () => {
     const cluster = await testCluster({ agents: 2 });
     const states = [];
     let launched = false;

@@ -1,4 +1,4 @@
-// Frameworks on scheduler drivers, which listen themselves and talk to the master in libprocess messages.
+// Tests frameworks that use scheduler drivers, which listen on their own port and exchange libprocess messages with the master.
 import { connect } from "node:net";
 import { task } from "@mesolite/sdk";
 import type { internal, TaskInfo } from "@mesolite/wire";
@@ -29,7 +29,7 @@ async function newDriver(manner: Manner): Promise<OldDriver> {
 
 interface Launched {
   readonly task: TaskInfo;
-  /** The agent's, as the offer had it. */
+  /** The agent's PID from the offer. */
   readonly agentPid: string;
 }
 
@@ -54,7 +54,7 @@ async function frameworkState({ id }: OldDriver): Promise<FrameworkState | undef
 }
 
 describe.each<Manner>(["calls", "messages"])("a driver that sends %s", (manner) => {
-  test("runs a program of its own, and talks to it straight through its agent", async () => {
+  test("runs a custom executor and sends it messages directly through the agent", async () => {
     const driver = await newDriver(manner);
     await driver.register(`old-${manner}`);
     const command = `${process.execPath} ${repository}/tests/support/old-executor.mjs`;
@@ -75,30 +75,30 @@ describe.each<Manner>(["calls", "messages"])("a driver that sends %s", (manner) 
   });
 });
 
-test("a driver whose process ends is offered nothing more", async () => {
+test("a driver whose process exits gets no more offers", async () => {
   const driver = await newDriver("calls");
   await driver.register("short");
   await driver.exit();
   await eventually("the framework is inactive", async () => (await frameworkState(driver))?.active === false);
 });
 
-test("what strangers say for a framework changes nothing, and the log does not grow with it", async () => {
+test("messages that impersonate a framework have no effect and do not flood the log", async () => {
   const driver = await newDriver("calls");
   await driver.register("attacked");
-  const stranger = await newDriver("calls");
+  const impostor = await newDriver("calls");
   const framework_id = { value: driver.id };
   const before = cluster.master.output().length;
   for (let i = 0; i < 5_000; i++) {
-    await stranger.say("mesos.internal.UnregisterFrameworkMessage", { framework_id });
-    await stranger.say("mesos.scheduler.Call", { type: "TEARDOWN", framework_id });
-    await stranger.say("mesos.internal.DeactivateFrameworkMessage", { framework_id });
+    await impostor.say("mesos.internal.UnregisterFrameworkMessage", { framework_id });
+    await impostor.say("mesos.scheduler.Call", { type: "TEARDOWN", framework_id });
+    await impostor.say("mesos.internal.DeactivateFrameworkMessage", { framework_id });
   }
-  await stranger.say("mesos.scheduler.Call", {
+  await impostor.say("mesos.scheduler.Call", {
     type: "SUBSCRIBE",
     framework_id,
     subscribe: { framework_info: { user: "root", name: "x", id: framework_id } },
   });
-  const refusal = await stranger.hears<internal.FrameworkErrorMessage>("FrameworkError");
+  const refusal = await impostor.hears<internal.FrameworkErrorMessage>("FrameworkError");
   expect(refusal.message).toBe("Framework failed over");
   const [host = "", port] = cluster.masterAddress.split(":");
   const half = connect(Number(port), host, () => {

@@ -36,7 +36,7 @@ afterAll(async () => {
   scratch.remove();
 });
 
-/** Uses only what the generator made of the document, without casts, so it compiles only if the responses have schemas. */
+/** The program uses only the generated client, without casts, so it compiles only if the responses have schemas. */
 const program = `
 import * as api from "./client.js";
 

@@ -1,4 +1,4 @@
-/** Containers that operators run by calls to an agent: signals to them, what is told of them, what outlives what. */
+/** Tests containers that operators launch through the agent API: signals, status reporting and lifetimes. */
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
@@ -14,20 +14,20 @@ import { need } from "../support/needs.ts";
 
 let cluster: TestCluster;
 let framework: TestFramework;
-let place: ContainerID;
+let taskContainer: ContainerID;
 
 beforeAll(async () => {
   cluster = await startCluster("operator-containers");
   framework = await TestFramework.start(`http://${cluster.masterAddress}`, "operator-containers");
   const task = await framework.launch({ name: "place", command: "exec sleep 3600", cpus: 0.1, memMiB: 128 });
-  place = (await framework.reaches(task, "TASK_RUNNING")).container_status?.container_id ?? { value: "" };
+  taskContainer = (await framework.reaches(task, "TASK_RUNNING")).container_status?.container_id ?? { value: "" };
 });
 afterAll(async () => {
   await framework?.end();
   await cluster?.stop();
 });
 
-/** A call in JSON: its status, and its answer. */
+/** Sends a JSON call, and returns the response's status and body. */
 async function call(type: string, member: object): Promise<{ status: number; text: string }> {
   const response = await fetch(`http://${cluster.agentAddress}/api/v1`, {
     method: "POST",
@@ -52,25 +52,25 @@ async function launch(value: string, { within, ...more }: More = {}): Promise<Co
 
 const scalar = (name: string, value: number) => ({ name, type: "SCALAR", scalar: { value } });
 
-/** How a container ended: the answer waits for that. */
-async function endOf(container_id: ContainerID): Promise<object> {
+/** Waits for a container to exit, and returns its termination. */
+async function waitForExit(container_id: ContainerID): Promise<object> {
   const { text } = await call("WAIT_CONTAINER", { container_id });
   return (JSON.parse(text) as { wait_container: object }).wait_container;
 }
 
-/** What a container that stands alone has printed. */
-async function said({ value }: ContainerID): Promise<string> {
+/** Returns the stdout of a standalone container. */
+async function stdoutOf({ value }: ContainerID): Promise<string> {
   const path = encodeURIComponent(`${cluster.folder}/agent/containers/${value}/stdout`);
   const response = await fetch(`http://${cluster.agentAddress}/files/download?path=${path}`);
   return response.ok ? response.text() : "";
 }
 
-test("a signal is heard by a container's command, and by nothing that it started", async () => {
+test("a signal goes to the container's command but not to its children", async () => {
   const isAsleep = 'grep -q "^State:.*sleeping" /proc/$!/status';
   const container_id = await launch(`trap 'sleep 0.3; ${isAsleep} && exit 3; exit 4' USR1; sleep 3600 & echo ready; wait`);
-  await eventually("it listens", async () => (await said(container_id)) === "ready\n");
+  await eventually("it listens", async () => (await stdoutOf(container_id)) === "ready\n");
   expect(await call("KILL_CONTAINER", { container_id, signal: 10 })).toEqual({ status: 200, text: "" });
-  expect(await endOf(container_id)).toEqual({ exit_status: 3 << 8 });
+  expect(await waitForExit(container_id)).toEqual({ exit_status: 3 << 8 });
   expect(await call("KILL_CONTAINER", { container_id, signal: 10 })).toMatchObject({ status: 404 });
 });
 
@@ -79,19 +79,19 @@ test.each([
   ["as another user", { command: { value: "trap 'exit 3' HUP; echo ready; while :; do sleep 0.1; done", user: "daemon" } }],
 ])("a signal reaches a command %s", async (_how, more) => {
   const container_id = await launch("trap 'exit 3' HUP; echo ready; while :; do sleep 0.1; done", more);
-  await eventually("it listens", async () => (await said(container_id)).trim() === "ready");
+  await eventually("it listens", async () => (await stdoutOf(container_id)).trim() === "ready");
   expect(await call("KILL_CONTAINER", { container_id, signal: 1 })).toEqual({ status: 200, text: "" });
-  expect(await endOf(container_id)).toEqual({ exit_status: 3 << 8 });
+  expect(await waitForExit(container_id)).toEqual({ exit_status: 3 << 8 });
 });
 
-test("signals that nobody handles end what they should, stop what they should, and reach a session, too", async () => {
-  const container_id = await launch("exec sleep 3600", { within: place });
+test("unhandled signals have their default effect, and also reach sessions", async () => {
+  const container_id = await launch("exec sleep 3600", { within: taskContainer });
   for (const signal of [19, 18, 28, 34])
     expect(await call("KILL_CONTAINER", { container_id, signal })).toMatchObject({ status: 200 });
-  expect(await endOf(container_id)).toEqual({ exit_status: 34 });
+  expect(await waitForExit(container_id)).toEqual({ exit_status: 34 });
   const id = randomUUID();
   const command = { value: "trap 'echo heard; exit 3' USR2; echo ready; while :; do sleep 0.1; done" };
-  const opened = await openRemoteSession(`http://${cluster.agentAddress}`, id, place, { command });
+  const opened = await openRemoteSession(`http://${cluster.agentAddress}`, id, taskContainer, { command });
   if (!opened.ok) throw new Error(opened.error.message);
   let text = "";
   for await (const { bytes } of opened.value.output) {
@@ -102,7 +102,7 @@ test("signals that nobody handles end what they should, stop what they should, a
   expect([text, await opened.value.status]).toEqual(["ready\nheard\n", 3]);
 });
 
-test("a container that stands alone goes on without its agent, and is found by the next one", async () => {
+test("a standalone container survives an agent restart and is recovered", async () => {
   const resources = [scalar("cpus", 0.5), scalar("mem", 64)];
   const web = { value: "web" };
   const command = { value: "echo $MESOS_SANDBOX; exec sleep 3600" };
@@ -127,26 +127,26 @@ test("a container that stands alone goes on without its agent, and is found by t
   const after = await eventually("the agent has recovered", () => listed().catch(() => undefined));
   const pidsOf = (all: typeof after) => all.map((one) => [one.container_id.value, one.container_status?.executor_pid]);
   expect(pidsOf(after)).toEqual(expect.arrayContaining(pidsOf(before).filter(([id]) => id !== brief.value)));
-  expect(await endOf(brief)).toEqual({ exit_status: 4 << 8 });
-  expect(await said(web)).toBe(`${cluster.folder}/agent/containers/web\n`);
+  expect(await waitForExit(brief)).toEqual({ exit_status: 4 << 8 });
+  expect(await stdoutOf(web)).toBe(`${cluster.folder}/agent/containers/web\n`);
   expect(await call("REMOVE_CONTAINER", { container_id: web })).toMatchObject({ status: 500 });
   expect(await call("KILL_CONTAINER", { container_id: web })).toMatchObject({ status: 200 });
-  expect(await endOf(web)).toEqual({ exit_status: 9 });
-  expect(await endOf(inner)).toEqual({ exit_status: 9 });
-  // Its sandbox stays, and another one may have its id.
-  expect(await said(web)).toContain("/containers/web\n");
+  expect(await waitForExit(web)).toEqual({ exit_status: 9 });
+  expect(await waitForExit(inner)).toEqual({ exit_status: 9 });
+  // The sandbox is kept, and the ID can be reused.
+  expect(await stdoutOf(web)).toContain("/containers/web\n");
   expect(await call("LAUNCH_CONTAINER", { container_id: web, command: { value: "echo again" } })).toMatchObject({ status: 200 });
-  expect(await endOf(web)).toEqual({ exit_status: 0 });
-  expect(await said(web)).toContain("/containers/web\nagain\n");
+  expect(await waitForExit(web)).toEqual({ exit_status: 0 });
+  expect(await stdoutOf(web)).toContain("/containers/web\nagain\n");
   expect(await call("REMOVE_CONTAINER", { container_id: web })).toMatchObject({ status: 200 });
-  expect(await said(web)).toBe("");
+  expect(await stdoutOf(web)).toBe("");
   expect(await call("WAIT_CONTAINER", { container_id: web })).toMatchObject({ status: 404 });
 });
 
-test("somebody types on the terminal of a container that stands alone, and follows what it says", async () => {
+test("a client can write to a standalone container's terminal and follow its output", async () => {
   const container = { type: "MESOS", tty_info: { window_size: { rows: 11, columns: 22 } } };
   const container_id = await launch("echo ready; read -r x; stty size; echo got $x", { container });
-  await eventually("it listens", async () => (await said(container_id)) !== "");
+  await eventually("it listens", async () => (await stdoutOf(container_id)) !== "");
   const output = call("ATTACH_CONTAINER_OUTPUT", { container_id });
   await setTimeout(300);
   const data = { type: "STDIN", data: btoa("it\n") };
@@ -162,13 +162,13 @@ test("somebody types on the terminal of a container that stands alone, and follo
   expect(response.status).toBe(200);
   const pieces = [...(await output).text.matchAll(/"data":"([^"]*)"/g)].map(([, piece = ""]) => atob(piece));
   expect(pieces.join("")).toContain("11 22\r\ngot it\r\n");
-  expect(await endOf(container_id)).toEqual({ exit_status: 0 });
+  expect(await waitForExit(container_id)).toEqual({ exit_status: 0 });
 });
 
-test("one that takes more memory than it was given ends, and its end says why", async (context) => {
+test("a container that exceeds its memory limit is killed, and its termination gives the reason", async (context) => {
   need(context, "root", "cgroupV1");
   const container_id = await launch("exec tail /dev/zero", { resources: [scalar("mem", 32)] });
-  expect(await endOf(container_id)).toMatchObject({ exit_status: 9, reason: "REASON_CONTAINER_LIMITATION_MEMORY" });
+  expect(await waitForExit(container_id)).toMatchObject({ exit_status: 9, reason: "REASON_CONTAINER_LIMITATION_MEMORY" });
 });
 
 test.each([
@@ -180,20 +180,20 @@ test.each([
   const container_id = { value: randomUUID() };
   expect((await call("LAUNCH_CONTAINER", { container_id, ...more })).status).toBe(status);
   if (exit_status === undefined) expect(await call("WAIT_CONTAINER", { container_id })).toMatchObject({ status: 404 });
-  else expect(await endOf(container_id)).toEqual({ exit_status });
+  else expect(await waitForExit(container_id)).toEqual({ exit_status });
 });
 
-test("what is nested in a container ends with it, and nothing more can be nested there", async () => {
+test("nested containers are killed with their parent, which then rejects new ones", async () => {
   const outer = await launch("sleep 1");
   const inner = await launch("exec sleep 3600", { within: outer });
-  expect(await endOf(inner)).toEqual({ exit_status: 9 });
+  expect(await waitForExit(inner)).toEqual({ exit_status: 9 });
   const container_id = { value: randomUUID(), parent: outer };
-  await endOf(outer);
+  await waitForExit(outer);
   expect(await call("LAUNCH_CONTAINER", { container_id, command: { value: "true" } })).toMatchObject({ status: 404 });
 });
 
-test("a container whose parent ends while it is launched is refused, and forgotten", async () => {
-  const silent = createServer().listen(0, "127.0.0.1"); // It takes the request for the file, and never answers.
+test("a container whose parent exits during the launch is rejected and removed", async () => {
+  const silent = createServer().listen(0, "127.0.0.1"); // The server accepts the request for the file and never responds.
   await once(silent, "listening");
   try {
     const outer = await launch("exec sleep 3600");
@@ -204,7 +204,7 @@ test("a container whose parent ends while it is launched is refused, and forgott
     expect(await call("KILL_CONTAINER", { container_id: outer })).toMatchObject({ status: 200 });
     expect(await launched).toMatchObject({ status: 400, text: expect.stringContaining("the fetch was cancelled") });
     expect(await call("WAIT_CONTAINER", { container_id })).toMatchObject({ status: 404 });
-    expect(await endOf(outer)).toEqual({ exit_status: 9 });
+    expect(await waitForExit(outer)).toEqual({ exit_status: 9 });
   } finally {
     silent.close();
     silent.closeAllConnections();

@@ -1,4 +1,4 @@
-// The operator API's events as a real master sends them, to a client that knows nothing but HTTP.
+// Tests the operator API's event stream from a real master with a plain HTTP client.
 import { decodeUtf8, master, RecordDecoder } from "@mesolite/wire";
 import { afterEach, expect, test } from "vitest";
 import { startCluster, type TestCluster } from "../support/cluster.ts";
@@ -35,12 +35,12 @@ async function subscribe(address: string, accept: string): Promise<Subscription>
         );
     }
   };
-  read().catch(() => {}); // Ended by `close`.
+  read().catch(() => {}); // `close` aborts the read.
   const types = (): string[] => events.map(({ type }) => type ?? "").filter((type) => type !== "HEARTBEAT");
   return { response, events, types, close: () => leave.abort() };
 }
 
-test("SUBSCRIBE tells the state and then every change, in JSON and in protobuf", { timeout: 60_000 }, async () => {
+test("SUBSCRIBE sends the state and then every change, in JSON and in protobuf", { timeout: 60_000 }, async () => {
   const masterFlags = ["--max_operator_event_stream_subscribers=2"];
   cluster = await startCluster("operator-events", [], undefined, undefined, masterFlags);
   const { masterAddress } = cluster;
@@ -70,7 +70,7 @@ test("SUBSCRIBE tells the state and then every change, in JSON and in protobuf",
   const states = both.map(({ events }) => events.flatMap(({ task_updated }) => task_updated?.status?.state ?? []));
   expect(states).toEqual([framework.states(taskId), framework.states(taskId)]);
 
-  // The third subscriber was one too many.
+  // The third subscriber exceeded the limit, so the oldest was disconnected.
   expect(oldest.types()).toEqual(["SUBSCRIBED"]);
   await cluster.master.says("--max_operator_event_stream_subscribers");
   const metrics = await json<Record<string, number>>(`http://${masterAddress}/metrics/snapshot`);

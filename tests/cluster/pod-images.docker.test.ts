@@ -1,4 +1,4 @@
-// Pods and applications of images, on networks of their own: a cluster and its Docker Engine in a network that no one else sees.
+// Tests image-based pods and apps on container networks. The cluster and its Docker Engine run in a private network namespace.
 import { writeFileSync } from "node:fs";
 import { afterAll, expect, test } from "vitest";
 import { docker, importNginxImage, importShellImage } from "../docker/image.ts";
@@ -14,12 +14,12 @@ let netns: Netns | undefined;
 let engine: PrivateDockerd | undefined;
 let cluster: Program | undefined;
 
-/** What puts a program into the network of the cluster. */
+/** Wraps a command so that it runs in the cluster's network namespace. */
 function inside(...command: readonly string[]): [string, readonly string[]] {
   return ["/usr/bin/nsenter", [...(netns?.prefix.slice(1) ?? []), ...command]];
 }
 
-/** As somebody types it beside the cluster. */
+/** Runs the CLI in the cluster's network namespace. */
 const mesolite = (...args: readonly string[]) => runProgram(...inside(`${repository}/bin/mesolite`, ...args));
 
 async function startCluster(): Promise<void> {
@@ -76,7 +76,7 @@ async function apply(definition: object, ...options: readonly string[]) {
   return mesolite("apply", file, ...options);
 }
 
-/** Names of its containers, as `mesolite ps` prints them; each is `INSTANCE.CONTAINER.ATTEMPT`. */
+/** Returns the pod's container names as `mesolite ps` prints them: `INSTANCE.CONTAINER.ATTEMPT`. */
 async function running(): Promise<readonly string[]> {
   const { output } = await mesolite("ps", "/shop");
   return [...output.matchAll(/(\w{8}\.(?:writer|web)\.\d+) +running/g)].map(([, name]) => name ?? "").sort();
@@ -92,7 +92,7 @@ const containers = (): readonly string[] =>
     .split("\n")
     .filter((id) => id !== "");
 
-test("its containers share a network and a volume, outlive their agent, and end together", async () => {
+test("a pod's containers share a network and a volume, survive an agent restart and exit together", async () => {
   const applied = await apply(pod);
   expect(applied.status, applied.output).toBe(0);
   const names = await running();
@@ -102,14 +102,14 @@ test("its containers share a network and a volume, outlive their agent, and end 
   expect(await fetchInside("http://127.0.0.1:31080/")).toContain("hello");
   const exec = async (name: string, command: string) => mesolite("exec", name, "--", "sh", "-c", command);
   expect((await exec(writer, "echo $COLOUR; cat pages/index.html")).output).toBe("green\nhello\n");
-  // Port 80, on which the other container listens.
+  // The other container listens on port 80 (0x50).
   expect((await exec(writer, "grep -c ':0050 ' /proc/net/tcp")).status).toBe(0);
   expect((await exec(web, "echo x > /usr/share/nginx/html/x")).output).toMatch(/read-only/i);
   expect((await mesolite("logs", writer)).output).toContain("written");
 
-  // With everything that helps it: what runs is no help of its own.
+  // The containers must survive a kill of the whole cluster process.
   const ids = containers();
-  expect(ids).toHaveLength(3); // The third holds the network.
+  expect(ids).toHaveLength(3); // The third container holds the network namespace.
   await cluster?.stop("SIGKILL");
   await startCluster();
   await eventually("Marathon knows the same containers", async () => String(await running()) === String(names));
@@ -133,7 +133,7 @@ test("its containers share a network and a volume, outlive their agent, and end 
   await eventually("nothing of them is left", () => containers().length === 0);
 });
 
-test("an application of Mesos's own kind may name an image as well", async () => {
+test("an app of container type MESOS can also use an image", async () => {
   const applied = await apply({
     id: "/plain",
     container: { type: "MESOS", docker: { image: "nginx:1" }, portMappings: [{ containerPort: 80, hostPort: 31_081 }] },

@@ -1,4 +1,4 @@
-// A pod of two containers that share a volume, on a whole cluster: launched, scaled, updated and deleted.
+// Launches, scales, updates and deletes a pod of two containers that share a volume.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
@@ -39,7 +39,7 @@ afterAll(async () => {
 const volumeMounts = [{ name: "shared", mountPath: "data" }];
 const resources = { cpus: 0.1, mem: 32 };
 
-/** Each instance's writer says `text`, which its server shows. */
+/** Each instance's writer writes `text`, and its server serves it. */
 function pod(text: string, instances: number): Record<string, unknown> {
   const server = `require('http').createServer((_, answer) => answer.end(require('fs').readFileSync('data/said'))).listen(+process.env.ENDPOINT_HTTP, '127.0.0.1')`;
   return {
@@ -60,7 +60,10 @@ function pod(text: string, instances: number): Record<string, unknown> {
   };
 }
 
-/** Waits until so many instances are well and nothing is deployed. @returns what their servers say, by instance */
+/**
+ * Waits until `count` instances are healthy and no deployment is in progress.
+ * @returns the servers' responses, by instance
+ */
 async function settled(count: number): Promise<ReadonlyMap<string, string>> {
   const { instances } = await eventually(
     `${count} instances are well`,
@@ -81,7 +84,7 @@ async function settled(count: number): Promise<ReadonlyMap<string, string>> {
   return new Map(await Promise.all(said));
 }
 
-test("a pod runs, grows, changes and ends as a whole", async () => {
+test("a pod is launched, scaled, updated and deleted as a unit", async () => {
   await json(`${url}/v2/pods/pod`, { method: "PUT", body: pod("hello", 1) });
   const first = await settled(1);
   expect([...first.values()]).toEqual(["hello"]);

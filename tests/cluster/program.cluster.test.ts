@@ -5,7 +5,7 @@ import { need } from "../support/needs.ts";
 import { type Program, runProgram, start } from "../support/program.ts";
 import { scratchFolder } from "../support/scratch.ts";
 
-// What a daemon's program is to those who start, find and mourn it.
+// Tests a daemon as a process: its name, its signals and how it reports a crash.
 
 const scratch = scratchFolder("program");
 const running: Program[] = [];
@@ -26,25 +26,28 @@ const daemons = [
   { name: "marathon", flags: marathon, says: "Marathon listens at", status: 107 },
 ];
 
-/** Loaded by Node before the program: faults that the program does not know of. */
+/** Node preloads this module, which raises errors that the program does not expect. */
 const planted = `data:text/javascript,${encodeURIComponent(`
   process.on("SIGUSR2", () => { throw new Error("planted"); });
   process.on("SIGHUP", () => { Promise.reject(new Error("planted")); });`)}`;
 
-test.each(daemons)("$name is found by its name, and an exception is its last line", async ({ name, flags, says, status }) => {
-  const program = start(name, flags, { env: { NODE_OPTIONS: `--import=${planted}` } });
-  running.push(program);
-  await program.says(says);
-  expect(readFileSync(`/proc/${program.pid}/comm`, "utf8")).toBe(`${name}\n`);
-  expect(readFileSync(`/proc/${program.pid}/cmdline`, "utf8")).toContain(`/${name} ${flags[0]}`);
-  program.child.kill(name === "mesos-slave" ? "SIGHUP" : "SIGUSR2");
-  expect(await program.exited()).toBe(status);
-  const lines = program.output().trimEnd().split("\n");
-  expect(lines.at(-1)).toMatch(
-    new RegExp(`ERROR ${name} crashed while .+: Error: planted\\. Tasks keep running; restart the daemon$`),
-  );
-  expect(lines.at(-2)).toMatch(/^ +at /); // The stack stands before it.
-});
+test.each(daemons)(
+  "$name has its own process name and logs an uncaught exception as its last line",
+  async ({ name, flags, says, status }) => {
+    const program = start(name, flags, { env: { NODE_OPTIONS: `--import=${planted}` } });
+    running.push(program);
+    await program.says(says);
+    expect(readFileSync(`/proc/${program.pid}/comm`, "utf8")).toBe(`${name}\n`);
+    expect(readFileSync(`/proc/${program.pid}/cmdline`, "utf8")).toContain(`/${name} ${flags[0]}`);
+    program.child.kill(name === "mesos-slave" ? "SIGHUP" : "SIGUSR2");
+    expect(await program.exited()).toBe(status);
+    const lines = program.output().trimEnd().split("\n");
+    expect(lines.at(-1)).toMatch(
+      new RegExp(`ERROR ${name} crashed while .+: Error: planted\\. Tasks keep running; restart the daemon$`),
+    );
+    expect(lines.at(-2)).toMatch(/^ +at /); // The stack trace comes just before it.
+  },
+);
 
 test("pidof, pgrep and ps find a daemon", async (context) => {
   need(context, "procps");
@@ -57,7 +60,7 @@ test("pidof, pgrep and ps find a daemon", async (context) => {
   expect(found("ps", "-C", "mesos-master", "-o", "pid=")).toContain(`${program.pid}`);
 });
 
-test("a daemon that no terminal belongs to outlives the one that is closed, as under nohup", async () => {
+test("a daemon without a terminal ignores SIGHUP, as under nohup", async () => {
   const program = start("mesos-master", master);
   running.push(program);
   await program.says("leads at");
@@ -66,7 +69,7 @@ test("a daemon that no terminal belongs to outlives the one that is closed, as u
   expect(await program.stop()).toBe(0);
 });
 
-test("log files have the name that the daemon was started by", async () => {
+test("log files are named after the command that started the daemon", async () => {
   const program = start("mesos-slave", [...agent, ...agentDirs, `--log_dir=${scratch.path}/log`]);
   running.push(program);
   await program.says("agent listens at");
@@ -78,7 +81,7 @@ test.each([
   ["mesos-master", [...master, "--log_dir=/proc/nope"]],
   ["mesos-master", ["--ip=127.0.0.1", "--work_dir=/proc/nope"]],
   ["mesos-agent", [...agent, agentDirs[0] as string, "--fetcher_cache_dir=/proc/nope"]],
-])("%s %j ends with a sentence", async (name, flags) => {
+])("%s %j exits with an error message", async (name, flags) => {
   const { status, output } = await runProgram(name, flags);
   expect(status).toBe(1);
   expect(output.trimEnd().split("\n").at(-1)).toMatch(/--\w+_dir=\/proc\/nope: .*choose/);

@@ -1,4 +1,5 @@
-// kill -9 of the agent and its launch helper at bad moments; afterwards every task goes on or tells its true end.
+// Kills the agent and its launch helper with SIGKILL at critical moments. Afterwards every task must keep running or report its
+// real exit status.
 import { createServer } from "node:http";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -23,7 +24,7 @@ describe("an agent that is killed with its launch helper", () => {
     await cluster?.stop();
   });
 
-  /** The pid that a task wrote into a file of its own: the task itself, not a shell around it. */
+  /** Returns the PID that a task wrote to a file. It is the PID of the task itself, not of a wrapper shell. */
   async function pidIn(file: string): Promise<number> {
     return eventually(
       `${file} holds a pid`,
@@ -31,7 +32,7 @@ describe("an agent that is killed with its launch helper", () => {
     );
   }
 
-  test("leaves a running task alone, and hears of its end later", async () => {
+  test("leaves a running task alone and reports its exit later", async () => {
     const file = `${cluster.folder}/running.pid`;
     const id = await framework.launch({
       name: "running",
@@ -51,7 +52,7 @@ describe("an agent that is killed with its launch helper", () => {
     expect(framework.states(id)).toEqual(["TASK_STARTING", "TASK_RUNNING", "TASK_FAILED"]);
   });
 
-  test("tells the true status of a task that ended meanwhile", async () => {
+  test("reports the real status of a task that exited during the downtime", async () => {
     const file = `${cluster.folder}/ended.pid`;
     const id = await framework.launch({ name: "ended", command: `echo $$ > ${file}; sleep 1; exit 42` });
     await framework.reaches(id, "TASK_RUNNING");
@@ -62,7 +63,7 @@ describe("an agent that is killed with its launch helper", () => {
     expect((await framework.reaches(id, "TASK_FAILED")).message).toBe("Command exited with status 42");
   });
 
-  test("tells a signal's death apart from an exit status", async () => {
+  test("distinguishes termination by a signal from an exit status", async () => {
     const file = `${cluster.folder}/signalled.pid`;
     const id = await framework.launch({ name: "signalled", command: `echo $$ > ${file}; exec sleep 1000` });
     await framework.reaches(id, "TASK_RUNNING");
@@ -74,7 +75,7 @@ describe("an agent that is killed with its launch helper", () => {
     expect((await framework.reaches(id, "TASK_FAILED")).message).toBe("Command terminated with signal Killed");
   });
 
-  test("goes on with a kill, and keeps its deadline", async () => {
+  test("resumes a kill and keeps its deadline", async () => {
     const file = `${cluster.folder}/stubborn.pid`;
     const id = await framework.launch({
       name: "stubborn",
@@ -91,12 +92,12 @@ describe("an agent that is killed with its launch helper", () => {
     await eventually("the stubborn process is gone", () => !isAlive(pid), 5_000);
   });
 
-  test("fetches again and starts a task once, when it died while fetching", async () => {
-    let asked = 0;
+  test("retries an interrupted fetch and starts the task only once", async () => {
+    let requests = 0;
     const server = createServer((_request, response) => {
-      asked++;
+      requests++;
       // The first download hangs; the second one is served.
-      if (asked > 1) response.end("content");
+      if (requests > 1) response.end("content");
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     try {
@@ -107,7 +108,7 @@ describe("an agent that is killed with its launch helper", () => {
         command: `echo start >> ${started}; cat file`,
         uris: [`http://127.0.0.1:${port}/file`],
       });
-      await eventually("the fetch has begun", () => asked === 1);
+      await eventually("the fetch has begun", () => requests === 1);
       cluster.killAgent();
       expect(existsSync(started)).toBe(false);
       await cluster.startAgent();
@@ -119,7 +120,7 @@ describe("an agent that is killed with its launch helper", () => {
     }
   });
 
-  test("ends cleanly on SIGTERM: no helper outlives it, tasks do", async () => {
+  test("exits cleanly on SIGTERM, stopping its helpers but not its tasks", async () => {
     const file = `${cluster.folder}/kept.pid`;
     const id = await framework.launch({ name: "kept", command: `echo $$ > ${file}; exec sleep 1000` });
     await framework.reaches(id, "TASK_RUNNING");
@@ -134,7 +135,7 @@ describe("an agent that is killed with its launch helper", () => {
     expect((await framework.reaches(id, "TASK_KILLED")).state).toBe("TASK_KILLED");
   });
 
-  test("leaves the cluster for good on SIGUSR1, which means nothing to a master", async () => {
+  test("leaves the cluster permanently on SIGUSR1, which a master ignores", async () => {
     const file = `${cluster.folder}/left.pid`;
     const id = await framework.launch({ name: "left", command: `echo $$ > ${file}; exec sleep 1000` });
     await framework.reaches(id, "TASK_RUNNING");

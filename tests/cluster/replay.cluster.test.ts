@@ -1,4 +1,4 @@
-// What a real master recorded reaches the same state again.
+// Tests that replaying a real master's recording reaches the same state.
 import { readdirSync } from "node:fs";
 import { afterEach, describe, expect, test } from "vitest";
 import { startCluster, type TestCluster } from "../support/cluster.ts";
@@ -13,7 +13,7 @@ describe("a recorded master", () => {
     for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
   });
 
-  async function recordedLife(): Promise<{
+  async function recordRun(): Promise<{
     records: string;
     cluster: TestCluster;
     framework: TestFramework;
@@ -33,8 +33,8 @@ describe("a recorded master", () => {
     return { records: records.path, cluster, framework, taskId, atMs };
   }
 
-  test("that ended in good order replays to the recorded state, and tells what it knew at a moment", async () => {
-    const { records, cluster, taskId, atMs } = await recordedLife();
+  test("replays to the recorded state after a clean shutdown, and shows the state at a given time", async () => {
+    const { records, cluster, taskId, atMs } = await recordRun();
     await cluster.master.stop();
     const whole = await runProgram("mesolite", ["replay", records]);
     expect(whole.output).toMatch(/\d+ events from \S+Z to \S+Z\n/);
@@ -48,9 +48,9 @@ describe("a recorded master", () => {
     expect(moment.status).toBe(0);
   });
 
-  test("that was killed replays up to its last moment", async () => {
-    const { records, cluster } = await recordedLife();
-    await new Promise((resolve) => setTimeout(resolve, 500)); // Lines are gathered for 200 ms.
+  test("replays up to the last event after a kill", async () => {
+    const { records, cluster } = await recordRun();
+    await new Promise((resolve) => setTimeout(resolve, 500)); // Lines are buffered for 200 ms.
     await cluster.master.stop("SIGKILL");
     const { output, status } = await runProgram("mesolite", ["replay", records]);
     expect(output).toContain("the master exited without closing the recording");
@@ -60,7 +60,7 @@ describe("a recorded master", () => {
     expect(late.output).toMatch(/Tasks of recorded: 0; 1 completed/);
   });
 
-  test("of which more was recorded than is kept replays from a snapshot on", async () => {
+  test("replays from a snapshot once the recording has rotated", async () => {
     const records = scratchFolder("records");
     cleanups.push(() => records.remove());
     const flags = [`--record=${records.path}`, "--record_max_size=4MB"];
@@ -69,7 +69,7 @@ describe("a recorded master", () => {
     const rotated = (): boolean => readdirSync(`${records.path}/${readdirSync(records.path)[0]}`)[0] !== "000001.rec";
     let calls = 0;
     for (; calls < 3_000 && !rotated(); calls++) {
-      // Random digits: they can't be packed well.
+      // Random digits compress poorly.
       const infos = Array.from({ length: 1_000 }, (_, i) => ({ role: `r${i}`, weight: 1 + Math.random() }));
       await json(`http://${cluster.masterAddress}/api/v1`, {
         method: "POST",
@@ -86,8 +86,8 @@ describe("a recorded master", () => {
     expect(early.output).toMatch(/the recording begins at \S+; earlier events \(since \S+\) were deleted, see --record_max_size/);
   });
 
-  test("asked for what it never recorded is refused in a sentence", async () => {
-    const { records, cluster } = await recordedLife();
+  test("rejects a time outside the recording with an error message", async () => {
+    const { records, cluster } = await recordRun();
     await cluster.master.stop();
     expect(readdirSync(records)).toHaveLength(1);
     const early = await runProgram("mesolite", ["replay", records, "--until", "2020-01-01T00:00:00Z"]);

@@ -1,4 +1,4 @@
-// An app with a persistent volume goes on with its file, whatever is restarted or killed around it.
+// Tests that an app with a persistent volume keeps its data when tasks and daemons are killed or restarted.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { docker, importShellImage } from "../docker/image.ts";
@@ -24,7 +24,7 @@ let marathon: Program;
 let port = 0;
 
 beforeAll(async () => {
-  // An agent is unreachable after 3 s.
+  // An agent becomes unreachable after 3 s.
   const containerizers = has("engine") ? ["--containerizers=docker,mesos", "--docker_remove_delay=0secs"] : [];
   cluster = await startCluster("resident-apps", containerizers, undefined, undefined, [
     "--agent_ping_timeout=1secs",
@@ -54,7 +54,7 @@ function url(path: string): string {
 
 const volumes = (app = "db"): string => `${cluster.folder}/agent/volumes/roles/${app}`;
 
-/** What the tasks of the app have written: each its id, on a line of its own. */
+/** Returns the lines that the app's tasks have written. Each task writes its ID. */
 function written(app: string): readonly string[] {
   const [volume = "none"] = readdirSync(volumes(app));
   return readFileSync(`${volumes(app)}/${volume}/file`, "utf8")
@@ -62,8 +62,8 @@ function written(app: string): readonly string[] {
     .split("\n");
 }
 
-/** Waits until the app runs as the task with this number, and the file is whole. */
-async function goesOnAs(incarnation: number, app = "db"): Promise<void> {
+/** Waits until the app runs with this incarnation number, and checks that the file is intact. */
+async function expectIncarnation(incarnation: number, app = "db"): Promise<void> {
   const running = await eventually(
     `task ${incarnation} runs`,
     async () => {
@@ -81,7 +81,7 @@ async function goesOnAs(incarnation: number, app = "db"): Promise<void> {
 
 const restart = (): Promise<unknown> => json(url("/v2/apps/db/restart"), { method: "POST" });
 
-test("its file is whole after everything that can happen to it", { timeout: 300_000 }, async () => {
+test("the data survives every kind of restart and failure", { timeout: 300_000 }, async () => {
   const app = {
     id: "/db",
     cmd: "echo $MESOS_TASK_ID >> data/file; sleep 100000",
@@ -90,32 +90,32 @@ test("its file is whole after everything that can happen to it", { timeout: 300_
     container: { type: "MESOS", volumes: [{ containerPath: "data", persistent: { size: 64 } }] },
   };
   await json(url("/v2/apps"), { method: "POST", body: app });
-  await goesOnAs(1);
+  await expectIncarnation(1);
 
   await restart();
-  await goesOnAs(2);
+  await expectIncarnation(2);
 
   await eventually("the update is taken", () => json(url("/v2/apps/db"), { method: "PUT", body: { env: { A: "1" }, mem: 48 } }));
-  await goesOnAs(3);
+  await expectIncarnation(3);
 
   cluster.killAgent();
   await cluster.startAgent();
-  await goesOnAs(3);
+  await expectIncarnation(3);
   await restart();
-  await goesOnAs(4);
+  await expectIncarnation(4);
 
   await cluster.replaceMaster();
-  await goesOnAs(4);
+  await expectIncarnation(4);
   await restart();
-  await goesOnAs(5);
+  await expectIncarnation(5);
 
   await marathon.stop("SIGKILL");
   marathon = startMarathon();
   await eventually("Marathon answers", restart);
-  await goesOnAs(6);
+  await expectIncarnation(6);
 });
 
-test("while its agent is away it is waited for, and explained", { timeout: 120_000 }, async () => {
+test("the app waits for its unreachable agent, and explain gives the reason", { timeout: 120_000 }, async () => {
   cluster.killAgent();
   const cause = await eventually("the cause is known", async () => {
     const { causes } = await json<Explanation>(url("/v2/apps/db/explain"));
@@ -123,10 +123,10 @@ test("while its agent is away it is waited for, and explained", { timeout: 120_0
   });
   expect(cause.text).toBe("the data of 1 instance is on agent 127.0.0.1, which is unreachable");
   await cluster.startAgent();
-  await goesOnAs(6);
+  await expectIncarnation(6);
 });
 
-test("in a Docker container its data is where the image wants it", { timeout: 120_000 }, async (context) => {
+test("in a Docker container, the volume is mounted where the image expects it", { timeout: 120_000 }, async (context) => {
   need(context, "engine");
   const image = "mesolite-test/resident:1";
   importShellImage(socket, image);
@@ -146,9 +146,9 @@ test("in a Docker container its data is where the image wants it", { timeout: 12
   };
   try {
     await json(url("/v2/apps"), { method: "POST", body: app });
-    await goesOnAs(1, "image");
+    await expectIncarnation(1, "image");
     await json(url("/v2/apps/image/restart"), { method: "POST" });
-    await goesOnAs(2, "image");
+    await expectIncarnation(2, "image");
     await json(url("/v2/apps/image"), { method: "DELETE" });
     await eventually("its container is gone", () => docker(socket, "ps", "-aq", "--filter", `ancestor=${image}`) === "");
   } finally {
@@ -156,7 +156,7 @@ test("in a Docker container its data is where the image wants it", { timeout: 12
   }
 });
 
-test("its data goes with it", { timeout: 120_000 }, async () => {
+test("deleting the app deletes its data", { timeout: 120_000 }, async () => {
   await json(url("/v2/apps/db"), { method: "DELETE" });
   await eventually("the volume is gone", () => !existsSync(volumes()) || readdirSync(volumes()).length === 0);
   await eventually("nothing is reserved any more", async () => {

@@ -1,4 +1,4 @@
-/** A secret goes through a whole cluster, and is found nowhere but in the tasks that it is for. */
+/** Passes a secret through a whole cluster, and checks that it appears only in the tasks that use it. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -14,7 +14,7 @@ const dir = `${scratch.path}/var`;
 let up: Program;
 let url: Record<"master" | "agent" | "marathon", string>;
 let flags: string[];
-let said = "";
+let cliOutput = "";
 
 beforeAll(async () => {
   const ports = await freePorts(3);
@@ -37,11 +37,11 @@ async function begin(): Promise<void> {
 
 async function mesolite(...args: readonly string[]): Promise<string> {
   const { status, output } = await runProgram("mesolite", [...args, "--marathon", url.marathon, "--master", url.master]);
-  said += output;
+  cliOutput += output;
   return `${status} ${output}`;
 }
 
-/** Its tasks say `same` when variable and file have the value, and hold it as long as they run. */
+/** The tasks print `same` if the variable and the file have the same value, and then keep running. */
 const isSame = 'test "$DB" = "$(cat keys/db)"';
 const cmd = `${isSame} && echo same; sleep 1000`;
 const secrets = { db: { source: "shop/db" } };
@@ -72,7 +72,7 @@ function processesWith(file: "cmdline" | "environ"): string[] {
     try {
       return readFileSync(`/proc/${pid}/${file}`).includes(value);
     } catch {
-      return false; // It has ended.
+      return false; // The process has exited.
     }
   });
 }
@@ -80,7 +80,7 @@ function processesWith(file: "cmdline" | "environ"): string[] {
 const isHealthy = async (): Promise<boolean> =>
   (await json<{ app: { tasksHealthy: number } }>(`${url.marathon}/v2/apps/web`)).app.tasksHealthy === 1;
 
-test("apps, pods and jobs wait for a secret, and run with it", async () => {
+test("apps, pods and jobs wait for a secret and then run with it", async () => {
   for (const [path, body] of Object.entries({ "/v2/apps": web, "/v2/pods": pod, "/v1/jobs": job }))
     await json(`${url.marathon}${path}`, { method: "POST", body });
   await json(`${url.marathon}/v1/jobs/job/runs`, { method: "POST", body: {} });
@@ -94,7 +94,7 @@ test("apps, pods and jobs wait for a secret, and run with it", async () => {
   expect(await mesolite("secret", "list")).toMatch(/shop\/db .* \/web, \/pod, job/);
 });
 
-test("an executor that somebody brought has it in its environment", async () => {
+test("a custom executor gets the secret in its environment", async () => {
   const executor = `${scratch.path}/executor`;
   writeFileSync(executor, '#!/bin/sh\ntest -n "$DB" && echo given\n');
   await json(`${url.marathon}/v2/apps`, { method: "POST", body: { id: "/own", cmd: "x", ...size, env, secrets, executor } });
@@ -106,21 +106,21 @@ test("an executor that somebody brought has it in its environment", async () => 
   await json(`${url.marathon}/v2/apps/own`, { method: "DELETE" });
 });
 
-test("nobody else learns the value", async () => {
+test("the value is not exposed anywhere else", async () => {
   const calls = {
     master: ["GET_STATE", "GET_TASKS", "GET_FLAGS"],
     agent: ["GET_STATE", "GET_CONTAINERS", "GET_EXECUTORS"],
   } as const;
-  const told: unknown[] = [said, up.output()];
+  const responses: unknown[] = [cliOutput, up.output()];
   for (const [daemon, types] of Object.entries(calls)) {
     const where = url[daemon as keyof typeof calls];
-    for (const type of types) told.push(await json(`${where}/api/v1`, { method: "POST", body: { type } }));
-    told.push(await json(`${where}/state`), await json(`${where}/flags`));
+    for (const type of types) responses.push(await json(`${where}/api/v1`, { method: "POST", body: { type } }));
+    responses.push(await json(`${where}/state`), await json(`${where}/flags`));
   }
-  told.push(await json(`${url.agent}/containers`), await json(`${url.master}/tasks`));
+  responses.push(await json(`${url.agent}/containers`), await json(`${url.master}/tasks`));
   const paths = ["apps", "apps/web", "apps/web/explain", "pods/::status", "queue", "info", "events/recent", "groups", "secrets"];
-  for (const path of paths) told.push(await json(`${url.marathon}/v2/${path}`));
-  const text = JSON.stringify(told);
+  for (const path of paths) responses.push(await json(`${url.marathon}/v2/${path}`));
+  const text = JSON.stringify(responses);
   expect(text).toContain("shop/db");
   expect(text).not.toContain(value);
   expect(text).not.toContain(Buffer.from(value).toString("base64").slice(0, 20));
@@ -137,7 +137,7 @@ test("nobody else learns the value", async () => {
   }
 });
 
-test("a cluster that comes back still checks with it, and forgets it with the task", async () => {
+test("health checks still get the secret after a cluster restart, and it is deleted with the task", async () => {
   await up.stop();
   await begin();
   await eventually("the app is healthy again", isHealthy);

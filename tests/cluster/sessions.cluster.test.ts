@@ -1,4 +1,4 @@
-/** Commands in the containers of tasks, and containers in them, over the agent's operator API. */
+/** Tests sessions and nested containers in task containers through the agent's operator API. */
 import { randomUUID } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { connect } from "node:net";
@@ -12,12 +12,14 @@ import { TestFramework } from "../support/framework.ts";
 
 let cluster: TestCluster;
 let framework: TestFramework;
-let place: ContainerID;
+let taskContainer: ContainerID;
 
 beforeAll(async () => {
   cluster = await startCluster("sessions", ["--http_heartbeat_interval=200ms"]);
   framework = await TestFramework.start(`http://${cluster.masterAddress}`, "sessions");
-  place = await containerOf(await framework.launch({ name: "place", command: "A=b exec sleep 3600", cpus: 0.1, memMiB: 128 }));
+  taskContainer = await containerOf(
+    await framework.launch({ name: "place", command: "A=b exec sleep 3600", cpus: 0.1, memMiB: 128 }),
+  );
 });
 afterAll(async () => {
   await framework?.end();
@@ -29,13 +31,16 @@ async function containerOf(taskId: string): Promise<ContainerID> {
   return container_status?.container_id ?? { value: "" };
 }
 
-async function open(value: string, more: Partial<RemoteCommand> = {}, within = place): Promise<RemoteSession> {
+async function open(value: string, more: Partial<RemoteCommand> = {}, within = taskContainer): Promise<RemoteSession> {
   const opened = await openRemoteSession(`http://${cluster.agentAddress}`, randomUUID(), within, { command: { value }, ...more });
   if (!opened.ok) throw new Error(opened.error.message);
   return opened.value;
 }
 
-async function said({ output, status }: RemoteSession): Promise<{ stdout: string; stderr: string; status: number | undefined }> {
+async function outputOf({
+  output,
+  status,
+}: RemoteSession): Promise<{ stdout: string; stderr: string; status: number | undefined }> {
   const all = { stdout: "", stderr: "" };
   for await (const { stream, bytes } of output) all[stream] += Buffer.from(bytes).toString();
   return { ...all, status: await status };
@@ -48,11 +53,11 @@ function argumentsOf(pid: string): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "latin1");
   } catch {
-    return ""; // It has ended.
+    return ""; // The process has exited.
   }
 }
 
-/** A call in JSON: its status, and its answer as text. */
+/** Sends a JSON call, and returns the response's status and body. */
 async function call(
   type: string,
   member: object,
@@ -66,17 +71,17 @@ async function call(
   return { status: response.status, text: await response.text() };
 }
 
-test("a command runs beside a task's, with its variables, its streams and its status", async () => {
+test("a session runs with the task's environment and forwards its streams and exit status", async () => {
   const session = await open('echo "$MESOS_TASK_ID$MESOS_EXECUTOR_ID"; cat; echo e >&2; exit 7');
   const task = framework.updates[0]?.task_id.value;
   await session.write(Buffer.from("typed"));
   session.endInput();
-  expect(await said(session)).toEqual({ stdout: `${task}\ntyped`, stderr: "e\n", status: 7 });
+  expect(await outputOf(session)).toEqual({ stdout: `${task}\ntyped`, stderr: "e\n", status: 7 });
 });
 
-test("a shell on a terminal, whose window changes", async () => {
+test("a shell on a terminal sees window size changes", async () => {
   const session = await open("exec sh", { terminal: { rows: 20, columns: 90 } });
-  const output = said(session);
+  const output = outputOf(session);
   await session.write(Buffer.from("PS1=; stty size\n"));
   await sleep(500);
   session.resize({ rows: 21, columns: 91 });
@@ -87,18 +92,18 @@ test("a shell on a terminal, whose window changes", async () => {
   expect(status).toBe(5);
 });
 
-test("a session ends with its client, and one whose task ends tells its client", async () => {
+test("a session is killed when its client disconnects, and notifies the client when its task exits", async () => {
   const session = await open("trap '' HUP; while :; do sleep 0.0321; done");
   await eventually("it runs", () => runningWith("0.0321").length > 0);
   session.close();
   await eventually("it is gone", () => runningWith("0.0321").length === 0);
   const short = await framework.launch({ name: "short", command: "exec sleep 1.5", cpus: 0.1, memMiB: 32 });
-  const { status } = await said(await open("exec sleep 100", {}, await containerOf(short)));
+  const { status } = await outputOf(await open("exec sleep 100", {}, await containerOf(short)));
   expect(status).toBe(137);
 });
 
-test("containers are launched in a task's, waited for, killed and removed", async () => {
-  const nested = (value = randomUUID()) => ({ container_id: { value, parent: place } });
+test("nested containers can be launched, waited for, killed and removed", async () => {
+  const nested = (value = randomUUID()) => ({ container_id: { value, parent: taskContainer } });
   const [first, second] = [nested(), nested()];
   const command = { value: 'echo "$X" > said; exit 3', environment: { variables: [{ name: "X", value: "y" }] } };
   expect(await call("LAUNCH_CONTAINER", { ...first, command })).toEqual({ status: 200, text: "" });
@@ -108,8 +113,8 @@ test("containers are launched in a task's, waited for, killed and removed", asyn
     status: 200,
   });
   expect(await call("LAUNCH_NESTED_CONTAINER", { ...second, command })).toMatchObject({ status: 202 });
-  // A session in a container that was itself nested.
-  expect(await said(await open("pwd", {}, second.container_id))).toMatchObject({
+  // Open a session in a container that is itself nested.
+  expect(await outputOf(await open("pwd", {}, second.container_id))).toMatchObject({
     stdout: expect.stringContaining(`/containers/${second.container_id.value}\n`),
   });
   const waiting = call("WAIT_NESTED_CONTAINER", second);
@@ -126,7 +131,7 @@ test("containers are launched in a task's, waited for, killed and removed", asyn
   }
 });
 
-test("what a task prints can be followed from outside, with signs of life", async () => {
+test("a client can attach to a task's output and receives heartbeats", async () => {
   const talker = await framework.launch({ name: "talker", command: "sleep 1.5; echo out; echo err >&2", cpus: 0.1, memMiB: 32 });
   const container_id = await containerOf(talker);
   const { status, text } = await call("ATTACH_CONTAINER_OUTPUT", { container_id });
@@ -140,12 +145,12 @@ test("what a task prints can be followed from outside, with signs of life", asyn
   ]);
 });
 
-test("two who read a session get the same, and only one may type", async () => {
+test("two readers of a session get the same output, and only one can send input", async () => {
   const id = randomUUID();
   const origin = `http://${cluster.agentAddress}`;
-  const opened = await openRemoteSession(origin, id, place, { command: { value: "read -r x; echo got $x" } });
+  const opened = await openRemoteSession(origin, id, taskContainer, { command: { value: "read -r x; echo got $x" } });
   if (!opened.ok) throw new Error(opened.error.message);
-  const output = said(opened.value);
+  const output = outputOf(opened.value);
   const watched = call("ATTACH_CONTAINER_OUTPUT", { container_id: { value: id } });
   await sleep(300);
   expect(await sent(typedTo(id))).toContain("409 Conflict");
@@ -165,14 +170,14 @@ function typedTo(value: string): string {
   return recordOf({ type: "CONTAINER_ID", container_id: { value } });
 }
 
-/** What the agent answers to this body, which ends there. */
+/** Sends this body as the whole request, and returns the agent's raw response. */
 function sent(body: string, headers = streamed, length = body.length): Promise<string> {
   const [host, port] = cluster.agentAddress.split(":");
   return new Promise((resolve, reject) => {
     const socket = connect(Number(port), host);
-    let answer = "";
-    socket.on("data", (chunk) => (answer += chunk.toString())).on("error", reject);
-    socket.on("close", () => resolve(answer));
+    let reply = "";
+    socket.on("data", (chunk) => (reply += chunk.toString())).on("error", reject);
+    socket.on("close", () => resolve(reply));
     socket.write(`POST /api/v1 HTTP/1.1\r\nHost: x\r\nConnection: close\r\n${headers}Content-Length: ${length}\r\n\r\n${body}`);
   });
 }
@@ -185,11 +190,11 @@ test.each([
   ["no JSON", "5\nhello", "400 Bad Request"],
   ["another call", '21\n{"type":"GET_HEALTH"}', "415 Unsupported Media Type"],
   ["a container that nobody knows", typedTo("nobody"), "404 Not Found"],
-])("a client that sends %s as input is told so", async (_what, body, status) => {
+])("a client that sends %s as input gets an error", async (_what, body, status) => {
   expect(await sent(body)).toContain(`HTTP/1.1 ${status}`);
 });
 
-test("headers that fit no stream are refused", async () => {
+test("headers that are invalid for a stream are rejected", async () => {
   expect(await sent(typedTo("x"), "Content-Type: application/recordio\r\n")).toContain("400 Bad Request");
   expect(await call("ATTACH_CONTAINER_INPUT", { type: "CONTAINER_ID" })).toMatchObject({ status: 415 });
   const container_id = { value: "x", parent: { value: "nobody" } };
@@ -200,7 +205,7 @@ test("headers that fit no stream are refused", async () => {
   expect(await call("GET_HEALTH", {}, { Accept: "application/recordio" })).toMatchObject({ status: 406 });
 });
 
-test("ten clients that read nothing cost the agent no memory, and others no time", async () => {
+test("ten clients that never read neither grow the agent's memory nor slow down other clients", async () => {
   const rssKiB = (): number => Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${cluster.agent.pid}/status`, "utf8"))?.[1]);
   const silent: RemoteSession[] = [];
   for (let i = 0; i < 10; i++) silent.push(await open("exec yes never-read"));
@@ -209,25 +214,25 @@ test("ten clients that read nothing cost the agent no memory, and others no time
   await sleep(3000);
   expect(rssKiB() - before).toBeLessThan(20_000);
   const startMs = performance.now();
-  expect(await said(await open("echo here"))).toMatchObject({ stdout: "here\n" });
+  expect(await outputOf(await open("echo here"))).toMatchObject({ stdout: "here\n" });
   expect(performance.now() - startMs).toBeLessThan(2000);
   for (const session of silent) session.close();
   await eventually("none of them runs", () => runningWith("never-read").length === 0);
 });
 
-test("a hundred sessions are open at once, and one more is refused", async () => {
+test("a hundred sessions can be open concurrently, and one more is rejected", async () => {
   const openFiles = (): number => readdirSync(`/proc/${cluster.agent.pid}/fd`).length;
   const before = openFiles();
   const sessions: RemoteSession[] = [];
   for (let i = 0; i < 100; i++) sessions.push(await open("exec cat"));
   await expect(open("true")).rejects.toThrow("limit of open sessions");
   for (const session of sessions) session.endInput();
-  expect(new Set((await Promise.all(sessions.map(said))).map(({ status }) => status))).toEqual(new Set([0]));
-  expect(await said(await open("echo again"))).toMatchObject({ stdout: "again\n" });
+  expect(new Set((await Promise.all(sessions.map(outputOf))).map(({ status }) => status))).toEqual(new Set([0]));
+  expect(await outputOf(await open("echo again"))).toMatchObject({ stdout: "again\n" });
   await eventually(`about ${before} files are open again, not ${openFiles()}`, () => openFiles() < before + 10);
 });
 
-test("a task on a terminal is typed to from outside, also after its agent's restart", async () => {
+test("a task on a terminal accepts attached input, also after an agent restart", async () => {
   const command = "while read -r x; do stty size; echo got $x; done";
   const container = { type: "MESOS", tty_info: { window_size: { rows: 11, columns: 22 } } } as const;
   const id = await framework.launch({ name: "typed", command, cpus: 0.1, memMiB: 32 }, { container });
@@ -244,13 +249,13 @@ test("a task on a terminal is typed to from outside, also after its agent's rest
   const output = call("ATTACH_CONTAINER_OUTPUT", { container_id });
   await sleep(300);
   expect(await send(typed("two\n"), typed("\x04"))).toContain("200 OK");
-  const said = [...(await output).text.matchAll(/"data":"([^"]*)"/g)].map(([, data = ""]) => atob(data)).join("");
-  expect(said).toContain("12 34\r\ngot two\r\n");
+  const outputOf = [...(await output).text.matchAll(/"data":"([^"]*)"/g)].map(([, data = ""]) => atob(data)).join("");
+  expect(outputOf).toContain("12 34\r\ngot two\r\n");
   await framework.reaches(id, "TASK_FINISHED");
 });
 
-test("sessions end with their agent; the task and what is nested in it go on", async () => {
-  const nested = () => ({ container_id: { value: randomUUID(), parent: place } });
+test("an agent restart closes sessions, while the task and its nested containers keep running", async () => {
+  const nested = () => ({ container_id: { value: randomUUID(), parent: taskContainer } });
   const [running, ended, ending] = [nested(), nested(), nested()];
   expect(await call("LAUNCH_CONTAINER", { ...running, command: { value: "exec sleep 3600" } })).toMatchObject({ status: 200 });
   expect(await call("LAUNCH_CONTAINER", { ...ended, command: { value: "exit 3" } })).toMatchObject({ status: 200 });
@@ -259,11 +264,13 @@ test("sessions end with their agent; the task and what is nested in it go on", a
     (JSON.parse((await call("WAIT_CONTAINER", one)).text) as { wait_container: object }).wait_container;
   expect(await statusOf(ended)).toEqual({ exit_status: 3 << 8 });
   const session = await open("exec sleep 3600");
-  const output = said(session).catch((error: Error) => error);
+  const output = outputOf(session).catch((error: Error) => error);
   await cluster.agent.stop();
   expect(await output).toMatchObject({});
   await cluster.startAgent();
-  expect(await said(await eventually("the task is found again", () => open("echo here").catch(() => undefined)))).toMatchObject({
+  expect(
+    await outputOf(await eventually("the task is found again", () => open("echo here").catch(() => undefined))),
+  ).toMatchObject({
     stdout: "here\n",
   });
   expect(await statusOf(ended)).toEqual({ exit_status: 3 << 8 });

@@ -1,4 +1,4 @@
-/** A cluster whose daemons speak TLS only, with the certificates of `mesolite certs`; and one with tasks that is moved there. */
+/** Tests a TLS-only cluster that uses certificates from `mesolite certs`, and the migration of a running cluster to TLS. */
 import { writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
@@ -18,12 +18,12 @@ beforeAll(async () => {
 });
 afterAll(() => scratch.remove());
 
-/** Not a program of ours: what it gets, others do. */
+/** Uses curl as an independent client. */
 async function curl(url: string, ...more: string[]): Promise<string> {
   return (await runProgram("/usr/bin/curl", ["-sS", "--max-time", "20", "--cacert", ca, ...more, url])).output;
 }
 
-test("a cluster that speaks nothing but TLS runs apps, and shows them to people and their programs", async () => {
+test("a TLS-only cluster runs apps and serves the CLI and other clients", async () => {
   const cluster = await newCluster();
   const { master, agent, marathon, https } = cluster.ports;
   cluster.master(variables("master"));
@@ -41,7 +41,7 @@ test("a cluster that speaks nothing but TLS runs apps, and shows them to people 
   writeFileSync(app, JSON.stringify({ id: "/web", cmd: "echo the shop is open; exec sleep 1000", cpus: 0.1, mem: 32 }));
   expect((await run("mesolite", "apply", app)).output).toContain("/web runs at");
   expect((await run("mesolite", "ps")).output).toMatch(/\/web .* running/);
-  expect((await run("mesolite", "logs", "/web")).output).toContain("the shop is open"); // Through the master, from the agent.
+  expect((await run("mesolite", "logs", "/web")).output).toContain("the shop is open"); // The logs come from the agent through the master.
   expect(await run("mesolite", "exec", "/web", "--", "echo", "inside")).toEqual({ status: 0, output: "inside\n" });
   expect((await run("mesolite", "explain", "/web")).output).toContain("1 of 1 instance running");
   expect((await run("mesos-execute", `--master=${urls.MESOLITE_MASTER}`, "--name=once", "--command=true")).status).toBe(0);
@@ -60,8 +60,8 @@ test("a cluster that speaks nothing but TLS runs apps, and shows them to people 
   for (const port of [master, agent, https])
     expect(await curl(`http://127.0.0.1:${port}/`)).toBe("This port requires TLS: use https:// instead of http://\n");
   expect(await curl(`http://127.0.0.1:${marathon}/ping`)).toMatch(/Failed to connect|refused/i);
-  const stranger = await runProgram("mesolite", ["ps", "--master", urls.MESOLITE_MASTER]);
-  expect(stranger).toMatchObject({
+  const untrusted = await runProgram("mesolite", ["ps", "--master", urls.MESOLITE_MASTER]);
+  expect(untrusted).toMatchObject({
     status: 1,
     output: expect.stringMatching(
       /^TLS connection to https:\/\/\S+ failed: the peer's certificate is not signed by a trusted CA.*MESOLITE_CA_FILE.*\n$/,
@@ -69,7 +69,7 @@ test("a cluster that speaks nothing but TLS runs apps, and shows them to people 
   });
 });
 
-test("an executor finds its agent over TLS, and a framework its master", async () => {
+test("an executor connects to its agent, and a framework to its master, over TLS", async () => {
   const cluster = await newCluster();
   cluster.master(variables("master"));
   cluster.agent(variables("agent"));
@@ -84,14 +84,14 @@ test("an executor finds its agent over TLS, and a framework its master", async (
   await framework.end();
 });
 
-test("a cluster with a running app is moved to TLS daemon by daemon, in any order", async () => {
+test("a cluster with a running app migrates to TLS one daemon at a time, in any order", async () => {
   const cluster = await newCluster();
   const { master, marathon } = cluster.ports;
   const half = { LIBPROCESS_SSL_SUPPORT_DOWNGRADE: "true" };
   const daemons = { agent: cluster.agent({}), marathon: cluster.marathon({}), master: cluster.master({}) };
   const url = `http://127.0.0.1:${marathon}`;
   const tasks = async () => JSON.parse(await curl(`${url}/v2/apps//web/tasks`)) as { tasks: { id: string; state: string }[] };
-  const isHeard = async (scheme: string, taskId: string | undefined): Promise<boolean> => {
+  const isConnected = async (scheme: string, taskId: string | undefined): Promise<boolean> => {
     const state = JSON.parse(await curl(`${scheme}://127.0.0.1:${master}/state`)) as {
       activated_slaves: number;
       frameworks: { active: boolean; tasks: { id: string; state: string }[] }[];
@@ -120,15 +120,15 @@ test("a cluster with a running app is moved to TLS daemon by daemon, in any orde
     for (const name of ["marathon", "agent", "master"] as const) {
       await daemons[name].stop();
       daemons[name] = cluster[name](variables(name, { ...more, MESOSPHERE_KEYSTORE_PATH: "" }));
-      // The last round begins with those that only connect: who takes nobody without TLS is moved when all have it.
+      // The last round starts with the daemons that only connect. A daemon can require TLS only once all of its clients use it.
       await eventually(`with ${name} over ${scheme} all is as before`, async () =>
-        isHeard(more === half ? "http" : "https", taskId),
+        isConnected(more === half ? "http" : "https", taskId),
       );
     }
   expect((await tasks()).tasks.map(({ id }) => id)).toEqual([taskId]);
 });
 
-test("a start with certificates that are no good is one sentence", async () => {
+test("invalid certificate settings fail the start with a one-line error", async () => {
   const [flags, good] = [["--registry=in_memory", "--ip=127.0.0.1", "--port=0"], variables("master")];
   const text = `${scratch.path}/text`;
   writeFileSync(text, "no certificate");

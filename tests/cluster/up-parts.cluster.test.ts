@@ -5,12 +5,12 @@ import { json } from "../support/http.ts";
 import { type Program, runProgram, start } from "../support/program.ts";
 import { freePorts, scratchFolder } from "../support/scratch.ts";
 
-// Each part of `mesolite up` ends by an exception that the product does not know of, and comes back.
+// Crashes each component of `mesolite up` with an unexpected exception, and checks that it restarts.
 
 const scratch = scratchFolder("up-parts");
 const dir = `${scratch.path}/var`;
 
-/** Loaded by Node in every thread: one that finds a file named after its part throws. */
+/** Node preloads this module in every thread. A thread throws when it finds a file named after its component. */
 const planted = `data:text/javascript,${encodeURIComponent(`
   import { rmSync, statSync } from "node:fs";
   import { workerData } from "node:worker_threads";
@@ -50,7 +50,7 @@ describe("mesolite up", () => {
     scratch.remove();
   });
 
-  test("passes flags on to the daemons that have them", async () => {
+  test("passes flags to the daemons that support them", async () => {
     expect(await json(`${urls.master}/flags`)).toMatchObject({ flags: { offer_timeout: "5secs" } });
     const { slaves } = await json<{ slaves: unknown[] }>(`${urls.master}/slaves`);
     expect(slaves).toMatchObject([{ attributes: { rack: "a" }, resources: { cpus: 7, mem: 512 } }]);
@@ -67,7 +67,7 @@ describe("mesolite up", () => {
     ["marathon", "marathon"],
     ["master", "mesos-master"],
     ["agent", "mesos-agent"],
-  ] as const)("%s ends by an exception and comes back; the others go on, and the task too", async (part, name) => {
+  ] as const)("%s restarts after an exception while the other components and the task keep running", async (part, name) => {
     const others = (["master", "agent", "marathon"] as const).filter((other) => other !== part);
     writeFileSync(`${scratch.path}/${part}`, "");
     const line = `${name} crashed while`;
@@ -86,7 +86,7 @@ describe("mesolite up", () => {
     expect(await eventually("the task runs", running)).toBe(before);
   });
 
-  test("a second one is refused also after parts have come back", async () => {
+  test("rejects a second instance even after components have restarted", async () => {
     const second = await runProgram("mesolite", ["up", "--dir", dir]);
     expect(second).toMatchObject({
       status: 1,

@@ -61,7 +61,7 @@ describe("mesolite up", () => {
     await settled(1);
   });
 
-  test("says on Ctrl-C how many tasks go on, and finds them again", async (context) => {
+  test("reports on Ctrl-C how many tasks keep running, and recovers them on restart", async (context) => {
     need(context, "python3");
     const before = (await settled(1)).tasks[0]?.id;
     expect(await running?.stop("SIGINT")).toBe(0);
@@ -74,7 +74,7 @@ describe("mesolite up", () => {
     await fetch(`http://127.0.0.1:${tasks[0]?.ports[0]}`);
   });
 
-  test("is killed, started again, and goes on", async (context) => {
+  test("recovers its tasks after it is killed and restarted", async (context) => {
     need(context, "python3");
     const before = (await settled(1)).tasks[0]?.id;
     await running?.stop("SIGKILL");
@@ -83,7 +83,7 @@ describe("mesolite up", () => {
     expect((await settled(1)).tasks[0]?.id).toBe(before);
   });
 
-  test("runs commands where an app runs, again and again", async (context) => {
+  test("runs exec in an app's container repeatedly", async (context) => {
     need(context, "python3");
     await settled(1);
     const env = { MESOLITE_MASTER: `127.0.0.1:${ports[0]}`, MESOLITE_MARATHON: marathon() };
@@ -92,10 +92,10 @@ describe("mesolite up", () => {
         status: 0,
         output: "/web\n",
       });
-    expect(running?.output()).not.toContain("unmanaged mode"); // Node's warning of descriptors that two threads might close.
+    expect(running?.output()).not.toContain("unmanaged mode"); // Node prints this warning for file descriptors that two threads might close.
   });
 
-  test("a Marathon that gives leadership up leads again, and kills nothing", async (context) => {
+  test("Marathon regains leadership after abdicating, and kills no tasks", async (context) => {
     need(context, "python3");
     const before = (await settled(1)).tasks[0]?.id;
     expect(await json(`${marathon()}/v2/leader`, { method: "DELETE" })).toEqual({ message: "Leadership abdicated" });
@@ -103,10 +103,10 @@ describe("mesolite up", () => {
     expect((await settled(1)).tasks[0]?.id).toBe(before);
   });
 
-  test("refuses foreign hosts, and changes asked for by foreign pages", async () => {
+  test("rejects unknown Host headers and cross-origin writes", async () => {
     const foreignHost = await rawStatus(ports[0] ?? 0, "GET", { Host: "evil.example" });
     expect(foreignHost).toBe(403);
-    // What master and agent say to each other is a POST too.
+    // Messages between master and agent are POST requests too.
     for (const [port, id] of [
       [ports[0], "master"],
       [ports[1], "slave(1)"],
@@ -123,7 +123,7 @@ describe("mesolite up", () => {
     expect((await fetch(`${marathon()}/ping`)).status).toBe(200);
   });
 
-  test("a second one in the same directory or on the same port is refused in a sentence", async () => {
+  test("rejects a second instance in the same directory or on the same port", async () => {
     const same = await runProgram("mesolite", ["up", ...flags()]);
     expect(same.status).not.toBe(0);
     expect(same.output).toContain(dir);
@@ -145,7 +145,7 @@ describe("mesolite up", () => {
     expect(taken.output).toMatch(new RegExp(`port.*127\\.0\\.0\\.1:${ports[0]} is already in use`));
   });
 
-  test("down ends what was left running", async (context) => {
+  test("down kills the remaining tasks", async (context) => {
     need(context, "python3");
     await settled(1);
     await running?.stop("SIGINT");
@@ -157,7 +157,7 @@ describe("mesolite up", () => {
   });
 });
 
-test("agents whose tasks go on are started again, also by who asks for fewer", async () => {
+test("agents with running tasks are restarted even if fewer agents are requested", async () => {
   const scratch = scratchFolder("fewer");
   const [master, agent, marathon] = await freePorts(3);
   const ports = ["--master-port", `${master}`, "--agent-port", `${agent}`, "--marathon-port", `${marathon}`];
@@ -188,7 +188,7 @@ test("agents whose tasks go on are started again, also by who asks for fewer", a
   }
 });
 
-test("up says on the screen that tasks are not limited, and why", async () => {
+test("up warns when tasks have no resource limits, and gives the reason", async () => {
   const [master, agent, marathon] = await freePorts(3);
   const scratch = scratchFolder("unlimited");
   const ports = ["--master-port", `${master}`, "--agent-port", `${agent}`, "--marathon-port", `${marathon}`];
@@ -202,18 +202,18 @@ test("up says on the screen that tasks are not limited, and why", async () => {
   }
 });
 
-test("up says what is wrong with an option", async () => {
+test("up reports an invalid option", async () => {
   const { status, output } = await runProgram("mesolite", ["up", "--agents", "none"]);
   expect(status).not.toBe(0);
   expect(output).toContain("--agents");
 });
 
-test("mesolite understands a script that Windows saved, with a carriage return at the end of each line", async () => {
+test("mesolite accepts arguments from a script with Windows line endings", async () => {
   const help = await runProgram("mesolite", ["up", "--master-port=5\r", "--agents", "1\r", "--help\r"]);
   expect(help).toMatchObject({ status: 0, output: expect.stringContaining("--marathon-port") as string });
 });
 
-/** Processes whose working directory is a sandbox below `dir`. */
+/** Returns the processes whose sandbox is under `dir`. */
 function taskPids(dir: string): number[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name) && existsSync(`/proc/${name}/environ`))
@@ -229,7 +229,7 @@ function environment(pid: number): string {
   }
 }
 
-/** fetch does not let a test choose the Host header. */
+/** Uses node:http, because fetch cannot set the Host header. */
 async function rawStatus(port: number, method: string, headers: Record<string, string>, path = "/state"): Promise<number> {
   const { request } = await import("node:http");
   return new Promise((resolve, reject) => {

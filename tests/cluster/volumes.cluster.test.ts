@@ -1,4 +1,4 @@
-// Reservations and persistent volumes, of a real agent that is killed in between.
+// Tests reservations and persistent volumes on a real agent, including an agent crash.
 import { chmodSync, existsSync, readdirSync, renameSync, statSync } from "node:fs";
 import { isTerminal, Scheduler } from "@mesolite/sdk";
 import type { Offer, Offer_Operation, Resource, TaskStatus } from "@mesolite/wire";
@@ -38,9 +38,9 @@ function volume(id: string): Resource {
 }
 
 /**
- * Launches a command on a volume, after what makes it if it isn't there. A launch that crosses a report of the agent is dropped, as frameworks
- * know it, and made again.
- * @returns how it ended
+ * Launches a command on a volume, after the operations in `make` that create the volume. A launch that races with an agent's
+ * report is dropped, so it is retried, as frameworks do.
+ * @returns the terminal status
  */
 async function run(command: string, id: string, make: readonly Offer_Operation[] = []): Promise<TaskStatus> {
   for (;;) {
@@ -67,43 +67,43 @@ const make = (id: string): readonly Offer_Operation[] => [
   { type: "CREATE", create: { volumes: [volume(id)] } },
 ];
 
-const folderOf = (id: string): string => `${cluster.folder}/agent/volumes/roles/db/${id}`;
+const volumeDir = (id: string): string => `${cluster.folder}/agent/volumes/roles/db/${id}`;
 
 async function agentId(): Promise<string> {
   const { slaves } = await json<{ slaves: { id: string }[] }>(`http://${cluster.masterAddress}/slaves`);
   return slaves[0]?.id ?? "";
 }
 
-/** One of the old endpoints, as `curl -d` calls it. */
+/** Calls a v0 endpoint as `curl -d` would. */
 async function post(path: string, field: string, resources: readonly Resource[]): Promise<string> {
   const body = new URLSearchParams({ slaveId: await agentId(), [field]: JSON.stringify(resources) });
   const reply = await fetch(`http://${cluster.masterAddress}/master${path}`, { method: "POST", body });
   return `${reply.status} ${await reply.text()}`.trim();
 }
 
-test("data outlives its task and a killed agent, until its volume is destroyed", async () => {
+test("data survives its task and an agent crash, until the volume is destroyed", async () => {
   expect((await run("echo one > data/file", "kept", make("kept"))).message).toBe("Command exited with status 0");
   cluster.killAgent();
-  chmodSync(folderOf("kept"), 0o755); // As an earlier release has left it.
+  chmodSync(volumeDir("kept"), 0o755); // An earlier release created volumes with this mode.
   await cluster.startAgent();
-  await eventually("the volume is closed to other users", () => (statSync(folderOf("kept")).mode & 0o777) === 0o700);
+  await eventually("the volume is closed to other users", () => (statSync(volumeDir("kept")).mode & 0o777) === 0o700);
   expect((await run("grep one data/file && echo two >> data/file", "kept")).state).toBe("TASK_FINISHED");
-  expect(readdirSync(folderOf("kept"))).toEqual(["file"]);
+  expect(readdirSync(volumeDir("kept"))).toEqual(["file"]);
   expect(await post("/destroy-volumes", "volumes", [volume("kept")])).toBe("202");
-  await eventually("its directory is gone", () => !existsSync(folderOf("kept")));
+  await eventually("its directory is gone", () => !existsSync(volumeDir("kept")));
   await eventually("and its data", () => readdirSync(`${cluster.folder}/agent/volumes/destroyed`).length === 0);
   expect(await post("/unreserve", "resources", [disk(64)])).toBe("202");
 });
 
-test("a task doesn't start on a volume whose directory somebody has taken away", async () => {
+test("a task does not start on a volume whose directory is missing", async () => {
   expect(await post("/reserve", "resources", [disk(64)])).toBe("202");
   expect(await post("/create-volumes", "volumes", [volume("lost")])).toBe("202");
-  await eventually("the directory is there", () => existsSync(folderOf("lost")));
-  renameSync(folderOf("lost"), `${cluster.folder}/elsewhere`);
+  await eventually("the directory is there", () => existsSync(volumeDir("lost")));
+  renameSync(volumeDir("lost"), `${cluster.folder}/elsewhere`);
   const { state, message } = await run("true", "lost");
   expect({ state, message }).toEqual({
     state: "TASK_FAILED",
     message: expect.stringContaining("cannot use the persistent volume at data"),
   });
-  expect(existsSync(folderOf("lost"))).toBe(false);
+  expect(existsSync(volumeDir("lost"))).toBe(false);
 });

@@ -1,48 +1,52 @@
-// What the checks in checks/ do with the machine that they run in: apps by Marathon, their containers, and the agent's service.
+// Helpers for the checks in checks/. They run Marathon apps, inspect their containers and control the agent service on the local
+// machine.
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** @returns the name of a process's program */
+/** Returns the program name of a process. */
 export const programOf = (pid) => readFileSync(`/proc/${pid}/comm`, "utf8").trim();
 
 export const cgroupVersion = existsSync("/sys/fs/cgroup/cgroup.controllers") ? 2 : 1;
 const marathon = "http://localhost:8080/v2";
 const agent = "http://localhost:5051";
 
-/** Runs a program; @returns its output. @throws when it fails */
+/**
+ * Runs a program and returns its output.
+ * @throws if the program fails
+ */
 export function run(program, ...args) {
   return execFileSync(program, args, { encoding: "utf8" });
 }
 
-/** @returns the first answer that is not undefined. The machine may be very slow: nothing is late before 10 minutes. */
-export async function eventually(what, look) {
-  let why;
+/** Polls until the result is not undefined, and returns it. The timeout is 10 minutes, because the machine may be very slow. */
+export async function eventually(what, poll) {
+  let lastError;
   for (const startMs = performance.now(); performance.now() - startMs < 600_000; await sleep(500)) {
     try {
-      const answer = await look();
-      if (answer !== undefined) return answer;
-      why = undefined;
+      const result = await poll();
+      if (result !== undefined) return result;
+      lastError = undefined;
     } catch (error) {
-      why = error;
+      lastError = error;
     }
   }
-  throw new Error(`not within 10 minutes: ${what}`, { cause: why });
+  throw new Error(`not within 10 minutes: ${what}`, { cause: lastError });
 }
 
 async function text(url, init) {
   const response = await fetch(url, init);
-  const answer = await response.text();
-  if (!response.ok) throw new Error(`${url}: ${response.status} ${answer}`);
-  return answer;
+  const result = await response.text();
+  if (!response.ok) throw new Error(`${url}: ${response.status} ${result}`);
+  return result;
 }
 
 const json = async (url, init) => JSON.parse(await text(url, init));
 const post = (value) => ({ method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(value) });
 
 /**
- * Creates an app of one instance, which goes when the check `t` has ended, and waits until it runs.
- * @returns its container
+ * Creates a single-instance app and waits until it runs. The app is deleted when the check `t` finishes.
+ * @returns the app's container
  */
 export async function runApp(t, app) {
   const defaults = { cpus: 0.1, mem: 32, instances: 1, backoffSeconds: 3600, maxLaunchDelaySeconds: 3600 };
@@ -59,16 +63,16 @@ export async function runApp(t, app) {
   });
 }
 
-/** `app` as Marathon shows it, with `tasks` and `lastTaskFailure`. */
+/** Returns the app from Marathon, with `tasks` and `lastTaskFailure` embedded. */
 export const appOf = (id) => json(`${marathon}/apps/${id}?embed=app.tasks&embed=app.lastTaskFailure`);
 
-/** The running container of an app's only task; undefined: there is none. */
+/** Returns the running container of an app's only task, or undefined if there is none. */
 export async function containerOf(appId) {
   const found = (await json(`${agent}/containers`)).find(({ executor_id }) => executor_id.startsWith(`${appId.slice(1)}.`));
   if (!found) return undefined;
   const id = found.container_id;
   const file = (controller, name) => `/sys/fs/cgroup/${cgroupVersion === 2 ? "" : `${controller}/`}mesos/${id}/${name}`;
-  // With cgroup v1 one of two hierarchies tells which processes are whose.
+  // With cgroup v1, either the pids or the freezer hierarchy tracks the container's processes.
   const procs =
     cgroupVersion === 2
       ? file("", "leaf/cgroup.procs")
@@ -76,19 +80,22 @@ export async function containerOf(appId) {
   return {
     id,
     taskId: found.executor_id,
-    /** A file of its cgroup, without the line's end. The controller counts with cgroup v1. */
+    /** Reads a file of the container's cgroup, without the trailing newline. The controller matters only with cgroup v1. */
     read: (controller, name) => readFileSync(file(controller, name), "utf8").trim(),
-    /** Host pids, in order. */
+    /** Returns the host PIDs in order. */
     pids: () => readFileSync(procs, "utf8").trim().split("\n"),
   };
 }
 
-/** An operator call, e.g. LAUNCH_CONTAINER. @returns the text of its answer */
+/**
+ * Sends an operator call such as LAUNCH_CONTAINER.
+ * @returns the response body
+ */
 export const callAgent = (type, call) => text(`${agent}/api/v1`, post({ type, [type.toLowerCase()]: call }));
 
 export const agentVersion = () => json(`${agent}/version`);
 
-/** Restarts the agent's service, and waits until the new one has registered. */
+/** Restarts the agent service, and waits until the new process has registered. */
 export async function restartAgent() {
   const pid = () => run("systemctl", "show", "--property=MainPID", "mesos-slave");
   const before = pid();
@@ -99,7 +106,7 @@ export async function restartAgent() {
   });
 }
 
-/** Has the agent run with these flags, as files of /etc/mesos-slave, until the check `t` has ended. */
+/** Runs the agent with these flags, written as files in /etc/mesos-slave, until the check `t` finishes. */
 export async function setAgentFlags(t, flags) {
   const files = Object.entries(flags).map(([name, value]) => [`/etc/mesos-slave/${name}`, value]);
   mkdirSync("/etc/mesos-slave", { recursive: true });

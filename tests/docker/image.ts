@@ -1,6 +1,6 @@
 /**
- * Docker images made of this machine's own programs, because tests reach no public registry: a root tree of a few binaries, the
- * libraries that they load, and some files, given to `docker import`.
+ * Builds Docker images from local programs, because tests cannot reach a public registry. A root file system with a few binaries,
+ * their libraries and some files is passed to `docker import`.
  */
 import { execFile, execFileSync, spawnSync } from "node:child_process";
 import { chmodSync, copyFileSync, cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
@@ -8,10 +8,14 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 
-/** Debian's client: another `docker` on the PATH may belong to somebody else. */
+/** The path of Debian's client. The `docker` on the PATH may be a different program. */
 export const dockerProgram = "/usr/bin/docker";
 
-/** Runs the docker command line tool. @returns its output, trimmed. @throws with its error text */
+/**
+ * Runs the docker CLI.
+ * @returns the trimmed output
+ * @throws an error with the CLI's message if it fails
+ */
 export function docker(socket: string, ...args: readonly string[]): string {
   return execFileSync(dockerProgram, ["-H", `unix://${socket}`, ...args], {
     encoding: "utf8",
@@ -19,25 +23,25 @@ export function docker(socket: string, ...args: readonly string[]): string {
   }).trim();
 }
 
-/** The same without blocking this process, for commands that talk to a server inside it. */
-export async function dockerBeside(socket: string, ...args: readonly string[]): Promise<string> {
+/** The non-blocking variant of `docker`, for commands that talk to a server in this process. */
+export async function dockerAsync(socket: string, ...args: readonly string[]): Promise<string> {
   return (await promisify(execFile)(dockerProgram, ["-H", `unix://${socket}`, ...args])).stdout.trim();
 }
 
 interface ImageRecipe {
-  /** Absolute paths of dynamically linked programs; their libraries come along. */
+  /** Absolute paths of dynamically linked programs. Their libraries are included. */
   readonly programs: readonly string[];
   /** Files and directories to copy as they are. */
   readonly copies?: readonly string[];
   readonly directories?: readonly string[];
   readonly files?: Readonly<Record<string, string>>;
-  /** Symbolic names for programs: link path to target. */
+  /** Symlinks, as a map from link path to target. */
   readonly links?: Readonly<Record<string, string>>;
   /** Dockerfile instructions, such as `CMD ["/bin/sh"]`. */
   readonly changes?: readonly string[];
 }
 
-/** Makes `tag` on the engine, unless it exists. */
+/** Creates the image `tag` unless it already exists. */
 export function importImage(socket: string, tag: string, recipe: ImageRecipe): void {
   if (spawnSync(dockerProgram, ["-H", `unix://${socket}`, "image", "inspect", tag], { stdio: "ignore" }).status === 0) return;
   const root = mkdtempSync(join(tmpdir(), "mesolite-image-"));
@@ -80,13 +84,13 @@ function writeTree(root: string, recipe: ImageRecipe): void {
   }
 }
 
-/** Absolute paths in `ldd`'s answer, the loader included. */
+/** Returns the absolute paths in the output of `ldd`, including the loader. */
 function libraries(program: string): readonly string[] {
-  const answer = spawnSync("ldd", [program], { encoding: "utf8" }).stdout;
-  return [...answer.matchAll(/(\/\S+) \(0x/g)].map((match) => match[1] ?? "").filter((path) => path !== "");
+  const output = spawnSync("ldd", [program], { encoding: "utf8" }).stdout;
+  return [...output.matchAll(/(\/\S+) \(0x/g)].map((match) => match[1] ?? "").filter((path) => path !== "");
 }
 
-/** `sh` and a few coreutils. */
+/** Creates an image with `sh` and a few coreutils. */
 export function importShellImage(socket: string, tag: string): void {
   const names = ["dash", "sleep", "cat", "env", "id", "tail", "grep", "ls", "mkdir", "head", "stty"];
   const programs = names.map((name) => execFileSync("sh", ["-c", `command -v ${name}`], { encoding: "utf8" }).trim());
@@ -97,7 +101,9 @@ export function importShellImage(socket: string, tag: string): void {
   });
 }
 
-/** Debian's nginx with its welcome page on port 80 (or where `listen` says), in the foreground, as the official image does it. */
+/**
+ * Creates an image that runs Debian's nginx in the foreground, like the official image. It serves the welcome page on `listen`.
+ */
 export function importNginxImage(socket: string, tag: string, listen: number | string = 80): void {
   const config = `user www-data;
 worker_processes 1;

@@ -1,10 +1,10 @@
-/** A network namespace of the test's own, with its loopback up and no other way out. */
+/** A private network namespace that has only a loopback interface. */
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 
 export interface Netns {
   readonly name: string;
-  /** What puts a command into it: `[...prefix, program, ...args]`. */
+  /** The prefix that runs a command in the namespace: `[...prefix, program, ...args]`. */
   readonly prefix: readonly string[];
   remove(): void;
 }
@@ -17,7 +17,7 @@ export function addNetns(): Netns {
   return { name, prefix: netnsPrefix(name), remove: () => execFileSync("ip", ["netns", "delete", name]) };
 }
 
-/** Not `ip netns exec`: that mounts another /sys, in which a Docker Engine finds no cgroups. */
+/** Uses nsenter because `ip netns exec` mounts a new /sys, in which Docker Engine finds no cgroups. */
 export function netnsPrefix(name: string): readonly string[] {
   return ["nsenter", `--net=/run/netns/${name}`];
 }

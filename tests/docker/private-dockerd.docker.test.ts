@@ -1,4 +1,4 @@
-/** The support code's own test: an engine in a network namespace serves a container and leaves nothing behind. */
+/** Tests the test helper itself: an engine in a network namespace runs a container and leaves nothing behind. */
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,7 +8,7 @@ import { docker, importNginxImage } from "./image.ts";
 import { addNetns, netnsPrefix } from "./netns.ts";
 import { startPrivateDockerd } from "./private-dockerd.ts";
 
-test("nginx answers on port 80 of a namespace, by its host network; afterwards all is gone", async (context) => {
+test("nginx with host networking serves port 80 of the namespace, and everything is removed afterwards", async (context) => {
   need(context, "docker", "netns");
   const netns = addNetns();
   try {

@@ -1,6 +1,6 @@
 /**
- * A Docker Engine of the test's own, in a directory that can be removed and a network namespace of its own: in the machine's it would share
- * the bridge docker0 with the machine's engine, or, told to have none, remove it.
+ * A private Docker Engine with a temporary directory and its own network namespace. In the host namespace it would share the
+ * docker0 bridge with the host's engine, or remove that bridge if configured to have none.
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -13,9 +13,9 @@ import { netnsPrefix } from "./netns.ts";
 export interface PrivateDockerd {
   readonly socket: string;
   readonly directory: string;
-  /** Kills the engine with SIGKILL and starts it again; its containers go on. */
+  /** Kills the engine with SIGKILL and restarts it. Its containers keep running. */
   crash(): Promise<void>;
-  /** Ends the engine and its containers, unmounts and removes everything. */
+  /** Stops the engine and its containers, then unmounts and removes everything. */
   stop(): Promise<void>;
 }
 
@@ -27,7 +27,7 @@ export interface PrivateDockerdOptions {
 const startTimeoutMs = 30_000;
 const stopTimeoutMs = 20_000;
 
-/** Needs root and Debian's docker.io. Its path is short because a socket's path may have 107 bytes. */
+/** Needs root and Debian's docker.io. The directory path is short because socket paths are limited to 107 bytes. */
 export async function startPrivateDockerd(options: PrivateDockerdOptions): Promise<PrivateDockerd> {
   const directory = mkdtempSync("/var/tmp/mlt-dockerd-");
   const socket = join(directory, "docker.sock");
@@ -59,26 +59,26 @@ export async function startPrivateDockerd(options: PrivateDockerdOptions): Promi
       await exited;
       await untilContainerdIsGone(directory);
       child = spawnLogged(command, directory);
-      await untilAnswers(child, directory);
+      await waitUntilReady(child, directory);
     },
   };
-  await untilAnswers(child, directory).catch(async (error: unknown) => {
+  await waitUntilReady(child, directory).catch(async (error: unknown) => {
     await engine.stop();
     throw error;
   });
   return engine;
 }
 
-function spawnLogged([program = "", ...words]: readonly string[], directory: string): ChildProcess {
+function spawnLogged([program = "", ...programArgs]: readonly string[], directory: string): ChildProcess {
   const log = openSync(join(directory, "log"), "a");
   try {
-    return spawn(program, words, { stdio: ["ignore", log, log] });
+    return spawn(program, programArgs, { stdio: ["ignore", log, log] });
   } finally {
     closeSync(log);
   }
 }
 
-export async function untilAnswers(child: ChildProcess, directory: string): Promise<void> {
+export async function waitUntilReady(child: ChildProcess, directory: string): Promise<void> {
   const socket = join(directory, "docker.sock");
   for (let waitedMs = 0; waitedMs < startTimeoutMs; waitedMs += 200) {
     if (child.exitCode !== null) break;
@@ -109,13 +109,13 @@ export async function stopEngine(child: ChildProcess, directory: string): Promis
   rmSync(directory, { recursive: true, force: true });
 }
 
-/** It dies with its parent, a little later; an engine that finds it alive would wait for it in vain. */
+/** containerd exits shortly after its parent. A new engine that found it still alive would wait for it in vain. */
 async function untilContainerdIsGone(directory: string): Promise<void> {
   const pid = readFileSync(join(directory, "exec/containerd/containerd.pid"), "utf8").trim();
   for (let waitedMs = 0; existsSync(`/proc/${pid}`) && waitedMs < 5000; waitedMs += 20) await sleep(20);
 }
 
-/** Processes that were killed leave their cgroups a little later. */
+/** Retries, because killed processes take a moment to leave their cgroups. */
 async function removeCgroups(name: string): Promise<void> {
   const script = `find /sys/fs/cgroup/*/${name} /sys/fs/cgroup/${name} -depth -type d -exec rmdir {} + 2> /dev/null; ! ls -d /sys/fs/cgroup/*/${name} /sys/fs/cgroup/${name} 2> /dev/null`;
   for (let tries = 0; tries < 50; tries++) {
@@ -124,18 +124,20 @@ async function removeCgroups(name: string): Promise<void> {
   }
 }
 
-/** Its containerd and shims, when the engine did not end them: whatever names our directory among its arguments. */
+/**
+ * Kills any containerd and shim processes that the engine left behind. They are recognized by the directory in their arguments.
+ */
 function killRemaining(directory: string): void {
   for (const pid of readdirSync("/proc").filter((name) => /^\d+$/.test(name))) {
     try {
       if (readFileSync(`/proc/${pid}/cmdline`, "latin1").includes(directory)) process.kill(Number(pid), "SIGKILL");
     } catch {
-      // It ended meanwhile.
+      // The process has already exited.
     }
   }
 }
 
-/** Deepest first. */
+/** Returns the mounts under the directory, deepest first. */
 function mountsUnder(directory: string): readonly string[] {
   const lines = readFileSync("/proc/self/mountinfo", "utf8").split("\n");
   return lines

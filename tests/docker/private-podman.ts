@@ -1,10 +1,10 @@
-/** A Podman service of the test's own, with its Docker-compatible socket, in a directory that can be removed and in a network namespace. */
+/** A private Podman service with a Docker-compatible socket, a temporary directory and a network namespace. */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, mkdtempSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { netnsPrefix } from "./netns.ts";
-import { type PrivateDockerd, type PrivateDockerdOptions, stopEngine, untilAnswers } from "./private-dockerd.ts";
+import { type PrivateDockerd, type PrivateDockerdOptions, stopEngine, waitUntilReady } from "./private-dockerd.ts";
 
 export type PrivatePodman = Omit<PrivateDockerd, "crash">;
 
@@ -26,9 +26,9 @@ export async function startPrivatePodman({ netns }: PrivateDockerdOptions): Prom
   const podman = ["podman", `--root=${directory}/data`, `--runroot=${directory}/run`, `--tmpdir=${directory}/tmp`];
   // Podman and its network plugins keep more state in these two directories, whatever its options say.
   const hideState = 'mount -t tmpfs tmpfs /run && mount -t tmpfs tmpfs /var/lib && exec "$@"';
-  const [program = "", ...words] = [...netnsPrefix(netns), "unshare", "--mount", "sh", "-c", hideState, "sh", ...podman];
+  const [program = "", ...args] = [...netnsPrefix(netns), "unshare", "--mount", "sh", "-c", hideState, "sh", ...podman];
   const log = openSync(join(directory, "log"), "a");
-  const child = spawn(program, [...words, "system", "service", "--time=0", `unix://${socket}`], {
+  const child = spawn(program, [...args, "system", "service", "--time=0", `unix://${socket}`], {
     stdio: ["ignore", log, log],
     cwd: directory, // conmon writes a file there when a container runs out of memory.
     env: { ...process.env, CONTAINERS_CONF: config },
@@ -40,7 +40,7 @@ export async function startPrivatePodman({ netns }: PrivateDockerdOptions): Prom
     // The parent of all Podman's cgroups cannot be configured. Only empty ones can be removed.
     spawnSync("sh", ["-c", "find /sys/fs/cgroup/*/libpod_parent /sys/fs/cgroup/libpod_parent -depth -type d -exec rmdir {} +"]);
   };
-  await untilAnswers(child, directory).catch(async (error: unknown) => {
+  await waitUntilReady(child, directory).catch(async (error: unknown) => {
     await stop();
     throw error;
   });

@@ -1,6 +1,6 @@
 /**
- * An image registry on 127.0.0.1, to which dockerd speaks plain http: enough of the distribution API (v2) to push an image once and
- * pull it, with everything in memory and every request counted.
+ * An in-memory image registry on 127.0.0.1 that dockerd reaches over plain HTTP. It implements enough of the distribution API
+ * (v2) to push and pull an image, and counts the requests.
  */
 import { createHash, randomUUID } from "node:crypto";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
@@ -9,11 +9,11 @@ import type { AddressInfo } from "node:net";
 export interface Registry {
   /** `127.0.0.1:PORT`, the first part of image names. */
   readonly host: string;
-  /** Manifests handed out since the start or the last `resetCounts`, by "repository:reference". HEAD requests do not count. */
+  /** The manifests served since the start or the last `resetCounts`, by "repository:reference". HEAD requests are not counted. */
   readonly manifestReads: ReadonlyMap<string, number>;
-  /** How many layers and configurations were handed out. */
+  /** Returns the number of layers and configurations served. */
   blobReads(): number;
-  /** All that is asked of a protected registry: user and password in `Authorization: Basic`. */
+  /** The "user:password" of every `Authorization: Basic` header that a protected registry has received. */
   readonly authorizations: readonly string[];
   resetCounts(): void;
   close(): Promise<void>;
@@ -28,7 +28,7 @@ interface State {
   blobReads: number;
 }
 
-/** @param credentials "user:password" that every request must carry; none by default */
+/** @param credentials the "user:password" that every request must carry; by default none is required */
 export async function startRegistry(credentials?: string): Promise<Registry> {
   const state: State = {
     blobs: new Map(),
@@ -123,7 +123,7 @@ function blobs(state: State, request: IncomingMessage, response: ServerResponse,
   response.end(blob);
 }
 
-/** POST opens an upload, PATCH adds, PUT with a digest ends it. */
+/** POST starts an upload, PATCH appends to it, and PUT with a digest completes it. */
 function uploads(
   state: State,
   request: IncomingMessage,

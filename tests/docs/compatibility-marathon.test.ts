@@ -1,4 +1,7 @@
-/** docs/reference/compatibility-marathon.md has every endpoint, parameter, event, field and flag of Marathon once, and each row has a test. */
+/**
+ * Checks that docs/reference/compatibility-marathon.md lists every Marathon endpoint, parameter, event, field and flag once, and
+ * that each row has a test.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -21,7 +24,7 @@ function sameForAll(name: string): string {
   return name.replace(/(?<=\/)[A-Z]+/g, "?").replace(/\{\w+\}/g, "?");
 }
 
-/** Full names of a row's fields: `.x` is one of the last name without a dot, or `x` itself has no fields that are named. */
+/** Returns the full names of a row's fields. A name such as `.x` is relative to the last name without a leading dot. */
 function fieldsOf({ names }: Row): readonly string[] {
   let object = "";
   return names.map((name) => (name.startsWith(".") ? object + name : (object = name)));
@@ -33,7 +36,7 @@ interface JsonSchema {
   readonly anyOf?: readonly JsonSchema[];
 }
 
-/** Full names of all fields that have none inside. */
+/** Returns the full names of all leaf fields. */
 function leavesOf({ properties = {}, items, anyOf = [] }: JsonSchema, path: string): readonly string[] {
   const inner = [
     ...Object.entries(properties).flatMap(([name, schema]) => leavesOf(schema, path === "" ? name : `${path}.${name}`)),
@@ -58,7 +61,7 @@ test.each([
   ["Parameters of requests", routes.flatMap(({ query = {} }) => Object.keys(query))],
   ["Events", eventTypes],
   ["Flags", marathonFlags.map(({ name }) => name)],
-] as const)("each has one row: %s", (heading, names) => {
+] as const)("every name has one row: %s", (heading, names) => {
   const listed = rowsBelow(heading).flatMap((row) => row.names);
   expect(repeated(listed)).toEqual([]);
   expect(names.filter((name) => !listed.includes(name))).toEqual([]);
@@ -68,7 +71,7 @@ test.each([
   ["Fields of an app", appFields],
   ["Fields of a pod", podFields],
   ["Fields of a group", groupShellSchema],
-])("each has a row, and no row has another one: %s", (heading, schema) => {
+])("every field has a row, and no row has an unknown field: %s", (heading, schema) => {
   const leaves = leavesOf(toJsonSchema(schema, "request"), "");
   const rows = rowsBelow(heading).flatMap(fieldsOf);
   const isOf = (leaf: string, row: string): boolean => leaf === row || (row.endsWith(".*") && leaf.startsWith(row.slice(0, -1)));
@@ -76,7 +79,7 @@ test.each([
   expect(rows.filter((row) => !leaves.some((leaf) => isOf(leaf, row) || leaf.startsWith(`${row}.`)))).toEqual([]);
 });
 
-test("the unsupported flags are exactly those that say what happens instead", () => {
+test("the unsupported flags are exactly those that document a replacement behaviour", () => {
   const withoutEffect = marathonFlags.filter(({ instead }) => instead !== undefined).map(({ name }) => name);
   const rows = rowsBelow("Flags").filter(({ state }) => state === "unsupported");
   expect(rows.flatMap((row) => row.names).toSorted()).toEqual(withoutEffect.toSorted());

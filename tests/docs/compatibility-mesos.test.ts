@@ -14,7 +14,7 @@ function namesBelow(...headings: readonly string[]): readonly string[] {
   return headings.flatMap((heading) => sections.get(heading)?.flatMap(({ names }) => names) ?? []);
 }
 
-/** Not below its process, and without the old spellings. */
+/** Returns the endpoint paths, without the process-prefixed and legacy `.json` aliases. */
 function endpoints(routes: ReadonlyMap<string, unknown>, process: string): readonly string[] {
   return [...routes.keys()].filter(
     (path) => !path.startsWith(`/${process}/`) && (!path.endsWith(".json") || path === "/system/stats.json"),

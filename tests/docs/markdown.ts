@@ -23,7 +23,7 @@ export function parsePage(text: string): Page {
   const slugs: string[] = [];
   const links: string[] = [];
   let heading = "";
-  // Code blocks and inline code are alternatives of their own, so that nothing inside them counts as a heading or link.
+  // Code blocks and inline code are separate alternatives, so that nothing inside them counts as a heading or link.
   const token = /^ *```(?<language>\w*)\n(?<code>[^]*?)^ *```|^#+ (?<title>.*)|`[^`\n]*`|\]\((?<link>[^)\s]+)\)/gm;
   for (const { groups: { language = "", code, title, link } = {} } of text.matchAll(token)) {
     if (code !== undefined) blocks.push({ heading, language, code });

@@ -1,4 +1,4 @@
-/** Links, the index and the translations of the manual. */
+/** Checks the manual's links, index and translations. */
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -111,7 +111,7 @@ afterAll(async () => {
 
 const { appVariables, dockerVariables, executorVariables, marathonVariables, podVariables, processVariables } = documented;
 
-/** Returns the agent's variables in a setting that the cluster of this test does not have. */
+/** Returns the agent's variables for a configuration that this test's cluster does not have. */
 function agentVariables(containerizer: "mesos" | "docker", kind: ContainerContext["kind"]): readonly string[] {
   const task = { resources: [{ name: "cpus", type: "SCALAR" as const, allocation_info: { role: "web" } }] };
   const ids = {

@@ -1,6 +1,7 @@
 /**
- * docs/reference/permissions.md says which right every endpoint and every call takes, and a cluster with rules keeps to it: nobody is let in, who has no right is
- * refused with its name or sees nothing of what is hidden, and who has all of them is served.
+ * Checks that docs/reference/permissions.md lists the permission for every endpoint and call, and that a cluster with ACLs
+ * matches it. Unauthenticated clients are rejected. A client without the permission gets an error that names it, or a filtered
+ * response. A client with all permissions is served.
  */
 import { createHmac } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -16,23 +17,23 @@ import { routes as masterRoutes } from "../../packages/master/src/api/index.ts";
 import { agent as agentApi, encodeRecord, encodeUtf8, master as masterApi } from "../../packages/wire/src/index.ts";
 import { repository, runProgram } from "../support/program.ts";
 
-interface Needs {
-  /** Rights of which one is named by the refusal; empty: nobody is refused. */
+interface Requirements {
+  /** The 403 response names one of these permissions. If the list is empty, no authenticated client is rejected. */
   readonly refusedFor: readonly string[];
   readonly hides: boolean;
 }
 
-/** By endpoint or call, from the tables of the page. */
-function documented(heading: string): ReadonlyMap<string, Needs> {
+/** Parses the page's tables into a map by endpoint or call. */
+function documented(heading: string): ReadonlyMap<string, Requirements> {
   const [, text = ""] = readFileSync(join(repository, "docs/reference/permissions.md"), "utf8").split(`\n### ${heading}\n`);
-  const found = new Map<string, Needs>();
+  const found = new Map<string, Requirements>();
   const namesIn = (cell: string): readonly string[] => [...cell.matchAll(/`([^`]+)`/g)].map(([, name = ""]) => name);
   for (const row of (text.split("\n#")[0] ?? "").split("\n")) {
-    const [, right = "", hidden = "", refused = ""] = row.split("|").map((cell) => cell.trim());
+    const [, permission = "", hidden = "", refused = ""] = row.split("|").map((cell) => cell.trim());
     for (const name of namesIn(hidden)) found.set(name, { refusedFor: [], ...found.get(name), hides: true });
     for (const name of namesIn(refused)) {
       const before = found.get(name);
-      const refusedFor = [...(before?.refusedFor ?? []), ...namesIn(right)];
+      const refusedFor = [...(before?.refusedFor ?? []), ...namesIn(permission)];
       found.set(name, { hides: before?.hides ?? false, refusedFor });
     }
   }
@@ -41,7 +42,7 @@ function documented(heading: string): ReadonlyMap<string, Needs> {
 
 type Table = ReadonlyMap<string, { readonly methods: Readonly<Record<string, unknown>> }>;
 
-/** Each endpoint as the page names it: with its method where each has a right of its own. */
+/** Returns each endpoint as the page names it, including the method if permissions differ by method. */
 function endpointsOf(table: Table, process: string): readonly string[] {
   const isName = (path: string): boolean =>
     path !== "/api/v1" && !path.startsWith(`/${process}/`) && (!path.endsWith(".json") || path === "/system/stats.json");
@@ -56,11 +57,11 @@ const callsOf = (types: object): readonly string[] => Object.keys(types).filter(
 test.each([
   ["Master permissions", [...endpointsOf(masterRoutes, "master"), ...pageRoutes.map(({ path }) => path)], masterApi.Call_Type],
   ["Agent permissions", endpointsOf(agentRoutes, "slave(1)"), agentApi.Call_Type],
-])("docs/reference/permissions.md, %s: every endpoint and every call, and no others", (heading, endpoints, types) => {
+])("docs/reference/permissions.md, %s: lists exactly the existing endpoints and calls", (heading, endpoints, types) => {
   expect([...documented(heading).keys()].toSorted()).toEqual([...endpoints, ...callsOf(types)].toSorted());
 });
 
-/** Everything that may be hidden has this in its name. */
+/** Every object that ACLs can hide has this in its name. */
 const secret = "hidden";
 const dir = mkdtempSync(join(tmpdir(), "mesolite-rights-"));
 const daemons: Daemon[] = [];
@@ -129,45 +130,48 @@ const tokens = new Map(
 
 const json = { "Content-Type": "application/json", Accept: "application/json" };
 
-interface Answer {
+interface Reply {
   readonly status: number;
   readonly text: string;
 }
 
-/** @param who nobody without a name; with a `token` behind it he shows his, and else his password */
-async function ask(url: string, who: string | undefined, options: RequestInit = {}): Promise<Answer> {
-  const [name = "", way] = who?.split(" ") ?? [];
+/**
+ * @param user the user name, or undefined for no credentials. With the suffix ` token` the request uses the user's token instead
+ * of the password.
+ */
+async function fetchAs(url: string, user: string | undefined, options: RequestInit = {}): Promise<Reply> {
+  const [name = "", way] = user?.split(" ") ?? [];
   const login = way === "token" ? `Bearer ${tokens.get(name)}` : `Basic ${btoa(`${name}:pw`)}`;
-  const authorization = who === undefined ? {} : { Authorization: login };
-  const answer = await fetch(url, {
+  const authorization = user === undefined ? {} : { Authorization: login };
+  const response = await fetch(url, {
     redirect: "manual",
     ...options,
     headers: { ...(options.headers as object), ...authorization },
   });
   let text = "";
-  for await (const piece of answer.body ?? []) {
+  for await (const piece of response.body ?? []) {
     text += new TextDecoder().decode(piece as Uint8Array);
-    if (text.includes('"HEARTBEAT"')) break; // A stream of events goes on.
+    if (text.includes('"HEARTBEAT"')) break; // An event stream never finishes.
   }
-  return { status: answer.status, text };
+  return { status: response.status, text };
 }
 
-function send(at: "master" | "agent", who: string | undefined, type: string, carried: object = {}): Promise<Answer> {
-  const call = { type, [type.toLowerCase()]: carried };
+function send(at: "master" | "agent", user: string | undefined, type: string, payloads: object = {}): Promise<Reply> {
+  const call = { type, [type.toLowerCase()]: payloads };
   if (type !== "ATTACH_CONTAINER_INPUT")
-    return ask(`${urls[at]}/api/v1`, who, { method: "POST", headers: json, body: JSON.stringify(call) });
+    return fetchAs(`${urls[at]}/api/v1`, user, { method: "POST", headers: json, body: JSON.stringify(call) });
   const headers = { "Content-Type": "application/recordio", "Message-Content-Type": "application/json" };
-  return ask(`${urls[at]}/api/v1`, who, {
+  return fetchAs(`${urls[at]}/api/v1`, user, {
     method: "POST",
     headers,
     body: encodeRecord(encodeUtf8(JSON.stringify(call))) as BodyInit,
   });
 }
 
-test("mesolite ps names the rights without which tasks are left out", async () => {
+test("mesolite ps names the missing permissions that hide tasks", async () => {
   const marathon = daemons[2]?.url ?? "";
-  const seen = async (who: string) => {
-    const env = { MESOLITE_MASTER: urls.master, MESOLITE_MARATHON: marathon, MESOLITE_TOKEN: tokens.get(who) };
+  const seen = async (user: string) => {
+    const env = { MESOLITE_MASTER: urls.master, MESOLITE_MARATHON: marathon, MESOLITE_TOKEN: tokens.get(user) };
     return (await runProgram("mesolite", ["ps"], { env })).output;
   };
   expect(await seen("eve")).toMatch(
@@ -179,8 +183,11 @@ test("mesolite ps names the rights without which tasks are left out", async () =
 });
 
 type Ids = typeof ids;
-/** Of things that are there for who must be refused, and of none for who may do it: he would end the cluster. */
-const nowhere: Ids = { agent: "none", framework: "none", task: "none", container: "none" };
+/**
+ * The authorized user's writes use these nonexistent IDs, because real ones would destroy the cluster. Requests that must be
+ * rejected use real IDs.
+ */
+const missingIds: Ids = { agent: "none", framework: "none", task: "none", container: "none" };
 const role = `${secret}-role`;
 const reserved = [
   { name: "cpus", type: "SCALAR", scalar: { value: 0.1 }, reservations: [{ type: "DYNAMIC", role, principal: "p" }] },
@@ -196,8 +203,8 @@ const addition = { name: "disk", type: "SCALAR", scalar: { value: 1 } };
 const machines = [{ hostname: `${secret}-host`, ip: "10.9.9.9" }];
 const agentOf = ({ agent }: Ids) => ({ agent_id: { value: agent } });
 
-/** What calls carry; those that are not here carry nothing. */
-const carried: Readonly<Record<string, (ids: Ids) => object>> = {
+/** The payloads of the calls. Calls that are not listed have no payload. */
+const payloads: Readonly<Record<string, (ids: Ids) => object>> = {
   GET_METRICS: () => ({}),
   SET_LOGGING_LEVEL: () => ({ level: 0, duration: { nanoseconds: 1 } }),
   LIST_FILES: () => ({ path: "/master/log" }),
@@ -227,7 +234,7 @@ const parentOf = ({ container }: Ids) => ({ container_id: { value: "n", parent: 
 const containerOf = ({ container }: Ids) => ({ container_id: { value: container } });
 const command = { value: "true" };
 const provider = { info: { type: "t", name: "n" } };
-const carriedToAgent: typeof carried = {
+const agentPayloads: typeof payloads = {
   GET_METRICS: () => ({}),
   GET_CONTAINERS: () => ({ show_nested: true, show_standalone: true }),
   SET_LOGGING_LEVEL: () => ({ level: 0, duration: { nanoseconds: 1 } }),
@@ -252,7 +259,7 @@ const carriedToAgent: typeof carried = {
 
 const form = (fields: Readonly<Record<string, string>>): string => new URLSearchParams(fields).toString();
 
-/** How an endpoint is asked, where it takes more than its path. */
+/** The query and body for endpoints that need more than a path. */
 const requests: Readonly<Record<string, (ids: Ids) => readonly [query: string, body?: string]>> = {
   "/explain": ({ framework }) => [`?framework_id=${framework}`],
   "/prospects": ({ framework }) => [`?framework_id=${framework}&role=${role}`],
@@ -262,7 +269,7 @@ const requests: Readonly<Record<string, (ids: Ids) => readonly [query: string, b
   "DELETE /quota": () => [`/${role}`],
   "POST /maintenance/schedule": (ids) => [
     "",
-    JSON.stringify((carried["UPDATE_MAINTENANCE_SCHEDULE"]!(ids) as { schedule: object }).schedule),
+    JSON.stringify((payloads["UPDATE_MAINTENANCE_SCHEDULE"]!(ids) as { schedule: object }).schedule),
   ],
   "/machine/down": ({ agent }) => ["", JSON.stringify(agent === "none" ? [{ hostname: "none" }] : machines)],
   "/machine/up": () => ["", JSON.stringify(machines)],
@@ -276,55 +283,63 @@ const requests: Readonly<Record<string, (ids: Ids) => readonly [query: string, b
   "/files/read": () => ["?path=/master/log&offset=0"],
   "/files/download": () => ["?path=/master/log"],
 };
-const requestsToAgent: typeof requests = {
+const agentRequests: typeof requests = {
   "/files/browse": () => ["?path=/slave/log"],
   "/files/read": ({ framework, task }) => [`?path=/frameworks/${framework}/executors/${task}/runs/latest/stdout&offset=0`],
   "/files/download": ({ framework, task }) => [`?path=/frameworks/${framework}/executors/${task}/runs/latest/stdout`],
 };
 
-/** Lists in which this cluster has nothing that could be hidden. */
+/** In this cluster, these lists contain nothing that could be hidden. */
 const empty = new Set(["GET_EXECUTORS", "GET_OPERATIONS", "/prospects", "GET_AGENT", "GET_CONTAINERS"]);
 
 describe.each([
-  ["master", "Master permissions", carried, requests, masterRoutes],
-  ["agent", "Agent permissions", carriedToAgent, requestsToAgent, agentRoutes],
-] as const)("at the %s", (at, heading, carried, requests, routes) => {
+  ["master", "Master permissions", payloads, requests, masterRoutes],
+  ["agent", "Agent permissions", agentPayloads, agentRequests, agentRoutes],
+] as const)("on the %s", (at, heading, payloads, requests, routes) => {
   const realmOf = (path: string): string =>
     routes.get(path)?.realm ?? pageRoutes.find((route) => route.path === path)?.realm ?? "";
 
-  /** @param of what is there */
-  function knock(door: string, who: string | undefined, of: Ids): Promise<Answer> {
-    if (!door.includes("/")) return send(at, who, door, carried[door]?.(of));
-    const [path = "", named] = door.split(" ").toReversed();
+  /** @param of the IDs to use in the request */
+  function requestTarget(target: string, user: string | undefined, of: Ids): Promise<Reply> {
+    if (!target.includes("/")) return send(at, user, target, payloads[target]?.(of));
+    const [path = "", named] = target.split(" ").toReversed();
     const methods = Object.keys(
       routes.get(path)?.methods ?? { [pageRoutes.find((route) => route.path === path)?.method ?? "GET"]: true },
     );
     const method = named ?? (methods[0] === "*" ? "GET" : (methods[0] ?? "GET"));
-    const [query, body] = requests[door]?.(of) ?? [""];
+    const [query, body] = requests[target]?.(of) ?? [""];
     const place = path
       .replace(":agentId", of.agent)
       .replace("files/:operation", `files/read?path=/frameworks/${of.framework}/executors/${of.task}/runs/latest/stdout`)
       .replace("monitor/:operation", "monitor/statistics");
     const type = body?.startsWith("{") || body?.startsWith("[") ? "application/json" : "application/x-www-form-urlencoded";
-    return ask(urls[at] + place + query, who, { method, ...(body !== undefined && { body, headers: { "Content-Type": type } }) });
+    return fetchAs(urls[at] + place + query, user, {
+      method,
+      ...(body !== undefined && { body, headers: { "Content-Type": type } }),
+    });
   }
 
-  const doors = [...documented(heading)].flatMap(([door, needs]) => ["", " token"].map((way) => [door, way, needs] as const));
-  test.each(doors)("%s%s: nobody, who has no right, and who has all", async (door, way, { refusedFor, hides }) => {
-    const realm = door.includes("/") ? realmOf(door.split(" ").at(-1) ?? "") : "readwrite";
-    const isLocked = ["readonly", "readwrite", "scheduler"].includes(realm);
-    expect((await knock(door, undefined, ids)).status === 401).toBe(isLocked);
-    const without = await knock(door, `eve${way}`, ids);
-    if (refusedFor.length > 0) {
-      expect(without).toMatchObject({ status: 403, text: expect.stringMatching(new RegExp(refusedFor.join("|"))) });
-    } else {
-      expect(without.status).not.toBe(403);
-      // Metrics are for every program that may read them.
-      if (!door.includes("METRICS")) expect(without.text).not.toContain(secret);
-    }
-    const isRead = hides || /GET|^\/(explain|prospects|flags|files|agents|containers|monitor)/.test(door);
-    const served = await knock(door, `ann${way}`, isRead ? ids : nowhere);
-    expect([401, 403]).not.toContain(served.status);
-    if (hides && refusedFor.length === 0 && !empty.has(door)) expect(served.text).toContain(secret);
-  });
+  const targets = [...documented(heading)].flatMap(([target, needs]) =>
+    ["", " token"].map((way) => [target, way, needs] as const),
+  );
+  test.each(targets)(
+    "%s%s: without credentials, without permissions and with all permissions",
+    async (target, way, { refusedFor, hides }) => {
+      const realm = target.includes("/") ? realmOf(target.split(" ").at(-1) ?? "") : "readwrite";
+      const requiresAuth = ["readonly", "readwrite", "scheduler"].includes(realm);
+      expect((await requestTarget(target, undefined, ids)).status === 401).toBe(requiresAuth);
+      const without = await requestTarget(target, `eve${way}`, ids);
+      if (refusedFor.length > 0) {
+        expect(without).toMatchObject({ status: 403, text: expect.stringMatching(new RegExp(refusedFor.join("|"))) });
+      } else {
+        expect(without.status).not.toBe(403);
+        // Metrics are not filtered for clients that may read them.
+        if (!target.includes("METRICS")) expect(without.text).not.toContain(secret);
+      }
+      const isRead = hides || /GET|^\/(explain|prospects|flags|files|agents|containers|monitor)/.test(target);
+      const served = await requestTarget(target, `ann${way}`, isRead ? ids : missingIds);
+      expect([401, 403]).not.toContain(served.status);
+      if (hides && refusedFor.length === 0 && !empty.has(target)) expect(served.text).toContain(secret);
+    },
+  );
 });

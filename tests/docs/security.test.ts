@@ -1,4 +1,7 @@
-/** docs/reference/permissions.md names every endpoint with its realm, and a locked cluster asks there, and only there, who it is. */
+/**
+ * Checks that docs/reference/permissions.md lists every endpoint with its realm, and that a cluster requires authentication on
+ * exactly those endpoints.
+ */
 import { createHmac } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,41 +16,41 @@ import { routes as marathonRoutes } from "../../packages/marathon/src/api/routes
 import { routes as masterRoutes } from "../../packages/master/src/api/index.ts";
 import { repository } from "../support/program.ts";
 
-interface Door {
+interface RouteEntry {
   readonly method: string;
   readonly path: string;
   readonly realm: string;
 }
 
-/** The realm of each endpoint below a heading of the page. */
+/** Returns the realm of each endpoint under a heading of the page. */
 function documented(heading: string): ReadonlyMap<string, string> {
   const [, text = ""] = readFileSync(join(repository, "docs/reference/permissions.md"), "utf8").split(`\n### ${heading}: `);
   const rows = (text.split("\n#")[0] ?? "").split("\n").filter((line) => line.startsWith("| `"));
   const cells = rows.map((row) => row.split("|").map((cell) => cell.trim()));
   return new Map(
-    cells.flatMap(([, doors = "", realm = ""]) => [...doors.matchAll(/`([^`]+)`/g)].map(([, path = ""]) => [path, realm])),
+    cells.flatMap(([, entries = "", realm = ""]) => [...entries.matchAll(/`([^`]+)`/g)].map(([, path = ""]) => [path, realm])),
   );
 }
 
 type Table = ReadonlyMap<string, { readonly realm: string; readonly methods: Readonly<Record<string, unknown>> }>;
 
-/** Every path of a table, under all of its spellings. */
-function doorsOf(table: Table): readonly Door[] {
+/** Returns every path of a route table, including aliases. */
+function entriesOf(table: Table): readonly RouteEntry[] {
   return [...table].flatMap(([path, { realm, methods }]) =>
     Object.keys(methods).map((method) => ({ method: method === "*" ? "GET" : method, path, realm })),
   );
 }
 
-/** Without the spellings that the page describes in one sentence. */
+/** Omits the aliases that the page describes in a single sentence. */
 function names(table: Table, process: string): readonly (readonly [string, string])[] {
   const isName = (path: string): boolean =>
     !path.startsWith(`/${process}/`) && (!path.endsWith(".json") || path === "/system/stats.json");
   return [...table].filter(([path]) => isName(path)).map(([path, { realm }]) => [path, realm]);
 }
 
-const ofPages = pageRoutes.map(({ method, path, realm }) => ({ method, path, realm }));
-/** A path that fits the pattern. Who gives up the lead does so last. */
-const ofMarathon = marathonRoutes
+const uiEndpoints = pageRoutes.map(({ method, path, realm }) => ({ method, path, realm }));
+/** A path that matches each route's pattern. The request that abdicates leadership comes last. */
+const marathonEndpoints = marathonRoutes
   .map(({ method, pattern }) => ({
     method,
     path: pattern.source.replace(/^\^|\$$|\\/g, "").replace(/\([^)]*\)/g, "x"),
@@ -56,7 +59,7 @@ const ofMarathon = marathonRoutes
   .toSorted((a, b) => Number(a.path === "/v2/leader") - Number(b.path === "/v2/leader"));
 
 test.each([
-  ["Master", [...names(masterRoutes, "master"), ...ofPages.map(({ path, realm }) => [path, realm] as const)]],
+  ["Master", [...names(masterRoutes, "master"), ...uiEndpoints.map(({ path, realm }) => [path, realm] as const)]],
   ["Agent", names(agentRoutes, "slave(1)")],
 ] as const)("docs/reference/permissions.md has every endpoint of the %s, with its realm, and no others", (heading, endpoints) => {
   expect(Object.fromEntries(documented(heading))).toEqual(Object.fromEntries(endpoints));
@@ -64,27 +67,28 @@ test.each([
 
 test("docs/reference/permissions.md has every endpoint of Marathon", () => {
   const known = [...documented("Marathon").keys()];
-  const isKnown = ({ path }: Door): boolean => known.some((door) => path === door || path.startsWith(`${door}/`));
-  expect(ofMarathon.filter((door) => !isKnown(door))).toEqual([]);
+  const isKnown = ({ path }: RouteEntry): boolean =>
+    known.some((endpoint) => path === endpoint || path.startsWith(`${endpoint}/`));
+  expect(marathonEndpoints.filter((endpoint) => !isKnown(endpoint))).toEqual([]);
 });
 
 const dir = mkdtempSync(join(tmpdir(), "mesolite-doors-"));
 const daemons: Daemon[] = [];
-const keyOfTokens = "0123456789abcdef0123456789abcdef";
-const sign = (text: string): Buffer => createHmac("sha256", keyOfTokens).update(text).digest();
-const ofExecutor = `Bearer ${executorToken({ frameworkId: "f", executorId: "e", containerId: "c" }, sign)}`;
-/** Somebody's, signed with the same key as those of executors. */
+const tokenKey = "0123456789abcdef0123456789abcdef";
+const sign = (text: string): Buffer => createHmac("sha256", tokenKey).update(text).digest();
+const executorAuthorization = `Bearer ${executorToken({ frameworkId: "f", executorId: "e", containerId: "c" }, sign)}`;
+/** Returns an operator token, signed with the same key as executor tokens. */
 function tokenOf(principal: string, leftSec: number): string {
   const endSec = Date.now() / 1_000 + leftSec;
   return `Bearer ${operatorToken({ principal, audience: "mesolite", endSec }, { algorithm: "HS256", sign })}`;
 }
-/** Executors alone come in here, by their tokens. */
+/** These realms accept only executor tokens. */
 const isForTokens = (realm: string): boolean => realm === "executor" || realm === "resource-provider";
 beforeAll(async () => {
   const secrets = join(dir, "secrets");
   writeFileSync(secrets, "ann right\n", { mode: 0o600 });
   const key = join(dir, "key");
-  writeFileSync(key, keyOfTokens, { mode: 0o600 });
+  writeFileSync(key, tokenKey, { mode: 0o600 });
   const locks = ["--authenticate_http_readonly", "--authenticate_http_readwrite", `--http_token_keys=${key}`];
   const master = await start.master(...locks, "--authenticate_http_frameworks", `--credentials=${secrets}`);
   daemons.push(master);
@@ -98,31 +102,31 @@ afterAll(async () => {
 });
 
 test.each([
-  ["master", 0, [...doorsOf(masterRoutes), ...ofPages], ["readonly", "readwrite", "scheduler"]],
-  ["agent", 1, doorsOf(agentRoutes), ["readonly", "readwrite", "executor", "resource-provider"]],
-  ["Marathon", 2, ofMarathon, [""]],
+  ["master", 0, [...entriesOf(masterRoutes), ...uiEndpoints], ["readonly", "readwrite", "scheduler"]],
+  ["agent", 1, entriesOf(agentRoutes), ["readonly", "readwrite", "executor", "resource-provider"]],
+  ["Marathon", 2, marathonEndpoints, [""]],
 ] as const)(
-  "every door of a locked %s asks nobody, a wrong one and the right one what it should",
-  async (_, index, doors, locked) => {
+  "every endpoint of the %s handles missing, invalid and valid credentials correctly",
+  async (_, index, entries, protectedRealms) => {
     const url = daemons[index]?.url ?? "";
     const wrong: string[] = [];
-    for (const { method, path, realm } of doors) {
-      const isLocked = (locked as readonly string[]).includes(realm);
+    for (const { method, path, realm } of entries) {
+      const requiresAuth = (protectedRealms as readonly string[]).includes(realm);
       const asked = async (login?: string): Promise<boolean> => {
         const answer = await start.ask(url + path, login, method);
         await answer.body?.cancel();
         return answer.status === 401;
       };
-      // In this order: the right one ends the row of wrong ones, which would be slowed down.
+      // The order matters: a valid login resets the count of failed ones, which would otherwise be throttled.
       const [no, yes] = isForTokens(realm)
-        ? [["ann:right", tokenOf("ann", 99)], [ofExecutor]]
+        ? [["ann:right", tokenOf("ann", 99)], [executorAuthorization]]
         : [
-            ["ann:wrong", tokenOf("ann", -99), ...(realm === "readwrite" && index === 1 ? [] : [ofExecutor])],
+            ["ann:wrong", tokenOf("ann", -99), ...(realm === "readwrite" && index === 1 ? [] : [executorAuthorization])],
             ["ann:right", tokenOf("ann", 99)],
           ];
       const seen = [await asked()];
       for (const login of [...no, ...yes]) seen.push(await asked(login));
-      const expected = [isLocked, ...no.map(() => isLocked), ...yes.map(() => false)];
+      const expected = [requiresAuth, ...no.map(() => requiresAuth), ...yes.map(() => false)];
       if (seen.join() !== expected.join()) wrong.push(`${method} ${path} (${realm}): ${seen.join()}`);
     }
     expect(wrong).toEqual([]);

@@ -6,7 +6,7 @@ import { commandsOf, download } from "./readme.ts";
 let playground: Playground | undefined;
 afterAll(() => playground?.close());
 
-test("two nodes of Elasticsearch find each other, and what was written is found", { timeout: 1_800_000 }, async (context) => {
+test("two Elasticsearch nodes form a cluster, and indexed documents can be searched", { timeout: 1_800_000 }, async (context) => {
   need(context, "netns", "maven");
   await download("elasticsearch");
   playground = await openPlayground("elasticsearch");

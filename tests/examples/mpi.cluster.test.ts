@@ -17,7 +17,7 @@ test("an MPI job runs on three agents, and leaves no framework behind", async (c
   expect(state.frameworks.map(({ name }) => name)).toEqual(["marathon"]);
 });
 
-test("a job that is larger than the cluster says so and waits, and one that fails ends with a status", async (context) => {
+test("a job larger than the cluster reports that it is waiting, and a failed job exits with a non-zero status", async (context) => {
   need(context, "netns", "mpi");
   const cluster = (playground ??= await openPlayground("mpi"));
   const large = cluster.type("timeout 9 examples/mpi/mpirun.mjs -n 1000 hostname", 60_000);

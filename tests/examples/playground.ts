@@ -2,13 +2,16 @@ import { addNetns } from "../docker/netns.ts";
 import { type Program, repository, runProgram, start } from "../support/program.ts";
 import { scratchFolder } from "../support/scratch.ts";
 
-/** A cluster as examples/README.md starts it, in a network of its own: what the examples' READMEs say can be typed there as it stands. */
+/** The cluster from examples/README.md in its own network namespace, where the commands in the example READMEs run unchanged. */
 export interface Playground {
-  /** Types lines into a shell in the repository's root. @throws when one of them fails, with what was printed */
+  /**
+   * Runs shell lines in the repository root.
+   * @throws an error with the output if a command fails
+   */
   type(lines: string, timeoutMs?: number): Promise<string>;
-  /** Kills master, agents and Marathon at once, and starts them again. Tasks go on. */
+  /** Kills the master, the agents and Marathon together, and restarts them. Tasks keep running. */
   crash(): Promise<void>;
-  /** Ends the cluster and its tasks. */
+  /** Stops the cluster and its tasks. */
   close(): Promise<void>;
 }
 

@@ -2,13 +2,13 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { repository, runProgram } from "../support/program.ts";
 
-/** What the README of an example tells its reader to type, block by block. */
+/** Returns the `sh` blocks of an example's README. */
 export function commandsOf(example: string): readonly string[] {
   const text = readFileSync(join(repository, "examples", example, "README.md"), "utf8");
   return [...text.matchAll(/^```sh\n(.*?)^```/gms)].map(([, block = ""]) => block);
 }
 
-/** Once for this machine; a playground has no way out to the network. */
+/** Downloads the examples' dependencies once per machine, because a playground has no network access. */
 export async function download(...examples: readonly string[]): Promise<void> {
   const args = [join(repository, "examples/download.mjs"), ...examples];
   const { status, output } = await runProgram(process.execPath, args, { timeoutMs: 900_000 });

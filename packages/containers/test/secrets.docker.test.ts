@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { type ContainerSpec, secretPrefix } from "@mesolite/base";
-import { docker, dockerBeside } from "../../../tests/docker/image.ts";
+import { docker, dockerAsync } from "../../../tests/docker/image.ts";
 import { startRegistry } from "../../../tests/docker/registry.ts";
 import { engineSocket as socket, onMachineWith } from "../../../tests/support/needs.ts";
 import type { DockerContainerizer } from "../src/docker/docker-containerizer.ts";
@@ -85,8 +85,8 @@ test("a secret can hold the credentials for an image's registry", async () => {
   try {
     docker(socket, "tag", shellImage, `${image}:latest`);
     const config = `${world.directory}/config`;
-    await dockerBeside(socket, "--config", config, "login", "-u", "user", "-p", "secret", registry.host);
-    await dockerBeside(socket, "--config", config, "push", `${image}:latest`);
+    await dockerAsync(socket, "--config", config, "login", "-u", "user", "-p", "secret", registry.host);
+    await dockerAsync(socket, "--config", config, "push", `${image}:latest`);
     docker(socket, "rmi", `${image}:latest`);
     const auths = { [registry.host]: { auth: Buffer.from("user:secret").toString("base64") } };
     const launch = (text: string) =>

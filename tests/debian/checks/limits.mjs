@@ -5,7 +5,7 @@ import { cgroupVersion, runApp, setAgentFlags } from "../machine.mjs";
 const app = { id: "/limited", cmd: "exec sleep 1000000", cpus: 0.5, mem: 64 };
 /** Mesos adds 32 MB for its executor. */
 const bytes = String(96 * 2 ** 20);
-/** By version of cgroups: controller, file, content. */
+/** The controller, file and expected content, by cgroup version. */
 const files = {
   1: [
     ["cpu", "cpu.shares", "512"],
@@ -21,7 +21,7 @@ const files = {
   ],
 }[cgroupVersion];
 
-void test("a container's limits are in the kernel's files", async (t) => {
+void test("a container's limits are written to its cgroup files", async (t) => {
   await setAgentFlags(t, { cgroups_enable_cfs: "true" });
   const container = await runApp(t, app);
   deepEqual(

@@ -17,7 +17,7 @@ const web = {
   healthChecks: [{ protocol: "HTTP", path: "/", intervalSeconds: 1, gracePeriodSeconds: 600, maxConsecutiveFailures: 1 }],
 };
 
-/** Each begins when it has been seen running. */
+/** Each task starts to misbehave after a delay, so that it is seen running first. */
 const misbehaving = {
   loops: "for i in 1 2 3 4; do (while :; do :; done) & done; wait",
   memory: "exec tail /dev/zero",
@@ -26,7 +26,7 @@ const misbehaving = {
   output: "while :; do head -c 1000000 /dev/zero; done",
 };
 
-void test("a web server never misses a health check beside five tasks that misbehave in five ways", async (t) => {
+void test("a web server passes every health check next to five misbehaving tasks", async (t) => {
   await setAgentFlags(t, flags);
   await runApp(t, web);
   const [{ id }] = await eventually("the web server is healthy", async () => {

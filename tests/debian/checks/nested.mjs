@@ -2,7 +2,7 @@ import { deepEqual, match } from "node:assert/strict";
 import { test } from "node:test";
 import { callAgent, containerOf, runApp } from "../machine.mjs";
 
-void test("a container nested in a task's meets its own limit alone", async (t) => {
+void test("a nested container that hits its own limit does not affect its parent", async (t) => {
   const outer = await runApp(t, { id: "/outer", cmd: "exec sleep 1000000", mem: 128 });
   const before = outer.pids();
   const container_id = { value: "inner", parent: { value: outer.id } };

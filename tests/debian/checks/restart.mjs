@@ -5,7 +5,10 @@ import { agentVersion, appOf, cgroupVersion, containerOf, restartAgent, run, run
 
 const app = { id: "/lasting", cmd: "sleep 1000000 & exec sleep 1000000" };
 
-/** A container's processes, each with its cgroups, and its weight: systemd must neither end nor move them, nor take a limit away. */
+/**
+ * Returns a container's processes with their cgroups, and its CPU weight. systemd must not kill or move the processes, or remove
+ * a limit.
+ */
 const stateOf = (container) => [
   ...container.pids().map((pid) => [pid, readFileSync(`/proc/${pid}/cgroup`, "utf8")]),
   container.read("cpu", cgroupVersion === 2 ? "cpu.weight" : "cpu.shares"),
@@ -20,9 +23,9 @@ async function outlives(t, act) {
   equal((await appOf(app.id)).app.lastTaskFailure, undefined);
 }
 
-void test("a task goes on while the agent's service is restarted", (t) => outlives(t, restartAgent));
+void test("a task survives a restart of the agent service", (t) => outlives(t, restartAgent));
 
-void test("also where systemd ends every process of the unit (KillMode=control-group)", async (t) => {
+void test("a task survives a restart with KillMode=control-group", async (t) => {
   const folder = "/etc/systemd/system/mesos-slave.service.d";
   mkdirSync(folder);
   writeFileSync(`${folder}/kill.conf`, "[Service]\nKillMode=control-group\n");
@@ -34,7 +37,7 @@ void test("also where systemd ends every process of the unit (KillMode=control-g
   await outlives(t, restartAgent);
 });
 
-void test("also while the agent is upgraded", async (t) => {
+void test("a task survives an agent upgrade", async (t) => {
   const { git_sha: before } = await agentVersion();
   await outlives(t, async () => {
     run("npm", "install", "--global", "--offline", "--loglevel=error", "--no-progress", "/mnt/mesolite-0.2.0.tgz");

@@ -8,7 +8,7 @@ const flags = {
   cgroups_pids_limit: "40",
 };
 
-void test("tasks are held at their number of processes, and ended for the disk that they take", async (t) => {
+void test("tasks are held to their process limit and killed for exceeding their disk quota", async (t) => {
   await setAgentFlags(t, flags);
   const cmd = "dd if=/dev/zero of=file count=8 conv=fsync; (while :; do sleep 1000000 & done) & exec sleep 1000000";
   await runApp(t, { id: "/bomb", cmd });
