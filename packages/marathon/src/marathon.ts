@@ -8,7 +8,7 @@ import { retryKills } from "./instances/kill-service.ts";
 import { checkOverdue, checkScale, checkUnreachable, overdueInitialDelayMs } from "./instances/periodic-checks.ts";
 import { reconcile } from "./instances/reconcile.ts";
 import { decommission, expungeInstance, retire } from "./instances/update-instance.ts";
-import { onCronTimer, onClockSet, setCronTimer } from "./jobs/agenda.ts";
+import { onCronTimer, onClockSet, setCronTimer } from "./jobs/cron-scheduler.ts";
 import { onRunStartDue, setStartDeadline } from "./jobs/start-run.ts";
 import { onBackoffEnded } from "./launch-queue/delay-launches.ts";
 import { refreshLaunchTokens } from "./launch-queue/launch-tokens.ts";

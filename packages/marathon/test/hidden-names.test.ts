@@ -1,6 +1,6 @@
 /** Responses and events do not name apps, pods or jobs that the caller may not view. */
 import { expect, it } from "vitest";
-import { viewOf } from "../src/rights/rights.ts";
+import { viewOf } from "../src/permissions/permissions.ts";
 import { sleepApp } from "./fake-cluster.ts";
 import { allow, teamRules, teams, type Teams } from "./teams.ts";
 

@@ -2,7 +2,7 @@
 import { parseAcls } from "@mesolite/http-api";
 import { describe, expect, it } from "vitest";
 import { routes } from "../src/api/routes.ts";
-import { forbiddenFile, canViewStatistics } from "../src/rights/agent-files.ts";
+import { forbiddenFile, canViewStatistics } from "../src/permissions/agent-files.ts";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
 import type { HttpAnswer, Json } from "./http-answer.ts";

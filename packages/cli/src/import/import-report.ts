@@ -1,9 +1,9 @@
 import { oneLine } from "@mesolite/base";
-import type { Found, Remark, Takeover } from "@mesolite/marathon-server/import";
+import type { Found, ImportWarning, Takeover } from "@mesolite/marathon-server/import";
 import { joined } from "../explain/layout.ts";
 
 /** Ordered by severity, most severe first. */
-const headings: Readonly<Record<Remark["kind"], string>> = {
+const headings: Readonly<Record<ImportWarning["kind"], string>> = {
   ends: "Tasks that would be killed",
   lacks: "Tasks that keep running, but would lose settings on restart",
   orphans: "Persistent volumes that lose their owner",
@@ -14,7 +14,7 @@ const headings: Readonly<Record<Remark["kind"], string>> = {
 /** Formats the state that an import found, with its warnings and blocking problems. */
 export function importReport(zk: string, { takeover, hindrances }: Found): string {
   const { remarks, from } = takeover;
-  const sections = (Object.keys(headings) as Remark["kind"][]).flatMap((kind) => {
+  const sections = (Object.keys(headings) as ImportWarning["kind"][]).flatMap((kind) => {
     const own = remarks.filter((remark) => remark.kind === kind);
     return own.length === 0 ? [] : ["", headings[kind], ...own.map(({ about, text }) => `  ${about}: ${oneLine(text)}`)];
   });

@@ -5,7 +5,7 @@ import { StartError, withoutCredentials, coordinationAddress, zookeeperSecurityO
 import { marathonsAt, readOldMarathon } from "./old-marathon.ts";
 import { folderTarget, type Target, zooKeeperTarget } from "./target.ts";
 
-export type { Remark, Takeover } from "@mesolite/marathon";
+export type { ImportWarning, Takeover } from "@mesolite/marathon";
 export { withoutCredentials } from "@mesolite/service";
 
 export interface ImportOptions {

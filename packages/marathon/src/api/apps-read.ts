@@ -1,12 +1,12 @@
 import type { AppList, AppResponse, AppWildcardResponse, TaskList, VersionList } from "@mesolite/api";
-import { viewOf, type Caller } from "../rights/rights.ts";
+import { viewOf, type Caller } from "../permissions/permissions.ts";
 import { appToJson } from "../runspec/app/app-json.ts";
 import type { App } from "../runspec/app/app.ts";
 import { appAt, appsOf, isPod, podAt } from "../runspec/kinds.ts";
 import { absoluteId, isWithin } from "../runspec/path-id.ts";
 import { readVersion } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { json, refusalResponse, text } from "./answers.ts";
+import { json, refusalResponse, text } from "./responses.ts";
 import { appInfo, appInfoText, parseAppEmbed } from "./app-info.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import { parseLabelSelector } from "./label-selector.ts";

@@ -14,8 +14,8 @@ import { resetDelay } from "../launch-queue/delay-launches.ts";
 import type { ApiRequestEvent } from "../messages.ts";
 import type { DeploymentPlan } from "../model/deployment.ts";
 import { invalid, type Refusal } from "../refusal.ts";
-import { forbiddenIfHidden } from "../rights/conceal.ts";
-import { forbidden } from "../rights/rights.ts";
+import { forbiddenIfHidden } from "../permissions/conceal.ts";
+import { forbidden } from "../permissions/permissions.ts";
 import { appToJson } from "../runspec/app/app-json.ts";
 import type { RawApp, App } from "../runspec/app/app.ts";
 import { checkRawApp, newApp, readRawApp, updatedApp } from "../runspec/app/read-app.ts";
@@ -29,8 +29,8 @@ import type { Sliced } from "../slices.ts";
 import { shownApp } from "../state/coverage.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { ReadContext, Turn } from "../turn.ts";
-import { deploymentHeader, deploymentStarted, flag, json } from "./answers.ts";
-import { prepareWithResponse, refused } from "./change-answers.ts";
+import { deploymentHeader, deploymentStarted, flag, json } from "./responses.ts";
+import { prepareWithResponse, refused } from "./change-responses.ts";
 import type { Change } from "./request.ts";
 
 export const createApp: Change = function* (now, _params, request) {

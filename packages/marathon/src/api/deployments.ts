@@ -5,13 +5,13 @@ import { rollBackDeployment } from "../deployments/roll-back.ts";
 import { cancelDeployment } from "../deployments/run-deployments.ts";
 import { actionJson, affectedApps, affectedPods, type Deployment, isPaused, stepJson } from "../model/deployment.ts";
 import type { Forbidden } from "../refusal.ts";
-import { forbiddenMember, type Requester } from "../rights/conceal.ts";
-import { forbidden, type CanView, viewOf } from "../rights/rights.ts";
+import { forbiddenMember, type Requester } from "../permissions/conceal.ts";
+import { forbidden, type CanView, viewOf } from "../permissions/permissions.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { deploymentStarted, flag, json, refusalResponse } from "./answers.ts";
+import { deploymentStarted, flag, json, refusalResponse } from "./responses.ts";
 import { readinessResults } from "./app-info.ts";
-import { prepareWithResponse, refused } from "./change-answers.ts";
+import { prepareWithResponse, refused } from "./change-responses.ts";
 import type { Change, Read, Write } from "./request.ts";
 import { waitsFor } from "./waits-for.ts";
 

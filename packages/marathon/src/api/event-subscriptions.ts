@@ -2,9 +2,9 @@
  * Manages the HTTP callback URLs that clients of early Marathon versions register. The server, not the core, posts the events to
  * them.
  */
-import { errorResponse, json, refusalResponse } from "./answers.ts";
+import { errorResponse, json, refusalResponse } from "./responses.ts";
 import type { ApiEvent, CallbackList } from "@mesolite/api";
-import { forbidden, forbiddenToViewAll } from "../rights/rights.ts";
+import { forbidden, forbiddenToViewAll } from "../permissions/permissions.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { ApiRequestEvent } from "../messages.ts";
 import type { Turn } from "../turn.ts";

@@ -14,9 +14,9 @@ import { invalid, type Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
 import type { ReadContext } from "../turn.ts";
 import { withoutInstances } from "../every-agent/requested-instances.ts";
-import { deploymentStarted, flag } from "./answers.ts";
+import { deploymentStarted, flag } from "./responses.ts";
 import { scaled } from "./apps-write.ts";
-import { prepareWithResponse, refused } from "./change-answers.ts";
+import { prepareWithResponse, refused } from "./change-responses.ts";
 import type { Change } from "./request.ts";
 
 /** Creates a group below `parent`; the body's id may be relative to it. */

@@ -1,10 +1,10 @@
 import type { Info, Leader, Message, MetronomeInfo, PluginList } from "@mesolite/api";
 import { accepts, groupsWithoutPolicy } from "@mesolite/http-api";
-import { readPendingBackup } from "../backup/errand.ts";
-import { forbidden, viewOf } from "../rights/rights.ts";
+import { readPendingBackup } from "../backup/pending-backup.ts";
+import { forbidden, viewOf } from "../permissions/permissions.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { storeKeys } from "../store-keys.ts";
-import { json, refusalResponse } from "./answers.ts";
+import { json, refusalResponse } from "./responses.ts";
 import type { Read, Write } from "./request.ts";
 
 /**

@@ -14,7 +14,7 @@ import { taskStateOf, type Condition } from "../model/condition.ts";
 import { hasLiveTask } from "../model/instance.ts";
 import type { FinishedRun, JobHistory } from "../model/job-history.ts";
 import type { ActiveRun, EndedTask } from "../model/job-run.ts";
-import { nextAfter } from "../runspec/job/timetable.ts";
+import { nextAfter } from "../runspec/job/cron-schedule.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { historyOf, marksOf, wallClockMs } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";

@@ -3,11 +3,11 @@ import { type JobDefinition as Job, jobEmbeds, type JobQueueItem } from "@mesoli
 import { err, ok, type Result } from "@mesolite/base";
 import type { ApiResponse, Query } from "../messages.ts";
 import type { Refusal } from "../refusal.ts";
-import { viewOf } from "../rights/rights.ts";
+import { viewOf } from "../permissions/permissions.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { OfferStats } from "../state/offer-stats.ts";
-import { json, refusalResponse } from "./answers.ts";
+import { json, refusalResponse } from "./responses.ts";
 import { type Embed, jobJson, runJson, scheduleJson } from "./job-json.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import { offersSummary } from "./queue.ts";

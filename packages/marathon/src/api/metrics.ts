@@ -3,7 +3,7 @@ import { prometheusText, prometheusType } from "@mesolite/http-api";
 import { podsOf } from "../runspec/kinds.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { countersByName } from "../state/metrics.ts";
-import { json, refusalResponse } from "./answers.ts";
+import { json, refusalResponse } from "./responses.ts";
 import type { ProcessView, Read } from "./request.ts";
 
 /** Returns metrics in the format of Marathon 1.7 and later: names start with "marathon." and end with the type and unit. */

@@ -6,7 +6,7 @@ import { prepareOverdueRollback } from "../deployments/roll-back.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
 import { runSlice, type Sliced } from "../slices.ts";
 import { type ReadContext, setTimer, type Turn } from "../turn.ts";
-import { errorResponse } from "./answers.ts";
+import { errorResponse } from "./responses.ts";
 import type { ChangeState, PreparedChange, OverdueDeployment } from "./change-state.ts";
 import { findRoute, normalizePath, withCommonHeaders } from "./find-route.ts";
 

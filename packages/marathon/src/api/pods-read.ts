@@ -1,12 +1,12 @@
 import type { PodDefinition, VersionList } from "@mesolite/api";
-import { viewOf, type Caller } from "../rights/rights.ts";
+import { viewOf, type Caller } from "../permissions/permissions.ts";
 import { podToJson } from "../runspec/definition-json.ts";
 import { isPod, type PodAsApp, podAt, podsOf } from "../runspec/kinds.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { podOf } from "../runspec/pod/pod.ts";
 import { readVersion } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { json, refusalResponse } from "./answers.ts";
+import { json, refusalResponse } from "./responses.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import { podStatus } from "./pod-status.ts";
 import type { Read } from "./request.ts";

@@ -12,7 +12,7 @@ import { resetDelay } from "../launch-queue/delay-launches.ts";
 import { lastOffersFunnel, rejectFunnel } from "../launch-queue/reject-summary.ts";
 import { reservedRole } from "../matching/offer-pool.ts";
 import type { Mismatch, MismatchReason } from "../model/mismatch.ts";
-import { forbidden, viewOf } from "../rights/rights.ts";
+import { forbidden, viewOf } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { appToJson } from "../runspec/app/app-json.ts";
 import { podToJson } from "../runspec/definition-json.ts";
@@ -24,7 +24,7 @@ import { shownApp } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { OfferStats, UnusedOffer } from "../state/offer-stats.ts";
 import type { QueueEntry } from "../state/queue-entry.ts";
-import { json, refusalResponse } from "./answers.ts";
+import { json, refusalResponse } from "./responses.ts";
 import type { Read, Write } from "./request.ts";
 
 export const listQueue: Read = (state, _params, request, nowMs) => {

@@ -1,9 +1,9 @@
 /** Connects each route of `@mesolite/api` that the core serves to its handler. */
 import { appFields, type CoreOperationId, coreOperations, openApiDocument, pathPatternOf, toJsonSchema } from "@mesolite/api";
-import { forbidden, type MarathonAction } from "../rights/rights.ts";
+import { forbidden, type MarathonAction } from "../permissions/permissions.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
 import { absoluteId } from "../runspec/path-id.ts";
-import { json, refusalResponse } from "./answers.ts";
+import { json, refusalResponse } from "./responses.ts";
 import { applyDefinitions } from "./apply.ts";
 import { getApp, getAppVersion, listApps, listAppTasks, listAppVersions } from "./apps-read.ts";
 import { createApp, deleteApp, patchApps, patchOneApp, putApps, putOneApp, restartApp, restartPod } from "./apps-write.ts";

@@ -9,7 +9,7 @@ import { deadlineSeconds } from "../deployments/deployment-timers.ts";
 import type { ApiResponse } from "../messages.ts";
 import { canDecrypt, type SecretSeal, type StoredSecret } from "../model/stored-secret.ts";
 import { invalid, type Refusal } from "../refusal.ts";
-import { forbidden, secretPath, viewOf, type Caller } from "../rights/rights.ts";
+import { forbidden, secretPath, viewOf, type Caller } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { violation } from "../runspec/failure.ts";
 import { jobPath, runSpecOf } from "../runspec/job/run-spec.ts";
@@ -21,7 +21,7 @@ import { definitionOf } from "../state/spec-of.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
 import { lastHealthy } from "../versions/version-health.ts";
-import { flag, json, refusalResponse } from "./answers.ts";
+import { flag, json, refusalResponse } from "./responses.ts";
 import type { Params, Read, Write } from "./request.ts";
 
 /** The encrypted form of a request body. The core never sees the plaintext. */

@@ -2,13 +2,13 @@
 import type { VersionRecord } from "@mesolite/api";
 import { rollBackApp } from "../deployments/roll-back.ts";
 import { resetDelay } from "../launch-queue/delay-launches.ts";
-import { forbidden } from "../rights/rights.ts";
+import { forbidden } from "../permissions/permissions.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { readVersion } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { healthOf } from "../versions/version-health.ts";
-import { deploymentStarted } from "./answers.ts";
-import { prepareWithResponse, refused } from "./change-answers.ts";
+import { deploymentStarted } from "./responses.ts";
+import { prepareWithResponse, refused } from "./change-responses.ts";
 import type { Change } from "./request.ts";
 
 /** The stored versions of an app or pod, newest first. */

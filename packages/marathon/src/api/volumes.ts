@@ -4,12 +4,12 @@ import { err, ok, type Result } from "@mesolite/base";
 import { recordDeletion } from "../instances/volume-records.ts";
 import type { ReservedVolume } from "../model/reservation.ts";
 import type { Refusal } from "../refusal.ts";
-import { forbidden, viewOf } from "../rights/rights.ts";
+import { forbidden, viewOf } from "../permissions/permissions.ts";
 import { absoluteId, isWithin } from "../runspec/path-id.ts";
 import type { Turn } from "../turn.ts";
 import { allVolumes } from "../volumes/list-volumes.ts";
 import { wipeInstance } from "../volumes/remove-volumes.ts";
-import { json, refusalResponse } from "./answers.ts";
+import { json, refusalResponse } from "./responses.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import type { Preview, Read, Write } from "./request.ts";
 

@@ -3,7 +3,7 @@ import { isHealthyForDeployment } from "../deployments/actions.ts";
 import type { Deployment, DeploymentAction } from "../model/deployment.ts";
 import { hasLiveTask, type Instance, isStopping, isNew, isScheduled, isSuspended, isUnreachable } from "../model/instance.ts";
 import { isAwaited } from "../probes/readiness-checks.ts";
-import type { CanView } from "../rights/rights.ts";
+import type { CanView } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";

@@ -1,7 +1,7 @@
 import { encodeUtf8 } from "@mesolite/wire";
 import { describe, expect, test } from "vitest";
 import { BackupReader, backupLines } from "./backup-lines.ts";
-import { readPendingBackup } from "./errand.ts";
+import { readPendingBackup } from "./pending-backup.ts";
 
 const contents = new Map([
   ["versions/web/2026-01-31T08:05:09.250Z", encodeUtf8('{"id":"/web","cmd":"a\\nb"}')],

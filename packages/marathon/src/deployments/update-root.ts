@@ -3,12 +3,12 @@ import { encodeUtf8 } from "@mesolite/wire";
 import { affectedApps, beginDeployment, type Deployment, type DeploymentPlan } from "../model/deployment.ts";
 import { type CancelReason, planText } from "../outbox/deployment-events.ts";
 import { errorResponseOf, invalid, type Refusal } from "../refusal.ts";
-import type { Requester } from "../rights/conceal.ts";
-import { forbiddenChange } from "../rights/forbidden-change.ts";
-import { viewOf } from "../rights/rights.ts";
+import type { Requester } from "../permissions/conceal.ts";
+import { forbiddenChange } from "../permissions/forbidden-change.ts";
+import { viewOf } from "../permissions/permissions.ts";
 import { servicePortsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
-import { inTodaysForm } from "../runspec/app/read-app.ts";
+import { inCurrentFormat } from "../runspec/app/read-app.ts";
 import { isSameConfig } from "../runspec/app/same-config.ts";
 import { assignServicePorts, type PortsInUse } from "../runspec/app/service-ports.ts";
 import { groupByPath, violation, type Violation } from "../runspec/failure.ts";
@@ -255,7 +255,7 @@ function versioned(old: App, app: App, version: string): App {
   const configVersion = app.versionInfo.lastConfigChangeAt;
   if (configVersion !== version && configVersion !== old.versionInfo.lastConfigChangeAt) return app;
   // Definitions that differ only in how different releases store them do not cause a restart.
-  if (!isSameConfig(old, app) && !isSameConfig(inTodaysForm(old), inTodaysForm(app))) return app;
+  if (!isSameConfig(old, app) && !isSameConfig(inCurrentFormat(old), inCurrentFormat(app))) return app;
   if (old.instances === app.instances) return old;
   return { ...app, versionInfo: { lastScalingAt: version, lastConfigChangeAt: old.versionInfo.lastConfigChangeAt } };
 }

@@ -2,7 +2,7 @@ import type { JobDefinition as Job } from "@mesolite/api";
 import { hasLiveTask } from "../model/instance.ts";
 import { type ActiveRun, maxConcurrentRuns } from "../model/job-run.ts";
 import { enforcedJobRole } from "../runspec/job/run-spec.ts";
-import { nextAfter } from "../runspec/job/timetable.ts";
+import { nextAfter } from "../runspec/job/cron-schedule.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { historyOf, marksOf, wallClockMs } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";

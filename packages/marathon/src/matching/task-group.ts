@@ -14,7 +14,7 @@ import type {
 } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import type { Task } from "../model/instance.ts";
-import { policyLabels } from "../rights/app-policies.ts";
+import { policyLabels } from "../permissions/app-policies.ts";
 import { wireLinuxInfo } from "../runspec/linux-info.ts";
 import { hostnameOf } from "../runspec/path-id.ts";
 import { endpointsOf, type Pod } from "../runspec/pod/pod.ts";

@@ -1,7 +1,7 @@
 import { beforeKillLabel, beforeKillText, type Random } from "@mesolite/base";
 import type { CommandInfo, DiscoveryInfo, Labels, Offer, TaskInfo } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
-import { policyLabels } from "../rights/app-policies.ts";
+import { policyLabels } from "../permissions/app-policies.ts";
 import type { App, Labels as LabelMap } from "../runspec/app/app.ts";
 import { portsOf, type AppPort } from "../runspec/app/app-ports.ts";
 import { isHostNetworking } from "../runspec/app/normalise-networks.ts";

@@ -3,13 +3,13 @@ import type { App } from "./app/app.ts";
 import { appToJson } from "./app/app-json.ts";
 import { type Pod, podOf } from "./pod/pod.ts";
 
-/** An app, or the pod that it stands for, as clients read it. */
+/** Returns the API representation of an app, or of the pod that it represents. */
 export function definitionToJson(app: App): AppDefinition | PodDefinition {
   const pod = podOf(app);
   return pod ? podToJson(pod) : appToJson(app);
 }
 
-/** A pod as GET /v2/pods/{id} gives it. Marathon leaves out what is empty. */
+/** Returns a pod in the format of GET /v2/pods/{id}. Like Marathon, it omits empty lists and maps. */
 export function podToJson(pod: Pod): PodDefinition {
   return { ...withoutEmpty(pod), containers: pod.containers.map(withoutEmpty) };
 }

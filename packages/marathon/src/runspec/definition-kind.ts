@@ -1,4 +1,4 @@
-/** Tells from its fields what a definition is. A list is a list of apps. */
+/** Infers the kind of a definition from its fields. An array is treated as a list of apps. */
 export function definitionKind(definition: unknown): "app" | "pod" | "group" {
   if (typeof definition !== "object" || definition === null || Array.isArray(definition)) return "app";
   if ("containers" in definition && Array.isArray(definition.containers)) return "pod";

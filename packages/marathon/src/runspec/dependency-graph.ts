@@ -3,9 +3,9 @@ import type { App } from "./app/app.ts";
 import type { Root } from "./root.ts";
 
 /**
- * Layers in which apps may be deployed: layer k holds the apps whose longest chain of dependencies has k links. An app depends on what it
- * names and on what every group around it names; a group that is named stands for all apps inside.
- * @returns by app id; an app that is missing is in layer 0; `undefined` when the dependencies are cyclic
+ * Computes the deployment order: layer k contains the apps whose longest dependency chain has k links. An app has its own
+ * dependencies and those of every enclosing group. A dependency on a group includes all apps in it.
+ * @returns the layer by app ID, where a missing app is in layer 0, or undefined if there is a cycle
  */
 export function dependencyLayers(root: Root): ReadonlyMap<string, number> | undefined {
   const known = layersOfRoot.get(root);
@@ -15,10 +15,10 @@ export function dependencyLayers(root: Root): ReadonlyMap<string, number> | unde
   return layers;
 }
 
-/** Asked for when a root is checked, and again when its deployment is planned. */
+/** Cached, because the layers are needed both to validate a root group and to plan its deployment. */
 const layersOfRoot = new WeakMap<Root, { readonly layers: ReadonlyMap<string, number> | undefined }>();
 
-/** Most roots have no dependencies at all: then every app is in the first layer. */
+/** Most root groups have no dependencies at all, in which case every app is in layer 0. */
 function computeLayers(root: Root): ReadonlyMap<string, number> | undefined {
   if (root.tally.dependants === 0) return new Map();
   return layersOf(graphOf(root));
@@ -73,25 +73,28 @@ function neighbours(edges: readonly Edge[]): ReadonlyMap<string, readonly string
   return found;
 }
 
-/** Includes the nodes to start from. */
+/** The result includes the start nodes. */
 function reachable(start: readonly string[], next: ReadonlyMap<string, readonly string[]>): ReadonlySet<string> {
   const seen = new Set(start);
   for (const node of seen) for (const other of next.get(node) ?? []) seen.add(other);
   return seen;
 }
 
-/** Ids of apps and groups that an app depends on. */
+/** Returns the IDs of the apps and groups that an app depends on. */
 function wantedBy({ groups }: Root, app: App): readonly string[] {
   const ofGroups = ancestorsOf(app.id).flatMap((id) => groups.get(id)?.dependencies ?? []);
   return [...app.dependencies, ...ofGroups.filter((id) => id !== app.id)];
 }
 
-/** A group is a node of its own: with an edge from each app to each app of the group, thousands of both would be millions of edges. */
+/**
+ * A group gets its own node. With direct edges, thousands of apps that depend on a group of thousands would need millions of
+ * edges.
+ */
 function groupNode(id: string): string {
   return `*${id}`;
 }
 
-/** Nodes (apps and groups) and the nodes that come before each. */
+/** Returns the prerequisites of each node. A node is an app or a group. */
 function needsOf(root: Root, wanted: ReadonlyMap<string, ReadonlySet<string>>): ReadonlyMap<string, readonly string[]> {
   const members = membersOf(root, wanted);
   const insiders = new Map<string, string>();
@@ -105,7 +108,8 @@ function needsOf(root: Root, wanted: ReadonlyMap<string, ReadonlySet<string>>): 
         const apps = members.get(id);
         if (!apps) return [];
         if (!isWithin(appId, id)) return [groupNode(id)];
-        // An app inside depends on all the others. Two such apps depend on each other, and the second one need not name the rest.
+        // An app that depends on its own group depends on all other apps in it. Two such apps form a cycle, so the second one
+        // needs only an edge to the first.
         const first = insiders.get(id);
         if (first !== undefined) return [first];
         insiders.set(id, appId);
@@ -116,7 +120,7 @@ function needsOf(root: Root, wanted: ReadonlyMap<string, ReadonlySet<string>>): 
   return needs;
 }
 
-/** The apps inside each group that is depended on. */
+/** Returns the apps in each group that is the target of a dependency. */
 function membersOf(root: Root, wanted: ReadonlyMap<string, ReadonlySet<string>>): ReadonlyMap<string, readonly string[]> {
   const groups = new Set([...wanted.values()].flatMap((ids) => [...ids].filter((id) => !root.apps.has(id))));
   const members = new Map<string, string[]>();
@@ -132,7 +136,9 @@ function membersOf(root: Root, wanted: ReadonlyMap<string, ReadonlySet<string>>)
   return members;
 }
 
-/** The longest chain below each node; the step from a group to an app inside does not count. */
+/**
+ * Returns the length of the longest dependency chain below each node. The edge from a group to one of its apps does not count.
+ */
 function layersOf(needs: ReadonlyMap<string, readonly string[]>): ReadonlyMap<string, number> | undefined {
   const depth = new Map<string, number>();
   const dependents = new Map<string, string[]>();

@@ -3,10 +3,10 @@ import { expect, test } from "vitest";
 import { EditedMap } from "./edited-map.ts";
 
 const ids = fc.integer({ min: 0, max: 7 }).map((n) => `/a${n}`);
-/** A number is set, nothing deletes. */
+/** A number sets the key, and null deletes it. */
 const edits = fc.array(fc.tuple(ids, fc.option(fc.integer({ min: 0, max: 2 }))), { maxLength: 30 });
 
-test("knows of its changes what comparing both maps gives", () => {
+test("reports the same changes as a full comparison of both maps", () => {
   fc.assert(
     fc.property(fc.dictionary(ids, fc.integer({ min: 0, max: 2 })), edits, (start, all) => {
       const before = new Map(Object.entries(start));

@@ -6,14 +6,14 @@ interface Sides<V> {
 }
 
 /**
- * A copy of a map being changed, which remembers what was touched: one app among ten thousands is then compared alone. Whoever reads
- * it reads `whole`.
+ * An editable copy of a map that tracks the modified keys, so that changing one app out of ten thousand needs only one
+ * comparison. Read its contents through `whole`.
  */
 export class EditedMap<V extends object | number> {
   readonly #before: ReadonlyMap<string, V>;
   readonly #whole: LayeredMap<string, V>;
   readonly #touched = new Set<string>();
-  /** As long as nothing else is touched. */
+  /** The cached result of `changes`, which the next edit invalidates. */
   #changes: Readonly<Record<string, Sides<V>>> | undefined;
 
   constructor(before: ReadonlyMap<string, V>) {
@@ -21,7 +21,7 @@ export class EditedMap<V extends object | number> {
     this.#whole = new LayeredMap(before);
   }
 
-  /** As it is by now. */
+  /** The current contents, including all edits. */
   get whole(): ReadonlyMap<string, V> {
     return this.#whole;
   }
@@ -38,7 +38,10 @@ export class EditedMap<V extends object | number> {
     this.#whole.delete(id);
   }
 
-  /** What is not the same object as before, and at last what is gone: `null` = does not exist on that side. */
+  /**
+   * Returns the entries whose values differ by reference, with deletions last. `null` means that the key does not exist on that
+   * side.
+   */
   changes(): Readonly<Record<string, Sides<V>>> {
     return (this.#changes ??= this.#compare());
   }

@@ -2,7 +2,7 @@ import type { Violation } from "@mesolite/api";
 
 export type { Violation };
 
-/** Why a definition was refused: before (`json`) or after (`invalid`) it could be read at all. Both answer 422. */
+/** Why a definition was rejected: it failed parsing (`json`) or validation (`invalid`). Both result in status 422. */
 export interface Refused {
   readonly kind: "json" | "invalid";
   readonly violations: readonly Violation[];
@@ -12,7 +12,7 @@ export function violation(path: string, ...errors: string[]): Violation {
   return { path, errors };
 }
 
-/** Joins violations of the same path, keeping order. */
+/** Merges violations that have the same path, preserving their order. */
 export function groupByPath(violations: readonly Violation[]): readonly Violation[] {
   const byPath = new Map<string, string[]>();
   for (const { path, errors } of violations) {
@@ -23,7 +23,7 @@ export function groupByPath(violations: readonly Violation[]): readonly Violatio
   return [...byPath].map(([path, errors]) => ({ path, errors }));
 }
 
-/** Puts violations of a nested value under its own path: under "/apps(0)", "/" becomes "/apps(0)". */
+/** Prefixes the violations of a nested value with its path. With the prefix "/apps(0)", "/" becomes "/apps(0)". */
 export function nested(prefix: string, violations: readonly Violation[]): Violation[] {
   return violations.map((v) => ({ path: v.path === "/" ? prefix : prefix + v.path, errors: v.errors }));
 }

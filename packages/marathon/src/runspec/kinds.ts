@@ -1,4 +1,4 @@
-/** Apps and pods stand in one map, for no two may have the same id. Where only one kind is meant, it is asked for here. */
+/** Apps and pods are stored in one map, because they share an ID namespace. These helpers select only one of the two kinds. */
 import type { App } from "./app/app.ts";
 import type { Pod } from "./pod/pod.ts";
 import type { Root } from "./root.ts";

@@ -3,10 +3,10 @@ import { expect, test } from "vitest";
 import { LayeredMap } from "./layered-map.ts";
 
 const keys = fc.integer({ min: 0, max: 200 });
-/** A number is set, null deletes; then a copy may take the map's place. */
+/** A number sets the key, and null deletes it. The boolean decides whether the map is replaced by a copy. */
 const edits = fc.array(fc.tuple(keys, fc.option(fc.integer({ min: 0, max: 9 })), fc.boolean()), { maxLength: 600 });
 
-test("holds what a Map would, in the same order, and leaves alone what it was copied from", () => {
+test("has the same entries and order as a Map, and does not modify its source", () => {
   fc.assert(
     fc.property(fc.uniqueArray(keys), edits, (start, all) => {
       const expected = new Map(start.map((key) => [key, 0]));

@@ -1,22 +1,23 @@
-/** What differs from the base. A key that was removed and set again stands among the added ones: it has lost its place. */
+/** The differences from the base map. A key that was removed and set again is in `added`, because it has lost its position. */
 interface Layer<K, V> {
   readonly replaced: Map<K, V>;
   readonly removed: Set<K>;
   readonly added: Map<K, V>;
 }
 
-/** Below this much a copy is not worth a thought. */
+/** A layer with up to this many entries is always cheap enough to copy. */
 const smallLayer = 64;
 
 /**
- * A map that is copied, changed a little and left alone, again and again: a copy shares what is old with the map that it was made from. To copy ten
- * thousand entries takes a millisecond; here it is done once in a hundred changes. What was given out is changed no more.
+ * A map with cheap copies, for repeated cycles of copying and making a small change. A copy shares its unchanged entries with the
+ * source. A full copy of ten thousand entries takes a millisecond, and is needed only about once per hundred changes. A map must
+ * not be modified once it has been shared.
  */
 export class LayeredMap<K, V extends object | number> implements ReadonlyMap<K, V> {
   readonly #base: ReadonlyMap<K, V>;
   readonly #layer: Layer<K, V>;
 
-  /** @param before never changes from now on */
+  /** @param before must not be modified afterwards */
   constructor(before: ReadonlyMap<K, V>) {
     const isLayered = before instanceof LayeredMap;
     if (isLayered && before.#isThin()) {
@@ -29,7 +30,10 @@ export class LayeredMap<K, V extends object | number> implements ReadonlyMap<K, 
     this.#layer = { replaced: new Map(), removed: new Set(), added: new Map() };
   }
 
-  /** Copying a layer at each change costs as much as a new base now and then, when it has as many entries as the square root of all. */
+  /**
+   * Whether copying the layer is cheaper than building a new base. The amortized costs are equal when the layer size is about the
+   * square root of the total size.
+   */
   #isThin(): boolean {
     const { replaced, removed, added } = this.#layer;
     const entries = replaced.size + removed.size + added.size;

@@ -12,7 +12,7 @@ it.each([
   expect(absoluteId(id, base)).toBe(expected);
 });
 
-it("knows what stands above an id and how tasks and hosts are called after it", () => {
+it("derives the ancestors, task id prefix and host name from an id", () => {
   expect([parentId("/a/b"), parentId("/a"), parentId("/")]).toEqual(["/a", "/", "/"]);
   expect(ancestorsOf("/a/b/c")).toEqual(["/", "/a", "/a/b"]);
   expect([isWithin("/ab", "/a"), isWithin("/a/b", "/a"), isWithin("/a", "/a"), isWithin("/a", "/")]).toEqual([

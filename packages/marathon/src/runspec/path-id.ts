@@ -1,12 +1,12 @@
 import { err, ok, type Result } from "@mesolite/base";
 
-/** One dot-separated name of lower-case letters, digits and inner hyphens, or a relative step. */
+/** A path segment is either dot-separated labels of lowercase letters, digits and inner hyphens, or `.` or `..`. */
 const label = "([a-z0-9]|[a-z0-9][a-z0-9\\-]*[a-z0-9])";
 const segmentPattern = `^((${label}\\.)*${label}|(\\.|\\.\\.)$)$`;
 const segment = new RegExp(segmentPattern);
-/** The sentence of Marathon shows the expression without our outer group. */
+/** Marathon's error message shows the pattern without the outer group. */
 const shownPattern = "^(([a-z0-9]|[a-z0-9][a-z0-9\\-]*[a-z0-9])\\.)*([a-z0-9]|[a-z0-9][a-z0-9\\-]*[a-z0-9])|(\\.|\\.\\.)$";
-/** A last segment of these would hide the app behind a REST route. */
+/** An ID that ends with one of these segments would be shadowed by a REST route. */
 const reservedLast = new Set(["restart", "tasks", "versions", ".", ".."]);
 
 /** Makes an id absolute: resolves `.`, `..` and relative ids against `base` (absolute). Never fails; validate first. */
@@ -53,7 +53,7 @@ export function isWithin(id: string, group: string): boolean {
   return group === "/" || id === group || id.startsWith(`${group}/`);
 }
 
-/** "/a/b" -> "a_b": the start of task ids. */
+/** "/a/b" -> "a_b", the prefix of task IDs. */
 export function underscoredId(id: string): string {
   return segmentsOf(id).join("_");
 }

@@ -6,14 +6,14 @@ import { nested, type Refused, type Violation } from "./failure.ts";
 import { type RawPod, readRawPod } from "./pod/read-pod.ts";
 import { readDefinition, readJson } from "./read-json.ts";
 
-/** A group or an update of one as a client sent it. Nested groups are updates too. */
+/** A group or a group update as a client sent it. Nested groups are updates too. */
 export interface RawGroup extends Parsed<typeof groupShellSchema> {
   readonly apps?: readonly RawApp[] | undefined;
   readonly pods?: readonly RawPod[] | undefined;
   readonly groups?: readonly RawGroup[] | undefined;
 }
 
-/** The JSON of a group with all that is in it, app by app: a body may hold thousands. */
+/** Parses a group and its contents one app at a time, because a body may contain thousands. */
 export function* readGroup(value: unknown): Sliced<Result<RawGroup, Refused>> {
   const shell = readJson(groupShellSchema, withoutItems(value));
   if (!shell.ok) return shell;
@@ -26,13 +26,13 @@ export function* readGroup(value: unknown): Sliced<Result<RawGroup, Refused>> {
   return err({ kind: "json", violations: [apps, pods, groups].flatMap((list) => (list.ok ? [] : list.error.violations)) });
 }
 
-/** A JSON array of apps. */
+/** Parses a JSON array of apps. */
 export function* readApps(value: unknown): Sliced<Result<RawApp[], Refused>> {
   const list = readJson(unparsedListSchema, Array.isArray(value) ? [] : value);
   return list.ok ? yield* readItems("", value as unknown[], readOneApp) : list;
 }
 
-/** The fields themselves, with empty lists in place of full ones. */
+/** Returns the group's own fields, with its member lists replaced by empty ones. */
 function withoutItems(value: unknown): unknown {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
   const lists = Object.entries(value).filter(([name, list]) => ["apps", "pods", "groups"].includes(name) && Array.isArray(list));
@@ -45,7 +45,7 @@ function* readOneApp(value: unknown): Sliced<Result<RawApp, Refused>> {
   return app;
 }
 
-/** As one was sent, or as a group that was read shows it: with what runs of it. */
+/** Accepts either a pod definition or a pod status, which is how GET /v2/groups returns pods. */
 function* readOnePod(value: unknown): Sliced<Result<RawPod, Refused>> {
   yield 1;
   const { spec, containers } = (value ?? {}) as Record<string, unknown>;

@@ -4,47 +4,53 @@ import type { z } from "zod";
 import { groupByPath, type Refused, violation, type Violation } from "./failure.ts";
 import { parserOf } from "./parser-of.ts";
 
-/** Whoever wrote an app by hand reads no further; a generated one may be wrong in a hundred thousand places. */
-const mostIssues = 1000;
+/**
+ * The maximum number of errors to report. A generated definition may have a hundred thousand, and users read only the first ones.
+ */
+const maxIssues = 1000;
 
-/** Of one app, pod or job, with all that is in it. People write a hundred; what is checked value by value takes as long as there are. */
-const mostValues = 10_000;
-/** Of a long text these count as one value. */
-const charsOfValue = 100;
+/**
+ * The maximum number of values in one app, pod or job, including nested ones. Handwritten definitions have about a hundred, and
+ * validation time grows with the number of values.
+ */
+const maxValues = 10_000;
+/** This many characters of a string count as one value. */
+const charsPerValue = 100;
 
-/** As {@link readJson}, for one definition: a body may have anything in its place. */
+/** Like {@link readJson}, but for one definition, whose size is checked first because a body may contain anything. */
 export function readDefinition<S extends AnySchema>(schema: S, value: unknown): Result<Parsed<S>, Refused> {
-  if (countUpTo(mostValues + 1, value) <= mostValues) return readJson(schema, value);
+  if (countUpTo(maxValues + 1, value) <= maxValues) return readJson(schema, value);
   return err({ kind: "json", violations: [violation("/", tooLarge)] });
 }
 
-const tooLarge = `is too large: a definition can have at most ${mostValues} values, and every ${charsOfValue} characters of a string count as one value`;
+const tooLarge = `is too large: a definition can have at most ${maxValues} values, and every ${charsPerValue} characters of a string count as one value`;
 
-/** How many values there are in a value, itself included; beyond `most` nobody counts on. */
-function countUpTo(most: number, value: unknown): number {
-  if (typeof value === "string") return 1 + Math.floor(value.length / charsOfValue);
+/** Counts the values in a JSON value, including the value itself. Counting stops at `limit`. */
+function countUpTo(limit: number, value: unknown): number {
+  if (typeof value === "string") return 1 + Math.floor(value.length / charsPerValue);
   if (typeof value !== "object" || value === null) return 1;
   let count = 1;
   for (const key in value) {
-    if (count >= most) break;
-    count += countUpTo(most - count, (value as Record<string, unknown>)[key]);
+    if (count >= limit) break;
+    count += countUpTo(limit - count, (value as Record<string, unknown>)[key]);
   }
   return count;
 }
 
 /**
- * Reads a parsed JSON value with a schema. A `null` field counts as absent, as for Marathon; unknown fields are dropped.
- * Errors carry the codes that clients of Marathon map to texts (`error.path.missing`, `error.expected.jsnumber`, ...).
+ * Validates a parsed JSON value against a schema. As in Marathon, a `null` field counts as absent, and unknown fields are
+ * dropped. Errors contain the codes that Marathon clients translate to messages (`error.path.missing`, `error.expected.jsnumber`,
+ * ...).
  */
 export function readJson<S extends AnySchema>(schema: S, value: unknown): Result<Parsed<S>, Refused> {
   return parseJson(parserOf(schema), value);
 }
 
-/** As {@link readJson}, for documents that are not part of the API. */
+/** Like {@link readJson}, for documents that are not part of the API. */
 export function parseJson<T>(parser: z.ZodType<T>, value: unknown): Result<T, Refused> {
   const parsed = parser.safeParse(withoutNulls(value), { reportInput: true });
   if (parsed.success) return ok(parsed.data);
-  const violations = parsed.error.issues.slice(0, mostIssues).flatMap((issue) => flatten(value, issue, []));
+  const violations = parsed.error.issues.slice(0, maxIssues).flatMap((issue) => flatten(value, issue, []));
   return err({ kind: "json", violations: groupByPath(violations) });
 }
 
@@ -60,12 +66,12 @@ function withoutNulls(value: unknown): unknown {
 
 type Issue = z.core.$ZodIssue;
 
-/** A failed union reports what the alternative that got furthest reports. */
+/** For a failed union, reports the errors of the alternative that matched most deeply. */
 function flatten(document: unknown, issue: Issue, prefix: readonly PropertyKey[]): Violation[] {
   const path = [...prefix, ...issue.path];
   if (issue.code === "invalid_union") {
     const best = [...issue.errors].sort((a, b) => depth(b) - depth(a))[0];
-    if (best) return best.slice(0, mostIssues).flatMap((inner) => flatten(document, inner, path));
+    if (best) return best.slice(0, maxIssues).flatMap((inner) => flatten(document, inner, path));
   }
   return [{ path: pathText(path), errors: errorsOf(document, issue, path) }];
 }
@@ -99,13 +105,13 @@ function errorsOf(document: unknown, issue: Issue, path: readonly PropertyKey[])
   return ["error.unknown.enum.literal", `expected one of: ${issue.values.map(String).join(", ")}`];
 }
 
-/** An object may be as long as a body. */
-const mostShown = 1000;
+/** The maximum length of an object in an error message. The object may be as large as the whole body. */
+const maxShownLength = 1000;
 
-/** The sentence of Marathon since 1.5, and the code that it sent before: clients look for either. */
+/** Returns both the message of Marathon 1.5 and later and the code of earlier versions, because clients match on either. */
 export function missingField(name: string, parent: unknown): readonly string[] {
   const object = JSON.stringify(parent);
-  const shown = object.length > mostShown ? `${object.slice(0, mostShown)}…` : object;
+  const shown = object.length > maxShownLength ? `${object.slice(0, maxShownLength)}…` : object;
   return [`'${name}' is undefined on object: ${shown}`, "error.path.missing"];
 }
 

@@ -2,13 +2,16 @@ import type { App } from "./app/app.ts";
 import { servicePortsOf } from "./app/app-ports.ts";
 import { LayeredMap } from "./layered-map.ts";
 
-/** What every change asks of all apps, counted along: with ten thousand of them nobody may look through them each time. */
+/**
+ * Aggregates over all apps that every change needs. They are updated incrementally, because scanning ten thousand apps for each
+ * change would be too slow.
+ */
 export interface RootTally {
-  /** Apps and groups that depend on others. */
+  /** The number of apps and groups that have dependencies. */
   readonly dependants: number;
-  /** Apps of each role. */
+  /** The number of apps in each role. */
   readonly roles: ReadonlyMap<string, number>;
-  /** Apps that have each service port. */
+  /** The number of apps that use each service port. */
   readonly servicePorts: ReadonlyMap<number, number>;
 }
 
@@ -17,7 +20,7 @@ interface Sides<T> {
   readonly after: T | null;
 }
 
-/** A group, or an app. */
+/** A group or an app. */
 interface Dependant {
   readonly dependencies: readonly string[];
 }

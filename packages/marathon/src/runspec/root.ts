@@ -3,7 +3,7 @@ import { EditedMap } from "./edited-map.ts";
 import { ancestorsOf, parentId } from "./path-id.ts";
 import { type RootTally, tallyAfter, tallyOf } from "./root-tally.ts";
 
-/** A group without its contents: those are found by their ids. */
+/** A group without its members, which are found by their IDs. */
 export interface GroupNode {
   readonly id: string;
   readonly dependencies: readonly string[];
@@ -11,7 +11,10 @@ export interface GroupNode {
   readonly enforceRole: boolean;
 }
 
-/** Everything that Marathon is asked to run, flat: an app's place in the tree is its id. Immutable; the root group "/" always exists. */
+/**
+ * The desired state: all apps and groups in flat maps, where an app's ID determines its position in the tree. It is immutable,
+ * and the root group "/" always exists.
+ */
 export interface Root {
   readonly version: string;
   readonly apps: ReadonlyMap<string, App>;
@@ -19,17 +22,17 @@ export interface Root {
   readonly tally: RootTally;
 }
 
-/** A copy of a root being changed. */
+/** An editable copy of a root. */
 export interface RootDraft {
   readonly before: Root;
   readonly version: string;
   readonly apps: EditedMap<App>;
   readonly groups: EditedMap<GroupNode>;
-  /** enforceRole of top-level groups that come into being. */
+  /** The `enforceRole` value of newly created top-level groups. */
   readonly enforceRoleOfNewGroups: boolean;
 }
 
-/** @param apps and `groups` never change from now on */
+/** The maps `apps` and `groups` must not be modified afterwards. */
 export function newRoot({ version, apps, groups }: Omit<Root, "tally">): Root {
   return { version, apps, groups, tally: tallyOf(apps.values(), groups.values()) };
 }
@@ -43,13 +46,13 @@ export function draftOf(root: Root, version: string, enforceRoleOfNewGroups: boo
   return { before: root, version, apps, groups, enforceRoleOfNewGroups };
 }
 
-/** What a draft has become. It is changed no more. */
+/** Converts a draft to a root. The draft must not be modified afterwards. */
 export function rootOf(draft: RootDraft): Root {
   const { before, version, apps, groups } = draft;
   return { version, apps: apps.whole, groups: groups.whole, tally: tallyAfter(before.tally, changeOf(draft)) };
 }
 
-/** How a draft differs from the root that it began as. */
+/** Returns the differences between a draft and the root that it was copied from. */
 export function changeOf({ apps, groups }: RootDraft): RootChange {
   return { apps: apps.changes(), groups: groups.changes() };
 }
@@ -58,7 +61,7 @@ function groupNode(id: string, version: string, enforceRole: boolean): GroupNode
   return { id, dependencies: [], version, enforceRole };
 }
 
-/** Makes a group and every group above it exist. */
+/** Creates a group and its ancestors if they do not exist. */
 export function ensureGroup(draft: RootDraft, id: string): GroupNode {
   for (const ancestor of [...ancestorsOf(id), id]) {
     if (draft.groups.whole.has(ancestor)) continue;
@@ -73,7 +76,7 @@ export function putApp(draft: RootDraft, app: App): void {
   draft.apps.set(app.id, app);
 }
 
-/** Removes groups, their subgroups and all their apps; of the root only the contents. One pass, however many they are. */
+/** Removes groups with their subgroups and apps, in a single pass. The root group is only emptied. */
 export function removeGroups(draft: RootDraft, ids: readonly string[]): void {
   if (ids.length === 0) return;
   const removed = new Set(ids);
@@ -82,7 +85,7 @@ export function removeGroups(draft: RootDraft, ids: readonly string[]): void {
   for (const groupId of [...draft.groups.whole.keys()]) if (groupId !== "/" && isRemoved(groupId)) draft.groups.delete(groupId);
 }
 
-/** By the group that they are directly in. The root group is in none. */
+/** Groups items by their direct parent group. The root group has no parent and is skipped. */
 export function byParent<T>(items: Iterable<T>, idOf: (item: T) => string): Map<string, readonly T[]> {
   const found = new Map<string, T[]>();
   for (const item of items) {
@@ -99,13 +102,16 @@ export function appsWithin(root: Pick<Root, "apps">, groupId: string): App[] {
   return [...root.apps.values()].filter((app) => groupId === "/" || app.id.startsWith(`${groupId}/`));
 }
 
-/** What differs between two roots: `null` = does not exist on that side. Enough to undo the change. */
+/**
+ * The differences between two roots, with enough information to undo the change. `null` means that the entry does not exist on
+ * that side.
+ */
 export interface RootChange {
   readonly apps: Readonly<Record<string, { readonly before: App | null; readonly after: App | null }>>;
   readonly groups: Readonly<Record<string, { readonly before: GroupNode | null; readonly after: GroupNode | null }>>;
 }
 
-/** Compares by reference: an untouched record is the same object in both. */
+/** Compares by reference, because an unchanged record is the same object in both roots. */
 export function diffRoots(before: Root, after: Root): RootChange {
   return { apps: diffMaps(before.apps, after.apps), groups: diffMaps(before.groups, after.groups) };
 }
@@ -123,7 +129,7 @@ function diffMaps<T>(
   return changes;
 }
 
-/** Undoes `change` in a draft, whatever else has changed since. */
+/** Undoes `change` in a draft, regardless of what else has changed since. */
 export function revertChange(draft: RootDraft, change: RootChange): void {
   const inUse = groupsInUse(draft, change);
   for (const [id, { before, after }] of Object.entries(change.groups)) {
@@ -136,7 +142,7 @@ export function revertChange(draft: RootDraft, change: RootChange): void {
   }
 }
 
-/** A group that this change created stays when someone has put an app into it since. */
+/** A group that the change created is kept if another app has been added to it since. */
 function groupsInUse(draft: RootDraft, change: RootChange): ReadonlySet<string> {
   const groups = new Set<string>();
   for (const id of draft.apps.whole.keys()) {

@@ -2,7 +2,7 @@ import type { App, EnvValue } from "./app/app.ts";
 import { violation, type Violation } from "./failure.ts";
 import type { Pod } from "./pod/pod.ts";
 
-/** A place in a definition that names an entry of its `secrets`. */
+/** A field of a definition that refers to an entry of its `secrets`. */
 interface SecretUse {
   readonly path: string;
   readonly key: string;
@@ -10,7 +10,7 @@ interface SecretUse {
 
 type Secrets = App["secrets"];
 
-/** Secrets that the tasks of an app or pod are given, by the names that they are set by. */
+/** Returns the names of the stored secrets that the tasks of an app or pod use. */
 export function namedSecrets(app: App): readonly string[] {
   const secrets = app.pod?.secrets ?? app.secrets;
   if (Object.keys(secrets).length === 0) return none;
@@ -20,17 +20,20 @@ export function namedSecrets(app: App): readonly string[] {
 
 const none: readonly string[] = [];
 
-/** What a secret of a definition is called where it is set: definitions may write it with a slash in front. */
+/**
+ * Returns the name of the stored secret that a key of `secrets` refers to. Definitions may write the name with a leading slash.
+ */
 export function secretName(secrets: Secrets, key: string): string | undefined {
   return Object.hasOwn(secrets, key) ? secrets[key]?.source.replace(/^\/+/, "") : undefined;
 }
 
-/** The longest key of a store's entry has some thousand bytes; people need less. */
-const longestName = 200;
+/** Store keys are limited to a few thousand bytes, and real names are far shorter. */
+const maxNameLength = 200;
 
-/** Why nothing can be set by this name, or undefined. */
+/** Returns an error message if the name is not a valid secret name, and otherwise undefined. */
 export function secretNameProblem(name: string): string | undefined {
-  if (name.length > longestName) return `a secret name must not exceed ${longestName} characters; this one has ${name.length}`;
+  if (name.length > maxNameLength)
+    return `a secret name must not exceed ${maxNameLength} characters; this one has ${name.length}`;
   if (/^[\w-][\w.-]*(?:\/[\w-][\w.-]*)*$/.test(name)) return undefined;
   return "a secret name must consist of letters, digits, _ . and -, optionally separated by single slashes, such as shop/db-password";
 }

@@ -5,7 +5,7 @@ export function timestampOf(ms: number): string {
   return new Date(ms).toISOString();
 }
 
-/** Milliseconds since the epoch; `undefined` for text that is no date. */
+/** Returns milliseconds since the epoch, or undefined if the text is not a valid date. */
 export function msOfTimestamp(text: string): number | undefined {
   const ms = Date.parse(text);
   return Number.isNaN(ms) ? undefined : ms;
@@ -13,7 +13,7 @@ export function msOfTimestamp(text: string): number | undefined {
 
 const dateTime = /^\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d)$/;
 
-/** A version as a client may write it, in the form that names it here. The error is Marathon's sentence. */
+/** Parses a version from a client and returns its canonical form. The error message matches Marathon's. */
 export function readVersion(text: string): Result<string> {
   const ms = dateTime.test(text) ? msOfTimestamp(text) : undefined;
   return ms === undefined

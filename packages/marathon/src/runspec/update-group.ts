@@ -10,7 +10,10 @@ import { podAsApp } from "./pod/pod-as-app.ts";
 import { newPod } from "./pod/read-pod.ts";
 import { byParent, ensureGroup, putApp, removeGroups, type RootDraft } from "./root.ts";
 
-/** A tree being changed: the draft, and who is in which group as far as the groups yet to be changed are concerned. */
+/**
+ * An update of the group tree in progress: the draft, and the members of each group. The member lists are kept current only for
+ * the groups that remain to be updated.
+ */
 interface TreeUpdate {
   readonly draft: RootDraft;
   readonly config: MarathonConfig;
@@ -19,12 +22,12 @@ interface TreeUpdate {
   readonly readApp: ReadApp;
 }
 
-/** What an app is taken for, if there is one already. */
+/** Adjusts the submitted definition of an app, based on the existing app with this ID, if there is one. */
 export type ReadApp = (raw: RawApp, id: string) => Result<RawApp, Refused>;
 
 /**
- * Applies a group's JSON to a draft: each list that is given replaces the old one, so that apps and groups missing from it are
- * removed; what is not given stays. Ids inside may be relative to the group.
+ * Applies a group's JSON to a draft. Each list in the JSON replaces the existing one, so apps and groups that it does not contain
+ * are removed. Omitted fields are unchanged. Nested IDs may be relative to the group.
  */
 export function* updateGroup(
   draft: RootDraft,
@@ -66,7 +69,7 @@ function* replaceApps(update: TreeUpdate, id: string, { apps, pods }: RawGroup):
   );
 }
 
-/** One of the two lists of a group: what it does not name goes, unless it is of the other kind. */
+/** Replaces either the apps or the pods of a group. Members of that kind that are not listed are removed. */
 function* replaceMembers<Raw>(
   { draft, appsIn }: TreeUpdate,
   id: string,
@@ -94,7 +97,7 @@ function* replaceMembers<Raw>(
     given.push(made.value.id);
     yield 1;
   }
-  appsIn.set(id, [...others, ...given]); // A group may be named twice: then the second one counts.
+  appsIn.set(id, [...others, ...given]); // A group may be listed twice, in which case the second entry wins.
   return ok(undefined);
 }
 

@@ -2,13 +2,16 @@ import { constraintOperators } from "@mesolite/api";
 import { compilePattern } from "@mesolite/base/pattern";
 import { violation, type Violation } from "./failure.ts";
 
-/** Java's unions and intersections (`[a-c[x-z]]`, `[a-z&&[^b]]`): RE2 would take them for other characters. */
+/**
+ * Matches Java's character class unions and intersections (`[a-c[x-z]]`, `[a-z&&[^b]]`), which RE2 would silently interpret
+ * differently.
+ */
 const setWithinSet = /(?<!\\)\[[^\]]*(?:&&|(?<!\\)\[)/;
 
 export function validateConstraints(constraints: readonly (readonly string[])[]): readonly Violation[] {
   return constraints.flatMap((constraint, i) => {
-    const sentence = problemOf(constraint);
-    return sentence === undefined ? [] : [violation(`/constraints(${i})`, sentence)];
+    const message = problemOf(constraint);
+    return message === undefined ? [] : [violation(`/constraints(${i})`, message)];
   });
 }
 

@@ -7,13 +7,13 @@ import { enforcedRole } from "./app/read-app.ts";
 import type { Sliced } from "../slices.ts";
 import type { Root, RootChange } from "./root.ts";
 import type { App } from "./app/app.ts";
-import { inPodsWords, validatePod } from "./pod/validate-pod.ts";
+import { withPodPaths, validatePod } from "./pod/validate-pod.ts";
 import { validateApp, type ValidationRules } from "./app/validate-app.ts";
 import { validateResidentUpdate } from "./app/validate-resident.ts";
 
 /**
- * Rules over the whole tree, and those of each app that has changed. What an app was accepted with it may keep.
- * Paths of a single changed app are given as for that app alone, as Marathon's clients expect them.
+ * Validates the whole tree and each changed app. Violations that the previous version of an app already had are tolerated. If
+ * only one app changed, error paths are relative to that app, as Marathon clients expect.
  * @param isVisible whether an error may name an app
  */
 export function* validateRoot(
@@ -27,19 +27,19 @@ export function* validateRoot(
   const found: Violation[] = [];
   let holders: Holders | undefined;
   for (const [i, app] of changed.entries()) {
-    const former = before.apps.get(app.id);
+    const previous = before.apps.get(app.id);
     const rules = {
       enableFeatures: config.enableFeatures,
       defaultRole: config.mesosRole,
-      existingRole: former?.role,
+      existingRole: previous?.role,
       enforcedRole: enforcedRole(app.id, after.groups, config),
     };
     const all = validate(app, rules);
-    const accepted = new Set(all.length > 0 && former ? validate(former, rules).map(textOf) : []);
+    const accepted = new Set(all.length > 0 && previous ? validate(previous, rules).map(textOf) : []);
     const own = all.filter((one) => !accepted.has(textOf(one))).map((one) => (isVisible(app.id) ? one : withoutId(one, app.id)));
-    if (former) own.push(...updateProblems(former, app));
+    if (previous) own.push(...updateProblems(previous, app));
     if (exclusiveVolumeNames(app).length > 0)
-      own.push(...heldByOthers(app, former, (holders ??= holdersOf(after.apps.values())), isVisible));
+      own.push(...heldByOthers(app, previous, (holders ??= holdersOf(after.apps.values())), isVisible));
     for (const one of changed.length === 1 ? own : nested(`/${app.pod ? "pods" : "apps"}(${i})`, own)) found.push(one);
     yield 1;
   }
@@ -53,7 +53,7 @@ function validate(app: App, rules: ValidationRules): readonly Violation[] {
 
 function updateProblems(before: App, after: App): readonly Violation[] {
   const found = validateResidentUpdate(before, after);
-  return after.pod ? inPodsWords(found) : found;
+  return after.pod ? withPodPaths(found) : found;
 }
 
 function withoutId({ path, errors }: Violation, id: string): Violation {
@@ -64,7 +64,7 @@ function textOf({ path, errors }: Violation): string {
   return [path, ...errors].join("\n");
 }
 
-/** Of thousands of groups and apps only the new ones can have an id that is wrong or taken. */
+/** Only new groups and apps can have an invalid or conflicting ID, so the thousands of existing ones are skipped. */
 function validateTree(root: Root, { apps, groups }: RootChange, config: MarathonConfig): Violation[] {
   const found: Violation[] = [];
   const newIn = (changes: RootChange["apps" | "groups"]): string[] =>

@@ -1,27 +1,27 @@
 import { decodeBase64, type scheduler, type Secret, withOperationSecrets } from "@mesolite/wire";
 import type { MarathonState } from "../state/marathon-state.ts";
 
-/** How a task names a secret until its launch is sent: the value is none of the core's business. */
+/** Tasks refer to secrets by name until the launch is sent, so that the core never handles a plaintext value. */
 export function secretReference(name: string): Secret {
   return { type: "REFERENCE", reference: { name } };
 }
 
 /**
- * A call as the master is to get it, with the values of the secrets that it names.
- * @param open undefined: it can't be; a task without it is sent all the same
+ * Replaces the secret references in a call with their values, just before the call is sent to the master.
+ * @param decrypt returns undefined if the value cannot be decrypted; the task is then sent without it
  */
 export function withSecretValues(
   { secrets }: Pick<MarathonState, "secrets">,
   call: scheduler.Call,
-  open: (sealed: Uint8Array, name: string) => Uint8Array | undefined,
+  decrypt: (sealed: Uint8Array, name: string) => Uint8Array | undefined,
 ): scheduler.Call {
   const { accept } = call;
   if (!accept?.operations) return call;
   const operations = withOperationSecrets(accept.operations, (secret) => {
     const name = secret.reference?.name ?? "";
     const sealed = decodeBase64(secrets.get(name)?.sealed ?? "");
-    const data = sealed?.length ? open(sealed, name) : undefined;
-    return data ? { type: "VALUE", value: { data } } : secret; // The agent says which one its task lacks.
+    const data = sealed?.length ? decrypt(sealed, name) : undefined;
+    return data ? { type: "VALUE", value: { data } } : secret; // The agent then reports which secret the task is missing.
   });
   return operations === accept.operations ? call : { ...call, accept: { ...accept, operations } };
 }

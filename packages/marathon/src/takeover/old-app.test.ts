@@ -8,7 +8,7 @@ import { readOldApp } from "./old-app.ts";
 const versionMs = Date.UTC(2019, 4, 2, 10, 11, 12, 120);
 const defaults = { role: "*", mesosBridgeName: "mesos-bridge" };
 
-/** What comes of the JSON that a client had sent for it. */
+/** Returns the app that results if a client sends this JSON. */
 function fromClient(json: Record<string, unknown>) {
   const raw = readRawApp({ id: "/a", cmd: "sleep 1000", cpus: 0.1, mem: 32, ...json });
   const app = raw.ok ? newApp(raw.value, "/", defaultConfig, "", new Map()) : raw;
@@ -507,15 +507,15 @@ test.each<[string, readonly Field[], Record<string, unknown>, Field[]?]>([
       },
     },
   ],
-])("%s: as if its client had sent it here", (_, fields, json, cmd) => {
+])("%s: imports the same app as a client's request would create", (_, fields, json, cmd) => {
   const old = readOldApp(message(...appFields("/a", versionMs, fields, cmd)), defaults);
   const sent = fromClient(json);
   expect({ ...old, backoffSeconds: 1 }).toEqual({ ...sent, version: old.version, versionInfo: old.versionInfo });
-  // So that the same file, sent again, restarts nothing.
+  // Submitting the same file again must not restart any tasks.
   expect(isSameConfig({ ...old, backoffSeconds: 1 }, sent)).toBe(true);
 });
 
-test("versions tell scaling from changes; an app that was never changed has one", () => {
+test("versionInfo distinguishes scaling from configuration changes, and defaults to the version", () => {
   const fields = appFields("/a", versionMs, [[24, versionMs - 5000]]);
   const changed = "2019-05-02T10:11:07.120Z";
   const version = "2019-05-02T10:11:12.120Z";

@@ -1,6 +1,6 @@
 /**
- * An app as the original stores it, read as if a client had sent it: so that defaults and old
- * spellings have one home.
+ * Reads an app from Apache Marathon's store. The app is converted to a client's request first, so that defaults and deprecated
+ * fields are handled in one place.
  */
 import { type CommandInfo, marathonStorage, type Port, type Resource } from "@mesolite/wire";
 import type { App, RawApp, RawCheck, RawHealthCheck, RawReadinessCheck } from "../runspec/app/app.ts";
@@ -10,19 +10,19 @@ import { timestampOf } from "../runspec/timestamp.ts";
 import { containerOf } from "./old-container.ts";
 import { constraintOf, msOfOldTime, protocolOf, recordOf } from "./old-values.ts";
 
-/** What an old definition leaves to the flags of its Marathon. */
+/** The defaults that stored definitions take from the flags of the old Marathon. */
 export interface OldDefaults extends NetworkDefaults {
-  /** --mesos_role: before 1.9 apps have none of their own. */
+  /** The value of --mesos_role. Before Marathon 1.9, apps had no role of their own. */
   readonly role: string;
 }
 
-/** @throws WireError when the bytes are no app */
+/** @throws WireError if the bytes are not a valid app */
 export function readOldApp(bytes: Uint8Array, defaults: OldDefaults): App {
   const old = marathonStorage.App.decode(bytes);
   const versionMs = msOfOldTime(old.version ?? "") ?? 0;
   const version = timestampOf(versionMs);
   const app = normaliseApp(rawAppOf(old), "/", defaults, version);
-  // An app that was made before 0.9, and never changed since, has only its version.
+  // An app that was created before Marathon 0.9 and never changed has only `version`.
   const { last_scaling_at_ms: scaledMs = versionMs, last_config_change_at_ms: changedMs = versionMs } = old;
   return { ...app, versionInfo: { lastScalingAt: timestampOf(scaledMs), lastConfigChangeAt: timestampOf(changedMs) } };
 }
@@ -69,7 +69,7 @@ function rawAppOf(old: marathonStorage.App): RawApp {
   };
 }
 
-/** Arguments count more than a command, whose text then is the first of them. */
+/** Arguments take precedence over the command, whose value is then just the first argument. */
 function commandOf({ arguments: args, value, user, uris }: CommandInfo): Partial<RawApp> {
   const fetch = (uris ?? []).map((uri) => ({
     uri: uri.value,
@@ -102,10 +102,7 @@ function limitsOf(limits: marathonStorage.ResourceLimits | undefined): RawApp["r
   return limits && { cpus: limit(limits.cpus), mem: limit(limits.mem) };
 }
 
-/**
- * Ports of an app with host networking; what others have beside their port mappings is without a
- * meaning.
- */
+/** Port definitions are kept only for host networking. In other apps they have no meaning next to the port mappings. */
 function networkingOf(old: marathonStorage.App): Partial<RawApp> {
   const networks = (old.networks ?? []).flatMap(networkOf);
   const isOldBridge = (old.container?.docker?.network ?? "HOST") !== "HOST";

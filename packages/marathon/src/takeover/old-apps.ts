@@ -5,7 +5,7 @@ import { readOldPod } from "./old-pod.ts";
 import { idOfSafePath, type OldReference } from "./old-roots.ts";
 import type { OldNode } from "./old-storage.ts";
 import { msOfOldTime } from "./old-values.ts";
-import { messageOf } from "./remark.ts";
+import { messageOf } from "./import-warning.ts";
 
 interface StoredVersion {
   readonly isPod: boolean;
@@ -13,11 +13,11 @@ interface StoredVersion {
 }
 
 /**
- * All versions of all apps and pods. Each is read when it is asked for, and once: whoever compares
- * two roots does so by reference.
+ * All stored versions of all apps and pods. Each is decoded on first use and then cached, because roots are compared by
+ * reference.
  */
 export class OldApps {
-  /** By id and time. Marathon keeps the versions of a deleted app or pod, so one id may have versions of both kinds. */
+  /** Indexed by ID and time. Marathon keeps the versions of a deleted app or pod, so one ID may have versions of both kinds. */
   readonly #versions = new Map<string, Map<number, StoredVersion>>();
   readonly #read = new Map<string, App | string>();
   readonly #defaults: OldDefaults;
@@ -31,7 +31,7 @@ export class OldApps {
     }
   }
 
-  /** The app, or why it can't be read. */
+  /** Returns the app, or the reason why it cannot be read. */
   at({ id, versionMs }: OldReference): App | string {
     const key = `${id} ${versionMs}`;
     const known = this.#read.get(key);
@@ -41,7 +41,7 @@ export class OldApps {
     return app;
   }
 
-  /** The versions of an app or pod, oldest first. An unreadable version is represented by the reason. */
+  /** Returns the versions of an app or pod, oldest first. An unreadable version is represented by its error message. */
   versionsOf({ id, pod }: App): readonly (App | string)[] {
     return this.#timesOf(id, pod !== undefined).map((versionMs) => this.at({ id, versionMs }));
   }

@@ -3,8 +3,8 @@ import type { RawContainer, RawPortMapping } from "../runspec/app/app.ts";
 import { constraintOf, protocolOf, recordOf } from "./old-values.ts";
 
 /**
- * An app's container as a client would send it; before 1.5 Docker's networks and port mappings
- * stood inside of it.
+ * Converts a stored container to the format that clients send. Before Marathon 1.5, Docker's network and port mappings were
+ * nested in `docker`.
  */
 export function containerOf(old: marathonStorage.Container): RawContainer {
   const { docker, mesos_docker: image } = old;
@@ -14,7 +14,7 @@ export function containerOf(old: marathonStorage.Container): RawContainer {
     docker: docker ? dockerOf(docker) : image && mesosImageOf(image),
     linuxInfo: old.linux_info && linuxInfoOf(old.linux_info),
     volumes: (old.volumes ?? []).map(volumeOf),
-    // None at all is what an app may have said, too: it must not be given one.
+    // An empty list is kept, because the app may have declared no mappings and must not get the default one.
     portMappings: docker?.network === undefined ? mappings : undefined,
   };
 }

@@ -5,17 +5,17 @@ import { diffRoots, type Root } from "../runspec/root.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { OldNode } from "./old-storage.ts";
 import { msOfOldTime } from "./old-values.ts";
-import { messageOf, type Remark } from "./remark.ts";
+import { messageOf, type ImportWarning } from "./import-warning.ts";
 
 /**
- * Deployments that were under way. The original keeps from which root to which; the steps between
- * them are planned anew, and begun again with the first one, as by its own next leader.
- * @param roots by their versions in milliseconds
+ * Imports the deployments that were in progress. Apache Marathon stores only the original and target root groups. The steps are
+ * planned again and restart from the first one, as they would under a new Apache Marathon leader.
+ * @param roots the root groups by version, in milliseconds
  */
-export function takeDeployments(
+export function importDeployments(
   nodes: readonly OldNode[],
   roots: ReadonlyMap<number, Root>,
-  remarks: Remark[],
+  warnings: ImportWarning[],
 ): readonly DeploymentPlan[] {
   return nodes.flatMap(({ id, data }): DeploymentPlan[] => {
     if (data.length === 0) return [];
@@ -29,7 +29,7 @@ export function takeDeployments(
       return [beganMs === undefined ? plan : { ...plan, version: timestampOf(beganMs) }];
     } catch (error) {
       const text = `the deployment was in progress and cannot be resumed: ${messageOf(error)}. Restart any of its apps that still have old instances`;
-      remarks.push({ kind: "lost", about: `deployment ${id}`, text });
+      warnings.push({ kind: "lost", about: `deployment ${id}`, text });
       return [];
     }
   });

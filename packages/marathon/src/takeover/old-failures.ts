@@ -3,10 +3,10 @@ import { absoluteId } from "../runspec/path-id.ts";
 import type { Root } from "../runspec/root.ts";
 import type { TaskFailure } from "../state/marathon-state.ts";
 import type { OldNode } from "./old-storage.ts";
-import { messageOf, type Remark } from "./remark.ts";
+import { messageOf, type ImportWarning } from "./import-warning.ts";
 
-/** The last failure of each app. */
-export function takeFailures(nodes: readonly OldNode[], root: Root, remarks: Remark[]): readonly TaskFailure[] {
+/** Imports the last task failure of each app. */
+export function importFailures(nodes: readonly OldNode[], root: Root, warnings: ImportWarning[]): readonly TaskFailure[] {
   return nodes.flatMap(({ id, data }): TaskFailure[] => {
     if (data.length === 0) return [];
     try {
@@ -16,7 +16,7 @@ export function takeFailures(nodes: readonly OldNode[], root: Root, remarks: Rem
       const slaveId = agent_id?.value;
       return [{ appId, host, message, state, taskId: task_id.value, ...times, ...(slaveId === undefined ? {} : { slaveId }) }];
     } catch (error) {
-      remarks.push({ kind: "lost", about: `last failure of ${id}`, text: messageOf(error) });
+      warnings.push({ kind: "lost", about: `last failure of ${id}`, text: messageOf(error) });
       return [];
     }
   });

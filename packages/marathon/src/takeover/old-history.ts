@@ -4,24 +4,24 @@ import { timestampOf } from "../runspec/timestamp.ts";
 import type { OldApps } from "./old-apps.ts";
 import { type OldRoot, readOldRoot } from "./old-roots.ts";
 import type { OldNode } from "./old-storage.ts";
-import { messageOf, type Remark } from "./remark.ts";
+import { messageOf, type ImportWarning } from "./import-warning.ts";
 
-/** The root group as it is, and as it was. */
+/** The current root group and its earlier versions. */
 export interface OldHistory {
   readonly present: OldRoot;
-  /** By their versions in milliseconds, oldest first; the last one is the present one. */
+  /** The root groups by version in milliseconds, oldest first. The last one is the current one. */
   readonly roots: ReadonlyMap<number, Root>;
 }
 
-/** @returns undefined when the present root can't be read */
-export function readHistory(nodes: readonly OldNode[], apps: OldApps, remarks: Remark[]): OldHistory | undefined {
+/** @returns undefined if the current root group cannot be read */
+export function readHistory(nodes: readonly OldNode[], apps: OldApps, warnings: ImportWarning[]): OldHistory | undefined {
   const node = nodes.find(({ id }) => id === "root");
   const sameGroup = interned<GroupNode>();
   const read = (bytes: Uint8Array, name: string): OldRoot[] => {
     try {
       return bytes.length > 0 ? [readOldRoot(bytes, sameGroup)] : [];
     } catch (error) {
-      remarks.push({ kind: "lost", about: `root group version ${name}`, text: messageOf(error) });
+      warnings.push({ kind: "lost", about: `root group version ${name}`, text: messageOf(error) });
       return [];
     }
   };
@@ -41,7 +41,7 @@ function resolved({ versionMs, apps: references, groups }: OldRoot, apps: OldApp
   });
 }
 
-/** One object for all that have the same contents. */
+/** Returns a function that maps all values with equal contents to the same object. */
 function interned<T>(): (value: T) => T {
   const known = new Map<string, T>();
   return (value) => {

@@ -1,6 +1,5 @@
 /**
- * An instance as the original stores it, in the forms of 1.4 to 1.11: JSON, with Mesos's messages
- * inside in base64.
+ * Reads an instance from the store of Apache Marathon 1.4 to 1.11. The format is JSON, with embedded Mesos messages in Base64.
  */
 import { Attribute, decodeBase64, type MessageCodec, TaskStatus } from "@mesolite/wire";
 import { z } from "zod";
@@ -11,7 +10,7 @@ import type { Pod } from "../runspec/pod/pod.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { msOfOldTime } from "./old-values.ts";
 
-/** 1.4 wrapped the word in an object. */
+/** Marathon 1.4 wrapped the condition name in an object. */
 const condition = z.union([z.string(), z.object({ str: z.string() }).transform(({ str }) => str)]);
 const volumeIds = z.array(z.object({ containerPath: z.string(), uuid: z.string() })).default([]);
 const reservation = z.object({ volumeIds, state: z.object({ name: z.string() }) });
@@ -27,7 +26,7 @@ const status = z.object({
     })
     .default({ hostPorts: [], ipAddresses: [] }),
 });
-// Before 1.6 the reservation was the task's.
+// Before Marathon 1.6, the reservation was stored in the task.
 const task = z.object({ taskId: z.string(), runSpecVersion: z.string(), status, reservation: reservation.optional() });
 
 export const oldInstanceSchema = z.object({
@@ -51,27 +50,24 @@ export const oldInstanceSchema = z.object({
 export type OldInstance = z.infer<typeof oldInstanceSchema>;
 type OldTask = z.infer<typeof task>;
 
-/**
- * What an instance is here, but for what its definition says: that may be of another version by
- * now.
- */
-export type TakenInstance = Omit<Instance, "appId" | "role" | "configVersion" | "unreachableStrategy"> & {
-  /** Since 1.9. */
+/** An imported instance without the fields that come from its app definition, which may have a different version by now. */
+export type ImportedInstance = Omit<Instance, "appId" | "role" | "configVersion" | "unreachableStrategy"> & {
+  /** Stored since Marathon 1.9. */
   readonly role?: string;
 };
 
-/** @param podAt the definition at a version, of an instance of a pod */
-export function takenInstance(
+/** @param podAt returns the pod definition at a version, if the instance belongs to a pod */
+export function importInstance(
   old: OldInstance,
   frameworkId: string,
   podAt: (versionMs: number) => Pod | undefined = () => undefined,
-): TakenInstance {
+): ImportedInstance {
   const tasks = Object.values(old.tasksMap);
   const [first] = tasks;
   const mesos = first && statusOf(first);
   const state = stateOf(old, mesos);
   const sinceMs = msOfOldTime(old.state.since) ?? 0;
-  const kept = keptFor(old, first, frameworkId, !isTerminal(state.condition) && state.condition !== "Scheduled");
+  const kept = reservationOf(old, first, frameworkId, !isTerminal(state.condition) && state.condition !== "Scheduled");
   const hasAgent = first !== undefined || kept !== undefined;
   const versionMs = msOfOldTime(first?.runSpecVersion ?? old.runSpecVersion) ?? 0;
   const pod = podAt(versionMs);
@@ -93,10 +89,10 @@ function statusOf({ status: { mesosStatus } }: OldTask): TaskStatus | undefined 
 }
 
 /**
- * An instance with data whose last task has ended, in the words of 1.4 to 1.7: its app takes it up
- * again when it wants one more.
+ * The conditions that Marathon 1.4 to 1.7 used for an instance with volumes whose last task has terminated. The app reuses such
+ * an instance when it scales up.
  */
-const suspendedWords: ReadonlySet<string> = new Set(["reserved", "reservedterminal"]);
+const suspendedConditions: ReadonlySet<string> = new Set(["reserved", "reservedterminal"]);
 
 const conditions: readonly Condition[] = [
   "Scheduled",
@@ -115,30 +111,35 @@ const conditions: readonly Condition[] = [
   "Dropped",
   "Unknown",
 ];
-const byWord: ReadonlyMap<string, Condition> = new Map([
+const conditionsByName: ReadonlyMap<string, Condition> = new Map([
   ...conditions.map((name) => [name.toLowerCase(), name] as const),
-  ["created", "Provisioned"], // Until 1.7.
+  ["created", "Provisioned"], // Used until Marathon 1.7.
 ]);
 
 function stateOf({ state, tasksMap }: OldInstance, mesos: TaskStatus | undefined): Pick<Instance, "condition" | "goal"> {
-  if (suspendedWords.has(state.condition.toLowerCase())) {
+  if (suspendedConditions.has(state.condition.toLowerCase())) {
     const last = mesos && conditionOf(mesos);
     return { condition: last && isTerminal(last) ? last : "Finished", goal: state.goal ?? "Stopped" };
   }
   const isLaunched = Object.keys(tasksMap).length > 0;
-  return { condition: isLaunched ? conditionOfWord(state.condition, mesos) : "Scheduled", goal: state.goal ?? "Running" };
+  return { condition: isLaunched ? conditionOfName(state.condition, mesos) : "Scheduled", goal: state.goal ?? "Running" };
 }
 
-/** A word that nobody knows must not be what ends a task: the master is asked what it does. */
-function conditionOfWord(word: string, mesos: TaskStatus | undefined): Condition {
-  return byWord.get(word.toLowerCase()) ?? (mesos ? conditionOf(mesos) : "Staging");
+/** An unknown condition name must not cause a task to be killed. Reconciliation with the master later provides the real state. */
+function conditionOfName(conditionName: string, mesos: TaskStatus | undefined): Condition {
+  return conditionsByName.get(conditionName.toLowerCase()) ?? (mesos ? conditionOf(mesos) : "Staging");
 }
 
 /**
- * The place that its data has. One that was requested and never used is not taken over; if it exists, it is
- * discovered and retained.
+ * Returns the reservation of the instance's volumes. A reservation that was requested but never used is not imported. If it does
+ * exist, it is discovered later and retained.
  */
-function keptFor(old: OldInstance, oldTask: OldTask | undefined, frameworkId: string, hasTask: boolean): Reservation | undefined {
+function reservationOf(
+  old: OldInstance,
+  oldTask: OldTask | undefined,
+  frameworkId: string,
+  hasTask: boolean,
+): Reservation | undefined {
   const kept = old.reservation ?? oldTask?.reservation;
   if (!kept || (kept.state.name === "new" && !hasTask)) return undefined;
   const volumes: ReservedVolume[] = kept.volumeIds.map(({ containerPath, uuid }) => ({ containerPath, uuid }));
@@ -159,8 +160,8 @@ function taskOf(old: OldTask): Task {
   const mesos = statusOf(old);
   const { stagedAt, startedAt, networkInfo } = old.status;
   const unreachableMs = mesos?.unreachable_time && mesos.unreachable_time.nanoseconds / 1e6;
-  const isAway = mesos?.state === "TASK_UNREACHABLE" || mesos?.state === "TASK_LOST";
-  const sinceMs = unreachableMs ?? (isAway && mesos.timestamp !== undefined ? mesos.timestamp * 1000 : undefined);
+  const isUnreachable = mesos?.state === "TASK_UNREACHABLE" || mesos?.state === "TASK_LOST";
+  const sinceMs = unreachableMs ?? (isUnreachable && mesos.timestamp !== undefined ? mesos.timestamp * 1000 : undefined);
   return {
     id: old.taskId,
     incarnation: Number(/\.(\d+)$/.exec(old.taskId)?.[1] ?? 1),
@@ -175,8 +176,8 @@ function taskOf(old: OldTask): Task {
 }
 
 /**
- * The tasks of a pod's containers, in the order of the pod, and what they are together: their
- * executor, whose id says so in front.
+ * Combines the tasks of a pod's containers, in the pod's order, into one task that represents their executor. The executor ID
+ * starts with the `instance-` or `marathon-` prefix.
  */
 function podTaskOf({ instanceId, state }: OldInstance, first: OldTask, tasks: readonly OldTask[], pod: Pod): Task {
   const [, name = "", prefix = "", uuid = ""] = /^(.+)\.(instance-|marathon-)([^.]+)$/.exec(instanceId.idString) ?? [];
@@ -185,19 +186,21 @@ function podTaskOf({ instanceId, state }: OldInstance, first: OldTask, tasks: re
     .sort((a, b) => placeOf(a) - placeOf(b))
     .map((old): ContainerRun => {
       const isChecked = pod.containers[placeOf(old)]?.healthCheck !== undefined;
-      const own = { condition: conditionOfWord(old.status.condition, statusOf(old)), task: taskOf(old) };
+      const own = { condition: conditionOfName(old.status.condition, statusOf(old)), task: taskOf(old) };
       return { name: containerOf(old.taskId) ?? old.taskId, isChecked, sinceMs: msOfOldTime(state.since) ?? 0, ...own };
     });
   const hostPorts = containers.flatMap(({ task: { hostPorts: own } }) => own);
   return { ...taskOf(first), id: `${prefix}${name}.${uuid}`, hostPorts, containers };
 }
 
-/** "a_b.instance-<uuid>.web.2", without the number until 1.7 */
+/**
+ * Extracts the container name from a task ID such as "a_b.instance-<uuid>.web.2". Until Marathon 1.7, IDs had no trailing number.
+ */
 function containerOf(taskId: string): string | undefined {
   return /\.(?:instance-|marathon-)[^.]+\.([^.]+)(?:\.\d+)?$/.exec(taskId)?.[1];
 }
 
-/** Details that nothing depends on: what can't be read is left out. */
+/** Used for optional details, so a value that cannot be decoded is omitted. */
 function fromBase64<M>(codec: MessageCodec<M>, text: string): M | undefined {
   try {
     const bytes = decodeBase64(text);

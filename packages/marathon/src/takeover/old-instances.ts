@@ -7,9 +7,9 @@ import type { Root } from "../runspec/root.ts";
 import { msOfTimestamp } from "../runspec/timestamp.ts";
 import { retainedOf, type RetainedVolumes } from "../state/volume-state.ts";
 import type { OldApps } from "./old-apps.ts";
-import { oldInstanceSchema, type TakenInstance, takenInstance } from "./old-instance.ts";
+import { oldInstanceSchema, type ImportedInstance, importInstance } from "./old-instance.ts";
 import type { OldNode } from "./old-storage.ts";
-import { messageOf, type Remark } from "./remark.ts";
+import { messageOf, type ImportWarning } from "./import-warning.ts";
 
 export interface InstanceContext {
   readonly root: Root;
@@ -17,20 +17,20 @@ export interface InstanceContext {
   /** Undefined if a master has removed the framework. Its tasks are gone then, but its volumes are not. */
   readonly frameworkId: string | undefined;
   readonly defaultRole: string;
-  readonly remarks: Remark[];
+  readonly remarks: ImportWarning[];
 }
 
-interface TakenInstances {
+interface ImportedInstances {
   readonly instances: readonly Instance[];
   readonly retained: readonly RetainedVolumes[];
 }
 
 /**
- * Takes over the instances of the imported apps. The volumes of all other instances are retained. Their running tasks are reported,
+ * Imports the instances of the imported apps. The volumes of all other instances are retained. Their running tasks are reported,
  * because the new Marathon would kill them.
  */
-export function takeInstances(nodes: readonly OldNode[], context: InstanceContext): TakenInstances {
-  const { frameworkId, root, remarks } = context;
+export function importInstances(nodes: readonly OldNode[], context: InstanceContext): ImportedInstances {
+  const { frameworkId, root, remarks: warnings } = context;
   const instances: Instance[] = [];
   const retained: RetainedVolumes[] = [];
   const strays = new Map<string, number>();
@@ -38,7 +38,7 @@ export function takeInstances(nodes: readonly OldNode[], context: InstanceContex
     if (data.length === 0) continue;
     const read = readInstance(data, context);
     if (typeof read === "string") {
-      remarks.push({ kind: "ends", about: id, text: `cannot read this instance: ${read}` });
+      warnings.push({ kind: "ends", about: id, text: `cannot read this instance: ${read}` });
       continue;
     }
     const appId = appIdOfTask(read.id);
@@ -53,25 +53,25 @@ export function takeInstances(nodes: readonly OldNode[], context: InstanceContex
     const kept = retainedOf(orphan, "imported", read.sinceMs);
     if (!kept?.volumes.length) continue;
     retained.push(kept);
-    if (!app) remarks.push(orphanRemark(kept));
+    if (!app) warnings.push(orphanWarning(kept));
   }
-  for (const [appId, count] of strays) remarks.push(strayRemark(appId, count));
+  for (const [appId, count] of strays) warnings.push(strayWarning(appId, count));
   return { instances, retained };
 }
 
-function orphanRemark({ appId, volumes, agent }: RetainedVolumes): Remark {
+function orphanWarning({ appId, volumes, agent }: RetainedVolumes): ImportWarning {
   const paths = volumes.map(({ containerPath }) => `"${containerPath}"`).join(", ");
   const text = `the app is not migrated, so its volume ${paths} on ${agent.host} is retained until you create the app again or delete the volume`;
   return { kind: "orphans", about: appId, text };
 }
 
-function readInstance(data: Uint8Array, { root, apps, frameworkId = "" }: InstanceContext): TakenInstance | string {
+function readInstance(data: Uint8Array, { root, apps, frameworkId = "" }: InstanceContext): ImportedInstance | string {
   try {
     const read = parseJson(oldInstanceSchema, JSON.parse(decodeUtf8(data)));
     if (read.ok) {
       const id = appIdOfTask(read.value.instanceId.idString);
       const present = root.apps.get(id)?.pod;
-      return takenInstance(read.value, frameworkId, (versionMs) => {
+      return importInstance(read.value, frameworkId, (versionMs) => {
         const launched = present && apps.at({ id, versionMs });
         return typeof launched === "object" ? launched.pod : present;
       });
@@ -82,7 +82,7 @@ function readInstance(data: Uint8Array, { root, apps, frameworkId = "" }: Instan
   }
 }
 
-function ofApp(read: TakenInstance, app: App, { apps }: InstanceContext): Instance {
+function ofApp(read: ImportedInstance, app: App, { apps }: InstanceContext): Instance {
   return {
     ...read,
     appId: app.id,
@@ -93,8 +93,8 @@ function ofApp(read: TakenInstance, app: App, { apps }: InstanceContext): Instan
 }
 
 /**
- * Versions after an app's last change of configuration differ in scale only: their instances are
- * all of the present one, also where the version itself is no longer kept.
+ * Versions after an app's last configuration change differ only in scale. Their instances therefore have the current
+ * configuration, even if the version itself is no longer stored.
  */
 function configVersionOf(version: string, app: App, apps: OldApps): string {
   const { lastConfigChangeAt } = app.versionInfo;
@@ -103,7 +103,7 @@ function configVersionOf(version: string, app: App, apps: OldApps): string {
   return typeof launched === "string" ? version : launched.versionInfo.lastConfigChangeAt;
 }
 
-function strayRemark(appId: string, count: number): Remark {
+function strayWarning(appId: string, count: number): ImportWarning {
   const tasks = count === 1 ? "1 task" : `${count} tasks`;
   return { kind: "ends", about: appId, text: `${tasks} without a migrated app` };
 }

@@ -7,10 +7,9 @@ import { newPod, readRawPod } from "../runspec/pod/read-pod.ts";
 import type { OldDefaults } from "./old-app.ts";
 
 /**
- * A pod as the original stores it: the JSON of its REST API.
- * @param before the version before this one: a pod does not say itself when more than its scale was
- * changed
- * @throws Error when the bytes are no pod
+ * Reads a pod from Apache Marathon's store, which uses the JSON of the REST API.
+ * @param before the previous version, which is needed because a pod does not record when its configuration last changed
+ * @throws Error if the bytes are not a valid pod
  */
 export function readOldPod(bytes: Uint8Array, version: string, defaults: OldDefaults, before: App | undefined): App {
   const raw = readRawPod(JSON.parse(decodeUtf8(bytes)));

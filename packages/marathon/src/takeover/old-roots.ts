@@ -3,11 +3,11 @@ import type { GroupNode } from "../runspec/root.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { msOfOldTime } from "./old-values.ts";
 
-/** The root group as it was at one time. Of apps and pods it says which version of each. */
+/** One stored version of the root group. It refers to apps and pods by ID and version. */
 export interface OldRoot {
   readonly versionMs: number;
   readonly groups: readonly GroupNode[];
-  /** Apps and pods: no two have the same id. */
+  /** Both apps and pods, which share one ID namespace. */
   readonly apps: readonly OldReference[];
 }
 
@@ -17,8 +17,8 @@ export interface OldReference {
 }
 
 /**
- * @param sameGroup gives one object for all groups that are equal: roots are compared by reference
- * @throws WireError when the bytes are no group
+ * @param sameGroup maps equal groups to the same object, because roots are compared by reference
+ * @throws WireError if the bytes are not a valid group
  */
 export function readOldRoot(bytes: Uint8Array, sameGroup: (group: GroupNode) => GroupNode): OldRoot {
   const root = marathonStorage.Group.decode(bytes);

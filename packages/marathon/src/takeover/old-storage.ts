@@ -1,23 +1,23 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { marathonStorage } from "@mesolite/wire";
 
-/** One thing that the original stores: an app, an instance, the root group … */
+/** One entity in Apache Marathon's store, such as an app, an instance or the root group. */
 export interface OldNode {
-  /** "apps", "instance", "group" … */
+  /** The kind of entity, such as "apps", "instance" or "group". */
   readonly category: string;
   readonly id: string;
-  /** Empty when only its versions are left. */
+  /** Empty if only earlier versions remain. */
   readonly data: Uint8Array;
-  /** By the time that names each, as its node has it. */
+  /** The stored versions, keyed by the timestamp in the name of their node. */
   readonly versions: ReadonlyMap<string, Uint8Array>;
 }
 
-/** What ZooKeeper holds below the original's `state`: the data of each node by its path there. */
+/** The data of each ZooKeeper node below Apache Marathon's `state` node, by relative path. */
 export type OldNodes = ReadonlyMap<string, Uint8Array>;
 
 /**
- * `apps/f/shop_web` is an app, `apps/f/shop_web/2020-01-31T08:05:09.25Z` one of its versions; the
- * digit in between is a hash.
+ * Groups nodes by entity. For example, `apps/f/shop_web` is an app, and `apps/f/shop_web/2020-01-31T08:05:09.25Z` is one of its
+ * versions. The second segment is a hash bucket.
  */
 export function groupNodes(nodes: OldNodes): readonly OldNode[] {
   const found = new Map<string, { category: string; id: string; data: Uint8Array; versions: Map<string, Uint8Array> }>();
@@ -34,8 +34,8 @@ export function groupNodes(nodes: OldNodes): readonly OldNode[] {
 }
 
 /**
- * The forms that Marathon 1.4 to 1.11 writes, by the first number of each: since 1.7 that is no
- * release's. 1.11 has changed nothing.
+ * Maps the major storage version to the Marathon release. Since Marathon 1.7, the storage version differs from the release
+ * number. Marathon 1.11 did not change the format.
  */
 const releases: ReadonlyMap<number, string> = new Map([
   [17, "1.7"],
@@ -47,15 +47,15 @@ const oldest = [1, 4, 0] as const;
 const newest = [110, 100, 0] as const;
 
 export interface OldVersion {
-  /** As the original's log has it: 19.300.0 */
+  /** The storage version as Apache Marathon logs it, such as "19.300.0". */
   readonly text: string;
-  /** The Marathon that writes this form: "1.9" */
+  /** The Marathon release that writes this format, such as "1.9". */
   readonly release: string;
-  /** Whether apps and instances say which role they have: since 1.9. */
+  /** Whether apps and instances store their role, which they do since Marathon 1.9. */
   readonly hasRoles: boolean;
 }
 
-/** Whose form it is, or why it can't be read. */
+/** Returns the storage version, or the reason why the state cannot be imported. */
 export function readOldVersion(nodes: OldNodes): Result<OldVersion> {
   if (nodes.has("migration-in-progress"))
     return err("the original Marathon has an unfinished storage migration: start that Marathon again and let it finish");

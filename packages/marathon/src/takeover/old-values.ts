@@ -1,11 +1,10 @@
-/** Values that several of the original's stored messages have. */
+/** Converts values that occur in several of Apache Marathon's stored messages. */
 import type { Label, marathonStorage, Parameter } from "@mesolite/wire";
 import type { RawPortMapping } from "../runspec/app/app.ts";
 import { msOfTimestamp } from "../runspec/timestamp.ts";
 
 /**
- * Milliseconds of a time as the original writes it: names of versions leave out zeros at the
- * fraction's end (`…:09.25Z`, `…:09Z`).
+ * Parses an Apache Marathon timestamp to milliseconds. Version names omit trailing zeros of the fraction (`…:09.25Z`, `…:09Z`).
  */
 export function msOfOldTime(text: string): number | undefined {
   return /^\d{4}-\d\d-\d\dT/.test(text) ? msOfTimestamp(text) : undefined;

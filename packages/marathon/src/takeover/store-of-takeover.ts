@@ -3,7 +3,10 @@ import { encodeUtf8 } from "@mesolite/wire";
 import { storeKeys } from "../store-keys.ts";
 import type { Takeover } from "./take-over.ts";
 
-/** What makes an empty store that of a Marathon which goes on where the original has stopped. */
+/**
+ * Returns the writes that initialize an empty store with the imported state, so that Marathon resumes where Apache Marathon
+ * stopped.
+ */
 export function storeOfTakeover(takeover: Takeover): readonly Put[] {
   const { root, versions, rootVersions, instances, retained, deployments, failures, frameworkId } = takeover;
   const records: readonly (readonly [string, unknown])[] = [
@@ -21,8 +24,8 @@ export function storeOfTakeover(takeover: Takeover): readonly Put[] {
   return records.map(([key, record]) => ({ key, value: encodeUtf8(JSON.stringify(record)) }));
 }
 
-/** What a Marathon stores that has started, and has had nothing to do. */
-const ofEveryOne: ReadonlySet<string> = new Set([
+/** The keys that Marathon may write without ever having run a workload. */
+const bookkeepingKeys: ReadonlySet<string> = new Set([
   storeKeys.frameworkId,
   storeKeys.root,
   storeKeys.healthRecordedAfter,
@@ -30,8 +33,8 @@ const ofEveryOne: ReadonlySet<string> = new Set([
   storeKeys.errand,
 ]);
 
-/** Whether something would be lost with this store. */
+/** Whether the store has data that would be lost if it were overwritten. */
 export function isInUse(keys: Iterable<string>): boolean {
-  for (const key of keys) if (!ofEveryOne.has(key)) return true;
+  for (const key of keys) if (!bookkeepingKeys.has(key)) return true;
   return false;
 }

@@ -2,25 +2,28 @@ import type { Container, Network, PortDefinition, PortMapping, Volume, RawApp, R
 
 export interface NetworkDefaults {
   readonly defaultNetworkName?: string;
-  /** As the name in `ipAddress` it means a bridge. */
+  /** An `ipAddress.networkName` with this value selects bridge networking. */
   readonly mesosBridgeName?: string;
 }
 
 const defaultPortDefinitions: readonly PortDefinition[] = [{ port: 0, protocol: "tcp", name: "default", labels: {} }];
 const defaultPortMapping: RawPortMapping = { name: "default" };
 
-/** The networks that an app asks for: `networks` itself, or what `ipAddress` and `container.docker.network` said before Marathon 1.5. */
+/**
+ * Returns the networks of an app: either `networks`, or the equivalent of `ipAddress` and `container.docker.network`, which were
+ * used before Marathon 1.5.
+ */
 export function normaliseNetworks(raw: RawApp, defaults: NetworkDefaults): readonly Network[] {
   const networks = raw.networks?.length
     ? raw.networks.map((n) => ({ ...n, mode: n.mode ?? ("container" as const) }))
-    : fromOldSpelling(raw, defaults);
+    : fromDeprecatedFields(raw, defaults);
   return networks.map((network) => {
     if (network.mode !== "container" || network.name !== undefined) return network;
     return { ...network, name: defaults.defaultNetworkName };
   });
 }
 
-function fromOldSpelling(raw: RawApp, { mesosBridgeName }: NetworkDefaults): readonly Network[] {
+function fromDeprecatedFields(raw: RawApp, { mesosBridgeName }: NetworkDefaults): readonly Network[] {
   const old = raw.container?.docker?.network;
   const labels = raw.ipAddress?.labels;
   const isBridgeByName = old === undefined && mesosBridgeName !== undefined && raw.ipAddress?.networkName === mesosBridgeName;
@@ -34,7 +37,7 @@ export function isHostNetworking(networks: readonly Network[]): boolean {
   return networks.every((network) => network.mode === "host");
 }
 
-/** Ports of an app with host networking; none otherwise. */
+/** Returns the port definitions of an app with host networking, and undefined for other apps. */
 export function normalisePortDefinitions(raw: RawApp, networks: readonly Network[]): readonly PortDefinition[] | undefined {
   if (!isHostNetworking(networks)) return undefined;
   const given = raw.portDefinitions ?? raw.ports?.map((port) => ({ port }));
@@ -45,7 +48,10 @@ function toPortDefinition(raw: NonNullable<RawApp["portDefinitions"]>[number]): 
   return { port: raw.port ?? 0, protocol: raw.protocol ?? "tcp", name: raw.name, labels: raw.labels ?? {} };
 }
 
-/** The container in its present spelling, or a bare Mesos container where container networking needs one. */
+/**
+ * Converts the container to the current format. An app that has no container but uses container networking gets an empty Mesos
+ * container.
+ */
 export function normaliseContainer(raw: RawApp, networks: readonly Network[]): Container | undefined {
   if (!raw.container && isHostNetworking(networks)) return undefined;
   const given: RawContainer = raw.container ?? { type: "MESOS" };
@@ -59,7 +65,7 @@ export function normaliseContainer(raw: RawApp, networks: readonly Network[]): C
   };
 }
 
-/** Persistent volumes can only be written to; those of the host keep what was said. */
+/** Persistent volumes default to the mode `RW`. Other volumes are returned unchanged. */
 function normaliseVolume({ persistent, ...volume }: NonNullable<RawContainer["volumes"]>[number]): Volume {
   if (persistent === undefined) return volume;
   const { type = "root", constraints = [], ...rest } = persistent;
@@ -98,7 +104,10 @@ function discoveredPorts(raw: RawApp): readonly RawPortMapping[] | undefined {
   }));
 }
 
-/** A bridge maps every port; 0 stands for any port of the offer. `ports` beside port mappings gives the service ports. */
+/**
+ * On a bridge network every port is mapped, and host port 0 means any offered port. If `ports` is set in addition to port
+ * mappings, it supplies the service ports.
+ */
 function toPortMapping(raw: RawPortMapping, isBridge: boolean, servicePort: number): PortMapping {
   return {
     containerPort: raw.containerPort ?? 0,

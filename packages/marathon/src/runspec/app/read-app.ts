@@ -10,10 +10,10 @@ import type { GroupNode } from "../root.ts";
 import { missingField, readDefinition } from "../read-json.ts";
 import { validateRaw } from "./validate-raw.ts";
 
-/** What groups say about the roles of their apps. */
+/** The `enforceRole` setting of each group, by ID. */
 export type Groups = ReadonlyMap<string, Pick<GroupNode, "enforceRole">>;
 
-/** The role that a top-level group imposes on the apps inside; `undefined` = none. */
+/** Returns the role that the app's top-level group enforces, or undefined if there is none. */
 export function enforcedRole(appId: string, groups: Groups, config: MarathonConfig): string | undefined {
   const [top, ...rest] = segmentsOf(appId);
   if (top === undefined || rest.length === 0) return undefined;
@@ -21,7 +21,7 @@ export function enforcedRole(appId: string, groups: Groups, config: MarathonConf
   return (group ? group.enforceRole : config.newGroupEnforceRole === "top") ? top : undefined;
 }
 
-/** What a definition has by the configuration and its place. */
+/** Returns the defaults that a definition gets from the configuration and from its group. */
 export function defaultsFor(config: MarathonConfig, appId: string, groups: Groups): AppDefaults {
   const behaviour = config.acceptedResourceRolesDefaultBehavior;
   const role = enforcedRole(appId, groups, config) ?? config.mesosRole;
@@ -33,7 +33,7 @@ export function defaultsFor(config: MarathonConfig, appId: string, groups: Group
   };
 }
 
-/** The JSON of one app: types, and no contradiction between old and new spellings. */
+/** Parses the JSON of one app, checking types and conflicts between deprecated and current fields. */
 export function readRawApp(value: unknown): Result<RawApp, Refused> {
   const raw = readDefinition(appFields, value);
   return raw.ok ? checkRawApp(raw.value) : raw;
@@ -44,15 +44,15 @@ export function checkRawApp(raw: RawApp): Result<RawApp, Refused> {
   return violations.length ? err({ kind: "invalid", violations }) : ok(raw);
 }
 
-/** A new app from its JSON. Rules on its values are checked with the whole root, see `validateRoot`. */
+/** Creates an app from its parsed JSON. Its values are validated later with the whole root group, in `validateRoot`. */
 export function newApp(raw: RawApp, base: string, config: MarathonConfig, version: string, groups: Groups): Result<App, Refused> {
   if (raw.id === undefined) return err({ kind: "json", violations: [violation("/id", ...missingField("id", raw))] });
   return ok(normaliseApp(raw, base, defaultsFor(config, absoluteId(raw.id, base), groups), version));
 }
 
 /**
- * An existing app with the given fields replaced. A field in an old spelling replaces the field that succeeded it.
- * `version` names the result.
+ * Returns a copy of an existing app with the given fields replaced. A deprecated field also replaces its successor. `version`
+ * becomes the version of the result.
  */
 export function updatedApp(existing: App, raw: RawApp, config: MarathonConfig, version: string, groups: Groups): App {
   const merged: Record<string, unknown> = { ...appToJson(existing), ...withoutAbsent(raw), id: existing.id };
@@ -64,9 +64,9 @@ export function updatedApp(existing: App, raw: RawApp, config: MarathonConfig, v
   replaces(raw.ports, "portDefinitions");
   replaces(raw.ipAddress ?? raw.container?.docker?.network, "networks");
   if (raw.acceptedResourceRoles === undefined && raw.role !== undefined) delete merged["acceptedResourceRoles"];
-  // Who adds the label need not know that it allows one strategy only.
-  const isSingleFromNow = isSingleInstance(raw.labels ?? {}) && !isSingleInstance(existing.labels);
-  if (raw.upgradeStrategy === undefined && isSingleFromNow) delete merged["upgradeStrategy"];
+  // The single-instance label allows only one upgrade strategy, so adding the label resets the strategy to its default.
+  const becomesSingleInstance = isSingleInstance(raw.labels ?? {}) && !isSingleInstance(existing.labels);
+  if (raw.upgradeStrategy === undefined && becomesSingleInstance) delete merged["upgradeStrategy"];
   if (raw.onEveryAgent && !existing.onEveryAgent) {
     if (raw.instances === undefined) delete merged["instances"];
     if (raw.unreachableStrategy === undefined) delete merged["unreachableStrategy"];
@@ -74,8 +74,8 @@ export function updatedApp(existing: App, raw: RawApp, config: MarathonConfig, v
   return normaliseApp(merged as RawApp, "/", defaultsFor(config, existing.id, groups), version);
 }
 
-/** An app that an older release may have stored, as it would be read today. */
-export function inTodaysForm(stored: App): App {
+/** Normalizes an app that an older release may have stored, as the current release would. */
+export function inCurrentFormat(stored: App): App {
   if (stored.pod) return stored;
   const { role, acceptedResourceRoles, version, versionInfo } = stored;
   return { ...normaliseApp(appToJson(stored) as RawApp, "/", { role, acceptedResourceRoles }, version), versionInfo };

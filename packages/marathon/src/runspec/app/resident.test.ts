@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { defaultConfig, type MarathonConfig } from "../../config.ts";
 import type { App } from "./app.ts";
 import { appToJson } from "./app-json.ts";
-import { inTodaysForm, newApp, readRawApp, updatedApp } from "./read-app.ts";
+import { inCurrentFormat, newApp, readRawApp, updatedApp } from "./read-app.ts";
 import { validateApp } from "./validate-app.ts";
 import { validateResidentUpdate } from "./validate-resident.ts";
 
@@ -25,7 +25,7 @@ function problems(json: unknown, defaultRole = "*"): string[] {
 }
 
 describe("an app with a persistent volume", () => {
-  it("needs nothing but the volume", () => {
+  it("is valid without any other setting", () => {
     expect(problems(definition())).toEqual([]);
     expect(problems(definition(data, { id: "/g/db" }))).toEqual([]);
     expect(problems(definition(), "marathon")).toEqual([]);
@@ -35,21 +35,21 @@ describe("an app with a persistent volume", () => {
     ["its own name", "/db", defaultConfig, "db"],
     ["that of its top-level group", "/g/sub/db", defaultConfig, "g"],
     ["Marathon's", "/g/db", { ...defaultConfig, mesosRole: "marathon" }, "marathon"],
-  ])("has as its role %s", (_, id, config, role) => {
+  ])("defaults its role to %s", (_, id, config, role) => {
     expect(read(definition(data, { id }), config).role).toBe(role);
   });
 
-  it("takes what is free for all, whatever other apps take", () => {
+  it("accepts unreserved resources regardless of the default for other apps", () => {
     const config: MarathonConfig = { ...defaultConfig, mesosRole: "r", acceptedResourceRolesDefaultBehavior: "reserved" };
     expect(read(definition(), config).acceptedResourceRoles).toEqual(["*"]);
     expect(read({ id: "/a", cmd: "x" }, config).acceptedResourceRoles).toEqual(["r"]);
   });
 
-  it("is the same when its JSON is read again, from a client or the store", () => {
+  it("is unchanged after a JSON round trip, from a client or from the store", () => {
     const app = read(definition(data, { residency: { taskLostBehavior: "relaunch_after_timeout" } }));
     expect(app.residency).toEqual({ taskLostBehavior: "RELAUNCH_AFTER_TIMEOUT", relaunchEscalationTimeoutSeconds: 3600 });
     expect(read({ ...appToJson(app), version: undefined })).toEqual(app);
-    expect(inTodaysForm(app)).toEqual(app);
+    expect(inCurrentFormat(app)).toEqual(app);
   });
 });
 
@@ -69,7 +69,7 @@ describe("an update", () => {
     expect(problemsOf(change)).toEqual([]);
   });
 
-  it("does not make an app resident that runs without data", () => {
+  it("cannot add a persistent volume to an app that has none", () => {
     const plain = read({ id: "/db", cmd: "x", role: "db" });
     expect(problemsOf({ container: { type: "MESOS", volumes: [data] } }, plain)).toEqual(["/container/volumes"]);
   });

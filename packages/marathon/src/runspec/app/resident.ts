@@ -1,4 +1,7 @@
-/** What is different for apps with persistent volumes, whose instances stay where their data is. Marathon calls them resident. */
+/**
+ * Helpers for apps with persistent volumes, whose instances stay on the agent that has their data. Marathon calls these apps
+ * resident.
+ */
 import type { App, PersistentVolume, Volume, RawApp } from "./app.ts";
 import { segmentsOf } from "../path-id.ts";
 
@@ -20,7 +23,9 @@ export function isLocalVolume(volume: Volume): volume is LocalVolume {
   return volume.persistent !== undefined;
 }
 
-/** `undefined` for other apps, also where one is given: nothing needs it there. */
+/**
+ * Returns undefined for an app without persistent volumes, even if it sets `residency`, because the field has no effect there.
+ */
 export function normaliseResidency(raw: RawApp): App["residency"] {
   if (!isResident(raw)) return undefined;
   return {
@@ -30,8 +35,8 @@ export function normaliseResidency(raw: RawApp): App["residency"] {
 }
 
 /**
- * Nothing can be reserved for the role "*". An app that names no role, of a Marathon that has none, goes by the first name of its id: that of
- * its top-level group, or its own.
+ * Resources cannot be reserved for the role "*". If neither the app nor Marathon has a role, the app uses the first segment of
+ * its ID, which is the name of its top-level group or its own name.
  */
 export function residentRole(appId: string): string {
   return segmentsOf(appId)[0] ?? "*";

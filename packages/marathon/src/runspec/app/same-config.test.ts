@@ -14,7 +14,7 @@ it.each<[string, Partial<App>]>([
   ["scale and version", { instances: 7, version: "v2", versionInfo: { lastScalingAt: "v2", lastConfigChangeAt: "v2" } }],
   ["the order of keys", { env: { B: "2", A: "1" } }],
   ["absent and undefined", { user: undefined }],
-])("does not look at %s", (_, change) => {
+])("ignores %s", (_, change) => {
   expect(isSameConfig(app(), app(change))).toBe(true);
 });
 
@@ -27,6 +27,6 @@ it.each<[string, Partial<App>]>([
   ["the order of a list", { portDefinitions: [] }],
   ["a list that is absent", { portDefinitions: undefined }],
   ["an object in place of a word", { unreachableStrategy: "disabled" }],
-])("sees %s", (_, change) => {
+])("detects %s", (_, change) => {
   expect([isSameConfig(app(), app(change)), isSameConfig(app(change), app())]).toEqual([false, false]);
 });

@@ -2,7 +2,10 @@ import { appFields, podFields } from "@mesolite/api";
 import { runsSameTasks } from "../fields.ts";
 import type { App } from "./app.ts";
 
-/** True when everything but scale and version is equal: decides between scaling and restarting. Absent and `undefined` are the same. */
+/**
+ * Returns true if two definitions differ at most in instance count and version, which decides between scaling and restarting. An
+ * absent field equals `undefined`.
+ */
 export function isSameConfig(a: App, b: App): boolean {
   if (a.pod && b.pod) return runsSameTasks(podFields, a.pod, b.pod);
   return a.pod === b.pod && runsSameTasks(appFields, a, b);

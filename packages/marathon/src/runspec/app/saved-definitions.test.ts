@@ -4,8 +4,8 @@ import type { App } from "./app.ts";
 import { newApp, readRawApp } from "./read-app.ts";
 import { validateApp } from "./validate-app.ts";
 
-/** What GET /v2/apps/ID gave in the days of each Marathon, sent back as a new app. */
-function open(saved: unknown): App {
+/** Submits a definition as a new app, in the format that GET /v2/apps/ID returned in some Marathon version. */
+function submit(saved: unknown): App {
   const raw = readRawApp(saved);
   const app = raw.ok ? newApp(raw.value, "/", defaultConfig, "2026-01-31T08:05:09.250Z", new Map()) : raw;
   if (!app.ok) throw new Error(JSON.stringify(app.error));
@@ -50,55 +50,55 @@ function docker(network: string, portMappings: unknown): Record<string, unknown>
   return { ...plain, cmd: null, uris: [], fetch: [], container: { type: "DOCKER", volumes: [], docker: image } };
 }
 
-test("0.15: a command, whose artifacts are written twice", () => {
-  const app = open({ ...command, ports: [10_000] });
+test("0.15: a command app whose artifacts appear in two fields", () => {
+  const app = submit({ ...command, ports: [10_000] });
   expect([app.fetch, app.portDefinitions?.map(({ port }) => port)]).toEqual([[artifact], [10_000]]);
 });
 
-test("0.15 to 1.4: half of an upgrade's strategy, as their manual has it", () => {
-  const strategy = (given: unknown, more = {}) => open({ ...command, ...more, upgradeStrategy: given }).upgradeStrategy;
+test("0.15 to 1.4: a partial upgrade strategy, as in the documentation of those versions", () => {
+  const strategy = (given: unknown, more = {}) => submit({ ...command, ...more, upgradeStrategy: given }).upgradeStrategy;
   expect(strategy({ minimumHealthCapacity: 0.5 })).toEqual({ minimumHealthCapacity: 0.5, maximumOverCapacity: 1 });
   expect(strategy({ maximumOverCapacity: 0 })).toEqual({ minimumHealthCapacity: 1, maximumOverCapacity: 0 });
   const labels = { MARATHON_SINGLE_INSTANCE_APP: "true" };
   expect(strategy({ minimumHealthCapacity: 0 }, { labels })).toEqual({ minimumHealthCapacity: 0, maximumOverCapacity: 0 });
 });
 
-test("1.0 to 1.4: ports are written twice as well, a residency that nothing needs is dropped", () => {
+test("1.0 to 1.4: ports appear in two fields, and an unused residency is dropped", () => {
   const portDefinitions = [{ port: 10_000, protocol: "tcp", name: "http", labels: { VIP_0: "/x:80" } }];
-  const app = open({ ...command, ports: [10_000], portDefinitions, readinessChecks: [], residency: {}, secrets: {} });
+  const app = submit({ ...command, ports: [10_000], portDefinitions, readinessChecks: [], residency: {}, secrets: {} });
   expect(app.portDefinitions).toEqual(portDefinitions);
   expect(app.residency).toBeUndefined();
 });
 
-test("0.15 to 1.4: a Docker bridge, whose service ports are written as ports", () => {
+test("0.15 to 1.4: a Docker bridge network whose service ports appear in ports", () => {
   for (const more of [
     { ports: [10_001] },
     { ports: [10_001], portDefinitions: [{ port: 10_001, protocol: "tcp", labels: {} }] },
   ]) {
-    const app = open({ ...docker("BRIDGE", [mapping]), ...more });
+    const app = submit({ ...docker("BRIDGE", [mapping]), ...more });
     expect([app.networks, app.container?.portMappings]).toEqual([[{ mode: "container/bridge" }], [mapping]]);
     expect(app.portDefinitions).toBeUndefined();
   }
 });
 
-test("0.15 to 1.4: Docker on the host's network", () => {
-  const app = open({ ...docker("HOST", null), ports: [10_000] });
+test("0.15 to 1.4: Docker with host networking", () => {
+  const app = submit({ ...docker("HOST", null), ports: [10_000] });
   expect([app.networks, app.container?.portMappings]).toEqual([[{ mode: "host" }], undefined]);
 });
 
-test("1.1 to 1.4: an address of its own", () => {
+test("1.1 to 1.4: IP-per-task", () => {
   const ipAddress = { groups: [], labels: {}, discovery: { ports: [] }, networkName: "net" };
-  const user = open({ ...docker("USER", [mapping]), ports: [10_001], ipAddress });
+  const user = submit({ ...docker("USER", [mapping]), ports: [10_001], ipAddress });
   expect(user.networks).toMatchObject([{ mode: "container", name: "net" }]);
-  const bridge = open({ ...command, ports: [], ipAddress: { ...ipAddress, networkName: defaultConfig.mesosBridgeName } });
+  const bridge = submit({ ...command, ports: [], ipAddress: { ...ipAddress, networkName: defaultConfig.mesosBridgeName } });
   expect(bridge.networks).toMatchObject([{ mode: "container/bridge" }]);
 });
 
-test("1.5 to 1.11: networks, beside ports of the other mode, which are dropped", () => {
+test("1.5 to 1.11: ports that do not apply to the network mode are dropped", () => {
   const container = { type: "DOCKER", docker: { image: "nginx" }, portMappings: [mapping] };
   const given = { ...plain, ipAddress: undefined, container, portDefinitions: [{ port: 10_952 }] };
-  const bridge = open({ ...given, networks: [{ mode: "container/bridge" }] });
+  const bridge = submit({ ...given, networks: [{ mode: "container/bridge" }] });
   expect([bridge.portDefinitions, bridge.container?.portMappings]).toEqual([undefined, [mapping]]);
-  const host = open({ ...given, networks: [{ mode: "host" }] });
+  const host = submit({ ...given, networks: [{ mode: "host" }] });
   expect([host.portDefinitions?.[0]?.port, host.container?.portMappings]).toEqual([10_952, undefined]);
 });

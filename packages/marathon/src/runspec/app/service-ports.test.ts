@@ -13,7 +13,7 @@ function app(ports: number[]): App {
   return read.value;
 }
 
-it("gives every open port one of the range that nobody has, and leaves the others alone", () => {
+it("assigns an unused port of the range to each port 0, and keeps the other ports", () => {
   fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 0, max: 1 }), { maxLength: 6 }),
@@ -34,7 +34,7 @@ it("gives every open port one of the range that nobody has, and leaves the other
   );
 });
 
-it("keeps the port that the app had before", () => {
+it("keeps the port of the previous version", () => {
   const before = app([10_500, 10_600]);
   const assigned = assignServicePorts(
     app([0, 0]),
@@ -46,12 +46,12 @@ it("keeps the port that the app had before", () => {
   expect(assigned.ok && servicePortsOf(assigned.value)).toEqual([10_500, 10_600]);
 });
 
-it("says when the range is used up", () => {
+it("fails when the range is exhausted", () => {
   const assigned = assignServicePorts(app([0, 0, 0]), undefined, new Set([10]), { min: 10, max: 12 }, new Random(1));
   expect(assigned).toEqual({ ok: false, error: "All ports in the range [10-12) are already in use" });
 });
 
-it("leaves a port 0 open where the numbers are required on the host", () => {
+it("leaves port 0 unassigned with requirePorts", () => {
   const fixed = { ...app([31_990, 0]), requirePorts: true };
   const assigned = assignServicePorts(fixed, undefined, new Set(), { min: 100, max: 120 }, new Random(1));
   expect(assigned.ok && servicePortsOf(assigned.value)).toEqual([31_990, 0]);

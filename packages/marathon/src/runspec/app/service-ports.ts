@@ -15,9 +15,10 @@ export interface PortsInUse {
 }
 
 /**
- * Gives each service port 0 of `app` a port that no other app uses: the one it had in its previous version, else a random one.
- * @param taken every service port in use; the new ones are added
- * @returns an error sentence when the range is used up
+ * Replaces each service port 0 of `app` with a port that no other app uses: the port from its previous version, or else a random
+ * one.
+ * @param taken all service ports in use; the newly assigned ones are added
+ * @returns an error message if the range is exhausted
  */
 export function assignServicePorts(
   app: App,
@@ -31,7 +32,7 @@ export function assignServicePorts(
   const assigned: number[] = [];
   for (const [index, wanted] of servicePortsOf(app).entries()) {
     if (wanted === 0 && app.requirePorts) {
-      assigned.push(0); // A number would be required on the host, too: the task gets any port of the offer.
+      assigned.push(0); // With `requirePorts`, an assigned port would also be required on the host. With 0, the task gets any offered port.
       continue;
     }
     const port = wanted || keep(before[index], own, assigned, range) || free(taken, range, random);
@@ -52,7 +53,7 @@ function keep(
   return usable ? port : undefined;
 }
 
-/** From a random start upwards, so that ports of deleted apps are not reused at once. */
+/** Searches upward from a random port, so that the ports of deleted apps are not reused immediately. */
 function free(taken: PortsInUse, range: PortRange, random: Random): number | undefined {
   const size = range.max - range.min;
   if (size <= 0) return undefined;

@@ -14,15 +14,15 @@ import { maxIdLength, uuidLength } from "@mesolite/base";
 
 export interface ValidationRules {
   readonly enableFeatures: readonly string[];
-  /** Roles that any app may have beside its top-level group's name. */
+  /** The role that any app may use, in addition to the name of its top-level group. */
   readonly defaultRole: string;
-  /** Role of the app's version before, which it may keep. */
+  /** The role of the app's previous version, which it may keep. */
   readonly existingRole?: string;
-  /** The only role that a new app may have, because its top-level group says so. */
+  /** The only role that a new app may have, because its top-level group enforces it. */
   readonly enforcedRole?: string;
 }
 
-/** Every rule that one normalised app can break on its own. */
+/** Checks all rules that apply to a single normalized app. */
 export function validateApp(app: App, rules: ValidationRules): readonly Violation[] {
   return [
     ...validateIds(app),

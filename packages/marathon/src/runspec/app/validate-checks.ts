@@ -8,7 +8,7 @@ export function isMesosLevel(check: HealthCheck): boolean {
 
 export function validateChecks(app: App): readonly Violation[] {
   const found = app.healthChecks.flatMap((check, i) => healthCheck(app, check, `/healthChecks(${i})`));
-  // Marathon has always taken several commands, of which the first is run.
+  // Marathon has always accepted several COMMAND checks, and runs only the first.
   if (app.healthChecks.filter((check) => isMesosLevel(check) && check.protocol !== "COMMAND").length > 1)
     found.push(violation("/", "AppDefinition can contain at most one Mesos health check"));
   return [...found, ...readinessChecks(app), ...generalCheck(app)];
@@ -19,7 +19,7 @@ function healthCheck(app: App, check: HealthCheck, path: string): Violation[] {
   const isCommand = check.protocol === "COMMAND";
   if (isCommand && !check.command) found.push(violation(`${path}/command`, "a COMMAND health check needs a command"));
   if (!isCommand && check.command) found.push(violation(`${path}/command`, "is allowed only in a COMMAND health check"));
-  // With a port of its own the check needs none of the app's; an index beside it has to be right nevertheless.
+  // A check with a fixed port does not need the app to have ports. If it also has a port index, the index must still be valid.
   const isElsewhere = check.port !== undefined && check.portIndex === undefined;
   if (!isCommand && !isElsewhere && (check.portIndex ?? 0) >= portsOf(app).length) {
     found.push(

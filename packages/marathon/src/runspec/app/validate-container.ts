@@ -5,7 +5,7 @@ import { validateLinuxInfo } from "../linux-info.ts";
 import { isLocalVolume } from "./resident.ts";
 import { validateLocalVolume } from "./validate-resident.ts";
 
-/** What the task could not be given is refused here rather than left out of it. */
+/** Rejects container settings that cannot be applied to the task, instead of silently dropping them. */
 export function validateContainer(app: App, features: readonly string[]): readonly Violation[] {
   const container = app.container;
   if (!container) return [];

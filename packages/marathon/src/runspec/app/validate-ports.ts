@@ -10,7 +10,7 @@ function portDefinitions(app: App): Violation[] {
   const ports = app.portDefinitions ?? [];
   const found: Violation[] = [];
   if (hasRepeats(names(ports))) found.push(violation("/portDefinitions", "Port names must be unique."));
-  // The same number may serve tcp and udp.
+  // The same port number may be used for both TCP and UDP.
   const fixed = ports
     .filter((port) => port.port !== 0)
     .flatMap((port) => port.protocol.split(",").map((p) => `${port.port}/${p}`));
@@ -30,8 +30,8 @@ function portMappings(app: App): Violation[] {
   const known = new Set(app.networks.flatMap((network) => network.name ?? []));
   mappings.forEach((mapping, i) => {
     if (known.size > 1 && mapping.hostPort !== undefined && mapping.networkNames?.length !== 1) {
-      const sentence = "must name exactly one network if the mapping has a hostPort and the app has several networks";
-      found.push(violation(`${path}(${i})/networkNames`, sentence));
+      const message = "must name exactly one network if the mapping has a hostPort and the app has several networks";
+      found.push(violation(`${path}(${i})/networkNames`, message));
     }
     if (mapping.networkNames?.some((name) => !known.has(name))) {
       found.push(violation(`${path}(${i})/networkNames`, "each name must be the name of a network in 'networks'"));

@@ -2,13 +2,13 @@ import type { RawApp } from "./app.ts";
 import { violation, type Violation } from "../failure.ts";
 
 /**
- * Contradictions between old and new spellings: they must be found before normalisation picks one. What Marathon wrote before 1.5 has
- * both spellings with the same contents, which is no contradiction.
+ * Checks for conflicts between deprecated and current fields, which must happen before normalization picks one of them. Marathon
+ * before 1.5 returned both fields with the same contents, which is not a conflict.
  */
 export function validateRaw(raw: RawApp): readonly Violation[] {
   const fetched = raw.fetch?.map(({ uri }) => uri);
   const defined = raw.portDefinitions?.map(({ port }) => port ?? 0);
-  const isMapped = !!raw.container?.docker?.portMappings?.length; // Then `ports` are the service ports of these.
+  const isMapped = !!raw.container?.docker?.portMappings?.length; // In that case, `ports` lists the service ports of the mappings.
   const rules: readonly (readonly [boolean, string])[] = [
     [contradicts(raw.uris, fetched), "cannot specify both uris and fetch fields"],
     [!!raw.container?.docker?.network && !!raw.networks?.length, "must not specify both container.docker.network and networks"],
@@ -26,10 +26,10 @@ export function validateRaw(raw: RawApp): readonly Violation[] {
       "container.portMappings and ipAddress.discovery.ports must not both be set",
     ],
   ];
-  return rules.filter(([broken]) => broken).map(([, sentence]) => violation("/", sentence));
+  return rules.filter(([broken]) => broken).map(([, message]) => violation("/", message));
 }
 
-/** Both are there and differ. */
+/** Whether both lists are non-empty and differ. */
 function contradicts(old: readonly unknown[] | undefined, present: readonly unknown[] | undefined): boolean {
   if (!old?.length || !present?.length) return false;
   return old.length !== present.length || old.some((item, i) => item !== present[i]);

@@ -8,7 +8,7 @@ import { maxIdLength, uuidLength } from "@mesolite/base";
 import { encodeUtf8 } from "@mesolite/wire";
 import { underscoredId } from "../path-id.ts";
 
-/** Rules for the whole of an app with persistent volumes; none for other apps. */
+/** Checks the app-level rules for apps with persistent volumes. Other apps always pass. */
 export function validateResident(app: App): readonly Violation[] {
   if (!isResident(app)) return [];
   const found: Violation[] = [];
@@ -21,12 +21,12 @@ export function validateResident(app: App): readonly Violation[] {
   if (app.unreachableStrategy !== "disabled")
     found.push(violation("/unreachableStrategy", "unreachableStrategy must be disabled for resident tasks"));
   if (app.upgradeStrategy.maximumOverCapacity !== 0) {
-    const sentence = `got ${app.upgradeStrategy.maximumOverCapacity}, expected 0: the old instance must stop before a new one can use its volumes`;
-    found.push(violation("/upgradeStrategy/maximumOverCapacity", sentence));
+    const reason = `got ${app.upgradeStrategy.maximumOverCapacity}, expected 0: the old instance must stop before a new one can use its volumes`;
+    found.push(violation("/upgradeStrategy/maximumOverCapacity", reason));
   }
   if (hasRepeats(localVolumesOf(app).map(({ containerPath }) => containerPath)))
     found.push(violation("/container/volumes", "two persistent volumes have the same containerPath"));
-  // The id of a volume, `APP#PATH#UUID`, names its directory on the agent.
+  // The volume ID, `APP#PATH#UUID`, is used as a directory name on the agent.
   const maxPathBytes = maxIdLength - underscoredId(app.id).length - "##".length - uuidLength;
   if (localVolumesOf(app).some(({ containerPath }) => encodeUtf8(containerPath).length > maxPathBytes)) {
     const message = `the name of a persistent volume must not be longer than ${Math.max(maxPathBytes, 0)} bytes with this id: shorten the name or the id`;
@@ -38,8 +38,8 @@ export function validateResident(app: App): readonly Violation[] {
 export function validateLocalVolume({ containerPath, mode, persistent }: LocalVolume, path: string): readonly Violation[] {
   const found: Violation[] = [];
   if (containerPath.includes("/")) {
-    const sentence = `value must not contain "/": the volume appears in the sandbox. To mount it at ${containerPath}, add a second volume with that containerPath, and with this volume's name as its hostPath`;
-    found.push(violation(`${path}/containerPath`, sentence));
+    const reason = `value must not contain "/": the volume appears in the sandbox. To mount it at ${containerPath}, add a second volume with that containerPath, and with this volume's name as its hostPath`;
+    found.push(violation(`${path}/containerPath`, reason));
   }
   if (containerPath === "." || containerPath === "..")
     found.push(violation(`${path}/containerPath`, "must be the name of a directory"));
@@ -68,16 +68,19 @@ function constraintProblem([field, operator, value, ...more]: readonly string[])
   return pattern.ok ? undefined : `'${value}' ${pattern.error}`;
 }
 
-/** What an update may not change: volumes are made when an instance first starts and stay as they are, and so do the ports that it answers at. */
+/**
+ * Checks what an update of a resident app must not change. Its volumes are created when an instance first starts and are fixed
+ * from then on, as are its host ports and its role.
+ */
 export function validateResidentUpdate(before: App, after: App): readonly Violation[] {
   if (!isResident(before) && !isResident(after)) return [];
   const found: Violation[] = [];
   if (volumesText(before) !== volumesText(after))
     found.push(violation("/container/volumes", "Persistent volumes can not be changed!"));
   if (hostPortsText(before) !== hostPortsText(after)) {
-    const sentence =
+    const reason =
       "Services with persistent volumes configured may not change host ports. If you need to make this change, please create a new service.";
-    found.push(violation("/", sentence));
+    found.push(violation("/", reason));
   }
   if (before.role !== after.role)
     found.push(
@@ -93,7 +96,7 @@ function volumesText(app: App): string {
   return volumes.sort().join();
 }
 
-/** In any order. */
+/** The result does not depend on the order of the ports. */
 function hostPortsText(app: App): string {
   return portsOf(app)
     .map(({ hostPort }) => String(hostPort))

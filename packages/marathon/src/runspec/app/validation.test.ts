@@ -26,7 +26,7 @@ function violations(json: unknown): readonly Violation[] {
 const ok = { id: "/a", cmd: "x" };
 
 describe("defaults", () => {
-  it("are Marathon's", () => {
+  it("match Marathon's", () => {
     expect(appToJson(read(ok))).toEqual({
       id: "/a",
       cmd: "x",
@@ -52,13 +52,13 @@ describe("defaults", () => {
     });
   });
 
-  it("of the upgrade of an app whose volume only one can hold are Marathon's, but its instance is never doubled", () => {
+  it("use Marathon's upgrade strategy for an app with an exclusive volume, and never allow a second instance", () => {
     const app = read(external({}));
     expect(app.upgradeStrategy).toEqual({ minimumHealthCapacity: 0.5, maximumOverCapacity: 0 });
     expect(maxConcurrentInstances(app)).toBe(1);
   });
 
-  it("of an app that may run only once keep it so, also with a volume", () => {
+  it("keep a single-instance app at one instance, even with a volume", () => {
     const labels = { MARATHON_SINGLE_INSTANCE_APP: "true" };
     for (const app of [
       { ...ok, labels },
@@ -69,13 +69,13 @@ describe("defaults", () => {
     }
   });
 
-  it("null is absent", () => {
+  it("treat null as absent", () => {
     expect(read({ ...ok, args: null, container: null, env: null })).toEqual(read(ok));
   });
 });
 
-describe("what Marathon takes", () => {
-  it("names of enumerations in any case", () => {
+describe("input that Marathon accepts", () => {
+  it("enum values in any case", () => {
     const container = {
       type: "docker",
       docker: { image: "i", network: "host" },
@@ -121,7 +121,7 @@ describe("what Marathon takes", () => {
     ]);
   });
 
-  it("an empty value behind an operator that takes none", () => {
+  it("an empty value for an operator that takes none", () => {
     const app = read({
       ...ok,
       constraints: [
@@ -135,7 +135,7 @@ describe("what Marathon takes", () => {
     ]);
   });
 
-  it("fields that a health check has no use for, which are dropped", () => {
+  it("fields that a health check does not use, which are dropped", () => {
     const command = { protocol: "COMMAND", command: { value: "x" }, portIndex: 0, path: "/" };
     const json = { ...ok, healthChecks: [{ protocol: "TCP", path: "/" }, command, command] };
     expect(violations(json)).toEqual([]);
@@ -144,8 +144,8 @@ describe("what Marathon takes", () => {
   });
 });
 
-describe("old spellings", () => {
-  it("uris become fetch, and only what Marathon takes for an archive is unpacked", () => {
+describe("deprecated fields", () => {
+  it("uris become fetch, and only files that Marathon treats as archives are extracted", () => {
     const unpacked = (uris: readonly string[]) => read({ ...ok, uris }).fetch.map(({ extract }) => extract);
     const archives = ["a.tgz", "a.tar.gz", "a.tbz2", "a.tar.bz2", "a.txz", "a.tar.xz", "a.zip", "http://h/a.tar.gz?token=x"];
     expect(unpacked(archives)).toEqual(archives.map(() => true));
@@ -183,7 +183,7 @@ describe("old spellings", () => {
     ).toEqual([9000]);
   });
 
-  it("in an update take the place of what succeeded them", () => {
+  it("replace their successors in an update", () => {
     const update = (given: unknown, raw: RawApp) => updatedApp(read(given), raw, defaultConfig, version, new Map());
     expect(update({ ...ok, fetch: [{ uri: "old" }] }, { uris: ["new"] }).fetch.map(({ uri }) => uri)).toEqual(["new"]);
     const image = { id: "/a", container: { docker: { image: "i" } } };
@@ -192,7 +192,7 @@ describe("old spellings", () => {
     expect(networks({ docker: { image: "i" } }, { ipAddress: { networkName: "n" } })).toEqual([{ mode: "container", name: "n" }]);
   });
 
-  it("an app read back from its JSON is the same app", () => {
+  it("an app is unchanged after a JSON round trip", () => {
     const bridge = {
       id: "/a",
       container: { docker: { image: "i", network: "BRIDGE" } },
@@ -207,7 +207,7 @@ describe("old spellings", () => {
     }
   });
 
-  it("an app that may run only once from now on is upgraded accordingly", () => {
+  it("adding the single-instance label resets the upgrade strategy", () => {
     const labels = { MARATHON_SINGLE_INSTANCE_APP: "true" };
     const app = updatedApp(read(ok), { labels }, defaultConfig, version, new Map());
     expect(app.upgradeStrategy).toEqual({ minimumHealthCapacity: 0, maximumOverCapacity: 0 });
@@ -218,15 +218,15 @@ describe("old spellings", () => {
   });
 });
 
-/** An app with an external volume that is as it should be, but for what is given. */
+/** Returns an app with a valid external volume, with the volume fields in `more` overridden. */
 function external(more: object): Record<string, unknown> {
   const volume = { name: "data", provider: "dvdi", options: { "dvdi/driver": "rexray" }, ...more };
   const volumes = [{ containerPath: "/data", mode: "RW", external: volume }];
   return { ...ok, container: { type: "DOCKER", docker: { image: "i" }, volumes } };
 }
 
-describe("no rule", () => {
-  it("is broken by the tutorial's nginx and by common apps", () => {
+describe("validation", () => {
+  it("accepts the tutorial's nginx and common apps", () => {
     const docker = { image: "nginx", network: "HOST", parameters: [], privileged: false, forcePullImage: false };
     const fine: unknown[] = [
       { id: "/nginx", container: { type: "DOCKER", docker }, cpus: 0.1, mem: 32.0, instances: 1 },
@@ -246,14 +246,14 @@ describe("no rule", () => {
 describe("the length of an id", () => {
   const idOf = (length: number) => `/group/${"a".repeat(length - "/group/".length)}`;
 
-  it("is limited by the ids of the tasks, also after many restarts", () => {
+  it("is limited by the length of task ids, even after many restarts", () => {
     expect(violations({ ...ok, id: idOf(196) })).toEqual([]);
     expect(violations({ ...ok, id: idOf(197) })).toEqual([
       { path: "/id", errors: ["must not be longer than 196 characters, because it is a part of each task id; it has 197"] },
     ]);
   });
 
-  it("is limited by the ids of the persistent volumes", () => {
+  it("is limited by the length of persistent volume ids", () => {
     const withVolume = (containerPath: string) =>
       violations({
         ...ok,

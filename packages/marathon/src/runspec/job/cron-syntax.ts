@@ -13,13 +13,14 @@ const hour: Field = { name: "hour", min: 0, max: 23 };
 const day: Field = { name: "day", min: 1, max: 31 };
 const month: Field = { name: "month", min: 1, max: 12, names: "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC".split(" ") };
 const weekday: Field = { name: "dayOfWeek", min: 0, max: 6, names: "SUN MON TUE WED THU FRI SAT".split(" ") };
-/** `max` bounds the search for an expression that is never due. Years that are written out may be later. */
+/** `max` limits the search for an expression that is never due. Explicit years may be later. */
 const year: Field = { name: "year", min: 1970, max: 2099 };
 const fields = [minute, hour, day, month, weekday, year];
 
 /**
- * Returns the fields of an expression, with a year, without `START/STEP` and without ranges that wrap around. `L-n` stays as it is.
- * @throws RangeError for a value outside its field
+ * Returns the fields of an expression, adding a year and rewriting `START/STEP` and ranges that wrap around. `L-n` is left
+ * unchanged.
+ * @throws RangeError if a value is out of range for its field
  */
 export function plainCronFields(cron: string): string[] {
   const given = cron.split(/\s+/);

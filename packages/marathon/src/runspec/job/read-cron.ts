@@ -1,7 +1,7 @@
 import { Cron, CronPattern } from "croner";
 import { plainCronFields } from "./cron-syntax.ts";
 
-/** Returns the first matching time after a moment, or undefined if there is none. */
+/** Returns the first matching time after `afterMs`, or undefined if there is none. */
 export type NextTime = (afterMs: number) => number | undefined;
 
 /** Months of equal length. The cron library has no `L-n`, but in each of these groups it is a fixed day. */

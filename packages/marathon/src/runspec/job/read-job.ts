@@ -13,9 +13,9 @@ import { groupByPath, type Refused, type Violation, violation } from "../failure
 import { readDefinition } from "../read-json.ts";
 import { timestampOf } from "../timestamp.ts";
 import { runSpecOf } from "./run-spec.ts";
-import { timetableProblem } from "./timetable.ts";
+import { cronScheduleProblem } from "./cron-schedule.ts";
 
-/** A job from its JSON, by all rules that need nothing but itself. */
+/** Parses a job and checks all rules that do not depend on other jobs. */
 export function readJob(value: unknown, config: MarathonConfig, nowMs: number): Result<Job, Refused> {
   return checked(jobFields, value, (job) => [
     ...scheduleViolations(job, nowMs),
@@ -25,7 +25,7 @@ export function readJob(value: unknown, config: MarathonConfig, nowMs: number): 
 }
 
 export function readSchedule(value: unknown, nowMs: number): Result<Schedule, Refused> {
-  return checked(scheduleFields, value, (schedule) => timetableViolations(schedule, nowMs));
+  return checked(scheduleFields, value, (schedule) => cronViolations(schedule, nowMs));
 }
 
 function checked<S extends AnySchema>(
@@ -39,12 +39,12 @@ function checked<S extends AnySchema>(
   return violations.length > 0 ? err({ kind: "invalid", violations: groupByPath(violations) }) : ok(read.value);
 }
 
-function timetableViolations(schedule: Schedule, nowMs: number, prefix = ""): Violation[] {
-  return Object.entries(timetableProblem(schedule, nowMs)).map(([field, sentence]) => violation(`${prefix}/${field}`, sentence));
+function cronViolations(schedule: Schedule, nowMs: number, prefix = ""): Violation[] {
+  return Object.entries(cronScheduleProblem(schedule, nowMs)).map(([field, message]) => violation(`${prefix}/${field}`, message));
 }
 
 function scheduleViolations({ schedules, dependencies }: Job, nowMs: number): Violation[] {
-  const found = schedules.flatMap((schedule, i) => timetableViolations(schedule, nowMs, `/schedules(${i})`));
+  const found = schedules.flatMap((schedule, i) => cronViolations(schedule, nowMs, `/schedules(${i})`));
   if (new Set(schedules.map(({ id }) => id)).size < schedules.length)
     found.push(violation("/schedules", "schedule IDs must be unique"));
   if (schedules.length > 0 && dependencies.length > 0)
@@ -64,7 +64,7 @@ function runViolations(job: Job, config: MarathonConfig, nowMs: number): Violati
   if (ucr && ucr.image.kind !== "docker") return [violation("/run/ucr/image/kind", "only docker images can be run")];
   if (cmd === undefined && args.length === 0 && !docker && !ucr)
     return [violation("/run", "must have cmd, args, or an image in docker or ucr")];
-  // The rules of apps: what a task could not be given is refused here as well.
+  // Apply the rules for apps too, so that settings that a task cannot have are rejected.
   const app = runSpecOf(job, "/job", config, timestampOf(nowMs));
   const rules = { enableFeatures: config.enableFeatures, defaultRole: config.mesosRole };
   // Unlike an app, a job may have both cmd and args.
@@ -74,7 +74,7 @@ function runViolations(job: Job, config: MarathonConfig, nowMs: number): Violati
   }));
 }
 
-/** Where jobs write what apps have elsewhere. */
+/** App fields that have a different path in a job. */
 const moved = [
   ["/fetch", "/run/artifacts"],
   ["/constraints", "/run/placement/constraints"],

@@ -5,7 +5,8 @@ import type { RawApp, App } from "../app/app.ts";
 import { enforcedRole, type Groups, newApp } from "../app/read-app.ts";
 
 /**
- * What a run asks of Mesos, as an app of one instance: so it is matched with offers, launched, killed and explained as apps are.
+ * Represents a run as an app with one instance, so that it is matched against offers, launched, killed and explained like any
+ * app.
  * @param id see `runSpecId`
  */
 export function runSpecOf(job: Job, id: string, config: MarathonConfig, version: string): App {
@@ -24,7 +25,7 @@ export function runSpecOf(job: Job, id: string, config: MarathonConfig, version:
     user: run.user,
     env: run.env,
     secrets: run.secrets,
-    // Metronome has always taken a constraint without a value, and done nothing with it.
+    // Metronome has always accepted and ignored a constraint without a value.
     constraints: run.placement.constraints.flatMap(({ attribute, operator, value }) =>
       value === undefined ? [] : [[attribute, operator, value]],
     ),
@@ -51,12 +52,15 @@ function containerOf({ run: { docker, ucr, volumes, networks } }: Job): RawApp["
   return volumes.length > 0 || networks.some(({ mode }) => mode !== "host") ? { ...common, type: "MESOS" } : undefined;
 }
 
-/** Apps have no upper-case letters in their ids, and each run has one: no app is called the same. */
+/** This cannot collide with an app ID, because every run ID contains an uppercase letter and app IDs cannot. */
 export function runSpecId(jobId: string, runId: string): string {
   return `${jobPath(jobId)}/${runId}`;
 }
 
-/** Where a job would be if it were an app: `prod.report` at `/prod/report`. Rules for apps speak of jobs by it. */
+/**
+ * Returns the ID that a job would have as an app: `prod.report` becomes `/prod/report`. ACLs for apps apply to jobs through this
+ * ID.
+ */
 export function jobPath(jobId: string): string {
   return `/${jobId.replaceAll(".", "/")}`;
 }

@@ -2,16 +2,16 @@ import type { PodContainer } from "@mesolite/api";
 import { fromMillis, toMillis } from "@mesolite/resources";
 import type { App, HealthCheck, VersionInfo } from "../app/app.ts";
 import type { Pod } from "./pod.ts";
-import { keepsData } from "./read-pod.ts";
+import { hasPersistentVolumes } from "./read-pod.ts";
 
 /**
- * A pod as everything sees it that places, counts, replaces and explains instances: an app of the size of all its containers. Only what is
- * said to Mesos, and to who asks for pods, looks at the pod itself.
+ * Represents a pod as an app with the combined size of its containers, for the code that places, counts, replaces and explains
+ * instances. Only the messages to Mesos and the pod API use the pod itself.
  */
 export function podAsApp(pod: Pod, versionInfo: VersionInfo): App {
   const { id, containers, labels, networks, role, version, executorResources, volumes } = pod;
   const { backoff, upgrade, placement, killSelection, unreachableStrategy } = pod.scheduling;
-  const isResident = keepsData(volumes);
+  const isResident = hasPersistentVolumes(volumes);
   const roles = placement.acceptedResourceRoles;
   return {
     id,
@@ -49,14 +49,14 @@ export function podAsApp(pod: Pod, versionInfo: VersionInfo): App {
   };
 }
 
-/** What all containers take of an agent together; the executor comes to that. */
+/** Returns the combined resources of the containers, excluding the executor. */
 export function sumOf(containers: readonly PodContainer[]): Pick<App, "cpus" | "mem" | "disk" | "gpus"> {
   const sum = (name: "cpus" | "mem" | "disk" | "gpus"): number =>
     fromMillis(containers.reduce((total, { resources }) => total + toMillis(resources[name]), 0));
   return { cpus: sum("cpus"), mem: sum("mem"), disk: sum("disk"), gpus: sum("gpus") };
 }
 
-/** They appear under their names in the sandbox of the instance, where its containers find them. */
+/** Persistent volumes appear under their names in the instance's sandbox, from where the containers mount them. */
 function dataVolumes({ volumes }: Pod): NonNullable<App["container"]>["volumes"] {
   return volumes.flatMap(({ name, persistent }) => {
     if (!persistent) return [];
@@ -65,7 +65,7 @@ function dataVolumes({ volumes }: Pod): NonNullable<App["container"]>["volumes"]
   });
 }
 
-/** Executors make the checks of containers: what counts here is only that there is one. */
+/** Executors run the health checks of containers, so here it matters only that a check exists. */
 function asHealthCheck(check: NonNullable<PodContainer["healthCheck"]>): HealthCheck {
   const { gracePeriodSeconds, intervalSeconds, timeoutSeconds, delaySeconds, maxConsecutiveFailures } = check;
   const protocol = check.exec ? "COMMAND" : check.tcp ? "MESOS_TCP" : "MESOS_HTTP";

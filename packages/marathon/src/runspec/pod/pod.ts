@@ -1,12 +1,12 @@
 import type { Endpoint, Infer, PodContainer, podFields } from "@mesolite/api";
 
 /**
- * A pod as Marathon's REST API writes it: containers that are launched together on one agent, share its network and volumes, and end
- * together. Defaults are filled in, the id is absolute.
+ * A pod in the format of Marathon's REST API: containers that are launched together on one agent, share a network and volumes,
+ * and terminate together. Defaults are filled in, and the ID is absolute.
  */
 export interface Pod extends Infer<typeof podFields> {}
 
-/** One of the ports of all containers, in the order of the pod. */
+/** An endpoint of a pod, with the container that it belongs to. */
 export interface PodPort {
   readonly container: PodContainer;
   readonly endpoint: Endpoint;
@@ -16,14 +16,17 @@ export function endpointsOf({ containers }: Pick<Pod, "containers">): readonly P
   return containers.flatMap((container) => container.endpoints.map((endpoint) => ({ container, endpoint })));
 }
 
-/** The app that stands for a pod: see `podAsApp`. */
+/** The app that represents a pod: see `podAsApp`. */
 interface PodInstances {
   readonly pod?: Pod;
   readonly instances: number;
   readonly version: string;
 }
 
-/** What stands for a pod, as a pod again: its scale and version may have changed since. */
+/**
+ * Converts the app that represents a pod back to a pod. The app's instance count and version take precedence, because they may
+ * have changed.
+ */
 export function podOf({ pod, instances, version }: PodInstances): Pod | undefined {
   return pod && { ...pod, version, scaling: { kind: "fixed", instances } };
 }

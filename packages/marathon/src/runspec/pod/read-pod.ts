@@ -22,11 +22,11 @@ export function readRawPod(value: unknown): Result<RawPod, Refused> {
   return violations.length === 0 ? raw : err({ kind: "json", violations });
 }
 
-/** The pod that a client's JSON describes. Rules on its values are checked with the whole root, see `validateRoot`. */
+/** Creates a pod from its parsed JSON. Its values are validated later with the whole root group, in `validateRoot`. */
 export function newPod(raw: RawPod, base: string, config: MarathonConfig, version: string, groups: Groups): Pod {
   const id = absoluteId(raw.id ?? "/", base);
   const defaults = defaultsFor(config, id, groups);
-  const hasData = keepsData(raw.volumes ?? []);
+  const hasData = hasPersistentVolumes(raw.volumes ?? []);
   const { cpus = 0.1, mem = 32, disk = 10 } = raw.executorResources ?? {};
   return definitionOf(podFields, raw, {
     id,
@@ -39,7 +39,7 @@ export function newPod(raw: RawPod, base: string, config: MarathonConfig, versio
   });
 }
 
-export function keepsData(volumes: readonly Pick<PodVolume, "persistent">[]): boolean {
+export function hasPersistentVolumes(volumes: readonly Pick<PodVolume, "persistent">[]): boolean {
   return volumes.some(({ persistent }) => persistent !== undefined);
 }
 
@@ -68,7 +68,7 @@ function schedulingOf(raw: RawPod, hasData: boolean, defaults: AppDefaults): Pod
   };
 }
 
-/** A pod that an older release may have stored: what is new since has its default. */
+/** Fills in the defaults of newer fields in a pod that an older release may have stored. */
 export function savedPod(stored: Pod): Pod {
   const containers = parserOf(podFields.fields.containers).safeParse(stored.containers);
   return { ...withNewFields(podFields, stored), containers: containers.data ?? stored.containers };

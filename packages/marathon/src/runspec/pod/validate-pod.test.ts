@@ -8,7 +8,7 @@ const versionInfo = { lastScalingAt: "v", lastConfigChangeAt: "v" };
 const main = { name: "main", exec: { command: { shell: "run" } }, resources: {} };
 const image = { kind: "DOCKER", id: "busybox" };
 
-/** The paths that are complained about, as in Marathon's answer. */
+/** Returns the paths of the validation errors, as in Marathon's response. */
 function problems(given = {}, features: readonly string[] = []) {
   const raw = readRawPod({ id: "/pod", containers: [main], ...given });
   if (!raw.ok) return raw.error.violations.map(({ path }) => path);
@@ -19,7 +19,7 @@ function problems(given = {}, features: readonly string[] = []) {
 
 const container = (more = {}) => ({ containers: [{ ...main, ...more }] });
 
-describe("a pod is refused", () => {
+describe("a pod is rejected", () => {
   it.each([
     [
       "an image that not all have",
@@ -44,12 +44,12 @@ describe("a pod is refused", () => {
       { volumes: [{ name: "d" }], ...container({ volumeMounts: [{ name: "d", mountPath: "d", readOnly: true }] }) },
       "/containers(0)/volumeMounts(0)/readOnly",
     ],
-  ])("for %s, unless the agents are said to have that", (_, given, path) => {
+  ])("for %s, unless pod_isolation is enabled", (_, given, path) => {
     expect([problems(given), problems(given, ["pod_isolation"])]).toEqual([[path], []]);
   });
 });
 
-it("a pod of images has a network of its own, and mounts what it likes", () => {
+it("a pod with images may have its own network and arbitrary mounts", () => {
   const volumeMounts = [{ name: "d", mountPath: "/d", readOnly: true }];
   const given = { ...container({ image, exec: undefined, volumeMounts }), volumes: [{ name: "d", host: "/srv" }] };
   expect(problems({ ...given, networks: [{ mode: "container/bridge" }] })).toEqual([]);

@@ -12,7 +12,10 @@ import { validatePodSecrets } from "../secret-uses.ts";
 import { endpointsOf, type Pod } from "./pod.ts";
 import { transportsOf } from "./transports.ts";
 
-/** Every rule that one pod can break on its own. @param app what stands for it */
+/**
+ * Checks all rules that apply to a single pod.
+ * @param app the app that represents the pod
+ */
 export function validatePod(app: App, pod: Pod, rules: ValidationRules): readonly Violation[] {
   const shared = [
     ...validateIds(app),
@@ -23,7 +26,7 @@ export function validatePod(app: App, pod: Pod, rules: ValidationRules): readonl
     ...validateLimits(app, rules),
   ];
   return [
-    ...inPodsWords(shared),
+    ...withPodPaths(shared),
     ...validateNames(pod),
     ...pod.containers.flatMap((container, i) => nested(`/containers(${i})`, validateContainer(pod, container))),
     ...validateVolumes(app, pod),
@@ -32,12 +35,12 @@ export function validatePod(app: App, pod: Pod, rules: ValidationRules): readonl
     ...(pod.legacySharedCgroups
       ? [violation("/legacySharedCgroups", "is not supported: each container has its own limits")]
       : []),
-    ...(rules.enableFeatures.includes(isolation) ? [] : validateForOurAgents(pod)),
+    ...(rules.enableFeatures.includes(isolation) ? [] : validateForMesoliteAgents(pod)),
   ];
 }
 
-/** What a pod has elsewhere than an app. */
-const places: readonly (readonly [string, string])[] = [
+/** App fields that have a different path in a pod. */
+const podPaths: readonly (readonly [string, string])[] = [
   ["/constraints", "/scheduling/placement/constraints"],
   ["/acceptedResourceRoles", "/scheduling/placement/acceptedResourceRoles"],
   ["/unreachableStrategy", "/scheduling/unreachableStrategy"],
@@ -46,10 +49,10 @@ const places: readonly (readonly [string, string])[] = [
   ["/container/volumes", "/volumes"],
 ];
 
-/** What the rules for apps find wrong with a pod, where it stands in the pod. */
-export function inPodsWords(violations: readonly Violation[]): readonly Violation[] {
+/** Translates the paths of violations from app fields to pod fields. */
+export function withPodPaths(violations: readonly Violation[]): readonly Violation[] {
   return violations.map(({ path, errors }) => {
-    const place = places.find(([ofApps]) => path.startsWith(ofApps));
+    const place = podPaths.find(([ofApps]) => path.startsWith(ofApps));
     return { path: place ? place[1] + path.slice(place[0].length) : path, errors };
   });
 }
@@ -65,7 +68,7 @@ function validateNames(pod: Pod): Violation[] {
     [hostPorts, "/containers", "two endpoints have the same hostPort"],
     [pod.volumes.map(({ name }) => name), "/volumes", "two volumes have the same name"],
   ];
-  return rules.filter(([items]) => hasRepeats(items)).map(([, path, sentence]) => violation(path, sentence));
+  return rules.filter(([items]) => hasRepeats(items)).map(([, path, message]) => violation(path, message));
 }
 
 function validateContainer(pod: Pod, container: PodContainer): Violation[] {
@@ -141,14 +144,14 @@ function validatePodLinuxInfo({ linuxInfo }: Pod): Violation[] {
   return validateLinuxInfo(linuxInfo, "/linuxInfo");
 }
 
-/** Of `--enable_features`: the agents are Apache Mesos's, with isolators for images and networks. */
+/** This `--enable_features` value declares that the agents run Apache Mesos with isolators for images and networks. */
 const isolation = "pod_isolation";
 
 /**
- * Agents of Mesolite have the Docker Engine run the containers of a pod that name images, and others are processes of the machine: what neither
- * could start is refused here.
+ * Mesolite agents run pod containers with images in Docker Engine, and other containers as host processes. This rejects pods that
+ * neither method can start.
  */
-function validateForOurAgents(pod: Pod): Violation[] {
+function validateForMesoliteAgents(pod: Pod): Violation[] {
   const { containers, networks, linuxInfo } = pod;
   const hasImages = containers.some(({ image }) => image);
   const found = hasImages ? [] : validateForProcesses(pod);

@@ -2,7 +2,7 @@ import type { Forbidden } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { namedSecrets } from "../runspec/secret-uses.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { forbidden, secretPath, type Caller } from "./rights.ts";
+import { forbidden, secretPath, type Caller } from "./permissions.ts";
 import { runsSameCode } from "./runs-same-code.ts";
 
 /** A caller who decides what runs in a task can read its secrets, and therefore needs the permission for each of them. */

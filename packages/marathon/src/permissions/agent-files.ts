@@ -4,7 +4,7 @@
 import { appIdOfTask, instanceIdOfImportedExecutor } from "../model/task-id.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { forbidden, aclIdOf, viewOf, type Caller } from "./rights.ts";
+import { forbidden, aclIdOf, viewOf, type Caller } from "./permissions.ts";
 
 type AclState = Pick<MarathonState, "config" | "frameworkId" | "instances">;
 

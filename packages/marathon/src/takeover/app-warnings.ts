@@ -5,34 +5,34 @@ import type { App } from "../runspec/app/app.ts";
 import type { OldApps } from "./old-apps.ts";
 import type { OldRoot } from "./old-roots.ts";
 import type { OldNode } from "./old-storage.ts";
-import type { Remark } from "./remark.ts";
+import type { ImportWarning } from "./import-warning.ts";
 
-/** What of the present apps can't be read, or would not be accepted from a client. */
-export function remarkOnApps(present: OldRoot, apps: OldApps, remarks: Remark[]): void {
+/** Warns about current apps that cannot be read, or that would fail validation if a client submitted them. */
+export function warnAboutApps(present: OldRoot, apps: OldApps, warnings: ImportWarning[]): void {
   for (const reference of present.apps) {
     const app = apps.at(reference);
     if (typeof app === "string")
-      remarks.push({ kind: "lost", about: reference.id, text: `cannot read the app definition: ${app}` });
-    else remarks.push(...remarksOn(app));
+      warnings.push({ kind: "lost", about: reference.id, text: `cannot read the app definition: ${app}` });
+    else warnings.push(...warningsFor(app));
   }
 }
 
 /**
- * Parts of a definition that its next tasks would be without. The other rules are for who writes
- * definitions, and harm no task.
+ * A violation in one of these fields means that new tasks would lack that setting. Other violations matter only when a definition
+ * is submitted, and do not affect tasks.
  */
 const partsOfTasks = /^\/(env|environment|container|containers|linuxInfo|networks|volumes)\b/;
 
-function remarksOn(app: App): Remark[] {
+function warningsFor(app: App): ImportWarning[] {
   const names = namedSecrets(app);
-  const secrets: Remark[] = names.map((name) => ({
+  const secrets: ImportWarning[] = names.map((name) => ({
     kind: "differs",
     about: app.id,
     text: `new tasks will not launch until the secret ${name} is set: mesolite secret set ${name}`,
   }));
   const rules = { enableFeatures: ["gpu_resources"], defaultRole: app.role };
   const violations = app.pod ? validatePod(app, app.pod, rules) : validateApp(app, rules);
-  const problems = violations.map(({ path, errors }): Remark => ({
+  const problems = violations.map(({ path, errors }): ImportWarning => ({
     kind: partsOfTasks.test(path) ? "lacks" : "differs",
     about: app.id,
     text: `${path}: ${errors.join("; ")}`,
@@ -47,14 +47,14 @@ const known: ReadonlySet<string> = new Set([
   "group",
   "instance",
   "pods",
-  "runtime-configuration", // Of a backup that is to be made, or restored, by the next leader.
-  "task", // Left over from before 1.4: instances have taken their place.
+  "runtime-configuration", // A pending backup or restore for the next leader.
+  "task", // A leftover from before Marathon 1.4, which replaced tasks with instances.
   "taskFailures",
 ]);
 
-/** Whoever has written more there should know that nobody has read it. */
-export function remarkOnCategories(nodes: readonly OldNode[], remarks: Remark[]): void {
+/** Warns about unrecognized ZooKeeper nodes, so that the operator knows that they are not imported. */
+export function warnAboutCategories(nodes: readonly OldNode[], warnings: ImportWarning[]): void {
   const others = new Set(nodes.filter(({ category }) => !known.has(category)).map(({ category }) => category));
   for (const category of others)
-    remarks.push({ kind: "lost", about: category, text: "these ZooKeeper nodes are not recognized" });
+    warnings.push({ kind: "lost", about: category, text: "these ZooKeeper nodes are not recognized" });
 }

@@ -1,7 +1,7 @@
 /** Keeps the IDs of apps, pods and groups that a caller may not view out of error messages. */
 import type { Forbidden } from "../refusal.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { forbidden, type MarathonAction, viewOf, type Caller } from "./rights.ts";
+import { forbidden, type MarathonAction, viewOf, type Caller } from "./permissions.ts";
 
 type AclState = Pick<MarathonState, "config">;
 

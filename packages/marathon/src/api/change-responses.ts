@@ -5,7 +5,7 @@ import type { DeploymentPlan } from "../model/deployment.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
 import type { Turn } from "../turn.ts";
-import { deploymentStarted, refusalResponse } from "./answers.ts";
+import { deploymentStarted, refusalResponse } from "./responses.ts";
 import type { PreparedChange } from "./change-state.ts";
 
 /** Returns the result of a change that was rejected before it started. */

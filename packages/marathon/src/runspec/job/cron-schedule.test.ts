@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { nextAfter, timetableProblem } from "./timetable.ts";
+import { nextAfter, cronScheduleProblem } from "./cron-schedule.ts";
 
-/** What is due after a moment, in UTC without year and seconds. */
+/** Returns the next due times after `after`, in UTC and without the year and seconds. */
 function due(cron: string, timezone: string, after: string, count: number): string[] {
   const found: string[] = [];
   let atMs: number | undefined = Date.parse(after);
@@ -21,7 +21,7 @@ describe("in Berlin, when 2:00 becomes 3:00 on 29 March (at 01:00 UTC)", () => {
     expect(due(cron, "Europe/Berlin", "2026-03-27T12:00Z", expected.length)).toEqual(expected);
   });
 
-  it("every half an hour stays that", () => {
+  it("a half-hourly schedule stays half-hourly", () => {
     expect(due("*/30 * * * *", "Europe/Berlin", "2026-03-29T00:10Z", 4)).toEqual([
       "03-29T00:30",
       "03-29T01:00",
@@ -55,7 +55,7 @@ it.each([
   expect(due(cron, timezone, "2026-04-22T19:00Z", expected.length)).toEqual(expected);
 });
 
-it("remembers answers without mixing them up", () => {
+it("caches results without confusing different start times", () => {
   const noon = { cron: "0 12 * * *", timezone: "UTC" };
   const at = (time: string): number => Date.parse(`2026-04-${time}:00Z`);
   expect(
@@ -86,8 +86,8 @@ it.each([
   ["0 0 L-2 13 *", "UTC", { cron: "Invalid value for month: 13" }],
   ["0 0 L-2, * *", "UTC", { cron: expect.any(String) }],
   ["0 0 2 * * 2027", "UTC", {}],
-])("%s in %s is refused with a sentence, or is none", (cron, timezone, problem) => {
-  expect(timetableProblem({ cron, timezone }, Date.parse("2026-04-22T19:00Z"))).toEqual(problem);
+])("%s in %s is valid or is rejected with a message", (cron, timezone, problem) => {
+  expect(cronScheduleProblem({ cron, timezone }, Date.parse("2026-04-22T19:00Z"))).toEqual(problem);
 });
 
 describe("Metronome's cron syntax, from Wednesday 2026-04-22 19:00", () => {

@@ -12,11 +12,11 @@ import { explainPlacement } from "../explain/explain.ts";
 import { renderMasterProblem, type WithoutProblem } from "../explain/messages.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
 import { stepJson } from "../model/deployment.ts";
-import { type CanView, viewOf } from "../rights/rights.ts";
+import { type CanView, viewOf } from "../permissions/permissions.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { ReadContext } from "../turn.ts";
-import { errorResponse, refusalResponse } from "./answers.ts";
+import { errorResponse, refusalResponse } from "./responses.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import type { Change, Params } from "./request.ts";
 

@@ -1,5 +1,5 @@
 import type { App } from "../runspec/app/app.ts";
-import { inTodaysForm } from "../runspec/app/read-app.ts";
+import { inCurrentFormat } from "../runspec/app/read-app.ts";
 import { isSameConfig } from "../runspec/app/same-config.ts";
 import type { Pod } from "../runspec/pod/pod.ts";
 
@@ -9,7 +9,7 @@ import type { Pod } from "../runspec/pod/pod.ts";
  */
 export function runsSameCode(before: App, after: App): boolean {
   const resized = after.pod && before.pod ? { ...after, pod: podSizedAs(after.pod, before.pod) } : appSizedAs(after, before);
-  return isSameConfig(before, resized) || isSameConfig(inTodaysForm(before), inTodaysForm(resized));
+  return isSameConfig(before, resized) || isSameConfig(inCurrentFormat(before), inCurrentFormat(resized));
 }
 
 const sizeAndRolloutFields = [

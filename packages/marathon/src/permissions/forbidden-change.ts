@@ -8,7 +8,7 @@ import { forbiddenByPolicy } from "./app-policies.ts";
 import { concealed, forbiddenMember, type Requester } from "./conceal.ts";
 import { forbiddenDependency } from "./forbidden-dependency.ts";
 import { forbiddenSecret } from "./forbidden-secrets.ts";
-import type { MarathonAction } from "./rights.ts";
+import type { MarathonAction } from "./permissions.ts";
 
 export interface WantedChange extends RootChange {
   /** The apps that the request defines, including those whose definition does not change. */

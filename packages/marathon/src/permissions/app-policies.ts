@@ -5,7 +5,7 @@ import type { MarathonConfig } from "../config.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { App, Labels } from "../runspec/app/app.ts";
 import { type HostAccess, hostAccessOf } from "./host-access.ts";
-import { aclIdOf } from "./rights.ts";
+import { aclIdOf } from "./permissions.ts";
 import { runsSameCode } from "./runs-same-code.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** The cron scheduler: starts job runs when their schedules are due. */
 import type { JobDefinition as Job, ScheduleDefinition as Schedule } from "@mesolite/api";
 import { maxConcurrentRuns } from "../model/job-run.ts";
-import { nextAfter } from "../runspec/job/timetable.ts";
+import { nextAfter } from "../runspec/job/cron-schedule.ts";
 import { marksOf, type SkipReason, wallClockMs } from "../state/job-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 import { saveMarks } from "./save-jobs.ts";

@@ -1,6 +1,6 @@
 import type { Forbidden } from "../refusal.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { forbidden, type Caller } from "./rights.ts";
+import { forbidden, type Caller } from "./permissions.ts";
 
 /**
  * A new dependency needs the permission to view its target.
