@@ -26,7 +26,7 @@ export interface WriteResult<Body = unknown> {
   readonly body: Body;
   /** The deployment that the request started. */
   readonly deploymentId: string | undefined;
-  /** For example, fields that Marathon does not know and has ignored. */
+  /** Warnings from Marathon, for example about unknown fields that it ignored. */
   readonly warnings: readonly string[];
 }
 
@@ -50,7 +50,7 @@ export type JobWith<Embed extends JobEmbed> = api.Job & Required<Pick<api.Job, E
  * Routes that Apache Marathon lacks fail there with the code `routeNotFound` or `methodNotAllowed`.
  */
 export class MarathonClient {
-  /** For routes that have no method here. */
+  /** Use this for routes that have no method in this class. */
   readonly connection: Connection;
 
   constructor(options: ClientOptions) {
@@ -86,7 +86,7 @@ export class MarathonClient {
       fields: Partial<api.AppInput> | { readonly version: string },
       options?: ChangeOptions,
     ): Promise<WriteResult<api.DeploymentResult>> => this.write("PUT", appPath(id), { ...options, body: fields }),
-    /** Newest first. */
+    /** Lists the stored versions, newest first. */
     versions: (id: string, options?: EmbedOptions<"history">): Promise<api.VersionList> =>
       this.#get(`${appPath(id)}/versions`, options),
     version: (id: string, version: string, options?: CallOptions): Promise<api.AppDefinition> =>
@@ -105,7 +105,7 @@ export class MarathonClient {
       this.write("POST", "/v2/pods", { ...options, body: pod }),
     put: (id: string, pod: api.PodInput | api.PodDefinition, options?: ChangeOptions): Promise<WriteResult<api.PodDefinition>> =>
       this.write("PUT", podPath(id), { ...options, body: pod }),
-    /** Newest first. */
+    /** Lists the stored versions, newest first. */
     versions: async (id: string, options?: EmbedOptions<"history">): Promise<api.VersionList> => {
       const response = await this.#get<api.VersionList | readonly string[]>(`${podPath(id)}::versions`, options);
       return "versions" in response ? response : { versions: response };
@@ -201,11 +201,12 @@ export class MarathonClient {
       this.write("DELETE", `/v2/volumes/${encodeSegment(id)}`, { signal, query: { dryRun } }),
   };
 
-  /** Dry runs: what a change would do. Nothing is changed. */
+  /** Dry runs, which describe what a change would do without applying it. */
   readonly plans = {
     /**
-     * Apache Marathon has dry runs only for groups: for an app it ignores `dryRun` and makes the change. The probe is therefore a dry run
-     * of an empty update of the root group, to which only Mesolite adds a list of apps.
+     * Checks whether Marathon supports dry runs of apps. Apache Marathon has them only for groups: for an app it ignores `dryRun`
+     * and makes the change. The probe is therefore a dry run of an empty update of the root group, whose response has a list of
+     * apps only in Mesolite.
      */
     isSupported: async (options?: CallOptions): Promise<boolean> => {
       try {
@@ -222,7 +223,7 @@ export class MarathonClient {
     /** Plans `apply`. This is safe with any Marathon, because one without dry runs does not have the route either. */
     apply: (definitions: api.Definitions, options?: ChangeOptions): Promise<api.Plan> =>
       this.#dryRun("POST", "/v2/apply", { ...options, body: definitions }),
-    /** Plans the rollback of an app or pod. This is safe for the same reason. */
+    /** Plans the rollback of an app or pod. Like `apply`, this is safe with any Marathon. */
     rollBack: (kind: "apps" | "pods", id: string, { version, ...options }: RollbackOptions = {}): Promise<api.Plan> =>
       this.#dryRun("POST", `/v2/${kind}${encodeId(id)}/rollback`, { ...options, query: { version }, body: {} }),
   };
@@ -233,9 +234,9 @@ export class MarathonClient {
   }
 
   /**
-   * Follows Marathon's events until the signal aborts or the caller leaves the loop. After a disconnect the stream resumes behind the last
-   * event received. If that is impossible, as after a failover, it yields `missed`. To keep a copy of the state, read the state at the
-   * first `connected` and at every `missed`.
+   * Follows Marathon's events until the signal aborts or the caller leaves the loop. After a disconnect the stream resumes after
+   * the last event received. If that is impossible, as after a failover, it yields `missed`. To keep a copy of the state, read
+   * the state at the first `connected` and at every `missed`.
    */
   events<Type extends api.EventType = api.EventType>({ types, ...options }: EventOptions<Type> = {}): AsyncGenerator<
     StreamItem<api.ApiEvent<Type>>,

@@ -44,7 +44,7 @@ export interface FilePage {
 
 /** What the master and agents have in common. Every method rejects with a `ClientError`. */
 export class MesosClient<Call extends { readonly type?: string | undefined }, Response> {
-  /** For endpoints that have no method here. */
+  /** Use this for endpoints that have no method in this class. */
   readonly connection: Connection;
 
   constructor(service: "master" | "agent", options: ClientOptions) {
@@ -71,7 +71,7 @@ export class MesosClient<Call extends { readonly type?: string | undefined }, Re
   }
 }
 
-/** A client for the leading master. A master that does not lead redirects to the leader. */
+/** A client for the leading master. A standby master redirects to the leader. */
 export class MasterClient extends MesosClient<master.Call, master.Response> {
   constructor(options: ClientOptions) {
     super("master", options);
@@ -88,8 +88,8 @@ export class MasterClient extends MesosClient<master.Call, master.Response> {
   }
 
   /**
-   * Follows the events of the operator API until the signal aborts or the caller leaves the loop. Every connection, also one to a new
-   * leader, starts with a SUBSCRIBED event that contains the whole state, so this stream never yields `missed`.
+   * Follows the events of the operator API until the signal aborts or the caller leaves the loop. Every connection, including one
+   * to a new leader, starts with a SUBSCRIBED event that contains the whole state, so this stream never yields `missed`.
    */
   events(options: StreamOptions = {}): AsyncGenerator<StreamItem<Json<master.Event>>, void> {
     return reconnecting(

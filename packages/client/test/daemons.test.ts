@@ -139,7 +139,7 @@ describe.each([
     await expect(client.events().next()).rejects.toMatchObject({ code: "unauthenticated" });
   });
 
-  test("events that occur while the stream is broken arrive after it reconnects", async () => {
+  test("events that occur while the stream is disconnected arrive after it reconnects", async () => {
     const link = await relay(server.url);
     const stream = connect(link.url).events({ types: ["job_created"], ...fast });
     onTestFinished(async () => void (await stream.return()));

@@ -92,7 +92,7 @@ describe.each([
     expect(requests.map((request) => request.url)).toEqual(["/v2/apps/web%3Fforce%3Dtrue%23"]);
   });
 
-  test("a stream that is silent reconnects, and without event IDs it reports missed events", async () => {
+  test("an idle stream reconnects, and reports missed events if there are no event IDs", async () => {
     const { url } = await serve((_, response) => response.writeHead(200, eventStream).write("event: a\ndata: {}\n\n"));
     const items: unknown[] = [];
     for await (const item of marathon(url).events({ idleTimeoutMs: 300, minBackoffMs: 1 })) {

@@ -1,9 +1,9 @@
 /**
- * Where Marathons have what they share, below the path of --zk. The original keeps its state there
- * too, in nodes of other names.
+ * The ZooKeeper nodes that Marathon instances share, below the path of --zk. Apache Marathon keeps its state there too, under
+ * other names.
  */
 export const marathonPaths = {
-  /** Candidates announce themselves in it. */
+  /** The parent of the election candidates' nodes. */
   group: "leader",
   label: "member_",
   state: "state",

@@ -1,6 +1,6 @@
 import { ignoredFlag } from "@mesolite/runtime";
 
-// What happens instead, for the reasons that apply to several flags.
+// Descriptions of the actual behaviour, each shared by several ignored flags.
 const noPlugins = "Java plugins are not supported; use --http_credentials_file and --acls for access control";
 const retriedOperations = "operations are retried until they complete or the session expires (--zk_session_timeout)";
 const alwaysCompressed = "values of 64 KiB or more are always compressed";

@@ -5,7 +5,7 @@ import { type Daemon, LeaderProxy, type Leadership, type ServerContext, startSer
 import { exitStatus } from "./exit-status.ts";
 import { limitRequests } from "./http/limit-requests.ts";
 import { type MarathonListeners, openListeners } from "./http/listeners.ts";
-import { marathonLocks, wholeApi } from "./auth/marathon-auth.ts";
+import { marathonAuthConfig, wholeApi } from "./auth/marathon-auth.ts";
 import { marathonPaths } from "./coordination-paths.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
 import { MarathonTerm } from "./marathon-term.ts";
@@ -27,7 +27,7 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
     paths: marathonPaths,
     embedded: { dir: options.dataDir, flag: "data_dir" },
   });
-  const authenticator = server.authenticator(marathonLocks(options.credentials));
+  const authenticator = server.authenticator(marathonAuthConfig(options.credentials));
   let leader: string | undefined;
   let proxy: LeaderProxy | undefined;
   const leadership: Leadership<MarathonTerm> = server.leadership({

@@ -12,7 +12,7 @@ const headings: Readonly<Record<ImportWarning["kind"], string>> = {
 };
 
 /** Formats the state that an import found, with its warnings and blocking problems. */
-export function importReport(zk: string, { takeover, hindrances }: Found): string {
+export function importReport(zk: string, { takeover, blockers }: Found): string {
   const { remarks, from } = takeover;
   const sections = (Object.keys(headings) as ImportWarning["kind"][]).flatMap((kind) => {
     const own = remarks.filter((remark) => remark.kind === kind);
@@ -22,7 +22,7 @@ export function importReport(zk: string, { takeover, hindrances }: Found): strin
     `${zk} contains the state of Marathon ${from.release} (storage ${from.text})`,
     ...countLines(takeover),
     ...sections,
-    ...(hindrances.length === 0 ? [] : ["", "Problems that block the import", ...hindrances.map((text) => `  ${text}`)]),
+    ...(blockers.length === 0 ? [] : ["", "Problems that block the import", ...blockers.map((text) => `  ${text}`)]),
   ]);
 }
 

@@ -50,9 +50,9 @@ export async function importMarathon(typed: ImportTyped): Promise<void> {
   );
 }
 
-function refuse({ hindrances, takeover: { remarks } }: takeover.Found, isForced: boolean): void {
-  const [hindrance] = hindrances;
-  if (hindrance !== undefined) throw new CommandError(`Nothing was written: ${hindrance}`);
+function refuse({ blockers, takeover: { remarks } }: takeover.Found, isForced: boolean): void {
+  const [blocker] = blockers;
+  if (blocker !== undefined) throw new CommandError(`Nothing was written: ${blocker}`);
   const harms = remarks.some(({ kind }) => kind === "ends" || kind === "lacks" || kind === "orphans");
   if (harms && !isForced)
     throw new CommandError("Nothing was written because of the problems listed above. Use --force to import anyway");

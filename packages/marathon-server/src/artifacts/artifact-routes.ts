@@ -1,36 +1,36 @@
 import { basename } from "node:path";
 import { type Answer, type Handler, HttpError, type HttpRequest, drainBody, sendFile, type taken } from "@mesolite/net";
 import { decodePath } from "@mesolite/service";
-import { ArtifactProblem, type ArtifactStore, mostArtifactBytes, pathProblem, tooLarge } from "./artifact-store.ts";
+import { ArtifactProblem, type ArtifactStore, maxArtifactBytes, pathProblem, tooLarge } from "./artifact-store.ts";
 import { uploadedFile } from "./uploaded-file.ts";
 import { errorAnswer } from "../http/error-answer.ts";
 
 const root = "/v2/artifacts";
-/** Each writes to the disk that the others need. */
-const mostUploads = 10;
+/** Limits concurrent uploads, because they all write to the same disk. */
+const maxUploads = 10;
 
-/** What a form may have beside the file. */
-const mostFormBytes = 2 ** 20;
+/** The size allowed for a multipart form in addition to its file. */
+const maxFormBytes = 2 ** 20;
 
 interface ArtifactParts {
-  /** Undefined: there is no --artifact_store. */
+  /** Undefined if --artifact_store is not set. */
   readonly store: ArtifactStore | undefined;
-  /** The rules' refusal, if any. */
+  /** Returns an error response if the ACLs deny the action. */
   readonly refuse: (request: HttpRequest, action: "view_marathon" | "update_marathon") => Answer | undefined;
-  /** Of this Marathon. */
+  /** The URL of this Marathon. */
   readonly url: string;
 }
 
-/** `/v2/artifacts`, as Marathon had it until 0.16: files for `fetch`, without a file server. */
-export function artifactDoors({ store, refuse, url }: ArtifactParts): Readonly<Record<"upload" | "show" | "remove", Handler>> {
+/** Handlers for `/v2/artifacts`, which Marathon had until 0.16. They host files for `fetch` without a separate file server. */
+export function artifactHandlers({ store, refuse, url }: ArtifactParts): Readonly<Record<"upload" | "show" | "remove", Handler>> {
   let uploads = 0;
 
   async function save(store: ArtifactStore, request: HttpRequest, body: AsyncIterable<Buffer>): Promise<Answer> {
-    if (Number(request.headers["content-length"] ?? 0) > mostArtifactBytes + mostFormBytes) throw tooLarge();
-    const asked = pathOf(request);
+    if (Number(request.headers["content-length"] ?? 0) > maxArtifactBytes + maxFormBytes) throw tooLarge();
+    const requestedPath = pathOf(request);
     const sent = await contentOf(request, body);
-    if (!sent) throw new ArtifactProblem(400, "Please use 'file' as form parameter name!"); // Marathon's sentence.
-    const path = asked ?? basename(sent.name ?? "");
+    if (!sent) throw new ArtifactProblem(400, "Please use 'file' as form parameter name!"); // The wording matches Apache Marathon.
+    const path = requestedPath ?? basename(sent.name ?? "");
     const problem = pathProblem(path);
     if (problem !== undefined) throw new ArtifactProblem(400, problem);
     const isNew = await store.save(path, sent.content);
@@ -38,7 +38,7 @@ export function artifactDoors({ store, refuse, url }: ArtifactParts): Readonly<R
     return { status: isNew ? 201 : 200, headers: { Location } };
   }
 
-  /** Answers for a request that may come here. */
+  /** Wraps a handler with the ACL check and the check that the store is enabled. */
   const guarded =
     (
       action: "view_marathon" | "update_marathon",
@@ -58,17 +58,17 @@ export function artifactDoors({ store, refuse, url }: ArtifactParts): Readonly<R
 
   return {
     upload: guarded("update_marathon", async (store, request) => {
-      if (uploads >= mostUploads)
-        return errorAnswer(503, "tooManyRequests", `${mostUploads} uploads are already in progress: retry later`);
+      if (uploads >= maxUploads)
+        return errorAnswer(503, "tooManyRequests", `${maxUploads} uploads are already in progress: retry later`);
       uploads++;
-      // The connection has to last for the answer, whatever becomes of the body.
+      // Keep the connection open for the response, even if the body is abandoned.
       const body = request.raw.iterator({ destroyOnReturn: false }) as AsyncGenerator<Buffer>;
       try {
         return await save(store, request, body);
       } catch (error) {
         await body.return(undefined).catch(() => undefined);
         await drainBody(request.raw);
-        throw refusalOf(error as NodeJS.ErrnoException);
+        throw httpErrorOf(error as NodeJS.ErrnoException);
       } finally {
         uploads--;
       }
@@ -77,7 +77,7 @@ export function artifactDoors({ store, refuse, url }: ArtifactParts): Readonly<R
       const path = pathOf(request) ?? "";
       const found = pathProblem(path) === undefined ? await store.open(path) : undefined;
       if (!found) return missing(path);
-      // No browser may take an uploaded page for one of Marathon's.
+      // Prevent browsers from rendering an uploaded page under Marathon's origin.
       const headers = {
         "Content-Type": "application/octet-stream",
         "Content-Disposition": "attachment",
@@ -92,21 +92,21 @@ export function artifactDoors({ store, refuse, url }: ArtifactParts): Readonly<R
   };
 }
 
-/** Without the rest of the body a connection can't be used again. */
-function refusalOf(error: NodeJS.ErrnoException): HttpError {
+/** Converts an upload error. The connection is closed, because it cannot be reused while part of the body is unread. */
+function httpErrorOf(error: NodeJS.ErrnoException): HttpError {
   const headers = { Connection: "close" };
   if (error instanceof ArtifactProblem) return new HttpError(error.status, error.message, headers);
   if (error.syscall === undefined) return new HttpError(400, `The upload is incomplete: ${error.message}`, headers);
   return new HttpError(error.code === "ENOSPC" ? 507 : 500, `Failed to store the artifact: ${error.message}`, headers);
 }
 
-/** Undefined: the file's own name is to be it. */
+/** Returns undefined if the URL has no path, in which case the uploaded file's name is used. */
 function pathOf({ path }: HttpRequest): string | undefined {
   const inner = decodePath(path).slice(root.length + 1);
   return inner === "" ? undefined : inner;
 }
 
-/** A form, as Marathon wants it, or the plain file, as `curl -T` sends it. */
+/** Accepts a multipart form, as Apache Marathon requires, or a raw body, as `curl -T` sends. */
 async function contentOf({ headers }: HttpRequest, body: AsyncIterable<Buffer>): ReturnType<typeof uploadedFile> {
   const type = headers["content-type"] ?? "";
   if (!/^multipart\/form-data\b/i.test(type)) return { name: undefined, content: body };

@@ -1,21 +1,24 @@
-/** The folder of `--artifact_store`: files that people upload for their apps. Nothing outside of it is read or written. */
+/**
+ * Stores the files that users upload for their apps in the directory of `--artifact_store`. Nothing outside it is read or
+ * written.
+ */
 import { randomUUID } from "node:crypto";
 import { constants } from "node:fs";
 import { type FileHandle, lstat, mkdir, open, readdir, realpath, rename, rm, rmdir, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 
-/** Above that people have a file server. */
-export const mostArtifactBytes = 2 ** 30;
-/** What uploads leave free of the disk, on which Marathon may keep its state. */
+/** Larger files belong on a file server. */
+export const maxArtifactBytes = 2 ** 30;
+/** Disk space that uploads must leave free, because Marathon may keep its state on the same disk. */
 const reserveBytes = 2 ** 30;
-/** Between two looks at the disk. */
-const lookBytes = 2 ** 26;
+/** Free space is checked each time this many bytes have been written. */
+const spaceCheckBytes = 2 ** 26;
 
-/** After which time nobody writes to an unfinished file any more. */
+/** An unfinished upload is considered abandoned after this time. */
 const abandonedMs = 3_600_000;
 
-/** Files under way have names that no artifact can have. */
-const unfinished = ".upload-";
+/** Prefix of uploads in progress. No artifact name can start with a dot. */
+const uploadPrefix = ".upload-";
 
 export class ArtifactProblem extends Error {
   readonly status: 400 | 409 | 413 | 507;
@@ -27,32 +30,39 @@ export class ArtifactProblem extends Error {
 }
 
 export function tooLarge(): ArtifactProblem {
-  return new ArtifactProblem(413, `An artifact must not be larger than ${mostArtifactBytes} bytes`);
+  return new ArtifactProblem(413, `An artifact must not be larger than ${maxArtifactBytes} bytes`);
 }
 
-/** Why a path can't be that of an artifact; undefined: it can. @param path relative to the store */
+/**
+ * Returns why an artifact path is invalid, or undefined if it is valid.
+ * @param path relative to the store
+ */
 export function pathProblem(path: string): string | undefined {
   const names = path.split("/");
   const isFine = names.every((name) => name !== "" && !name.startsWith(".") && Buffer.byteLength(name) <= 255);
-  // Control characters would be in the log, and in headers.
+  // Control characters would end up in logs and headers.
   if (isFine && path.length <= 1024 && !/\p{Cc}/u.test(path)) return undefined;
   return "An artifact path must have at most 1024 characters, and its segments must not be empty or start with a dot";
 }
 
 export class ArtifactStore {
-  readonly #folder: string;
+  readonly #directory: string;
 
-  /** @param folder made with the first upload */
-  constructor(folder: string) {
-    this.#folder = folder;
+  /** @param directory created on the first upload */
+  constructor(directory: string) {
+    this.#directory = directory;
   }
 
-  /** Whole, or not at all. @returns whether it is new @throws ArtifactProblem */
+  /**
+   * Saves an artifact atomically.
+   * @returns whether it is new
+   * @throws ArtifactProblem
+   */
   async save(path: string, content: AsyncIterable<Uint8Array>): Promise<boolean> {
-    const target = join(this.#folder, path);
-    await mkdir(this.#folder, { recursive: true, mode: 0o750 });
+    const target = join(this.#directory, path);
+    await mkdir(this.#directory, { recursive: true, mode: 0o750 });
     await this.#clear();
-    const draft = join(this.#folder, `${unfinished}${randomUUID()}`);
+    const draft = join(this.#directory, `${uploadPrefix}${randomUUID()}`);
     const file = await open(draft, "wx", 0o640);
     try {
       try {
@@ -60,7 +70,7 @@ export class ArtifactStore {
       } finally {
         await file.close();
       }
-      await makeInside(this.#folder, dirname(target));
+      await makeInside(this.#directory, dirname(target));
       const before = await lstat(target).catch(() => undefined);
       if (before?.isDirectory()) throw new ArtifactProblem(409, `${path} is a directory that contains other artifacts`);
       await rename(draft, target);
@@ -70,7 +80,7 @@ export class ArtifactStore {
     }
   }
 
-  /** @returns undefined when there is none. Whoever gets it closes it */
+  /** @returns the open file, which the caller must close, or undefined if the artifact does not exist */
   async open(path: string): Promise<{ readonly handle: FileHandle; readonly size: number } | undefined> {
     const target = await this.#find(path);
     const handle =
@@ -78,15 +88,15 @@ export class ArtifactStore {
     return handle && { handle, size: (await handle.stat()).size };
   }
 
-  /** @returns whether it was there */
+  /** @returns whether the artifact existed */
   async remove(path: string): Promise<boolean> {
     const target = await this.#find(path);
     if (target === undefined) return false;
     await rm(target, { force: true });
-    // Folders come and go with what is in them.
+    // Remove parent directories that are now empty.
     for (let names = path.split("/").slice(0, -1); names.length > 0; names = names.slice(0, -1))
       if (
-        !(await rmdir(join(this.#folder, ...names)).then(
+        !(await rmdir(join(this.#directory, ...names)).then(
           () => true,
           () => false,
         ))
@@ -95,19 +105,19 @@ export class ArtifactStore {
     return true;
   }
 
-  /** Removes what a Marathon was about to write when it ended. Another one may be busy with younger files. */
+  /** Removes unfinished uploads that an exited Marathon left behind. Recent ones may belong to another instance. */
   async #clear(): Promise<void> {
-    for (const name of await readdir(this.#folder)) {
-      const path = join(this.#folder, name);
-      if (!name.startsWith(unfinished)) continue;
+    for (const name of await readdir(this.#directory)) {
+      const path = join(this.#directory, name);
+      if (!name.startsWith(uploadPrefix)) continue;
       const { mtimeMs = Infinity } = (await lstat(path).catch(() => undefined)) ?? {};
       if (Date.now() - mtimeMs > abandonedMs) await rm(path, { force: true });
     }
   }
 
-  /** The place of a plain file, to which no link has led. */
+  /** Returns the absolute path if it is a regular file and no symlink leads to it. */
   async #find(path: string): Promise<string | undefined> {
-    const root = await realpath(this.#folder).catch(() => undefined);
+    const root = await realpath(this.#directory).catch(() => undefined);
     if (root === undefined) return undefined;
     const target = join(root, path);
     const isFile = await lstat(target).then(
@@ -119,14 +129,14 @@ export class ArtifactStore {
 
   async #write(file: FileHandle, content: AsyncIterable<Uint8Array>): Promise<void> {
     let bytes = 0;
-    let lookedAt = -lookBytes;
+    let checkedAtBytes = -spaceCheckBytes;
     for await (const chunk of content) {
       bytes += chunk.length;
-      if (bytes > mostArtifactBytes) throw tooLarge();
-      if (bytes - lookedAt >= lookBytes) {
-        const { bavail, bsize } = await statfs(this.#folder);
+      if (bytes > maxArtifactBytes) throw tooLarge();
+      if (bytes - checkedAtBytes >= spaceCheckBytes) {
+        const { bavail, bsize } = await statfs(this.#directory);
         if (bavail * bsize < reserveBytes) throw new ArtifactProblem(507, "The disk of --artifact_store is nearly full");
-        lookedAt = bytes;
+        checkedAtBytes = bytes;
       }
       await file.write(chunk);
     }
@@ -134,14 +144,17 @@ export class ArtifactStore {
   }
 }
 
-/** @throws ArtifactProblem where something else is in the way, or a link leads out */
-async function makeInside(folder: string, inner: string): Promise<void> {
+/**
+ * Creates a directory inside the store.
+ * @throws ArtifactProblem if a file is in the way, or a symlink leads outside
+ */
+async function makeInside(directory: string, inner: string): Promise<void> {
   try {
     await mkdir(inner, { recursive: true, mode: 0o750 });
   } catch {
     throw new ArtifactProblem(409, "A parent of this path is an artifact, not a directory");
   }
-  const root = await realpath(folder);
+  const root = await realpath(directory);
   if (`${await realpath(inner)}/`.startsWith(`${root}/`)) return;
   throw new ArtifactProblem(409, "The path points outside the artifact store");
 }

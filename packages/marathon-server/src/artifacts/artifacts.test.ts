@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import * as start from "../../../cluster/test/start.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "mesolite-artifacts-"));
-const folder = join(dir, "store");
+const storeDir = join(dir, "store");
 let master: Daemon;
 let marathon: Daemon;
 let plain: Daemon;
@@ -19,7 +19,7 @@ beforeAll(async () => {
   const rule = [{ principals: { values: ["ann"] }, parts: { values: ["artifacts"] } }];
   const acls = JSON.stringify({ permissive: false, view_marathon: rule, update_marathon: rule });
   const flags = ["--http_credentials_file", people, "--acls", acls];
-  marathon = await start.marathon(join(dir, "marathon"), master, "--artifact_store", `file://${folder}`, ...flags);
+  marathon = await start.marathon(join(dir, "marathon"), master, "--artifact_store", `file://${storeDir}`, ...flags);
   plain = await start.marathon(join(dir, "plain"), master);
 });
 afterAll(async () => {
@@ -27,7 +27,7 @@ afterAll(async () => {
   rmSync(dir, { recursive: true });
 });
 
-/** The path goes as it is: other clients tidy it up before. */
+/** Sends the path unchanged. Other HTTP clients would normalize it. */
 function ask(method: string, path: string, body = "", headers: Record<string, string> = {}, login = "ann:a") {
   const { port } = new URL(marathon.url);
   return new Promise<{ status: number; text: string; location: string | undefined; type: string | undefined }>(
@@ -56,12 +56,12 @@ test("a file is uploaded, fetched, replaced and removed", async () => {
   expect(await ask("GET", "/app.tgz")).toMatchObject({ status: 200, text: "first", type: "application/octet-stream" });
   expect((await ask("PUT", "/app.tgz", "second")).status).toBe(200);
   expect((await ask("POST", "/deep/er/x%20y", body, headers)).location).toMatch(/\/v2\/artifacts\/deep\/er\/x%20y$/);
-  expect([readFileSync(join(folder, "app.tgz"), "utf8"), readFileSync(join(folder, "deep/er/x y"), "utf8")]).toEqual([
+  expect([readFileSync(join(storeDir, "app.tgz"), "utf8"), readFileSync(join(storeDir, "deep/er/x y"), "utf8")]).toEqual([
     "second",
     "first",
   ]);
   for (const path of ["/app.tgz", "/deep/er/x%20y"]) expect((await ask("DELETE", path)).status).toBe(200);
-  expect(readdirSync(folder)).toEqual([]);
+  expect(readdirSync(storeDir)).toEqual([]);
   expect(await ask("GET", "/app.tgz")).toMatchObject({
     status: 404,
     text: '{"message":"No artifact with path app.tgz","code":"artifactNotFound"}',
@@ -69,10 +69,10 @@ test("a file is uploaded, fetched, replaced and removed", async () => {
   expect((await ask("DELETE", "/app.tgz")).status).toBe(404);
 });
 
-test("nothing outside of the store is reached", async () => {
-  mkdirSync(folder, { recursive: true });
+test("no path reaches outside the store", async () => {
+  mkdirSync(storeDir, { recursive: true });
   writeFileSync(join(dir, "secret"), "secret");
-  symlinkSync(dir, join(folder, "out"));
+  symlinkSync(dir, join(storeDir, "out"));
   for (const path of [
     "/../secret",
     "/%2e%2e/secret",
@@ -88,11 +88,11 @@ test("nothing outside of the store is reached", async () => {
     expect((await ask("DELETE", path)).status, path).toBe(404);
   }
   expect(readFileSync(join(dir, "secret"), "utf8")).toBe("secret");
-  rmSync(join(folder, "out"));
-  expect(readdirSync(folder)).toEqual([]);
+  rmSync(join(storeDir, "out"));
+  expect(readdirSync(storeDir)).toEqual([]);
 });
 
-test("what makes no artifact is refused with the reason", async () => {
+test("rejects an invalid upload with the reason", async () => {
   const wrong = form("data", "x");
   expect(await ask("POST", "", wrong.body, wrong.headers)).toMatchObject({
     status: 400,
@@ -105,10 +105,10 @@ test("what makes no artifact is refused with the reason", async () => {
   expect(await ask("PUT", "/a/b", "x")).toMatchObject({ status: 409 });
   expect((await ask("PUT", "/c/d", "x")).status).toBe(201);
   expect(await ask("PUT", "/c", "x")).toMatchObject({ status: 409 });
-  expect(readdirSync(folder).toSorted()).toEqual(["a", "c"]);
+  expect(readdirSync(storeDir).toSorted()).toEqual(["a", "c"]);
 });
 
-test("one that is too large is refused before it is sent", async () => {
+test("rejects an oversized upload before its body is sent", async () => {
   const options = {
     host: "127.0.0.1",
     port: new URL(marathon.url).port,
@@ -123,13 +123,13 @@ test("one that is too large is refused before it is sent", async () => {
     });
     sent.on("error", reject).write("x");
   });
-  expect([status, existsSync(join(folder, "big"))]).toEqual([413, false]);
+  expect([status, existsSync(join(storeDir, "big"))]).toEqual([413, false]);
 });
 
-test("the rules say who may, and without a store nobody can", async () => {
+test("enforces ACLs, and rejects uploads if there is no store", async () => {
   expect((await ask("PUT", "/b", "x", {}, "eve:e")).text).toContain("not authorized for update_marathon of 'artifacts'");
   expect((await ask("GET", "/a", "", {}, "eve:e")).status).toBe(403);
-  expect(existsSync(join(folder, "b"))).toBe(false);
+  expect(existsSync(join(storeDir, "b"))).toBe(false);
   const answer = await fetch(`${plain.url}/v2/artifacts/a`, { method: "PUT", body: "x" });
   expect([answer.status, await answer.text()]).toEqual([404, expect.stringContaining("--artifact_store")]);
 });

@@ -17,7 +17,7 @@ async function read(text: string, size: number) {
   return sent && { name: sent.name, text: Buffer.concat(chunks).toString("latin1") };
 }
 
-test("the file comes whole, wherever the body is cut, with all that looks like a border and is none", async () => {
+test("extracts the whole file for any chunk size, including content that resembles a boundary", async () => {
   const text = "\r\n--\r\n\r\n--a\r\n-\u0000\xff--b";
   for (let size = 1; size < 40; size++) {
     expect(await read(form(other, file + text), size)).toEqual({ name: 'a "b".tgz', text });
@@ -27,7 +27,7 @@ test("the file comes whole, wherever the body is cut, with all that looks like a
   expect(await read(`--b\r\n${file}x\r\n--b--`, 9)).toMatchObject({ text: "x" });
 });
 
-test("a form that is broken off is no file", async () => {
+test("rejects a truncated form", async () => {
   const whole = form(file + "content");
   for (const end of [3, 20, whole.length - 12]) await expect(read(whole.slice(0, end), 7)).rejects.toThrow("no closing boundary");
   await expect(read(`--b\r\n${"x".repeat(20_000)}`, 5_000)).rejects.toThrow("headers of a form field are too long");

@@ -1,29 +1,32 @@
-/** The file in a form that a client sends (multipart/form-data, RFC 7578), as it comes: it may be larger than the memory. */
+/** A file in a multipart/form-data body (RFC 7578). It is streamed, because it may not fit in memory. */
 
 export interface UploadedFile {
-  /** As the client calls it. */
+  /** The file name that the client sent. */
   readonly name: string | undefined;
   readonly content: AsyncIterable<Uint8Array>;
 }
 
-/** Of the lines above a field's value. */
-const mostHeaderBytes = 16 * 1024;
+/** Maximum size of the headers of one form field. */
+const maxHeaderBytes = 16 * 1024;
 const lineEnd = Buffer.from("\r\n");
 const emptyLine = Buffer.from("\r\n\r\n");
 
-/** @returns the first field `file`; undefined: there is none. @throws when the form is broken, also while its content is read */
+/**
+ * @returns the first field named `file`, or undefined if there is none
+ * @throws if the form is malformed, also while the content is being read
+ */
 export async function uploadedFile(body: AsyncIterable<Buffer>, boundary: string): Promise<UploadedFile | undefined> {
   const reader = new MarkReader(body);
-  const border = Buffer.from(`\r\n--${boundary}`);
-  for await (const _ of reader.until(border)); // What stands before the first field means nothing.
+  const delimiter = Buffer.from(`\r\n--${boundary}`);
+  for await (const _ of reader.until(delimiter)); // Skip the preamble.
   for (;;) {
     const rest = await reader.line(lineEnd);
     if (rest.startsWith("--")) return undefined;
     const headers = await reader.line(emptyLine);
     const disposition = /^content-disposition:(.*)$/im.exec(headers)?.[1] ?? "";
     if (parameterOf(disposition, "name") === "file")
-      return { name: parameterOf(disposition, "filename"), content: reader.until(border) };
-    for await (const _ of reader.until(border));
+      return { name: parameterOf(disposition, "filename"), content: reader.until(delimiter) };
+    for await (const _ of reader.until(delimiter));
   }
 }
 
@@ -34,14 +37,14 @@ function parameterOf(disposition: string, name: string): string | undefined {
 
 class MarkReader {
   readonly #source: AsyncIterator<Buffer>;
-  /** A border at the very beginning has no line before it. */
+  /** Starts with a line break, because a boundary at the start of the body has none before it. */
   #buffer: Buffer = lineEnd;
 
   constructor(source: AsyncIterable<Buffer>) {
     this.#source = source[Symbol.asyncIterator]();
   }
 
-  /** All up to the mark, which is taken away as well. */
+  /** Yields everything up to the mark, and consumes the mark. */
   async *until(mark: Buffer): AsyncGenerator<Buffer> {
     for (;;) {
       const at = this.#buffer.indexOf(mark);
@@ -51,7 +54,7 @@ class MarkReader {
         if (last.length > 0) yield last;
         return;
       }
-      // The mark may have begun at the end.
+      // The end of the buffer may hold the start of the mark.
       const sure = Math.max(0, this.#buffer.length - mark.length + 1);
       const ready = this.#buffer.subarray(0, sure);
       this.#buffer = this.#buffer.subarray(sure);
@@ -62,7 +65,7 @@ class MarkReader {
 
   async line(end: Buffer): Promise<string> {
     while (!this.#buffer.includes(end)) {
-      if (this.#buffer.length > mostHeaderBytes) throw new Error("the headers of a form field are too long");
+      if (this.#buffer.length > maxHeaderBytes) throw new Error("the headers of a form field are too long");
       await this.#more();
     }
     const at = this.#buffer.indexOf(end);

@@ -1,18 +1,18 @@
 import { challenge, type AuthConfig, tokenHint, type Realm, secretsOf } from "@mesolite/http-api";
 import type { MarathonOptions } from "../marathon-options.ts";
 
-/** Marathon has one lock for everything. */
+/** Marathon has a single authentication realm for its whole API. */
 export const wholeApi: Realm = "readwrite";
 
-/** What --http_credentials, --http_credentials_file and --http_token_keys lock. */
-export function marathonLocks(credentials: MarathonOptions["credentials"]): AuthConfig | undefined {
+/** Returns the authentication config for --http_credentials, --http_credentials_file and --http_token_keys. */
+export function marathonAuthConfig(credentials: MarathonOptions["credentials"]): AuthConfig | undefined {
   if (credentials === undefined) return undefined;
   const { principals, principalOf, realm } = credentials;
-  const sentence = `Marathon requires a user name and password, as in \`curl -u NAME:PASSWORD\`${principalOf ? tokenHint : ""}\n`;
+  const message = `Marathon requires a user name and password, as in \`curl -u NAME:PASSWORD\`${principalOf ? tokenHint : ""}\n`;
   return {
     realms: new Set([wholeApi]),
     secrets: secretsOf(principals),
     principalOf,
-    refusal: (_, refused) => challenge(realm, sentence, refused),
+    refusal: (_, refused) => challenge(realm, message, refused),
   };
 }

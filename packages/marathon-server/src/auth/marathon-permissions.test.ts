@@ -58,7 +58,7 @@ test.each([
   ["a password", passwords, "db"],
   ["a token", tokens, "cache"],
 ])(
-  "with %s each principal does, sees and hears what the rules give him; the audit log has who was refused",
+  "with %s, ACLs control each principal's writes, reads and events, and denials are in the audit log",
   async (_, logins, name) => {
     const { ann, olga, eve } = logins;
     const streams = await Promise.all([ann, olga, eve].map((login) => listen(login)));
@@ -80,7 +80,7 @@ test.each([
   },
 );
 
-test("of agents somebody reads files and use of his own tasks alone", async () => {
+test("a principal can read the sandbox files and resource usage of only its own tasks", async () => {
   const { slaves } = await vi.waitFor(async () => {
     const found = (await (await fetch(`${master.url}/slaves`)).json()) as { slaves: { id: string }[] };
     expect(found.slaves).toHaveLength(1);
@@ -98,7 +98,7 @@ test("of agents somebody reads files and use of his own tasks alone", async () =
   expect(await (await start.ask(`${at}/monitor/statistics`, "ann:a")).json()).toEqual([]);
 });
 
-/** A subscriber of the event stream. */
+/** Subscribes to the event stream. */
 async function listen(login: string) {
   const leaving = new AbortController();
   const headers = { Accept: "text/event-stream", Authorization: headerOf(login) };

@@ -36,7 +36,7 @@ function storeWith(entries: Record<string, unknown>) {
 
 const ready = (store: Store, location?: string, build = "1") => prepareStore(store, { location, build: () => build, log });
 
-test("copies the state, and puts a copy in its place, all in one commit", async () => {
+test("backs up the state, and restores a backup in one commit", async () => {
   const file = join(dir, "copy");
   const first = storeWith({ "apps/a": { id: "/a" }, "root-version": "1", errand: { backup: file } });
   await ready(first.store);
@@ -54,16 +54,16 @@ test.each([
   ["a copy that is not there", { restore: "missing" }],
   ["a copy that is none", { restore: "foreign" }],
   ["a copy, when the present state could not be copied before", { backup: "no/folder", restore: "foreign" }],
-])("leaves the state as it is instead of restoring %s", async (_, errand) => {
+])("keeps the state instead of restoring %s", async (_, pending) => {
   writeFileSync(join(dir, "foreign"), "apps\n");
-  const paths = Object.fromEntries(Object.entries(errand).map(([name, file]) => [name, join(dir, file)]));
+  const paths = Object.fromEntries(Object.entries(pending).map(([name, file]) => [name, join(dir, file)]));
   const { store, now } = storeWith({ "apps/b": { id: "/b" }, errand: paths });
   await ready(store);
   expect(now()).toEqual({ "apps/b": '{"id":"/b"}' });
   expect(logged.join()).toMatch(/Failed to (restore|back up) the state/);
 });
 
-test("--backup_location has the state of before another build, not that of each new leader", async () => {
+test("--backup_location is written before a new build runs, not for every new leader", async () => {
   const location = join(dir, "before");
   const { store } = storeWith({ "apps/a": { id: "/a" } });
   await ready(store, location, "1");

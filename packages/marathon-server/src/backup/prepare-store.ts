@@ -5,20 +5,20 @@ import { readBackup, writeBackup } from "./backup-file.ts";
 
 type Contents = ReadonlyMap<string, Uint8Array>;
 
-export interface ReadyOptions {
+export interface PrepareStoreOptions {
   /** Path of --backup_location. */
   readonly location: string | undefined;
-  /** Names the build of this program. */
+  /** Returns an identifier of this build of the program. */
   readonly build: () => string;
   readonly log: Log;
 }
 
 /**
- * The state that a leader begins with. What its predecessor was asked for with DELETE /v2/leader is
- * done first, and before a new build's first term the state is copied to --backup_location. What
- * does not work is told, and the state stays as it is.
+ * Loads the state for a new leader. First performs the backup or restore that was requested from the previous leader with DELETE
+ * /v2/leader. Before a new build's first term, also copies the state to --backup_location. A failed backup or restore is logged
+ * and leaves the state unchanged.
  */
-export async function prepareStore(store: Store, { location, build, log }: ReadyOptions): Promise<Contents> {
+export async function prepareStore(store: Store, { location, build, log }: PrepareStoreOptions): Promise<Contents> {
   const found = await store.load();
   const puts: Put[] = [];
   const backUp = async (path: string): Promise<boolean> =>
@@ -33,15 +33,15 @@ export async function prepareStore(store: Store, { location, build, log }: Ready
     if (isNew && (found.size === 0 || (await backUp(location))))
       puts.push({ key: storeKeys.build, value: new TextEncoder().encode(own) });
   }
-  const errand = pendingBackupIn(found);
-  const isSafe = errand?.backup === undefined || (await backUp(errand.backup));
-  const restored = errand?.restore !== undefined && isSafe ? await restoredFrom(errand.restore, log) : undefined;
+  const pending = pendingBackupIn(found);
+  const isSafe = pending?.backup === undefined || (await backUp(pending.backup));
+  const restored = pending?.restore !== undefined && isSafe ? await restoredFrom(pending.restore, log) : undefined;
   if (restored) puts.push(...replacing(found, restoredStore(found, restored, Date.now())));
-  else if (errand) puts.push({ key: storeKeys.errand, value: undefined });
+  else if (pending) puts.push({ key: storeKeys.errand, value: undefined });
   if (puts.length === 0) return found;
   if (await commitIfSpace(store, puts, log)) return applied(found, puts);
-  if (!errand) return found;
-  // A restore that stayed pending would take the operator by surprise at a later start.
+  if (!pending) return found;
+  // A restore that stayed pending would surprise the operator at a later start.
   const cancelled = [{ key: storeKeys.errand, value: undefined }];
   await store.commit(cancelled);
   return applied(found, cancelled);

@@ -3,9 +3,12 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { DryRun } from "@mesolite/marathon";
 import { expect, onTestFinished, test } from "vitest";
-import { forecastWithCluster } from "./dry-run-with-cluster.ts";
+import { dryRunWithCluster } from "./dry-run-with-cluster.ts";
 
-/** A master that answers each question with the next of these. @returns its address, and what it was asked */
+/**
+ * Starts a mock master that sends these responses in order.
+ * @returns its address and the requests it received
+ */
 async function master(...answers: readonly (readonly [status: number, body: unknown])[]) {
   const asked: string[] = [];
   const server = createServer((request, response) => {
@@ -25,31 +28,31 @@ function page(agent: string, more = {}) {
   return { agents: [{ offer, total: { cpus: 4 } }], excluded: [], limitLeft: {}, headroomLeft: {}, isPaused: false, ...more };
 }
 
-/** Needs as many agents as it has instances, and answers with what it was told. */
-function dryRun(instances: number, roles = ["*"]): DryRun & { readonly told: Parameters<DryRun["answer"]>[0][] } {
-  const told: Parameters<DryRun["answer"]>[0][] = [];
+/** A dry run that needs one agent per instance, and records the capacity it was given. */
+function dryRun(instances: number, roles = ["*"]): DryRun & { readonly received: Parameters<DryRun["answer"]>[0][] } {
+  const received: Parameters<DryRun["answer"]>[0][] = [];
   return {
-    told,
+    received,
     roles,
     // oxlint-disable-next-line require-yield -- It has nothing to do.
     *answer(prospects) {
-      told.push(prospects);
+      received.push(prospects);
       const agents = "code" in prospects ? [] : (prospects[0]?.agents ?? []);
       return { status: 200, waiting: Math.max(0, instances - agents.length) };
     },
   };
 }
 
-test("the master is asked for more agents only when those of the first page have no place for everything", async () => {
+test("requests further pages of agents only if the first page lacks capacity", async () => {
   const small = await master([200, page("a", { next: 500 })]);
-  await forecastWithCluster(dryRun(1), small);
+  await dryRunWithCluster(dryRun(1), small);
   expect(small.asked).toEqual(["/prospects?framework_id=F&role=*&from=0"]);
   const excluded = [{ kind: "agentInactive", agents: 2, text: "drained" }];
   const first = page("a", { next: 500, excluded });
   const large = await master([200, first], [200, first], [200, page("b", { excluded })]);
   const run = dryRun(2);
-  expect(await forecastWithCluster(run, large)).toMatchObject({ waiting: 0 });
-  expect(run.told[1]).toMatchObject([
+  expect(await dryRunWithCluster(run, large)).toMatchObject({ waiting: 0 });
+  expect(run.received[1]).toMatchObject([
     { role: "*", agents: [{ offer: { hostname: "a" } }, { offer: { hostname: "b" } }], excluded: [{ agents: 4 }] },
   ]);
 });
@@ -67,13 +70,13 @@ test.each([
   ],
 ] as const)("%s", async (_what, answer, problem) => {
   const run = dryRun(1);
-  await forecastWithCluster(run, await master(answer));
-  expect(run.told).toMatchObject([problem]);
+  await dryRunWithCluster(run, await master(answer));
+  expect(run.received).toMatchObject([problem]);
 });
 
-test("without a master that is said, and for what launches nothing none is needed", async () => {
+test("reports a missing master, and needs none if nothing is launched", async () => {
   const [run, idle] = [dryRun(1), dryRun(0, [])];
-  await forecastWithCluster(run, { masterUrl: undefined, frameworkId: undefined });
-  await forecastWithCluster(idle, { masterUrl: undefined, frameworkId: undefined });
-  expect([run.told, idle.told]).toEqual([[{ code: "notRegistered" }], [[]]]);
+  await dryRunWithCluster(run, { masterUrl: undefined, frameworkId: undefined });
+  await dryRunWithCluster(idle, { masterUrl: undefined, frameworkId: undefined });
+  expect([run.received, idle.received]).toEqual([[{ code: "notRegistered" }], [[]]]);
 });

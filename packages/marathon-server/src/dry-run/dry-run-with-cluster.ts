@@ -4,7 +4,7 @@ import type { ApiResponse, DryRun, MarathonState, AvailableCapacity, WithoutProb
 import { Offer } from "@mesolite/wire";
 import { inSlices } from "../in-slices.ts";
 
-/** What is read of the master's GET /prospects. */
+/** The fields that are read from the master's GET /prospects. */
 interface Page extends Omit<AvailableCapacity, "role" | "agents"> {
   readonly agents: readonly { readonly offer: unknown; readonly total: AvailableCapacity["agents"][number]["total"] }[];
   readonly isPaused: boolean;
@@ -12,13 +12,16 @@ interface Page extends Omit<AvailableCapacity, "role" | "agents"> {
 }
 
 const timeoutMs = 5_000;
-/** Of 500 agents each. */
+/** A page has 500 agents. */
 const maxPages = 40;
-/** An apps' tree may have thousands. */
+/** A group tree may use thousands of roles. */
 const maxRoles = 10;
 
-/** Answers a dry run with what the master says of the agents: first of some of them, and of all when those have no place for everything. */
-export async function forecastWithCluster(
+/**
+ * Completes a dry run with the available capacity from the master. Fetches the first page of agents, and the other pages only if
+ * some instances do not fit.
+ */
+export async function dryRunWithCluster(
   { roles, answer }: DryRun,
   { masterUrl, frameworkId }: Pick<MarathonState, "masterUrl" | "frameworkId">,
   authorization?: string,
@@ -26,14 +29,16 @@ export async function forecastWithCluster(
   if (roles.length === 0) return inSlices(answer([]));
   if (masterUrl === undefined || frameworkId === undefined) return inSlices(answer({ code: "notRegistered" }));
   if (roles.length > maxRoles) return inSlices(answer({ code: "tooManyRoles", roles: roles.length, maxRoles }));
-  const ask = (pages: number): Promise<Told[]> =>
+  const fetchPages = (pages: number): Promise<FetchedCapacity[]> =>
     Promise.all(
-      roles.map((role) => prospectsOf({ url: `${clusterUrl(masterUrl)}/prospects`, authorization }, frameworkId, role, pages)),
+      roles.map((role) => fetchCapacity({ url: `${clusterUrl(masterUrl)}/prospects`, authorization }, frameworkId, role, pages)),
     );
   try {
-    const first = await ask(1);
+    const first = await fetchPages(1);
     const found = await inSlices(answer(first));
-    return found.waiting > 0 && first.some(({ isWhole }) => !isWhole) ? await inSlices(answer(await ask(maxPages))) : found;
+    return found.waiting > 0 && first.some(({ isComplete }) => !isComplete)
+      ? await inSlices(answer(await fetchPages(maxPages)))
+      : found;
   } catch (error) {
     if (!(error instanceof MasterRequestError)) throw error;
     return inSlices(answer(error.problem));
@@ -50,33 +55,33 @@ class MasterRequestError extends Error {
   }
 }
 
-type Told = AvailableCapacity & { readonly isWhole: boolean };
+type FetchedCapacity = AvailableCapacity & { readonly isComplete: boolean };
 
-interface Door {
+interface Endpoint {
   readonly url: string;
   readonly authorization: string | undefined;
 }
 
-async function prospectsOf(door: Door, frameworkId: string, role: string, pages: number): Promise<Told> {
+async function fetchCapacity(endpoint: Endpoint, frameworkId: string, role: string, pages: number): Promise<FetchedCapacity> {
   const agents: AvailableCapacity["agents"][number][] = [];
   const excluded = new Map<string, AvailableCapacity["excluded"][number]>();
   for (let from = 0, count = 1; ; count++) {
-    const page = await pageOf(door, new URLSearchParams({ framework_id: frameworkId, role, from: String(from) }));
+    const page = await fetchPage(endpoint, new URLSearchParams({ framework_id: frameworkId, role, from: String(from) }));
     for (const { offer, total } of page.agents) agents.push({ offer: Offer.fromJson(offer), total });
     for (const one of page.excluded)
       excluded.set(one.kind, { ...one, agents: one.agents + (excluded.get(one.kind)?.agents ?? 0) });
     const { limitLeft, headroomLeft, next } = page;
     if (next === undefined || count === pages)
-      return { role, agents, limitLeft, headroomLeft, excluded: [...excluded.values()], isWhole: next === undefined };
+      return { role, agents, limitLeft, headroomLeft, excluded: [...excluded.values()], isComplete: next === undefined };
     from = next;
   }
 }
 
-async function pageOf({ url, authorization }: Door, query: URLSearchParams): Promise<Page> {
-  const asked = fetchText(`${url}?${query}`, { deadlineMs: timeoutMs, authorization }).catch((error: unknown) => {
+async function fetchPage({ url, authorization }: Endpoint, query: URLSearchParams): Promise<Page> {
+  const request = fetchText(`${url}?${query}`, { deadlineMs: timeoutMs, authorization }).catch((error: unknown) => {
     throw new MasterRequestError({ code: "requestFailed", url, error: error instanceof Error ? error.message : String(error) });
   });
-  const { status, text } = await asked;
+  const { status, text } = await request;
   if (status !== 200) throw new MasterRequestError({ code: "badStatus", url, status, body: text.slice(0, 200) });
   const page = JSON.parse(text) as Page;
   if (page.isPaused) throw new MasterRequestError({ code: "masterRecovering" });

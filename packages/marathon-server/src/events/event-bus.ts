@@ -3,23 +3,23 @@ import { type EventStream, type HttpRequest, openEventStream, sseFrame, sseHeart
 import { type RecentEvent, RecentEvents } from "./recent-events.ts";
 
 export interface EventBusOptions {
-  /** Begins the events' ids: another one for each time that a Marathon leads. */
+  /** The prefix of event IDs. It is different for each leadership term. */
   readonly term: string;
-  /** Events that wait for a slow subscriber at most; beyond it the stream is closed. */
+  /** Maximum number of events buffered for a slow subscriber. The stream is closed beyond that. */
   readonly maxWaitingFrames: number;
   readonly onAttached: (remoteAddress: string) => void;
-  /** @param isSlow it was closed, as too many events waited */
+  /** @param isSlow whether the stream was closed because too many events were buffered */
   readonly onDetached: (remoteAddress: string, isSlow: boolean) => void;
 }
 
 interface Subscriber {
   readonly stream: EventStream;
-  /** Wanted event types; when empty, those of Marathon. */
+  /** The requested event types. Empty means all types except job events. */
   readonly types: ReadonlySet<string>;
   readonly sees: CanView;
 }
 
-/** The subscribers of GET /v2/events. Each event is put into its frame once, whoever listens. */
+/** Delivers events to the subscribers of GET /v2/events. Each event is framed once for all subscribers. */
 export class EventBus {
   readonly #options: EventBusOptions;
   readonly #subscribers = new Set<Subscriber>();
@@ -31,8 +31,8 @@ export class EventBus {
   }
 
   /**
-   * Somebody who was here before names the last event that he saw, as browsers do by themselves, and is sent what he missed.
-   * @param sees whether the subscriber may see an app: it hears of what is about such alone
+   * Adds a subscriber. If it sends Last-Event-ID, as browsers do on reconnect, it first receives the events that it missed.
+   * @param sees whether the subscriber may view an app; it receives only events about such apps
    */
   attach(request: HttpRequest, headers: Readonly<Record<string, string>>, sees: CanView): void {
     const { maxWaitingFrames, onAttached, onDetached } = this.#options;
@@ -49,7 +49,7 @@ export class EventBus {
     const subscriber: Subscriber = { stream, types: new Set(request.query.getAll("event_type")), sees };
     this.#subscribers.add(subscriber);
     const missed = this.#missedBy(subscriber, request.headers["last-event-id"]?.toString());
-    if (missed !== "") stream.send(missed); // In one piece: as many events would be too many to wait.
+    if (missed !== "") stream.send(missed); // Sent as one frame, because separate ones could exceed the buffer limit.
     onAttached(request.remoteAddress);
   }
 

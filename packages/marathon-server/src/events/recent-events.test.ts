@@ -8,7 +8,7 @@ const numbersIn = (json: string): number[] => (JSON.parse(json) as { n: number }
 
 const everything = () => true;
 
-test("the last thousand are kept, the oldest first", () => {
+test("keeps the last thousand events, oldest first", () => {
   const recent = new RecentEvents("t");
   expect(recent.toJson(everything)).toBe("[]");
   for (let i = 0; i < 1001; i++) recent.add(event(`{"n":${i}}`));
@@ -16,7 +16,7 @@ test("the last thousand are kept, the oldest first", () => {
   expect([numbers.length, numbers[0], numbers.at(-1)]).toEqual([1000, 1, 1000]);
 });
 
-test("large ones push out the older", () => {
+test("large events evict older ones", () => {
   const recent = new RecentEvents("t");
   const large = (n: number): string => JSON.stringify({ n, plan: "x".repeat(2 ** 20) });
   for (const n of [1, 2, 3]) recent.add(event(large(n)));
@@ -25,7 +25,7 @@ test("large ones push out the older", () => {
   expect(recent.toJson(everything)).toBe("[]");
 });
 
-test("whoever names the last event that he saw gets those after it, as long as they are kept", () => {
+test("returns the events after a given ID while they are retained", () => {
   const recent = new RecentEvents("t");
   const ids = Array.from({ length: 1002 }, (_, n) => recent.idOf(recent.add(event(`{"n":${n}}`)).number));
   const after = (id: string): string | undefined =>
@@ -38,7 +38,7 @@ test("whoever names the last event that he saw gets those after it, as long as t
   for (const strange of ["", "t-", "t-1003", "t-01002", "u-1002", "t-1e3", "t--1"]) expect(recent.after(strange)).toBeUndefined();
 });
 
-test("who may not see an app reads nothing of what is about it", () => {
+test("hides events about apps that the caller may not view", () => {
   const recent = new RecentEvents("t");
   recent.add(event("1"));
   recent.add(event("2", ["/a"]));
@@ -46,7 +46,7 @@ test("who may not see an app reads nothing of what is about it", () => {
   expect(recent.toJson((id) => id === "/a")).toBe("[1,2]");
 });
 
-test("what is written when somebody reads it counts by its number, and reads as all others do", () => {
+test("lazily serialized events are limited by count, and read like all others", () => {
   const recent = new RecentEvents("t");
   for (let n = 0; n < 1001; n++)
     recent.add({ eventType: "instance_changed_event", json: { fields: { n, host: undefined }, timestamp: "now" }, about: [] });

@@ -1,23 +1,23 @@
 import { eventJson, type PublishedEvent, type CanView } from "@mesolite/marathon";
 
-/** Enough for a night of a quiet cluster, or the last minutes of a busy one. */
-const mostEvents = 1000;
-/** Many have the definition of an app or the plan of a deployment in them, which may be large; small ones are bounded by their number. */
-const mostChars = 2 ** 21;
+/** Enough for one night of a quiet cluster, or the last minutes of a busy one. */
+const maxEvents = 1000;
+/** Limits the total size, because many events contain a large app definition or deployment plan. */
+const maxChars = 2 ** 21;
 
 export interface RecentEvent {
   readonly event: PublishedEvent;
   readonly number: number;
 }
 
-/** The last events, for those who come after they happened. Older ones are forgotten. */
+/** A bounded buffer of the latest events, for clients that connect after they happened. */
 export class RecentEvents {
   readonly #term: string;
   readonly #events: RecentEvent[] = [];
   #count = 0;
   #chars = 0;
 
-  /** @param term differs between leaders, and between the times that one leads */
+  /** @param term unique for each leadership term */
   constructor(term: string) {
     this.#term = term;
   }
@@ -26,24 +26,27 @@ export class RecentEvents {
     const recent = { event, number: ++this.#count };
     this.#events.push(recent);
     this.#chars += charsOf(recent);
-    while (this.#events.length > mostEvents || this.#chars > mostChars) this.#chars -= charsOf(this.#events.shift());
+    while (this.#events.length > maxEvents || this.#chars > maxChars) this.#chars -= charsOf(this.#events.shift());
     return recent;
   }
 
-  /** By which a subscriber says what he has had. */
+  /** Returns the event ID that a subscriber sends to resume. */
   idOf(number: number): string {
     return `${this.#term}-${number}`;
   }
 
-  /** What came after an event; undefined when nobody can tell: it is of another leader, or what followed it has been forgotten. */
+  /**
+   * Returns the events after an ID. Returns undefined if the ID is from another term, or if later events have already been
+   * evicted.
+   */
   after(id: string): readonly RecentEvent[] | undefined {
     const number = Number(/-(\d+)$/.exec(id)?.[1]);
-    const forgotten = this.#count - this.#events.length;
-    if (id !== this.idOf(number) || number < forgotten || number > this.#count) return undefined;
-    return this.#events.slice(number - forgotten);
+    const evicted = this.#count - this.#events.length;
+    if (id !== this.idOf(number) || number < evicted || number > this.#count) return undefined;
+    return this.#events.slice(number - evicted);
   }
 
-  /** A JSON array, the oldest first, of those about apps that somebody may see. */
+  /** Returns the events that the caller may view as a JSON array, oldest first. */
   toJson(sees: CanView): string {
     const seen = this.#events.filter(({ event }) => event.about.every(sees));
     return `[${seen.map(({ event }) => eventJson(event)).join(",")}]`;

@@ -4,7 +4,10 @@ import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Webhooks } from "./webhooks.ts";
 
-/** @returns an address, and the numbers of the events that it got; `answer` says how it takes them */
+/**
+ * Starts a webhook receiver that responds with `answer`.
+ * @returns its address and the numbers of the events it received
+ */
 async function listener(answer: (response: ServerResponse, count: number) => void = (response) => response.end()) {
   const got: number[] = [];
   const server = createServer((request, response) => {
@@ -27,14 +30,14 @@ function callbacks(urls: readonly string[], log: string[] = []): Webhooks {
   return made;
 }
 
-const nobody = new Set<string>();
+const noUrls = new Set<string>();
 
-test("posts each event, in order, to the addresses of the flag and of the API, and no jobs' events", async () => {
+test("posts each event in order to the URLs from the flag and the API, except job events", async () => {
   const [one, other] = [await listener(), await listener()];
   const events = callbacks([one.url]);
   for (let n = 0; n < 3; n++)
     events.publish({ eventType: "status_update_event", json: `{"n":${n}}`, about: [] }, new Set([other.url]));
-  events.publish({ eventType: "job_created", json: '{"n":3}', about: [] }, nobody);
+  events.publish({ eventType: "job_created", json: '{"n":3}', about: [] }, noUrls);
   await vi.waitFor(() =>
     expect([one.got, other.got]).toEqual([
       [0, 1, 2],
@@ -43,12 +46,12 @@ test("posts each event, in order, to the addresses of the flag and of the API, a
   );
 });
 
-test("an address that fails rests and then gets the same event again; one that never answers holds nobody up", async () => {
+test("retries the same event after a backoff, and an unresponsive URL does not delay the others", async () => {
   const log: string[] = [];
   const failing = await listener((response, count) => response.writeHead(count === 1 ? 500 : 200).end());
   const [silent, fine] = [await listener(() => {}), await listener()];
   const events = callbacks([failing.url, silent.url, fine.url], log);
-  for (let n = 0; n < 2; n++) events.publish({ eventType: "status_update_event", json: `{"n":${n}}`, about: [] }, nobody);
+  for (let n = 0; n < 2; n++) events.publish({ eventType: "status_update_event", json: `{"n":${n}}`, about: [] }, noUrls);
   await vi.waitFor(() => expect(fine.got).toEqual([0, 1]));
   await vi.waitFor(() => expect(failing.got).toEqual([0, 0, 1]), 10_000);
   expect(silent.got).toEqual([0]);
@@ -58,13 +61,13 @@ test("an address that fails rests and then gets the same event again; one that n
   ]);
 });
 
-test("of what an address does not take the last two megabytes are kept", async () => {
+test("keeps the last two megabytes of events for a URL that falls behind", async () => {
   let first: ServerResponse | undefined;
   const slow = await listener((response, count) => (count === 1 ? (first = response) : response.end()));
   const events = callbacks([slow.url]);
   const large = "x".repeat(2 ** 19);
   for (let n = 0; n < 10; n++)
-    events.publish({ eventType: "status_update_event", json: `{"n":${n},"text":"${large}"}`, about: [] }, nobody);
+    events.publish({ eventType: "status_update_event", json: `{"n":${n},"text":"${large}"}`, about: [] }, noUrls);
   await vi.waitFor(() => expect(first).toBeDefined());
   first?.end();
   await vi.waitFor(() => expect(slow.got).toEqual([0, 7, 8, 9]), 10_000);

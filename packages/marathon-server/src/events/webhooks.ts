@@ -2,28 +2,30 @@ import { eventJson, jobEventTypes, type PublishedEvent } from "@mesolite/maratho
 import { fetchText, displayUrl } from "@mesolite/net";
 
 export interface WebhooksOptions {
-  /** By `--http_endpoints`. */
+  /** The URLs of `--http_endpoints`. */
   readonly urls: readonly string[];
-  /** An address that takes longer is given a rest. */
+  /** A request that takes longer than this fails, and is retried after a backoff. */
   readonly slowMs: number;
   readonly log: (message: string) => void;
 }
 
-/** Events that wait for an address: more than that it has missed for good. */
-const mostEvents = 1000;
-const mostChars = 2 ** 21;
-const longestRestMs = 5 * 60_000;
+/** Limits of the queue for one URL. Older events are dropped. */
+const maxEvents = 1000;
+const maxChars = 2 ** 21;
+const maxBackoffMs = 5 * 60_000;
 
 interface Target {
   readonly waiting: string[];
   chars: number;
-  /** Times in a row that it has not taken an event. */
+  /** The number of consecutive failures. */
   failures: number;
   isBusy: boolean;
-  rest?: NodeJS.Timeout;
+  retryTimer?: NodeJS.Timeout;
 }
 
-/** Posts each event to addresses, one after the other. An address that fails or is slow rests for 2, 4, 8 … seconds, then goes on with the same event. */
+/**
+ * Posts events to each URL in order. After a failure or timeout, the same event is retried with a backoff of 2, 4, 8 … seconds.
+ */
 export class Webhooks {
   readonly #options: WebhooksOptions;
   readonly #targets = new Map<string, Target>();
@@ -33,11 +35,11 @@ export class Webhooks {
     this.#options = options;
   }
 
-  /** @param asked addresses that were given over the API */
-  publish(event: PublishedEvent, asked: ReadonlySet<string>): void {
-    if (jobEventTypes.some((type) => type === event.eventType)) return; // Who asks for callbacks has never heard of them.
-    const urls = new Set([...this.#options.urls, ...asked]);
-    for (const url of this.#targets.keys()) if (!urls.has(url)) this.#forget(url);
+  /** @param registered the URLs that were registered through the API */
+  publish(event: PublishedEvent, registered: ReadonlySet<string>): void {
+    if (jobEventTypes.some((type) => type === event.eventType)) return; // Existing callback clients do not know job events.
+    const urls = new Set([...this.#options.urls, ...registered]);
+    for (const url of this.#targets.keys()) if (!urls.has(url)) this.#remove(url);
     if (urls.size === 0) return;
     const json = eventJson(event);
     for (const url of urls) this.#add(url, json);
@@ -45,7 +47,7 @@ export class Webhooks {
 
   close(): void {
     this.#isClosed = true;
-    for (const url of this.#targets.keys()) this.#forget(url);
+    for (const url of this.#targets.keys()) this.#remove(url);
   }
 
   #add(url: string, json: string): void {
@@ -53,7 +55,7 @@ export class Webhooks {
     this.#targets.set(url, target);
     target.waiting.push(json);
     target.chars += json.length;
-    while (target.waiting.length > 1 && (target.waiting.length > mostEvents || target.chars > mostChars)) taken(target);
+    while (target.waiting.length > 1 && (target.waiting.length > maxEvents || target.chars > maxChars)) dequeue(target);
     if (!target.isBusy) void this.#post(url, target);
   }
 
@@ -61,9 +63,9 @@ export class Webhooks {
     target.isBusy = true;
     for (let json = target.waiting[0]; json !== undefined && this.#targets.get(url) === target; json = target.waiting[0]) {
       const problem = await this.#problemWith(url, json);
-      if (problem !== undefined) return this.#giveRest(url, target, problem);
+      if (problem !== undefined) return this.#retryLater(url, target, problem);
       target.failures = 0;
-      if (target.waiting[0] === json) taken(target); // Else so many have come meanwhile that it was dropped.
+      if (target.waiting[0] === json) dequeue(target); // Otherwise the event was dropped from a full queue in the meantime.
     }
     target.isBusy = false;
   }
@@ -78,19 +80,19 @@ export class Webhooks {
     }
   }
 
-  #giveRest(url: string, target: Target, problem: string): void {
+  #retryLater(url: string, target: Target, problem: string): void {
     if (this.#isClosed || this.#targets.get(url) !== target) return;
-    const restMs = Math.min(2 ** ++target.failures * 1000, longestRestMs);
+    const backoffMs = Math.min(2 ** ++target.failures * 1000, maxBackoffMs);
     if (target.failures === 1) this.#options.log(`Failed to post events to ${displayUrl(url)}: ${problem}. Retrying`);
-    target.rest = setTimeout(() => void this.#post(url, target), restMs).unref();
+    target.retryTimer = setTimeout(() => void this.#post(url, target), backoffMs).unref();
   }
 
-  #forget(url: string): void {
-    clearTimeout(this.#targets.get(url)?.rest);
+  #remove(url: string): void {
+    clearTimeout(this.#targets.get(url)?.retryTimer);
     this.#targets.delete(url);
   }
 }
 
-function taken(target: Target): void {
+function dequeue(target: Target): void {
   target.chars -= target.waiting.shift()?.length ?? 0;
 }

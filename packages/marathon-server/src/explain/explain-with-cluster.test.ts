@@ -25,7 +25,7 @@ async function serve(answer: (url: URL, request: IncomingMessage) => unknown): P
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** An agent whose tasks all wrote this to stderr. */
+/** Starts a mock agent that serves this text as a task's stderr. */
 function agentWith(stderr: string | undefined): Promise<string> {
   const bytes = Buffer.from(stderr ?? "");
   return serve(({ searchParams: query }) => {
@@ -51,7 +51,7 @@ async function explained(causes: readonly unknown[], agentAddress: string | unde
 const backingOff = { kind: "backingOff", leftMs: 1_000, delayMs: 1_000, failures: 1 };
 const stopping = { kind: "ending", instances: 1, host: "node-a", agentId: "S0" };
 
-describe("the stderr of a task that failed", () => {
+describe("the stderr of a failed task", () => {
   test.each([
     ["its last lines, without what commands a terminal", "\u001b[31mone\u001b[0m\n\n\u0007two\n", ["one", "two"]],
     [
@@ -66,7 +66,7 @@ describe("the stderr of a task that failed", () => {
     expect(causes[0].stderr).toEqual({ lines });
   });
 
-  test("that it can't be read is said, and why", async () => {
+  test("reports why it cannot be read", async () => {
     const problem = async (address: string | undefined) => (await explained([failed], address)).causes[0].stderr.problem;
     expect(await problem(await agentWith(undefined))).toBe("the sandbox was removed or never created");
     expect(await problem(undefined)).toBe("the agent is no longer registered");
@@ -74,7 +74,7 @@ describe("the stderr of a task that failed", () => {
   });
 });
 
-test("of checks that the agent makes it tells in stderr: a failure that does not count yet", async () => {
+test("finds a health check failure within the grace period in the task's stderr", async () => {
   const told =
     "2026-01-01T00:00:00.000Z mesolite: health check failed: exit status 7 (within the grace period: it does not count)";
   const unknown = { ...failed, kind: "healthUnknown" };
@@ -90,7 +90,7 @@ test("an app in back-off has the master's reasons, which do not change its cause
   expect(await explained([backingOff], undefined, master, 1)).toEqual({ ...withoutMaster, master: { role: "*" } });
 });
 
-test("the master is asked only for an app with instances to launch, and says which agent comes nearest", async () => {
+test("queries the master only for an app with instances to launch, and reports the closest agent", async () => {
   const asked: URL[] = [];
   const nearest = { agentId: "S0", hostname: "node-a", total: { cpus: 2, mem: 64 } };
   const master = await serve((url) => {
@@ -110,7 +110,7 @@ test("the master is asked only for an app with instances to launch, and says whi
 test.each([
   [{ kind: "agentInactive", why: "notConnected" }, ", whose agent is not connected to the master"],
   [{ kind: "filtered" }, ""],
-])("of a task that does not end the master says whether its agent could hear that: %j", async (reason, more) => {
+])("reports whether the agent of a task that does not stop could receive the kill: %j", async (reason, more) => {
   const agents = [{ text: "it is like that", reason }];
   const master = await serve(() => ({ frameworks: [{ roles: [{ role: "*", agents }] }] }));
   const { causes } = await explained([stopping], undefined, master);
@@ -133,7 +133,7 @@ test.each([
   ["a filter ends by itself", { kind: "filtered", untilMs: 9_000 }, "wait 8 s: the declined resources are then offered again"],
   ["a free agent is offered soon", { kind: "wouldBeOffered" }, "wait for the next offer: nothing prevents it"],
   ["a full agent needs room for the whole task", { kind: "nothingFree" }, "free 64 cpus and 32 mem on node-a"],
-])("what helps an app that no offer comes for: %s", async (_what, reason, text) => {
+])("suggests a fix for an app that receives no offers: %s", async (_what, reason, text) => {
   const total = { cpus: 64, mem: 64 };
   const agents = [{ agentId: "S0", hostname: "node-a", reason, total }];
   const master = await serve(() => ({

@@ -5,15 +5,15 @@ import { fetchText, clusterUrl } from "@mesolite/net";
 
 const maxLines = 5;
 const maxLineChars = 300;
-/** Enough for so many usual lines. */
+/** Enough for `maxLines` typical lines. */
 const maxBytes = 4_096;
 /** A byte may take six characters in JSON. */
-const maxAnswerBytes = 64 * 1024;
+const maxResponseBytes = 64 * 1024;
 const timeoutMs = 3_000;
 const escape = "\u001b";
 const colours = new RegExp(`${escape}\\[[\\d;]{0,40}m`, "g");
 
-/** Reads the end of a task's stderr from the agent that has, or had, it. Never throws. */
+/** Reads the last lines of a task's stderr from the agent that runs or ran it. Never throws. */
 export async function readStderrTail(
   agentAddress: () => Promise<string | undefined>,
   frameworkId: string,
@@ -26,14 +26,14 @@ export async function readStderrTail(
     if (address === undefined) return { code: "agentGone" };
     const read = async (offset: number, length: number): Promise<{ offset: number; data: string } | undefined> => {
       const query = new URLSearchParams({ path, offset: String(offset), length: String(length) });
-      const answer = await fetchText(`${clusterUrl(address)}/files/read?${query}`, {
+      const response = await fetchText(`${clusterUrl(address)}/files/read?${query}`, {
         deadlineMs: timeoutMs,
-        maxBytes: maxAnswerBytes,
+        maxBytes: maxResponseBytes,
         authorization,
       });
-      if (answer.status === 404) return undefined;
-      if (answer.status !== 200) throw new Error(`HTTP status ${answer.status}`);
-      return JSON.parse(answer.text) as { offset: number; data: string };
+      if (response.status === 404) return undefined;
+      if (response.status !== 200) throw new Error(`HTTP status ${response.status}`);
+      return JSON.parse(response.text) as { offset: number; data: string };
     };
     const size = (await read(-1, 0))?.offset;
     if (size === undefined) return { code: "sandboxMissing" };
@@ -45,13 +45,13 @@ export async function readStderrTail(
   }
 }
 
-/** The page began somewhere within a line. */
+/** Drops the first line, because the page started in the middle of it. */
 function afterFirstBreak(text: string): string {
   const at = text.indexOf("\n");
   return at < 0 || at === text.length - 1 ? text : text.slice(at + 1);
 }
 
-/** The last lines that have something in them, without control characters and colours. */
+/** Returns the last non-empty lines, without control characters and colours. */
 export function lastLines(text: string): string[] {
   return text
     .split("\n")

@@ -28,14 +28,14 @@ async function probe(listener: RequestListener, wantBody: boolean): Promise<Awai
   return probes.run(effect);
 }
 
-test("a body that is wanted is kept", async () => {
+test("returns the body if it was requested", async () => {
   const result = await probe((_request, response) => {
     response.writeHead(503, { "Content-Type": "text/plain" }).end("not yet: é");
   }, true);
   expect(result).toEqual({ kind: "http", status: 503, contentType: "text/plain", body: "not yet: é" });
 });
 
-test.each([true, false])("of a body without end no more is read than is kept (wanted: %s)", async (wantBody) => {
+test.each([true, false])("reads only a bounded part of an endless body (body requested: %s)", async (wantBody) => {
   let left: Promise<unknown> | undefined;
   const result = await probe((_request, response) => {
     left = once(response, "close");
@@ -55,30 +55,33 @@ async function ask(behaviour: Parameters<typeof uglyServer>[0], more: Partial<Pr
   return new Probes().run({ kind: "probe", probeId: "p", protocol: "http", host: "127.0.0.1", port, timeoutMs: 300, ...more });
 }
 
-/** What has a status is an answer, whatever comes of its body. */
+/** A response that has a status counts, regardless of its body. */
 const answered = /its body|a chunk|its chunks|more than it sends/;
 
-test.each(Object.entries(badAnswers))("an app that %s: a status or a sentence, within the time", async (name, behaviour) => {
-  const result = await ask(() => behaviour);
-  if (answered.test(name)) expect(result).toMatchObject({ kind: "http", status: 200 });
-  else expect(result).toEqual({ kind: "failed", message: expect.stringMatching(/^GET http:\/\/127.0.0.1:\d+\/: ./) as string });
-});
+test.each(Object.entries(badAnswers))(
+  "an app that %s yields a status or an error message within the timeout",
+  async (name, behaviour) => {
+    const result = await ask(() => behaviour);
+    if (answered.test(name)) expect(result).toMatchObject({ kind: "http", status: 200 });
+    else expect(result).toEqual({ kind: "failed", message: expect.stringMatching(/^GET http:\/\/127.0.0.1:\d+\/: ./) as string });
+  },
+);
 
 test.each([
   ["100 Continue first", "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 204 No Content\r\n\r\n"],
   ["bare LF", "HTTP/1.1 204 No Content\nX: y\n\n"],
   ["headers of 100 KB", `HTTP/1.1 204 No Content\r\nX: ${"x".repeat(100_000)}\r\n\r\n`],
-])("%s: taken", async (_name, text) => {
+])("accepts %s", async (_name, text) => {
   expect(await ask(() => says(text), { timeoutMs: 60_000 })).toEqual({ kind: "http", status: 204 });
 });
 
-test("tcp: a sentence for who does not listen", async () => {
+test("a TCP check reports a refused connection", async () => {
   expect(await ask(() => says(""), { protocol: "tcp" })).toEqual({ kind: "tcp" });
   const message = "TCP connection to 127.0.0.1:1: connection refused";
   expect(await ask(() => says(""), { protocol: "tcp", port: 1 })).toEqual({ kind: "failed", message });
 });
 
-test("checks end with Marathon", async () => {
+test("closing cancels running checks", async () => {
   const port = await uglyServer(() => () => undefined);
   const probes = new Probes();
   const running = probes.run({ kind: "probe", probeId: "p", protocol: "http", host: "127.0.0.1", port, timeoutMs: 600_000 });

@@ -2,15 +2,18 @@ import { setMaxListeners } from "node:events";
 import { getErrorText, httpGet, probeTcp, within } from "@mesolite/containers";
 import type { ProbeEffect, ProbeResult } from "@mesolite/marathon";
 
-/** Kept of a body that somebody wants to see; as much as Marathon keeps of a readiness check's answer. */
+/** Maximum size kept of a requested body. Apache Marathon has the same limit for readiness check responses. */
 const bodyBytes = 64 * 1024;
 
-/** Runs Marathon's own health and readiness checks. As in the original the status counts, not whether the answer ends. */
+/**
+ * Runs Marathon's own health and readiness checks. As in Apache Marathon, only the status counts, even if the body never
+ * completes.
+ */
 export class Probes {
   readonly #closing = new AbortController();
 
   constructor() {
-    setMaxListeners(0, this.#closing.signal); // Each running check is one.
+    setMaxListeners(0, this.#closing.signal); // Each running check adds a listener.
   }
 
   async run(probe: ProbeEffect): Promise<ProbeResult> {
@@ -42,7 +45,7 @@ async function get(
         kind: "http",
         status,
         ...(contentType === undefined ? {} : { contentType }),
-        // As of a stream that goes on: a character that the bound cuts apart is left out.
+        // Streaming mode drops a character that the size limit has split.
         ...(wantBody && { body: new TextDecoder().decode(body, { stream: body.length >= bodyBytes }) }),
       };
     } catch (error) {

@@ -5,13 +5,13 @@ import type { Answer, HttpRequest } from "@mesolite/net";
 import { afterAll, expect, test } from "vitest";
 import { indexPage } from "./index-page.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "mesolite-page-"));
-afterAll(() => rmSync(folder, { recursive: true }));
-writeFileSync(join(folder, "marathon.html"), "<page>");
+const directory = mkdtempSync(join(tmpdir(), "mesolite-page-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+writeFileSync(join(directory, "marathon.html"), "<page>");
 for (const language of ["en", "zh"]) {
   const drawing = `export const asksFor = () => ["/v2/apps", "/v2/queue"];
 export const withFirstScreen = (html, answers, scheme) => ["${language}", html, ...answers, scheme].join(" ");`;
-  writeFileSync(join(folder, `first-page.${language}.mjs`), drawing);
+  writeFileSync(join(directory, `first-page.${language}.mjs`), drawing);
 }
 
 const answers: Record<string, Answer> = {
@@ -19,11 +19,11 @@ const answers: Record<string, Answer> = {
   "/v2/queue": { status: 200, body: Buffer.from("[1]") },
 };
 
-/** @returns the body; `plain` where the page is sent as it was built */
-async function pageFor({ path = "/ui/", headers = {}, said = answers, from = folder }): Promise<unknown> {
+/** @returns the body, which is `plain` if the page was not pre-rendered */
+async function pageFor({ path = "/ui/", headers = {}, said = answers, from = directory }): Promise<unknown> {
   const warnings: string[] = [];
   const page = indexPage({
-    folder: from,
+    directory: from,
     plain: () => ({ status: 200, body: "plain" }),
     ask: (_, asked) => Promise.resolve(said[asked] ?? { status: 404 }),
     log: { warn: (message) => void warnings.push(message) },
@@ -32,21 +32,21 @@ async function pageFor({ path = "/ui/", headers = {}, said = answers, from = fol
   return [(answer as Answer).body, ...warnings];
 }
 
-test("has what Marathon answers, in the language and the colours of whoever asks", async () => {
+test("pre-renders Marathon's data in the caller's language and theme", async () => {
   expect(await pageFor({})).toEqual(["en <page> [{}] [1] light"]);
   expect(await pageFor({ headers: { "accept-language": "zh-CN,zh;q=0.9" } })).toEqual(["zh <page> [{}] [1] light"]);
   const headers = { "accept-language": "zh", cookie: "a=b; mesolite-language=en; mesolite-theme=dark" };
   expect(await pageFor({ headers })).toEqual(["en <page> [{}] [1] dark"]);
 });
 
-test("is sent as it was built where Marathon does not answer, or with more apps than can be drawn at once", async () => {
+test("serves the static page if an API request fails or there are too many apps", async () => {
   expect(await pageFor({ path: "/ui/assets/main.js" })).toEqual(["plain"]);
   expect(await pageFor({ said: { ...answers, "/v2/queue": { status: 403 } } })).toEqual(["plain"]);
   expect(await pageFor({ said: { ...answers, "/v2/apps": { status: 200, body: " ".repeat(2 ** 20 + 1) } } })).toEqual(["plain"]);
 });
 
-test("is sent as it was built, with a line in the log, when it can't be drawn", async () => {
-  expect(await pageFor({ from: join(folder, "none") })).toEqual([
+test("serves the static page and logs a warning if rendering fails", async () => {
+  expect(await pageFor({ from: join(directory, "none") })).toEqual([
     "plain",
     expect.stringContaining("without the pre-rendered app list"),
   ]);

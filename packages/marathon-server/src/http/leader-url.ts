@@ -1,6 +1,7 @@
 /**
- * Finds the URL to which a standby forwards a request. As in Marathon, the leader publishes a single `host:port` without a scheme, and that
- * is its HTTP port if it has one. A request that arrived over HTTPS must not go there, so the standby asks the leader for its HTTPS port.
+ * Finds the URL to which a standby forwards a request. As in Apache Marathon, the leader publishes a single `host:port` without a
+ * scheme, which is its HTTP port if it has one. A request that arrived over HTTPS must not go there, so the standby queries the
+ * leader for its HTTPS port.
  */
 import type { RequestListener } from "node:http";
 import { fetchText, TlsProblem } from "@mesolite/net";
@@ -44,7 +45,8 @@ export function leaderUrls({ httpPort, https }: OwnPorts): (leader: string, isEn
 
 /**
  * The response is not authenticated, so only a port is taken from it. The leader's certificate is still verified.
- * @param assumedPort for a leader that does not know the query: an earlier release, or Marathon itself. Absent: the published port
+ * @param assumedPort used if the leader does not support the query (an earlier release, or Apache Marathon); defaults to the
+ * published port
  */
 async function queryHttpsUrl(leader: string, assumedPort: number | undefined): Promise<string> {
   const options = { method: "OPTIONS", maxRedirects: 0, maxBytes: 65_536, deadlineMs: queryTimeoutMs } as const;

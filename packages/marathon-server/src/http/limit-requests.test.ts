@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { limitRequests } from "./limit-requests.ts";
 
-test("a request too many is refused, until another one is answered; a stream of events holds up nobody", async () => {
+test("rejects requests above the limit until one completes, and does not count event streams", async () => {
   const waiting: ServerResponse[] = [];
   const server = createServer(limitRequests((_, response) => void waiting.push(response), 2));
   onTestFinished(() => void server.close().closeAllConnections());

@@ -6,13 +6,13 @@ import { exitStatus } from "../exit-status.ts";
 import { leaderUrls, withHttpsPortQuery } from "./leader-url.ts";
 import type { HttpsOptions, MarathonOptions } from "../marathon-options.ts";
 
-/** Where a Marathon listens: HTTP, HTTPS, or both. */
+/** The ports that Marathon listens on: HTTP, HTTPS or both. */
 export interface MarathonListeners {
   readonly httpPort: number | undefined;
   readonly httpsPort: number | undefined;
-  /** How a standby speaks to the leader over HTTPS. */
+  /** The TLS settings with which a standby connects to the leader. */
   readonly toLeader: Tls | undefined;
-  /** Where a standby asks it. */
+  /** Returns the URL to which a standby forwards a request. */
   readonly urlOfLeader: (leader: string, isEncrypted: boolean) => Promise<string>;
 }
 
@@ -45,13 +45,16 @@ export async function openListeners(
   };
 }
 
-/** Versions and ciphers are those of the whole cluster; who comes needs no certificate. */
+/** Uses the cluster's TLS versions and ciphers, and does not require client certificates. */
 function serverTls({ settings }: Tls, { identity }: HttpsOptions, log: Log): Tls {
   const own = { ...settings, isEnabled: true, supportsDowngrade: false, requiresCertificates: false };
   return new Tls(own, log, identity);
 }
 
-/** Passwords go this way: the leader has to prove who it is, by an authority of the cluster, of the machine, or of the keystore. */
+/**
+ * Forwarded requests contain passwords, so the leader's certificate is verified against the CAs of the cluster, the system or the
+ * keystore.
+ */
 function leaderTls({ settings }: Tls, { identity, ignoresLeaderName }: HttpsOptions): Tls {
   const nameScheme = ignoresLeaderName ? "any" : "openssl";
   const careful = { isEnabled: false, supportsDowngrade: false, verifiesServers: true, verifiesAddresses: true };

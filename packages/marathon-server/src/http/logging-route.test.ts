@@ -1,13 +1,13 @@
 import type { LogLevel } from "@mesolite/runtime";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { LoggingDoor } from "./logging-route.ts";
+import { LoggingRoute } from "./logging-route.ts";
 
-test("/logging changes from which level on lines are logged, for good or for a while", () => {
+test("/logging changes the log level permanently or temporarily", () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const log: { level: LogLevel } = { level: "info" };
-  const door = new LoggingDoor(log);
-  const bodyOf = (text: string) => JSON.parse(String(door.change(text).body)) as unknown;
+  const route = new LoggingRoute(log);
+  const bodyOf = (text: string) => JSON.parse(String(route.change(text).body)) as unknown;
   expect(bodyOf('{"level": "warn", "logger": "ROOT"}')).toEqual({ ROOT: "warn" });
   bodyOf('{"level": "debug", "durationSeconds": 60}');
   bodyOf('{"level": "trace", "durationSeconds": 90}');
@@ -24,6 +24,6 @@ test.each([
   ['{"level": "info", "durationSeconds": -1}', 422, /\/durationSeconds/],
 ])("%s changes nothing: %i", (body, status, text) => {
   const log: { level: LogLevel } = { level: "info" };
-  const answer = new LoggingDoor(log).change(body);
+  const answer = new LoggingRoute(log).change(body);
   expect([answer.status, answer.body, log.level]).toEqual([status, expect.stringMatching(text), "info"]);
 });

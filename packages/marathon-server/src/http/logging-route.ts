@@ -6,14 +6,17 @@ import { errorAnswer } from "./error-answer.ts";
 
 const levels: Readonly<Record<string, LogLevel>> = { trace: "debug", debug: "debug", info: "info", warn: "warn", error: "error" };
 
-/** A timer that is given more ends at once. */
-const longestMs = 2 ** 31 - 1;
+/** A timer with a longer delay fires immediately. */
+const maxTimerMs = 2 ** 31 - 1;
 
-/** `/logging`: from which level on lines are logged, until Marathon ends or for a while. The original has a logger for each of its parts. */
-export class LoggingDoor {
+/**
+ * Handles `/logging`, which sets the log level until Marathon exits or for a given time. Unlike Apache Marathon, there is only
+ * one logger.
+ */
+export class LoggingRoute {
   readonly #log: Pick<Logger, "level">;
   #before: LogLevel;
-  #back: NodeJS.Timeout | undefined;
+  #resetTimer: NodeJS.Timeout | undefined;
 
   constructor(log: Pick<Logger, "level">) {
     this.#log = log;
@@ -24,7 +27,7 @@ export class LoggingDoor {
     return jsonAnswer({ ROOT: this.#log.level } satisfies LogLevels);
   }
 
-  /** @param body `{"level": "debug", "durationSeconds": 60}`; without a duration it stays so */
+  /** @param body for example `{"level": "debug", "durationSeconds": 60}`; without a duration the change is permanent */
   change(body: string): Answer {
     const parsed = parseJsonText(body);
     if (!parsed.ok) return errorAnswer(400, "invalidJson", "Invalid JSON", parsed.error);
@@ -33,18 +36,18 @@ export class LoggingDoor {
     if (wanted === undefined) return refusal("/level", `expected one of ${Object.keys(levels).join(", ")}`);
     if (durationSeconds !== undefined && !(typeof durationSeconds === "number" && durationSeconds > 0))
       return refusal("/durationSeconds", "expected a number greater than 0");
-    if (this.#back === undefined) this.#before = this.#log.level;
-    clearTimeout(this.#back);
-    this.#back = undefined;
+    if (this.#resetTimer === undefined) this.#before = this.#log.level;
+    clearTimeout(this.#resetTimer);
+    this.#resetTimer = undefined;
     this.#log.level = wanted;
     if (durationSeconds !== undefined)
-      this.#back = setTimeout(() => this.#return(), Math.min(durationSeconds * 1000, longestMs)).unref();
+      this.#resetTimer = setTimeout(() => this.#reset(), Math.min(durationSeconds * 1000, maxTimerMs)).unref();
     return this.show();
   }
 
-  #return(): void {
+  #reset(): void {
     this.#log.level = this.#before;
-    this.#back = undefined;
+    this.#resetTimer = undefined;
   }
 }
 

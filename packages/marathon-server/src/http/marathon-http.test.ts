@@ -2,7 +2,7 @@ import { createServer, type Server } from "node:http";
 import { silentLog } from "@mesolite/runtime";
 import { HttpAuthenticator } from "@mesolite/service";
 import { afterEach, expect, test } from "vitest";
-import { marathonLocks } from "../auth/marathon-auth.ts";
+import { marathonAuthConfig } from "../auth/marathon-auth.ts";
 import { marathonHttp, type MarathonHttpParts } from "./marathon-http.ts";
 
 const open = new HttpAuthenticator(undefined, silentLog);
@@ -13,10 +13,10 @@ afterEach(async () => {
   server = undefined;
 });
 
-/** What a page of `origin` is told before it may send an Authorization header. */
+/** Sends the CORS preflight that a page from `origin` needs before it may send an Authorization header. */
 async function preflight(allowOrigins: readonly string[], origin: string): Promise<Response> {
   const options = { ...usual, allowOrigins, credentials: { principals: new Map([["u", "p"]]), realm: "r" } };
-  const authenticator = new HttpAuthenticator(marathonLocks(options.credentials), silentLog);
+  const authenticator = new HttpAuthenticator(marathonAuthConfig(options.credentials), silentLog);
   server = createServer(marathonHttp({ options, authenticator } as unknown as MarathonHttpParts));
   await new Promise<void>((resolve) => server?.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as { port: number };
@@ -26,7 +26,7 @@ async function preflight(allowOrigins: readonly string[], origin: string): Promi
   });
 }
 
-test("a preflight is answered without a login, for the origin that asks", async () => {
+test("responds to a preflight without authentication, for the requesting origin", async () => {
   const answer = await preflight(["http://a", "http://b"], "http://b");
   expect(answer.status).toBe(200);
   expect(Object.fromEntries(answer.headers)).toMatchObject({
@@ -38,13 +38,13 @@ test("a preflight is answered without a login, for the origin that asks", async 
   });
 });
 
-test("a star allows every origin, a foreign one is not told that it may", async () => {
+test("* allows every origin, and an unlisted origin is not allowed", async () => {
   expect((await preflight(["*"], "http://c")).headers.get("access-control-allow-origin")).toBe("*");
   await new Promise((resolve) => server?.close(resolve));
   expect((await preflight(["http://a"], "http://c")).headers.get("access-control-allow-origin")).toBeNull();
 });
 
-test("files that a page under /ui/ asks an agent for are no pages", async () => {
+test("agent file requests under /ui/ are not served as web UI files", async () => {
   const page = () => ({ status: 200 });
   const agentAddress = () => Promise.resolve(undefined);
   const state = () => ({ config: {} });
@@ -58,7 +58,7 @@ test("files that a page under /ui/ asks an agent for are no pages", async () => 
   expect((await ask("apps")).status).toBe(200);
 });
 
-test("who asks for the root's headers alone is sent to the pages, too", async () => {
+test("HEAD / also redirects to the web UI", async () => {
   server = createServer(
     marathonHttp({
       options: usual,
@@ -71,7 +71,7 @@ test("who asks for the root's headers alone is sent to the pages, too", async ()
   expect([head.status, head.headers.get("location")]).toEqual([302, "/ui/"]);
 });
 
-test("a page of another site changes nothing, with or without --access_control_allow_origin", async () => {
+test("rejects cross-site writes, with or without --access_control_allow_origin", async () => {
   server = createServer(
     marathonHttp({
       options: { ...usual, allowOrigins: ["*"] },

@@ -13,16 +13,16 @@ import {
 } from "@mesolite/marathon";
 import { type Answer, createHttpApp, type Handler, type HttpRequest, originGuard, rejectCrossOrigin, taken } from "@mesolite/net";
 import { decodePath, type HttpAuthenticator, type PendingReplies } from "@mesolite/service";
-import { agentDoors } from "./agent-routes.ts";
-import { artifactDoors } from "../artifacts/artifact-routes.ts";
+import { agentHandlers } from "./agent-routes.ts";
+import { artifactHandlers } from "../artifacts/artifact-routes.ts";
 import { ArtifactStore } from "../artifacts/artifact-store.ts";
 import type { EventBus } from "../events/event-bus.ts";
 import { indexPage } from "./index-page.ts";
 import { explainWithCluster } from "../explain/explain-with-cluster.ts";
-import { forecastWithCluster } from "../dry-run/dry-run-with-cluster.ts";
+import { dryRunWithCluster } from "../dry-run/dry-run-with-cluster.ts";
 import { rejectionOnFullDisk } from "../full-disk.ts";
 import { inSlices } from "../in-slices.ts";
-import { LoggingDoor } from "./logging-route.ts";
+import { LoggingRoute } from "./logging-route.ts";
 import { ResponseCache } from "./response-cache.ts";
 import { wholeApi } from "../auth/marathon-auth.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
@@ -36,40 +36,40 @@ export interface MarathonHttpParts {
   readonly dispatch: (event: MarathonEvent) => boolean;
   readonly newId: () => string;
   readonly pending: PendingReplies;
-  /** Why the store's disk counts as full; undefined while it has space. */
+  /** Returns why the store's disk counts as full, or undefined while it has space. */
   readonly diskShortage: () => string | undefined;
   readonly events: EventBus;
   readonly page: Handler;
-  /** `host:port`, as the master knows it. */
+  /** Resolves to the agent's `host:port`, as the master reports it. */
   readonly agentAddress: (agentId: string) => Promise<string | undefined>;
-  /** The `Authorization` header for master and agents. */
+  /** The `Authorization` header for the master and agents. */
   readonly authorization?: string | undefined;
   readonly authenticator: HttpAuthenticator;
 }
 
-/** Marathon's HTTP surface: REST by the core's table, the event stream, pages. No rule lives here. */
+/** Serves Marathon's HTTP API: the core's REST routes, the event stream and the web UI. It contains no business logic. */
 export function marathonHttp(parts: MarathonHttpParts): RequestListener {
   const { options } = parts;
-  const visitors: Visitors = new WeakMap();
-  const visitor = ({ raw }: HttpRequest): Caller => visitors.get(raw) ?? {};
+  const callers: Callers = new WeakMap();
+  const caller = ({ raw }: HttpRequest): Caller => callers.get(raw) ?? {};
   const app = createHttpApp({
     errorPage,
     gzip: options.gzip,
-    guard: guardOf(parts, visitors),
+    guard: guardOf(parts, callers),
     headers: (request) => corsHeaders(options, request),
     onBug: (error, path) => options.log.error(`The handler for ${path} failed`, { error }),
   });
-  const known = new ResponseCache(() => parts.state().steps);
+  const cache = new ResponseCache(() => parts.state().steps);
   let openRequests = 0;
   const read = async (request: HttpRequest): Promise<Answer> => {
     const { method, path, query } = request;
-    const who = visitor(request);
+    const who = caller(request);
     const { steps } = parts.state();
     openRequests++;
     try {
       const found = await answer(parts, request, who, openRequests);
       if (isMetronomePath(path)) return await withContentLength(found);
-      return known.of({ method, path, query, principal: who.principal }, found, steps);
+      return cache.of({ method, path, query, principal: who.principal }, found, steps);
     } finally {
       openRequests--;
     }
@@ -78,13 +78,13 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     const { pathname: path, searchParams: query } = new URL(target, "http://localhost");
     return read({ ...request, method: "GET", path, query, readBody: () => Promise.resolve(new Uint8Array()) });
   };
-  const page = indexPage({ folder: options.pagesDir, plain: parts.page, ask, log: options.log });
-  const logging = new LoggingDoor(options.log);
+  const page = indexPage({ directory: options.pagesDir, plain: parts.page, ask, log: options.log });
+  const logging = new LoggingRoute(options.log);
   const refuse = (request: HttpRequest, action: MarathonAction, part: string): Answer | undefined => {
-    const refusal = forbidden(parts.state(), visitor(request), action, part);
+    const refusal = forbidden(parts.state(), caller(request), action, part);
     return refusal && errorAnswer(403, "forbidden", refusal.message);
   };
-  const artifacts = artifactDoors({
+  const artifacts = artifactHandlers({
     store: options.artifactStore === undefined ? undefined : new ArtifactStore(options.artifactStore),
     refuse: (request, action) => refuse(request, action, "artifacts"),
     url: options.core.leaderUrl,
@@ -92,11 +92,11 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
   const withEvents =
     (answer: (request: HttpRequest, sees: CanView) => Answer | typeof taken): Handler =>
     (request) =>
-      refuse(request, "view_marathon", "events") ?? answer(request, viewOf(parts.state(), visitor(request)));
+      refuse(request, "view_marathon", "events") ?? answer(request, viewOf(parts.state(), caller(request)));
   const { authorization } = parts;
-  // Whoever has logged in here did so with Marathon's password, which is none of the agents' business.
+  // Never forward Marathon's passwords to agents.
   const own = authorization === undefined && options.credentials === undefined ? undefined : { authorization };
-  const { files, statistics } = agentDoors({ state: parts.state, visitor, agentAddress: parts.agentAddress, own });
+  const { files, statistics } = agentHandlers({ state: parts.state, caller, agentAddress: parts.agentAddress, own });
   const handlers: Readonly<Record<ServerOperationId, Handler>> = {
     streamEvents: withEvents((request, sees) => subscribe(parts, request, sees)),
     listRecentEvents: withEvents((_, sees) => ({
@@ -166,7 +166,7 @@ async function answer(
     return toAnswer({ ...reply, headers: { ...reply.headers, ...result.headers } });
   }
   if (result.kind === "dryRun")
-    return toAnswer(await forecastWithCluster(await inSlices(result.work), parts.state(), parts.authorization));
+    return toAnswer(await dryRunWithCluster(await inSlices(result.work), parts.state(), parts.authorization));
   if (result.kind === "answer") return toAnswer(result.answer);
   return toAnswer(
     await explainWithCluster(result, {
@@ -193,36 +193,36 @@ function subscribe(parts: MarathonHttpParts, request: HttpRequest, sees: CanView
   return taken;
 }
 
-/** Who was let in, by request. */
-type Visitors = WeakMap<IncomingMessage, Caller>;
+/** The authenticated caller of each request. */
+type Callers = WeakMap<IncomingMessage, Caller>;
 
 function guardOf(
   { options, authenticator }: MarathonHttpParts,
-  visitors: Visitors,
+  callers: Callers,
 ): (request: IncomingMessage) => Answer | undefined {
   const { guardOrigin, allowOrigins } = options;
   const byOrigin = guardOrigin ? originGuard(guardOrigin) : rejectCrossOrigin;
-  // Browsers send no password with the question whether they may ask.
+  // Browsers send no credentials with a CORS preflight.
   const preflight = (request: IncomingMessage): Answer | undefined =>
     allowOrigins.length > 0 && request.method === "OPTIONS" ? { status: 200 } : undefined;
   const logIn = (request: IncomingMessage): Answer | undefined => {
-    const { refusal, ...visitor } = authenticator.enter(request, wholeApi);
-    visitors.set(request, visitor);
+    const { refusal, ...caller } = authenticator.enter(request, wholeApi);
+    callers.set(request, caller);
     return refusal;
   };
   return (request) => byOrigin(request) ?? preflight(request) ?? logIn(request);
 }
 
-/** One origin an answer is all that browsers take: the one that asks, when it is among those of --access_control_allow_origin. */
+/** Browsers accept only one origin per response, so the request's origin is echoed if --access_control_allow_origin lists it. */
 function corsHeaders({ allowOrigins }: MarathonOptions, { headers }: IncomingMessage): Record<string, string> {
   if (allowOrigins.length === 0) return {};
   const allowed = allowOrigins.includes("*") ? "*" : allowOrigins.find((origin) => origin === headers.origin);
   if (allowed === undefined) return { Vary: "Origin" };
-  const asked = headers["access-control-request-headers"];
+  const requestedHeaders = headers["access-control-request-headers"];
   return {
     "Access-Control-Allow-Origin": allowed,
     ...(allowed === "*" ? {} : { Vary: "Origin" }),
-    ...(asked === undefined ? {} : { "Access-Control-Allow-Headers": asked }),
+    ...(requestedHeaders === undefined ? {} : { "Access-Control-Allow-Headers": requestedHeaders }),
     "Access-Control-Allow-Methods": "GET, HEAD, OPTIONS",
     "Access-Control-Max-Age": "86400",
   };

@@ -17,7 +17,7 @@ function written({ body }: Answer): string {
   return [...(body as Iterable<Uint8Array>)].map((piece) => Buffer.from(piece).toString()).join("");
 }
 
-test("a list is made once for everybody who asks the same, until something happens", () => {
+test("serializes a list once for identical requests until the state changes", () => {
   let steps = 0;
   const known = new ResponseCache(() => steps);
   made = 0;
@@ -29,7 +29,7 @@ test("a list is made once for everybody who asks the same, until something happe
   expect(written(known.of(ask(), answer("new")))).toBe("new");
 });
 
-test("an answer from before a change, written after it, is not kept for those who ask later", () => {
+test("does not cache a response that was created before a change and written after it", () => {
   let steps = 0;
   const known = new ResponseCache(() => steps);
   const early = known.of(ask(), answer("old"));
@@ -41,7 +41,7 @@ test("an answer from before a change, written after it, is not kept for those wh
   expect(written(known.of(ask("id=a"), answer("new")))).toBe("new");
 });
 
-test("what is written while something happens is not kept, nor what is not written to its end, too large or changes with the time", () => {
+test("does not cache responses that overlap a change, or are incomplete, too large or time-dependent", () => {
   let steps = 0;
   const known = new ResponseCache(() => steps);
   const [first] = known.of(ask(), answer()).body as Iterable<Uint8Array>;

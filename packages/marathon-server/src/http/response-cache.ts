@@ -1,11 +1,11 @@
 import { type Answer, Slices, type StreamedBody } from "@mesolite/net";
 
-/** Lists that clients ask for again and again. Other answers change with the time alone. */
+/** The lists that clients poll. Other responses can change with time alone. */
 const paths = new Set(["/v2/apps", "/v2/groups", "/v2/tasks"]);
-/** Of all answers that are kept: the lists of some ten thousand apps. */
-const mostBytes = 32 * 2 ** 20;
+/** Total size of the cache: enough for the lists of tens of thousands of apps. */
+const maxBytes = 32 * 2 ** 20;
 
-export interface Question {
+export interface CacheableRequest {
   readonly method: string;
   readonly path: string;
   readonly query: URLSearchParams;
@@ -13,36 +13,36 @@ export interface Question {
 }
 
 /**
- * Answers that are still true, because Marathon has done nothing since: dashboards and load balancers ask for the same list every second, and
- * to write it takes far longer than to send it.
+ * Caches response bodies until Marathon's next step. Dashboards and load balancers request the same list every second, and
+ * serializing it takes far longer than sending it.
  */
 export class ResponseCache {
   readonly #steps: () => number;
   readonly #bodies = new Map<string, Uint8Array>();
-  #knownAt = -1;
+  #cachedAtStep = -1;
   #bytes = 0;
 
-  /** @param steps how many Marathon has done */
+  /** @param steps returns the number of steps that the core has taken */
   constructor(steps: () => number) {
     this.#steps = steps;
   }
 
   /**
-   * An answer that is about to be written, with its body from memory if it can be.
-   * @param steps how many Marathon had done when the answer was begun: what it says may be older than its writing
+   * Returns the response, with a cached body if there is one.
+   * @param steps the step count when the response was created, since the state may change before it is written
    */
-  of({ method, path, query, principal = "" }: Question, answer: Answer, steps = this.#steps()): Answer {
+  of({ method, path, query, principal = "" }: CacheableRequest, answer: Answer, steps = this.#steps()): Answer {
     const { body } = answer;
     const text = query.toString();
     if (method !== "GET" || !paths.has(path) || text.includes("taskStats")) return answer;
     if (body === undefined || typeof body === "string" || body instanceof Uint8Array) return answer;
-    if (this.#knownAt !== this.#steps()) this.#forget();
+    if (this.#cachedAtStep !== this.#steps()) this.#clear();
     const key = `${principal}\n${path}?${text}`;
-    return { ...answer, body: this.#bodies.get(key) ?? this.#kept(key, body, steps) };
+    return { ...answer, body: this.#bodies.get(key) ?? this.#writeAndCache(key, body, steps) };
   }
 
-  /** The same in larger pieces. When all are written, and nothing has happened since `steps`, they are kept. */
-  *#kept(key: string, body: StreamedBody, steps: number): Generator<Uint8Array> {
+  /** Yields the body in larger chunks, and caches it if it is written completely and the step count is still `steps`. */
+  *#writeAndCache(key: string, body: StreamedBody, steps: number): Generator<Uint8Array> {
     const slices = new Slices(body);
     const parts: Uint8Array[] = [];
     let bytes = 0;
@@ -50,21 +50,21 @@ export class ResponseCache {
       for (let slice = slices.next(); slice !== undefined; slice = slices.next()) {
         const part = Buffer.from(slice === "pause" ? "" : slice);
         bytes += part.length;
-        if (this.#bytes + bytes <= mostBytes) parts.push(part);
+        if (this.#bytes + bytes <= maxBytes) parts.push(part);
         else parts.length = 0;
         yield part;
       }
     } finally {
       slices.stop();
     }
-    if (steps !== this.#steps() || this.#bytes + bytes > mostBytes || this.#bodies.has(key)) return;
+    if (steps !== this.#steps() || this.#bytes + bytes > maxBytes || this.#bodies.has(key)) return;
     this.#bodies.set(key, Buffer.concat(parts));
     this.#bytes += bytes;
   }
 
-  #forget(): void {
+  #clear(): void {
     this.#bodies.clear();
     this.#bytes = 0;
-    this.#knownAt = this.#steps();
+    this.#cachedAtStep = this.#steps();
   }
 }

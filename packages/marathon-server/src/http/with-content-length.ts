@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { type Answer, Slices } from "@mesolite/net";
 
-/** The most that one response holds in memory: about 20,000 jobs without their history. A longer response is sent chunked. */
+/** Maximum size buffered for one response: about 20,000 jobs without their history. A longer response is sent chunked. */
 const maxBufferedBytes = 16 * 2 ** 20;
 
 export function isMetronomePath(path: string): boolean {

@@ -5,10 +5,10 @@ import type { Log } from "@mesolite/runtime";
 import { marathonPaths } from "../coordination-paths.ts";
 
 /**
- * An original Marathon may have its state at the same place, and still run: it takes no part in our
- * election. Where both are one framework, each would kill the tasks that the other one launches.
- * @param recovered what our own store holds
- * @throws StartError when it runs as the same framework
+ * Detects an Apache Marathon that uses the same ZooKeeper path. It may still be running, because it does not take part in
+ * Mesolite's election. If both have the same framework ID, each would kill the other's tasks.
+ * @param recovered the contents of Mesolite's store
+ * @throws StartError if it is running with the same framework ID
  */
 export async function detectOldMarathon(
   address: string,

@@ -3,45 +3,42 @@ import { isInUse, type OldDefaults, storeOfTakeover, type Takeover, takeOver } f
 import type { Log } from "@mesolite/runtime";
 import { StartError, withoutCredentials, coordinationAddress, zookeeperSecurityOfTools } from "@mesolite/service";
 import { marathonsAt, readOldMarathon } from "./old-marathon.ts";
-import { folderTarget, type Target, zooKeeperTarget } from "./target.ts";
+import { directoryTarget, type Target, zooKeeperTarget } from "./target.ts";
 
 export type { ImportWarning, Takeover } from "@mesolite/marathon";
 export { withoutCredentials } from "@mesolite/service";
 
 export interface ImportOptions {
-  /** --zk of the original: where its state is. */
+  /** The --zk value of Apache Marathon, which locates its state. */
   readonly zk: string;
-  /**
-   * Where ours will look for it: its --zk, or the folder of its --data_dir. The same place when
-   * absent.
-   */
+  /** The destination: the --zk or --data_dir of the new Marathon. Defaults to `zk`. */
   readonly to?: string | undefined;
   readonly defaults: OldDefaults;
-  /** Also in place of the apps that one of ours has there. */
+  /** Overwrite existing Mesolite state at the destination. */
   readonly replace: boolean;
   readonly log: Log;
 }
 
-/** What there is, before anything is written. */
+/** What the import found, before anything is written. */
 export interface Found {
   readonly takeover: Takeover;
-  /** Why it can't be written now: a sentence each. */
-  readonly hindrances: readonly string[];
+  /** One message for each problem that blocks the import. */
+  readonly blockers: readonly string[];
 }
 
 const program = "mesolite import marathon";
 const connectWithinMs = 15_000;
 /**
- * The longest that servers grant unless configured otherwise: a large state takes its time to be
- * written, and nobody waits for the lead.
+ * The maximum that ZooKeeper servers grant by default. A large state takes long to write, and no other candidate is waiting for
+ * leadership.
  */
 const sessionTimeoutMs = 40_000;
 
 /**
- * Makes the state of an original Marathon one of ours. The original's nodes are only read. While a
- * large state is put together ZooKeeper hears nothing of this process: no session lasts as long.
- * @param decide whether what was found is to be written
- * @throws StartError with one sentence; then nothing was written
+ * Converts the state of Apache Marathon to Mesolite's format. The old nodes are only read. Each phase opens its own session,
+ * because converting a large state blocks heartbeats for longer than a session lasts.
+ * @param decide returns whether to write the result
+ * @throws StartError, in which case nothing was written
  */
 export async function importMarathon(options: ImportOptions, decide: (found: Found) => Promise<boolean>): Promise<void> {
   if (options.zk.includes("@") && options.to?.startsWith("zk://") && !options.to.includes("@"))
@@ -51,25 +48,25 @@ export async function importMarathon(options: ImportOptions, decide: (found: Fou
   try {
     const old = takeOver(await withSessions("zk", options.zk, options.log, readOldMarathon), options.defaults);
     if (!old.ok) throw new StartError(`${program}: --zk=${withoutCredentials(options.zk)}: ${old.error}`);
-    const hindrances = await withTarget(options, async (target, marathons) =>
-      hindrancesOf(options, await marathons(), await target.keys()),
+    const blockers = await withTarget(options, async (target, marathons) =>
+      blockersOf(options, await marathons(), await target.keys()),
     );
-    if (!(await decide({ takeover: old.value, hindrances }))) return;
+    if (!(await decide({ takeover: old.value, blockers }))) return;
     const puts = storeOfTakeover(old.value);
     await withTarget(options, (target, marathons) =>
       target.write(puts, async (keys) => {
         const others = (await marathons()).filter((address) => address !== program);
-        const [problem] = hindrancesOf(options, others, keys);
+        const [problem] = blockersOf(options, others, keys);
         if (problem !== undefined) throw new StartError(`${program}: ${problem}`);
       }),
     );
   } catch (error) {
-    // A commit that was cut off is whole, or not there at all, for whoever looks next.
+    // An interrupted commit is either complete or absent, so a retry is safe.
     throw error instanceof StoreError ? new StartError(`${program}: ${error.message}. Run the command again`) : error;
   }
 }
 
-function hindrancesOf(
+function blockersOf(
   { zk, to = zk, replace }: ImportOptions,
   marathons: readonly string[],
   keys: readonly string[],
@@ -84,17 +81,14 @@ function hindrancesOf(
   ];
 }
 
-/**
- * @param use is also told how to ask which Marathons take part in the election of the original's
- * place
- */
+/** @param use also receives a function that lists the Marathons in the election at the source path */
 function withTarget<T>(
   { zk, to = zk, log }: ImportOptions,
   use: (target: Target, marathons: () => Promise<readonly string[]>) => Promise<T>,
 ): Promise<T> {
   return withSessions("zk", zk, log, async (sessions) => {
     const marathons = (): Promise<readonly string[]> => marathonsAt(sessions);
-    if (!to.startsWith("zk://")) return use(folderTarget(program, to, log), marathons);
+    if (!to.startsWith("zk://")) return use(directoryTarget(program, to, log), marathons);
     if (to === zk) return use(zooKeeperTarget(program, sessions), marathons);
     return withSessions("to", to, log, (others) => use(zooKeeperTarget(program, others), marathons));
   });

@@ -2,21 +2,15 @@ import { readZkTree, type ZkSessions, zkStoreNames } from "@mesolite/coordinatio
 import type { OldNodes } from "@mesolite/marathon";
 import { marathonPaths } from "../coordination-paths.ts";
 
-/** What the original has stored. A state of ours beside it is passed over. */
+/** Reads the state of Apache Marathon, skipping any Mesolite state next to it. */
 export function readOldMarathon(sessions: ZkSessions): Promise<OldNodes> {
   return readZkTree(sessions, `${sessions.path}/${marathonPaths.state}`, zkStoreNames);
 }
 
-/**
- * In the first one candidates of the original announce themselves since 1.4; in the other one its
- * older ones, and ours.
- */
+/** Apache Marathon 1.4 and later use the first election node. Older versions and Mesolite use the second. */
 const elections = ["leader-curator", marathonPaths.group];
 
-/**
- * Addresses of the Marathons that take part in an election there, whoever leads. Their nodes go
- * with their sessions.
- */
+/** Returns the addresses of all Marathons in an election at this path. Their nodes are ephemeral. */
 export async function marathonsAt(sessions: ZkSessions): Promise<readonly string[]> {
   const groups = await Promise.all(elections.map((group) => readZkTree(sessions, `${sessions.path}/${group}`)));
   const candidates = groups.flatMap((group) => [...group.values()]);

@@ -5,20 +5,19 @@ import type { Log } from "@mesolite/runtime";
 import { makeDir, openStore, StartError } from "@mesolite/service";
 import { marathonPaths } from "../coordination-paths.ts";
 
-/** Where a Marathon of ours will look for its state. */
+/** The store from which the new Marathon will load its state. */
 export interface Target {
-  /** What is there. Changes nothing. */
+  /** Lists the existing keys without changing anything. */
   keys(): Promise<readonly string[]>;
   /**
-   * Puts these in the place of all that is there, together or not at all.
-   * @param check called when nobody else can write any more; what it throws leaves everything as it
-   * was
+   * Atomically replaces the whole contents.
+   * @param check called once no other process can write; if it throws, nothing is changed
    */
   write(puts: readonly Put[], check: (keys: readonly string[]) => Promise<void>): Promise<void>;
 }
 
 /** The store of --data_dir. */
-export function folderTarget(program: string, dir: string, log: Log): Target {
+export function directoryTarget(program: string, dir: string, log: Log): Target {
   const open = (): Promise<Store> => openStore(program, dir, "to", log);
   return {
     keys: async () => {
@@ -37,7 +36,7 @@ export function folderTarget(program: string, dir: string, log: Log): Target {
   };
 }
 
-/** An election without other candidates is over at once. */
+/** An election without other candidates finishes immediately. */
 const leadWithinMs = 15_000;
 
 /** The store of --zk, which only a leader can write. */
