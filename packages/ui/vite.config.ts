@@ -2,10 +2,12 @@ import react from "@vitejs/plugin-react";
 import { defineConfig, type Plugin } from "vite";
 
 /**
- * `--mode master` and `--mode marathon`: two pages of one code base, each built by itself. Browsers share nothing between two servers, and what both pages
- * use would come in a dozen small files. Paths are relative: the master serves its page at `/`, Marathon at `/ui/`.
+ * `--mode master` and `--mode marathon` build the two UIs separately from one code base. Browsers share no cache between two
+ * servers, and a joint build would split the common code into a dozen small files. Paths are relative: the master serves its UI
+ * at `/`, and Marathon at `/ui/`.
  *
- * `--mode en` and `--mode zh`: what Marathon draws the first screen with (src/marathon/first-page.ts), in that language.
+ * `--mode en` and `--mode zh` build the module with which Marathon renders the first screen in that language
+ * (src/marathon/first-page.ts).
  */
 export default defineConfig(({ mode }) => {
   const outDir = "../../dist/pages";
@@ -13,7 +15,7 @@ export default defineConfig(({ mode }) => {
   if (mode === "en" || mode === "zh")
     return {
       define: { "process.env.NODE_ENV": '"production"', "import.meta.env.VITE_LANGUAGE": JSON.stringify(mode) },
-      plugins: [react(), withoutLaterParts()],
+      plugins: [react(), withoutLazyModules()],
       ssr: { noExternal: true },
       build: {
         ...common,
@@ -28,12 +30,14 @@ export default defineConfig(({ mode }) => {
   };
 });
 
-/** What a browser loads when it is wanted, nobody wants here. */
-function withoutLaterParts(): Plugin {
+/** Excludes lazily loaded modules, which server-side rendering never needs. */
+function withoutLazyModules(): Plugin {
   return { name: "without-later-parts", resolveDynamicImport: () => false };
 }
 
-/** What is painted first are the rows: the page waits for no file of styles, and paints nothing before its script has run. */
+/**
+ * Makes the rows the first thing that is painted: style sheets are inlined, and rendering is blocked until the script has run.
+ */
 function paintedOnce(): Plugin {
   return {
     name: "painted-once",

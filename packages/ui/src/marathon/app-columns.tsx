@@ -4,7 +4,7 @@ import type { CellColumn } from "../shared/table-look.tsx";
 import { mib, trim } from "../shared/format.ts";
 import { Needles } from "../shared/needles.tsx";
 import { PlainLink } from "../shared/plain-link.tsx";
-import { StateWord } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-word.tsx";
 import type { AppRow } from "./app-rows.ts";
 import { toneOfState } from "./app-state.ts";
 import { RowMenu } from "./row-menu.tsx";
@@ -22,7 +22,7 @@ export function appColumns(toggle: (group: string) => void): CellColumn<AppRow>[
       title: messages.state,
       width: "124px",
       value: (row) => messages.states[row.state],
-      cell: (row) => <StateWord tone={toneOfState[row.state]}>{messages.states[row.state]}</StateWord>,
+      cell: (row) => <StateLabel tone={toneOfState[row.state]}>{messages.states[row.state]}</StateLabel>,
     },
     {
       key: "instances",

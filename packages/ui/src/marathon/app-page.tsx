@@ -2,9 +2,9 @@ import { useQuery } from "@tanstack/react-query";
 import { Link, getRouteApi } from "@tanstack/react-router";
 import { type ReactNode, Suspense, lazy, useState } from "react";
 import { Button } from "../shared/button.tsx";
-import { Aged } from "../shared/banner.tsx";
+import { MaybeStale } from "../shared/banner.tsx";
 import { Problem } from "../shared/problem.tsx";
-import { StateWord } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-word.tsx";
 import { Tabs } from "../shared/tabs.tsx";
 import { type QueueItem, isGone, queue, versions } from "./api.ts";
 import type { App } from "./app.ts";
@@ -35,9 +35,9 @@ export function AppPage(): ReactNode {
       <Head appId={appId} app={app} queued={queued} atMs={dataUpdatedAt} />
       <Problem error={error} what={app ? messages.staleData : messages.noResponseFromMarathon} />
       {app && (
-        <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
+        <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>
           <Part app={app} queued={queued} />
-        </Aged>
+        </MaybeStale>
       )}
     </>
   );
@@ -64,7 +64,7 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
       <div className="bar app-head">
         <h1>{appId.slice(appId.lastIndexOf("/") + 1)}</h1>
         {app && state && (
-          <StateWord tone={toneOfState[state]}>{messages.stateOf(state, app.tasksRunning, app.instances)}</StateWord>
+          <StateLabel tone={toneOfState[state]}>{messages.stateOf(state, app.tasksRunning, app.instances)}</StateLabel>
         )}
         <span className="push" />
         {app && (

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { Aged } from "../shared/banner.tsx";
+import { MaybeStale } from "../shared/banner.tsx";
 import { Chips } from "../shared/chips.tsx";
 import { PlainLink } from "../shared/plain-link.tsx";
 import { Problem } from "../shared/problem.tsx";
@@ -54,9 +54,9 @@ export function AppsLayout({ search, change, typed, type, found, isAny, error, a
       <Problem error={error} what={found ? messages.staleData : messages.noResponseFromMarathon} />
       {found && isAny && <StateChips rows={found} value={search.state} choose={(state) => change({ state })} />}
       {found && (
-        <Aged isOld={error !== null} sinceMs={atMs}>
+        <MaybeStale isOld={error !== null} sinceMs={atMs}>
           {children}
-        </Aged>
+        </MaybeStale>
       )}
     </>
   );

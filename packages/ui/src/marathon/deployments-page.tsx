@@ -2,11 +2,11 @@ import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { type ReactNode, useState } from "react";
 import { Ago } from "../shared/ago.tsx";
-import { Aged } from "../shared/banner.tsx";
+import { MaybeStale } from "../shared/banner.tsx";
 import { Button } from "../shared/button.tsx";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
 import { Problem } from "../shared/problem.tsx";
-import { StateWord } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-word.tsx";
 import { instanceRuns } from "./app-state.ts";
 import { send, stopping } from "./change.ts";
 import { type Deployment, polledDeployments } from "./deployments.ts";
@@ -31,7 +31,7 @@ export function DeploymentsPage(): ReactNode {
       </div>
       <Problem error={error} what={data ? messages.staleData : messages.noResponseFromMarathon} />
       {data && (
-        <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
+        <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>
           {data.length === 0 && (
             <div className="card empty">
               {messages.noDeployment} <Link to="/events">{messages.events}</Link>
@@ -40,7 +40,7 @@ export function DeploymentsPage(): ReactNode {
           {data.map((deployment) => (
             <DeploymentCard key={deployment.id} deployment={deployment} />
           ))}
-        </Aged>
+        </MaybeStale>
       )}
     </>
   );
@@ -83,16 +83,16 @@ function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
       <ol className="steps">
         {steps.slice(0, currentStep - 1).map(({ actions }, i) => (
           <li key={i}>
-            <StateWord tone="ok">{messages.done}</StateWord>
+            <StateLabel tone="ok">{messages.done}</StateLabel>
             <span className="muted">{actionsText(actions)}</span>
           </li>
         ))}
         {current.slice(0, maxActions).map((action) => (
           <li key={`${action.action} ${action.app}`}>
             {paused.has(action.app) ? (
-              <StateWord tone="wait">{rolloutMessages.paused}</StateWord>
+              <StateLabel tone="wait">{rolloutMessages.paused}</StateLabel>
             ) : (
-              <StateWord tone="busy">{messages.now}</StateWord>
+              <StateLabel tone="busy">{messages.now}</StateLabel>
             )}
             <CurrentAction {...action}>
               {paused.has(action.app) && <PromoteButton deploymentId={id} appIds={[action.app]} isSmall />}
@@ -102,7 +102,7 @@ function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
         {currentActions.length > maxActions && <li className="muted">{messages.moreApps(currentActions.length - maxActions)}</li>}
         {steps.slice(currentStep, currentStep + maxActions).map(({ actions }, i) => (
           <li key={i}>
-            <StateWord tone="idle">{messages.after}</StateWord>
+            <StateLabel tone="idle">{messages.after}</StateLabel>
             <span className="muted">{actionsText(actions)}</span>
           </li>
         ))}

@@ -2,7 +2,7 @@ import { type ReactNode, useMemo } from "react";
 import { locale } from "../shared/language.ts";
 import { DataTable } from "../shared/data-table.tsx";
 import type { CellColumn } from "../shared/table-look.tsx";
-import { StateWord } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-word.tsx";
 import { EventApps } from "./event-apps.tsx";
 import { eventTone, eventText } from "./event-text.ts";
 import type { MarathonEvent } from "./marathon-event.ts";
@@ -47,7 +47,7 @@ function columnsOf(isOfOneApp: boolean): CellColumn<MarathonEvent>[] {
       cell: (event) => (
         <details className="event">
           <summary>
-            <StateWord tone={eventTone(event)}>{""}</StateWord>
+            <StateLabel tone={eventTone(event)}>{""}</StateLabel>
             {eventText(event)}
           </summary>
           <pre className="mono">{JSON.stringify(event.body, undefined, 2)}</pre>

@@ -1,10 +1,10 @@
 import type { PodStatus } from "@mesolite/api";
 import type { ReactNode } from "react";
-import { FrameLook } from "../shared/frame-look.tsx";
+import { FrameLayout } from "../shared/frame-look.tsx";
 import { markup } from "../shared/markup.ts";
 import { orderRows } from "../shared/row-order.ts";
 import type { Scheme } from "../shared/scheme.ts";
-import { TableLook, firstOrder, rowHeightPx } from "../shared/table-look.tsx";
+import { TableLayout, firstOrder, rowHeightPx } from "../shared/table-look.tsx";
 import type { QueueItem } from "./api.ts";
 import { appColumns } from "./app-columns.tsx";
 import { appRows } from "./app-rows.ts";
@@ -39,7 +39,7 @@ function FirstScreen({ apps, queue, heightPx, scheme }: Props): ReactNode {
   const atMs = Date.now();
   const rows = appRows(apps, queue, atMs);
   return (
-    <FrameLook
+    <FrameLayout
       side="services"
       page="/"
       otherUrl={undefined}
@@ -55,22 +55,22 @@ function FirstScreen({ apps, queue, heightPx, scheme }: Props): ReactNode {
             <FirstApp />
           </div>
         ) : (
-          <FirstRows rows={rows} most={Math.ceil(heightPx / rowHeightPx)} />
+          <FirstRows rows={rows} maxRows={Math.ceil(heightPx / rowHeightPx)} />
         )}
       </AppsLayout>
-    </FrameLook>
+    </FrameLayout>
   );
 }
 
-function FirstRows({ rows, most }: { rows: ReturnType<typeof appRows>; most: number }): ReactNode {
+function FirstRows({ rows, maxRows }: { rows: ReturnType<typeof appRows>; maxRows: number }): ReactNode {
   const columns = appColumns(noop);
   const order = firstOrder(columns);
-  const shown = [...orderRows(rows, columns, "", order).subarray(0, most)].flatMap((at, index) => {
+  const shown = [...orderRows(rows, columns, "", order).subarray(0, maxRows)].flatMap((at, index) => {
     const row = rows[at];
     return row ? [{ key: row.id, index, row }] : [];
   });
   return (
-    <TableLook
+    <TableLayout
       label={messages.applications}
       columns={columns}
       order={order}

@@ -34,7 +34,7 @@ export function sourcesOf(instances: readonly Instance[], frameworkId: string): 
     .slice(0, maxInstances)
     .flatMap(({ id, slaveId = "" }) => {
       const executor = executorOf(id);
-      const directory = sandboxPath(frameworkId, executor.id) + executor.folder;
+      const directory = sandboxPath(frameworkId, executor.id) + executor.directory;
       return ["stdout", "stderr"].map((file) => ({
         name: instanceName(id),
         files: sandboxFiles("../", slaveId),

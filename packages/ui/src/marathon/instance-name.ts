@@ -16,11 +16,11 @@ export function instanceName(taskId: string): string {
  * Returns the executor whose sandbox holds a task's files, and the task's directory in that sandbox. The containers of a pod
  * share one executor.
  */
-export function executorOf(taskId: string): { readonly id: string; readonly folder: string } {
+export function executorOf(taskId: string): { readonly id: string; readonly directory: string } {
   const [, pod, prefix, uuid, container, attempt] =
     /^(.+)\.(instance-|marathon-)([^.]+)\.([^.]+)(?:\.(\d+))?$/.exec(taskId) ?? [];
-  if (container === undefined || container === "_app") return { id: taskId, folder: "" };
+  if (container === undefined || container === "_app") return { id: taskId, directory: "" };
   // A task without an attempt was launched by Marathon 1.7 or older, whose executor ids start with the prefix.
   const id = attempt === undefined ? `${prefix}${pod}.${uuid}` : `${pod}.${prefix}${uuid}.${attempt}`;
-  return { id, folder: `/tasks/${taskId}` };
+  return { id, directory: `/tasks/${taskId}` };
 }

@@ -4,7 +4,7 @@ import { Since } from "../shared/ago.tsx";
 import { DataTable } from "../shared/data-table.tsx";
 import type { CellColumn } from "../shared/table-look.tsx";
 import { mib, trim } from "../shared/format.ts";
-import { StateWord, type Tone } from "../shared/state-word.tsx";
+import { StateLabel, type Tone } from "../shared/state-word.tsx";
 import type { QueueItem } from "./api.ts";
 import type { App, Instance } from "./app.ts";
 import { dataText, keepsData } from "./instance-data.ts";
@@ -17,17 +17,19 @@ interface Props {
   readonly app: App;
   readonly queued: QueueItem | undefined;
   /** The maximum number of rows. Instances with problems are shown first. */
-  readonly most?: number;
+  readonly maxRows?: number;
 }
 
 /** Lists the instances of an app, with one extra row for those that are still waiting to launch. */
-export function Instances({ app, queued, most }: Props): ReactNode {
+export function Instances({ app, queued, maxRows }: Props): ReactNode {
   const hasData = keepsData(app);
   const usage = useUsage(app.tasks ?? []);
   const columns = useMemo(() => columnsOf(app, hasData, usage), [app, hasData, usage]);
   const all = useMemo(() => rowsOf(app, queued), [app, queued]);
   const rows =
-    most === undefined || all.length <= most ? all : all.toSorted((a, b) => attentionRank(a) - attentionRank(b)).slice(0, most);
+    maxRows === undefined || all.length <= maxRows
+      ? all
+      : all.toSorted((a, b) => attentionRank(a) - attentionRank(b)).slice(0, maxRows);
   const table = (
     <DataTable
       label={listName(app)}
@@ -92,7 +94,7 @@ function columnsOf(app: App, hasData: boolean, usage: ReadonlyMap<string, Usage>
       value: (row) => (isNext(row) ? "" : row.state),
       cell: (row) =>
         isNext(row) ? (
-          <StateWord tone="wait">{row.isDelayed ? messages.states.delayed : messages.waitingCount(row.count)}</StateWord>
+          <StateLabel tone="wait">{row.isDelayed ? messages.states.delayed : messages.waitingCount(row.count)}</StateLabel>
         ) : (
           <State instance={row} />
         ),
@@ -207,9 +209,9 @@ function State({ instance }: { instance: Instance }): ReactNode {
   const isUnhealthy = healthOf(instance) === false;
   return (
     <>
-      <StateWord tone={isUnhealthy ? "bad" : (taskTones[instance.state] ?? "bad")}>
+      <StateLabel tone={isUnhealthy ? "bad" : (taskTones[instance.state] ?? "bad")}>
         {isUnhealthy ? messages.states.unhealthy : (messages.taskStates[instance.state] ?? instance.state)}
-      </StateWord>
+      </StateLabel>
       {why && <div className="why-task">{why}</div>}
     </>
   );

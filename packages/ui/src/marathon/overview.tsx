@@ -27,7 +27,7 @@ export function Overview({ app, queued }: { app: App; queued: QueueItem | undefi
         </section>
       )}
       <h2 className="apart">{listName(app)}</h2>
-      <Instances app={app} queued={queued} most={6} />
+      <Instances app={app} queued={queued} maxRows={6} />
       <Suspense>
         <AppLogs app={app} />
       </Suspense>

@@ -1,6 +1,6 @@
 import type { AppPlan, Plan } from "@mesolite/api";
 import type { ReactNode } from "react";
-import { StateWord } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-word.tsx";
 import type { Change } from "./change.ts";
 import { messages } from "./messages.ts";
 import { type PlanLine, planLines } from "./plan-lines.ts";
@@ -40,7 +40,7 @@ function BoundsLine({ app }: { app: AppPlan }): ReactNode {
 function Line({ tone, text }: PlanLine): ReactNode {
   return (
     <li>
-      <StateWord tone={tone}>{""}</StateWord>
+      <StateLabel tone={tone}>{""}</StateLabel>
       <span>{text}</span>
     </li>
   );

@@ -35,7 +35,7 @@ export function TaskFiles({ taskId, agentId, path, open, children }: Props): Rea
         {children}
       </div>
       {agentId && frameworkId && (
-        <FileBrowser files={files} root={sandboxPath(frameworkId, executor.id) + executor.folder} path={path} open={open} />
+        <FileBrowser files={files} root={sandboxPath(frameworkId, executor.id) + executor.directory} path={path} open={open} />
       )}
     </>
   );

@@ -47,7 +47,7 @@ export function useUsage(instances: readonly Instance[]): ReadonlyMap<string, Us
     last.current = new Map([...now].map(([id, one]) => [id, usageOf(before.current.get(id), one, last.current.get(id))]));
     before.current = now;
     return last.current;
-    // oxlint-disable-next-line react-hooks/exhaustive-deps -- the answers are new objects each time; their times tell whether they are new
+    // oxlint-disable-next-line react-hooks/exhaustive-deps -- the results are new objects on every render; their timestamps show whether they changed
   }, [stamp]);
 }
 

@@ -3,7 +3,7 @@ import { useNavigate } from "@tanstack/react-router";
 import { type ReactNode, useState } from "react";
 import { Ago } from "../shared/ago.tsx";
 import { Button } from "../shared/button.tsx";
-import { StateWord, type Tone } from "../shared/state-word.tsx";
+import { StateLabel, type Tone } from "../shared/state-word.tsx";
 import { type StoredVersion, type VersionHealth, versionOf, versions } from "./api.ts";
 import type { App } from "./app.ts";
 import { appRollback } from "./change.ts";
@@ -39,9 +39,9 @@ export function Versions({ app }: { app: App }): ReactNode {
               >
                 <Ago atMs={Date.parse(version)} />
                 {version === current && health === "never" ? (
-                  <StateWord tone="wait">{rolloutMessages.notHealthyYet}</StateWord>
+                  <StateLabel tone="wait">{rolloutMessages.notHealthyYet}</StateLabel>
                 ) : (
-                  <StateWord tone={tones[health]}>{rolloutMessages.health[health]}</StateWord>
+                  <StateLabel tone={tones[health]}>{rolloutMessages.health[health]}</StateLabel>
                 )}
                 <span className="muted">{version === current ? messages.current : new Date(version).toLocaleString()}</span>
               </button>

@@ -7,7 +7,7 @@ import { master } from "./client.ts";
 import { LogView } from "../shared/log-view.tsx";
 import { Problem } from "../shared/problem.tsx";
 import { sandboxFiles } from "../shared/sandbox.ts";
-import { StateWord } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-word.tsx";
 import { Tabs } from "../shared/tabs.tsx";
 import { AgentActions } from "./agent-actions.tsx";
 import type { Agent, Cluster } from "./cluster/cluster.ts";
@@ -48,7 +48,7 @@ export function AgentPage(): ReactNode {
       </div>
       <div className="bar tight">
         <h1>{agent ? `${agent.host}:${agent.port}` : hostOf(cluster, agentId)}</h1>
-        {agent && <StateWord tone={agentState(agent.state).tone}>{agentState(agent.state).text}</StateWord>}
+        {agent && <StateLabel tone={agentState(agent.state).tone}>{agentState(agent.state).text}</StateLabel>}
         <span className="push" />
         {agent && <AgentActions agent={agent} tasks={running.length} />}
       </div>

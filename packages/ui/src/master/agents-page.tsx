@@ -5,7 +5,7 @@ import { DataTable } from "../shared/data-table.tsx";
 import type { CellColumn } from "../shared/table-look.tsx";
 import { PlainLink } from "../shared/plain-link.tsx";
 import { SearchBox } from "../shared/search-box.tsx";
-import { StateWord } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-word.tsx";
 import type { Agent, LostAgent } from "./cluster/cluster.ts";
 import { tasksByAgent } from "./cluster/summary.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
@@ -111,7 +111,7 @@ function columnsWith(tasksOn: (agent: Listed) => number): CellColumn<Listed>[] {
       title: messages.state,
       width: "130px",
       value: ({ state }) => agentState(state).text,
-      cell: ({ state }) => <StateWord tone={agentState(state).tone}>{agentState(state).text}</StateWord>,
+      cell: ({ state }) => <StateLabel tone={agentState(state).tone}>{agentState(state).text}</StateLabel>,
     },
     { key: "tasks", title: messages.tasks, width: "76px", numeric: true, isOptional: true, value: tasksOn },
     {

@@ -1,7 +1,7 @@
 import { Link } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { span, trim } from "../shared/format.ts";
-import { StateWord, type Tone } from "../shared/state-word.tsx";
+import { StateLabel, type Tone } from "../shared/state-word.tsx";
 import { type Attention, attention } from "./cluster/attention.ts";
 import type { Agent, Cluster } from "./cluster/cluster.ts";
 import { shortAgentId } from "./states.ts";
@@ -24,7 +24,7 @@ export function AttentionCard({ cluster }: { cluster: Cluster }): ReactNode {
             const { word, tone, text, to, params, search } = lineOf(item, nowMs);
             return (
               <li key={i}>
-                <StateWord tone={tone}>{word}</StateWord>
+                <StateLabel tone={tone}>{word}</StateLabel>
                 <span>
                   <Link to={to as never} params={params as never} search={search as never}>
                     {text}

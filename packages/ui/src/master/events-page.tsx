@@ -5,7 +5,7 @@ import { DataTable } from "../shared/data-table.tsx";
 import type { CellColumn } from "../shared/table-look.tsx";
 import { locale } from "../shared/language.ts";
 import { SearchBox } from "../shared/search-box.tsx";
-import { StateWord } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-word.tsx";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { ClusterEvent } from "./cluster/events.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
@@ -104,7 +104,7 @@ function columnsOf(cluster: Cluster): CellColumn<ClusterEvent>[] {
       title: messages.state,
       width: "130px",
       value: (event) => shownState(event).text,
-      cell: (event) => <StateWord tone={shownState(event).tone}>{shownState(event).text}</StateWord>,
+      cell: (event) => <StateLabel tone={shownState(event).tone}>{shownState(event).text}</StateLabel>,
     },
     {
       key: "name",

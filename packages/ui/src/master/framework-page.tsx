@@ -2,7 +2,7 @@ import { Link, useParams, useSearch } from "@tanstack/react-router";
 import { type ReactNode, useMemo, useState } from "react";
 import { Button } from "../shared/button.tsx";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
-import { StateWord } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-word.tsx";
 import { Tabs } from "../shared/tabs.tsx";
 import type { Framework } from "./cluster/cluster.ts";
 import { isTerminal } from "./cluster/tasks.ts";
@@ -40,7 +40,7 @@ export function FrameworkPage(): ReactNode {
       </div>
       <div className="bar tight">
         <h1>{framework?.name ?? frameworkId}</h1>
-        {framework && <StateWord tone={frameworkState(framework.state).tone}>{frameworkState(framework.state).text}</StateWord>}
+        {framework && <StateLabel tone={frameworkState(framework.state).tone}>{frameworkState(framework.state).text}</StateLabel>}
         <span className="push" />
         {framework && <WebPage url={framework.webUi} />}
         {framework && framework.state !== "completed" && <TearDown framework={framework} tasks={running.length} />}

@@ -7,7 +7,7 @@ import { mib, trim } from "../shared/format.ts";
 import { locale } from "../shared/language.ts";
 import { PlainLink } from "../shared/plain-link.tsx";
 import { SearchBox } from "../shared/search-box.tsx";
-import { StateWord } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-word.tsx";
 import type { Framework } from "./cluster/cluster.ts";
 import { type FrameworkShare, frameworkShares, capacityOf } from "./cluster/summary.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
@@ -85,7 +85,7 @@ function columnsWith(shares: ReadonlyMap<string, FrameworkShare>): CellColumn<Fr
       title: messages.state,
       width: "130px",
       value: ({ state }) => frameworkState(state).text,
-      cell: ({ state }) => <StateWord tone={frameworkState(state).tone}>{frameworkState(state).text}</StateWord>,
+      cell: ({ state }) => <StateLabel tone={frameworkState(state).tone}>{frameworkState(state).text}</StateLabel>,
     },
     { key: "roles", title: messages.role, width: "18%", isOptional: true, value: ({ roles }) => roles.join(", ") },
     {

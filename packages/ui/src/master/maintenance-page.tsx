@@ -6,7 +6,7 @@ import type { CellColumn } from "../shared/table-look.tsx";
 import { span } from "../shared/format.ts";
 import { locale } from "../shared/language.ts";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
-import { StateWord } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-word.tsx";
 import type { Cluster, Machine } from "./cluster/cluster.ts";
 import { tasksByAgent } from "./cluster/summary.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
@@ -78,9 +78,9 @@ function columnsWith(ask: (act: Act, machine: Machine) => void): readonly CellCo
       value: ({ mode }) => mode,
       cell: ({ mode }) =>
         mode === "DOWN" ? (
-          <StateWord tone="idle">{messages.down}</StateWord>
+          <StateLabel tone="idle">{messages.down}</StateLabel>
         ) : (
-          <StateWord tone="wait">{messages.planned}</StateWord>
+          <StateLabel tone="wait">{messages.planned}</StateLabel>
         ),
     },
     {

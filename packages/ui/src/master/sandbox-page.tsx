@@ -2,7 +2,7 @@ import { Link, useNavigate, useParams, useSearch } from "@tanstack/react-router"
 import { lazy, type ReactNode, Suspense, useMemo } from "react";
 import { FileBrowser } from "../shared/file-browser.tsx";
 import { sandboxFiles, sandboxPath } from "../shared/sandbox.ts";
-import { StateWord } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-word.tsx";
 import { Tabs } from "../shared/tabs.tsx";
 import { isTerminal } from "./cluster/tasks.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
@@ -55,7 +55,7 @@ export function SandboxPage(): ReactNode {
       </div>
       <div className="bar tight">
         <h1>{row === undefined ? taskId : tasks.name[row]}</h1>
-        {shown && <StateWord tone={shown.tone}>{shown.text}</StateWord>}
+        {shown && <StateLabel tone={shown.tone}>{shown.text}</StateLabel>}
         {row !== undefined && <span className="muted">{tasks.message[row]}</span>}
         {row !== undefined && tasks.name[row] !== taskId && <span className="mono muted task-id">{taskId}</span>}
       </div>

@@ -4,7 +4,7 @@ import { DataTable } from "../shared/data-table.tsx";
 import type { CellColumn } from "../shared/table-look.tsx";
 import { mib, trim } from "../shared/format.ts";
 import { PlainLink } from "../shared/plain-link.tsx";
-import { StateWord } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-word.tsx";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { Tasks } from "./cluster/tasks.ts";
 import { hostOf, taskState } from "./states.ts";
@@ -84,7 +84,7 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
       value: (row) => shown(row).text,
       cell: (row) => (
         <span title={tasks.message[row]}>
-          <StateWord tone={shown(row).tone}>{shown(row).text}</StateWord>
+          <StateLabel tone={shown(row).tone}>{shown(row).text}</StateLabel>
         </span>
       ),
     },

@@ -3,7 +3,7 @@ import { FitAddon } from "@xterm/addon-fit";
 import { Terminal as Screen } from "@xterm/xterm";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import { Button } from "../shared/button.tsx";
-import { ownPage } from "../shared/http.ts";
+import { csrfHeader } from "../shared/http.ts";
 import { Problem } from "../shared/problem.tsx";
 import { messages } from "./messages.ts";
 
@@ -68,7 +68,7 @@ function openScreen(element: HTMLElement): { readonly terminal: Screen; readonly
 async function runSession(terminal: Screen, task: URLSearchParams, signal: AbortSignal): Promise<void> {
   const { cols, rows } = terminal;
   const query = new URLSearchParams([...task, ["columns", String(cols)], ["rows", String(rows)]]);
-  const response = await fetch(`./terminals?${query}`, { method: "POST", headers: ownPage, signal });
+  const response = await fetch(`./terminals?${query}`, { method: "POST", headers: csrfHeader, signal });
   const id = response.headers.get("Mesolite-Terminal");
   if (!response.ok || !response.body || id === null) throw new Error((await response.text()).trim() || `HTTP ${response.status}`);
   const send = inOrder(`./terminals/${encodeURIComponent(id)}`, signal);
@@ -97,7 +97,7 @@ function inOrder(url: string, signal: AbortSignal): (input: TerminalInput) => vo
       const query = size ? `?columns=${size.cols}&rows=${size.rows}` : "";
       const body = typed;
       [typed, size] = ["", undefined];
-      await fetch(url + query, { method: "POST", headers: ownPage, body, signal });
+      await fetch(url + query, { method: "POST", headers: csrfHeader, body, signal });
     }
     isSending = false;
   };

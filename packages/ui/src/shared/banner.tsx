@@ -25,7 +25,7 @@ export function StreamBanner({ sinceMs }: { sinceMs: number | undefined }): Reac
 }
 
 /** While `isOld` is set, shows the last known data greyed out and with its age. */
-export function Aged({ isOld, sinceMs, children }: { isOld: boolean; sinceMs: number; children: ReactNode }): ReactNode {
+export function MaybeStale({ isOld, sinceMs, children }: { isOld: boolean; sinceMs: number; children: ReactNode }): ReactNode {
   return (
     <>
       {isOld && (

@@ -2,7 +2,7 @@
  * Reads a user preference. Preferences are stored in cookies, which apply to all ports of a host, so that the master and Marathon
  * UIs agree. The cookie path is `/` for the same reason.
  */
-export function chosen(name: string): string | undefined {
+export function readPreference(name: string): string | undefined {
   if (typeof document === "undefined") return undefined;
   const found = document.cookie.split("; ").find((cookie) => cookie.startsWith(`mesolite-${name}=`));
   return found?.slice(found.indexOf("=") + 1);
@@ -10,6 +10,6 @@ export function chosen(name: string): string | undefined {
 
 const yearSeconds = 31_536_000;
 
-export function choose(name: string, value: string): void {
+export function savePreference(name: string, value: string): void {
   document.cookie = `mesolite-${name}=${value}; path=/; max-age=${yearSeconds}; samesite=lax`;
 }

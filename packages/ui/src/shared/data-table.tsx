@@ -4,7 +4,7 @@ import { useKeys } from "./keys.ts";
 import { numberText } from "./language.ts";
 import { type Order, orderRows } from "./row-order.ts";
 import { SearchBox } from "./search-box.tsx";
-import { type CellColumn, TableLook, firstOrder, rowHeightPx } from "./table-look.tsx";
+import { type CellColumn, TableLayout, firstOrder, rowHeightPx } from "./table-look.tsx";
 import { messages } from "./messages.ts";
 
 interface Props<Row> {
@@ -77,7 +77,7 @@ function Rows<Row>({ rows, index, columns, rowKey, label, isMain, order, setOrde
   return (
     <>
       {isMain && <ArrowKeys table={table} count={index.length} reveal={(at) => virtual.scrollToIndex(at)} />}
-      <TableLook
+      <TableLayout
         label={label}
         columns={columns}
         order={order}

@@ -9,32 +9,35 @@ import { messages } from "./file-messages.ts";
 import { bytes } from "./format.ts";
 import { statusOf } from "./http.ts";
 import { LogView } from "./log-view.tsx";
-import { LongFolder } from "./long-folder.tsx";
-import { baseName, type FolderPage, type SandboxFile, type SandboxFiles } from "./sandbox.ts";
+import { LargeDirectory } from "./long-folder.tsx";
+import { baseName, type DirectoryPage, type SandboxFile, type SandboxFiles } from "./sandbox.ts";
 import { SandboxProblem } from "./sandbox-problem.tsx";
 
 interface Props {
   readonly files: SandboxFiles;
   readonly root: string;
-  /** Below root, without a leading slash; "" is the sandbox itself. A path ending in a file shows the file. */
+  /**
+   * The path relative to `root`, without a leading slash. "" is the sandbox itself. If the path names a file, that file is shown.
+   */
   readonly path: string;
   readonly open: (path: string) => void;
 }
 
 const listingPollMs = 3000;
-/** A folder of up to so many entries is shown whole, and can be sorted by every column. */
-const shortFolder = 1_000;
+/** A directory with at most this many entries is loaded completely and can be sorted by any column. */
+const maxSmallDirectory = 1_000;
 
-/** A sandbox's folders and files; a click on a file follows it. */
+/** Browses the directories and files of a sandbox. Clicking a file tails it. */
 export function FileBrowser({ files, root, path, open }: Props): ReactNode {
   const full = path === "" ? root : `${root}/${path}`;
   const { data, error, dataUpdatedAt } = useQuery({
     queryKey: ["files", files.downloadUrl(full)],
-    queryFn: ({ signal }) => look(files, full, signal),
-    // What is a file stays one, and LogView reads it; of a long folder LongFolder asks for what is in view. A hidden tab asks nothing.
+    queryFn: ({ signal }) => inspect(files, full, signal),
+    // Only small directories are polled here: LogView reads files, and LargeDirectory fetches its visible rows. A hidden tab does
+    // not poll.
     refetchInterval: ({ state }) => (state.data && state.data.kind !== "folder" ? false : listingPollMs),
   });
-  // LongFolder asks by itself, and tells by itself what went wrong.
+  // LargeDirectory makes its own requests and reports its own errors.
   const ownError = data?.kind === "long" ? null : error;
   const problem = (cause: Error | null, shownSinceMs: number): ReactNode => (
     <SandboxProblem error={cause} isRoot={path === ""} shownSinceMs={shownSinceMs} openRoot={() => open("")} />
@@ -42,11 +45,11 @@ export function FileBrowser({ files, root, path, open }: Props): ReactNode {
   const cells = useMemo(() => columns(files, (name) => open(path === "" ? name : `${path}/${name}`)), [files, path, open]);
   return (
     <div className="files" data-old={ownError !== null}>
-      <Steps path={path} open={open} />
+      <Breadcrumbs path={path} open={open} />
       {problem(ownError, data ? dataUpdatedAt : 0)}
       {data?.kind === "file" && <LogView key={full} files={files} path={full} />}
       {data?.kind === "long" && (
-        <LongFolder key={full} files={files} path={full} total={data.page.total} columns={cells} problem={problem} />
+        <LargeDirectory key={full} files={files} path={full} total={data.page.total} columns={cells} problem={problem} />
       )}
       {data?.kind === "folder" && (
         <DataTable
@@ -54,14 +57,14 @@ export function FileBrowser({ files, root, path, open }: Props): ReactNode {
           rows={data.page.entries}
           columns={cells}
           rowKey={(file) => file.path}
-          empty={messages.emptyFolder}
+          empty={messages.emptyDirectory}
         />
       )}
     </div>
   );
 }
 
-function Steps({ path, open }: Pick<Props, "path" | "open">): ReactNode {
+function Breadcrumbs({ path, open }: Pick<Props, "path" | "open">): ReactNode {
   const steps = path.split("/").filter((step) => step !== "");
   return (
     <nav className="files-path" aria-label={messages.pathLabel}>
@@ -80,15 +83,15 @@ function Steps({ path, open }: Pick<Props, "path" | "open">): ReactNode {
   );
 }
 
-type Look = { readonly kind: "file" } | { readonly kind: "folder" | "long"; readonly page: FolderPage };
+type PathInfo = { readonly kind: "file" } | { readonly kind: "folder" | "long"; readonly page: DirectoryPage };
 
-async function look(files: SandboxFiles, path: string, signal: AbortSignal): Promise<Look> {
-  let page: FolderPage;
+async function inspect(files: SandboxFiles, path: string, signal: AbortSignal): Promise<PathInfo> {
+  let page: DirectoryPage;
   try {
-    page = await files.browse(path, { offset: 0, limit: shortFolder, contains: "" }, signal);
+    page = await files.browse(path, { offset: 0, limit: maxSmallDirectory, contains: "" }, signal);
   } catch (error) {
     if (statusOf(error) !== 404) throw error;
-    // Agents of the original list no file, not even as itself.
+    // Apache Mesos agents cannot browse a path that is a file, so try to read it instead.
     const isFile = await files.read(path, -1, 0, signal).catch(() => undefined);
     if (isFile) return { kind: "file" };
     throw error;
@@ -148,21 +151,24 @@ function columns(files: SandboxFiles, open: (name: string) => void): CellColumn<
   ];
 }
 
-/** Only files and folders can be opened: an agent opens no pipe or device, and follows no link that leads out of the sandbox. */
+/**
+ * Only regular files and directories can be opened. The agent does not open pipes or devices, or follow links that lead out of
+ * the sandbox.
+ */
 function Entry({ file, open }: { file: SandboxFile; open: (name: string) => void }): ReactNode {
   const name = baseName(file.path);
-  const isFolder = file.mode.startsWith("d");
-  if (!isFolder && !file.mode.startsWith("-"))
+  const isDirectory = file.mode.startsWith("d");
+  if (!isDirectory && !file.mode.startsWith("-"))
     return (
       <span className="muted">
         <FileName name={name} />{" "}
-        <span className="files-note">{file.mode.startsWith("l") ? messages.leadsOut : messages.noFile}</span>
+        <span className="files-note">{file.mode.startsWith("l") ? messages.externalLink : messages.noFile}</span>
       </span>
     );
   return (
     <button type="button" className="link" onClick={() => open(name)}>
       <FileName name={name} />
-      {isFolder ? "/" : ""}
+      {isDirectory ? "/" : ""}
     </button>
   );
 }

@@ -1,16 +1,20 @@
-// The first screen is HTML from the page's own components (markup.ts), there before React and all that stands on it. Then React draws the same in its place.
+// The first screen is static HTML rendered from the page's own components (markup.ts). It is visible before React and the
+// libraries that depend on it have loaded. React then renders the same content in its place.
 
-/** What somebody has pressed on the first screen, which can't answer yet, and on what. */
+/**
+ * The clicks and key presses on the first screen, with their targets. The static HTML cannot handle them, so they are replayed
+ * later.
+ */
 const pressed: { readonly on: HTMLElement; readonly event: MouseEvent | KeyboardEvent }[] = [];
 let address: string | undefined;
 
-const mostPaintMs = 200;
+const paintTimeoutMs = 200;
 
 export function isFirstScreenShown(): boolean {
   return address !== undefined;
 }
 
-/** What stands on the page now stays until React takes over. Resolves when it has been painted. */
+/** Keeps the current content until React takes over. Resolves once that content has been painted. */
 export async function keepFirstScreen(): Promise<void> {
   address = location.href;
   document.addEventListener("click", remember);
@@ -22,20 +26,20 @@ export async function keepFirstScreen(): Promise<void> {
       resolve();
     });
     watch.observe({ type: "paint", buffered: true });
-    setTimeout(resolve, mostPaintMs); // A tab in the background is not painted.
+    setTimeout(resolve, paintTimeoutMs); // Background tabs are never painted.
   });
 }
 
 function remember(event: MouseEvent | KeyboardEvent): void {
   const target = event.target as Element;
-  // Links work by themselves, and what is typed stays in its box until it is handed over.
+  // Links work without a script, and typed text stays in its input until React takes over.
   const on = event.type === "click" ? target.closest("button") : target.matches("input") ? null : document.body;
   if (on) pressed.push({ on, event });
 }
 
 /**
- * Lets React draw in place of the first screen, and then does again what somebody has done there: nothing that is typed or pressed is lost.
- * @param draw must have drawn everything when it returns
+ * Replaces the first screen with React's rendering and replays the user's input, so that no typing or click is lost.
+ * @param draw must render synchronously
  */
 export function takeOver(root: HTMLElement, draw: () => void): void {
   document.removeEventListener("click", remember);
@@ -43,7 +47,7 @@ export function takeOver(root: HTMLElement, draw: () => void): void {
   const typed = root.querySelector("input")?.value ?? "";
   const focused = document.activeElement;
   draw();
-  // Who has followed a link is elsewhere.
+  // The user has followed a link, so the input no longer applies.
   if (location.href !== address) return;
   const box = root.querySelector("input");
   if (box && typed !== "") typeInto(box, typed);
@@ -54,13 +58,16 @@ export function takeOver(root: HTMLElement, draw: () => void): void {
   }
 }
 
-/** React hears of a new value only when it comes by the browser's own setter. */
+/** React only notices a new value if it is set through the native setter. */
 function typeInto(box: HTMLInputElement, text: string): void {
   Object.getOwnPropertyDescriptor(HTMLInputElement.prototype, "value")?.set?.call(box, text);
   box.dispatchEvent(new Event("input", { bubbles: true }));
 }
 
-/** What is called the same in what React has drawn: more may stand before it than on the first screen. */
+/**
+ * Finds the matching element in React's output by its label. Its position may differ, because React may render more elements
+ * before it.
+ */
 function counterpart(element: HTMLElement): HTMLElement | undefined {
   const name = nameOf(element);
   return [...document.querySelectorAll<HTMLElement>(element.localName)].find((other) => nameOf(other) === name);

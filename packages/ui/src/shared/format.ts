@@ -1,23 +1,23 @@
 import { numberText } from "./language.ts";
 import { messages } from "./messages.ts";
 
-/** "1.5 GiB" for a number of MiB. */
+/** Formats a number of MiB, for example as "1.5 GiB". */
 export function mib(value: number): string {
   if (value >= 1024 ** 2) return `${trim(Number((value / 1024 ** 2).toPrecision(3)))} TiB`;
   return value >= 1024 ? `${trim(value / 1024)} GiB` : `${trim(value)} MiB`;
 }
 
-/** At most two decimals, none when they are zero. */
+/** Formats a number with at most two decimals and no trailing zeros. */
 export function trim(value: number): string {
   return numberText(value);
 }
 
-/** "3 min ago" for a moment in milliseconds since the epoch. */
+/** Formats a timestamp in milliseconds since the epoch, for example as "3 min ago". */
 export function ago(atMs: number, nowMs: number): string {
   return messages.ago(span(nowMs - atMs));
 }
 
-/** "3 min" for milliseconds. */
+/** Formats a duration in milliseconds, for example as "3 min". */
 export function span(ms: number): string {
   const secs = Math.max(0, Math.round(ms / 1000));
   if (secs < 60) return messages.seconds(secs);

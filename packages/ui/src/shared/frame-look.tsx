@@ -6,29 +6,29 @@ import { type Scheme, chooseScheme } from "./scheme.ts";
 import { messages } from "./messages.ts";
 
 export interface RailProps {
-  /** Whose daemon serves this page. */
+  /** Which daemon serves this page. */
   readonly side: Side;
-  /** The other daemon's address; null when there is none, undefined while that is not known yet. */
+  /** The other daemon's URL: null if there is none, undefined while it is not yet known. */
   readonly otherUrl: string | null | undefined;
-  /** Numbers beside the rail's entries, by their keys. */
+  /** The counts shown next to the navigation entries, by entry key. */
   readonly counts?: Readonly<Record<string, number | undefined>>;
   readonly isLive: boolean;
-  /** Who leads, or what else is to be said at the foot of the rail. */
+  /** Content for the foot of the navigation rail, such as the current leader. */
   readonly foot?: ReactNode;
-  /** Where one is, as in `/deployments`. */
+  /** The current path, such as `/deployments`. */
   readonly page: string;
   readonly scheme: Scheme;
 }
 
 interface Props extends RailProps {
-  /** Narrow screens have room for some links only: the others are shown by `showMore`. */
+  /** Narrow screens fit only some of the links. `showMore` reveals the rest. */
   readonly isMoreShown: boolean;
   readonly showMore: () => void;
   readonly children: ReactNode;
 }
 
-/** What the frame of every page looks like: the rail with both halves of the product, and the page beside it. */
-export function FrameLook({ isMoreShown, showMore, children, ...rail }: Props): ReactNode {
+/** The layout of every page: the navigation rail, with sections for Marathon and the master, and the content next to it. */
+export function FrameLayout({ isMoreShown, showMore, children, ...rail }: Props): ReactNode {
   return (
     <div className="shell">
       <nav className="rail" aria-label={messages.main}>
@@ -48,10 +48,10 @@ export function FrameLook({ isMoreShown, showMore, children, ...rail }: Props): 
 }
 
 export function RailLinks(props: RailProps): ReactNode {
-  return (["services", "cluster"] as const).map((side) => <Half key={side} {...props} half={side} />);
+  return (["services", "cluster"] as const).map((side) => <RailSection key={side} {...props} half={side} />);
 }
 
-function Half({ half, side, otherUrl, counts, page }: RailProps & { half: Side }): ReactNode {
+function RailSection({ half, side, otherUrl, counts, page }: RailProps & { half: Side }): ReactNode {
   const isOwn = half === side;
   const missing = otherUrl === undefined ? messages.looking : half === "services" ? messages.noMarathon : messages.noMaster;
   return (
@@ -62,7 +62,7 @@ function Half({ half, side, otherUrl, counts, page }: RailProps & { half: Side }
       ) : (
         railEntries
           .filter((entry) => entry.side === half)
-          // A narrow screen has room for one page of the other half.
+          // A narrow screen fits only one link to the other daemon's pages.
           .map((entry, i) => (isOwn || i === 0 ? entry : { ...entry, isWide: true }))
           .map((entry) =>
             isOwn ? (
@@ -111,7 +111,7 @@ export function RailFoot({ isLive, foot, scheme }: RailProps): ReactNode {
   );
 }
 
-/** The mark of the house: needles of one branch. */
+/** The Mesolite logo: a spray of needles. */
 function Mark(): ReactNode {
   return (
     <svg viewBox="0 0 20 20" aria-hidden>

@@ -1,6 +1,6 @@
 import { useNavigate, useRouterState } from "@tanstack/react-router";
 import { type ReactNode, Suspense, lazy, useState } from "react";
-import { FrameLook, RailFoot, RailLinks, type RailProps } from "./frame-look.tsx";
+import { FrameLayout, RailFoot, RailLinks, type RailProps } from "./frame-look.tsx";
 import { useKeys } from "./keys.ts";
 import { type RailEntry, pageAt, railEntries } from "./rail.ts";
 import { useScheme } from "./use-scheme.ts";
@@ -8,11 +8,11 @@ import { messages } from "./messages.ts";
 
 type FrameProps = Omit<RailProps, "page" | "scheme"> & { readonly children: ReactNode };
 
-// Dialogs are a third of all scripts, and no page begins with one.
+// Loaded lazily, because dialogs make up a third of the script size and no page starts with one open.
 const KeyHelp = lazy(async () => ({ default: (await import("./key-help.tsx")).KeyHelp }));
 const SidePanel = lazy(async () => ({ default: (await import("./side-panel.tsx")).SidePanel }));
 
-/** The frame of every page, with its keys and what opens beside it. */
+/** The frame of every page, with its keyboard shortcuts and side panel. */
 export function Frame({ children, ...props }: FrameProps): ReactNode {
   const [panel, setPanel] = useState<"more" | "keys" | null>(null);
   const page = useRouterState({ select: ({ location }) => location.pathname });
@@ -21,9 +21,9 @@ export function Frame({ children, ...props }: FrameProps): ReactNode {
   const close = (): void => setPanel(null);
   return (
     <>
-      <FrameLook {...rail} isMoreShown={panel === "more"} showMore={() => setPanel("more")}>
+      <FrameLayout {...rail} isMoreShown={panel === "more"} showMore={() => setPanel("more")}>
         {children}
-      </FrameLook>
+      </FrameLayout>
       <Suspense>
         {panel === "more" && (
           <SidePanel title="Mesolite" isOpen close={close}>

@@ -10,7 +10,7 @@ const cases = [
   { to: "/apps/$appId", params: { appId: "web" }, search: { tab: "logs", path: "a/b c&d.log", number: "12" } },
 ];
 
-test.each(cases)("$to with $params and $search is written as the router writes it", ({ to, params, search }) => {
+test.each(cases)("formats $to with $params and $search exactly as the router does", ({ to, params, search }) => {
   const root = createRootRoute();
   const routes = [...new Set(cases.map((one) => one.to))].map((path) => createRoute({ getParentRoute: () => root, path }));
   const router = createRouter({ routeTree: root.addChildren(routes), history: createMemoryHistory() });

@@ -1,6 +1,6 @@
 import { defaultStringifySearch } from "@tanstack/react-router";
 
-/** The address of a page within this document, as the router writes it: `#/agents/ID?tab=tasks`. */
+/** Builds the URL fragment of a page in the same format as the router: `#/agents/ID?tab=tasks`. */
 export function hashOf(
   path: string,
   params: Readonly<Record<string, string>> = {},

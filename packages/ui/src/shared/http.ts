@@ -3,7 +3,7 @@ import { messages } from "./messages.ts";
 import { takePrefetched } from "./prefetch.ts";
 
 /** CSRF header: cross-origin pages cannot set it, even behind a proxy. */
-export const ownPage = { "X-Mesolite-Page": "1" };
+export const csrfHeader = { "X-Mesolite-Page": "1" };
 
 /** Long enough for a busy server. Leaving the page cancels a request earlier. */
 const timeoutMs = 300_000;
@@ -20,7 +20,7 @@ const transport: Transport = async (request) => {
 
 /** The options of a client for the server that serves this page. @param url relative to the page */
 export function clientOptions(url: string): ClientOptions {
-  return { url, transport, timeoutMs, writeHeaders: ownPage };
+  return { url, transport, timeoutMs, writeHeaders: csrfHeader };
 }
 
 /** The HTTP status of a failed request: 0 if no response arrived, and undefined for any other error. */
@@ -31,7 +31,7 @@ export function statusOf(error: unknown): number | undefined {
 /** The message of an error, followed by a line for each detail that Marathon sent. */
 export function errorText(error: Error): string {
   if (!(error instanceof ClientError)) return error.message;
-  if (error.code === "timeout" || error.code === "unreachable") return messages.noAnswer;
+  if (error.code === "timeout" || error.code === "unreachable") return messages.noResponse;
   const { details = [] } = error;
   const lines = typeof details === "string" ? [details] : details.map(({ path, errors }) => `${path}: ${errors.join(", ")}`);
   return [error.message, ...lines].join("\n");

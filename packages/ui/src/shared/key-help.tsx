@@ -5,7 +5,7 @@ import { messages } from "./messages.ts";
 
 const shown: Readonly<Record<string, string>> = { ArrowDown: "↓", ArrowUp: "↑" };
 
-/** Every key that means something on the page that is open. */
+/** Lists the keyboard shortcuts of the current page. */
 export function KeyHelp({ close }: { close: () => void }): ReactNode {
   const bindings = [...new Map(keysInUse().map((binding) => [binding.keys, binding])).values()];
   return (

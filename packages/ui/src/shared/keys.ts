@@ -1,14 +1,14 @@
 import { useEffect, useRef } from "react";
 
-/** `keys` is one key (`/`, `ArrowDown`) or two after another (`g a`). */
+/** A keyboard shortcut. `keys` is one key (`/`, `ArrowDown`) or a sequence of two (`g a`). */
 export interface KeyBinding {
   readonly keys: string;
-  /** For the list that `?` shows. */
+  /** The description in the help dialog that `?` opens. */
   readonly what: string;
   readonly run: () => void;
 }
 
-/** The first key of a pair counts for so long. */
+/** The maximum time between the two keys of a sequence. */
 const pairMs = 1000;
 
 export interface Pressed {
@@ -16,7 +16,7 @@ export interface Pressed {
   readonly atMs: number;
 }
 
-/** Which of the keys in use a key press completes: a pair before a single key. */
+/** Returns the shortcut that a key press completes. A two-key sequence takes precedence over a single key. */
 export function completed(inUse: readonly string[], before: Pressed | undefined, now: Pressed): string | undefined {
   const pair = before && now.atMs - before.atMs <= pairMs ? `${before.key} ${now.key}` : undefined;
   return [pair, now.key].find((keys) => keys !== undefined && inUse.includes(keys));
@@ -25,12 +25,12 @@ export function completed(inUse: readonly string[], before: Pressed | undefined,
 const inUse = new Set<readonly KeyBinding[]>();
 let before: Pressed | undefined;
 
-/** All keys that mean something on the page now. */
+/** Returns all shortcuts that are currently registered. */
 export function keysInUse(): KeyBinding[] {
   return [...inUse].flat();
 }
 
-/** Keys that count as long as the component is on the page, and not while somebody types or a dialog is open. */
+/** Registers shortcuts while the component is mounted. They are ignored while the user types in a field or a dialog is open. */
 export function useKeys(bindings: readonly KeyBinding[]): void {
   const latest = useRef(bindings);
   useEffect(() => {
@@ -61,7 +61,7 @@ function onKey(event: KeyboardEvent): void {
     now,
   );
   before = keys === undefined ? now : undefined;
-  // The newest part of the page that wants a key gets it.
+  // The most recently registered binding wins.
   const binding = bindings.findLast((candidate) => candidate.keys === keys);
   if (!binding) return;
   event.preventDefault();

@@ -4,7 +4,7 @@ import { numberText } from "./language.ts";
 
 const hundredths = fc.integer({ min: -10_000_000, max: 1_000_000_000_000 }).map((amount) => amount / 100);
 
-test("numbers look as the browser itself would write them", () => {
+test("formats numbers as the browser does", () => {
   fc.assert(
     fc.property(hundredths, (value) => {
       expect(numberText(value)).toBe(value.toLocaleString("en", { maximumFractionDigits: 2 }));

@@ -1,33 +1,33 @@
-import { choose, chosen } from "./choice.ts";
+import { savePreference, readPreference } from "./choice.ts";
 
 export type Language = "en" | "zh";
 
-/** What the pages are in: as chosen on them, else as the browser wants. It holds until the page is loaded anew. */
-export const language: Language = languageOf(chosen("language") ?? browserLanguage());
-/** For dates and numbers: of English the browser's own kind. */
+/** The UI language: the user's choice, or else the browser's preference. It is fixed until the page is reloaded. */
+export const language: Language = languageOf(readPreference("language") ?? browserLanguage());
+/** The locale for dates and numbers. It keeps the browser's regional variant if that matches the UI language. */
 export const locale = language === languageOf(browserLanguage()) ? browserLanguage() : language;
 
 export function languageOf(tag: string): Language {
   return /^zh\b/i.test(tag) ? "zh" : "en";
 }
 
-/** Everything on the page is drawn anew, words that were made before too. The address, and with it the place, stays. */
+/** Reloads the page, so that texts computed at startup change too. The URL, and therefore the current view, is preserved. */
 export function switchLanguage(): void {
-  choose("language", language === "en" ? "zh" : "en");
+  savePreference("language", language === "en" ? "zh" : "en");
   location.reload();
 }
 
-/** The words of an area: English decides which there are, and Chinese must have them all. */
-export function catalogue<Words>(words: Readonly<Record<Language, Words>>): Words {
-  return words[language];
+/** Selects the texts for the current language. The English texts define the keys, and the Chinese texts must have all of them. */
+export function catalogue<Texts>(texts: Readonly<Record<Language, Texts>>): Texts {
+  return texts[language];
 }
 
-/** Where digits stand in threes with commas between, and a point before decimals. */
+/** Whether the locale groups digits in threes with commas and uses a decimal point. */
 const isPlain = /^(zh|en(-(US|GB|AU|CA|NZ|IE))?$)/i.test(locale);
 
 /**
- * A number as readers write it, with two decimals at most. A browser takes 20 ms for its first number by `Intl`, which is a good part of the time until
- * the first rows are seen: where it would do no more than this, it is left alone.
+ * Formats a number for the locale, with at most two decimals. The first use of `Intl` takes a browser 20 ms, a significant part
+ * of the time until the first rows appear, so it is avoided for locales with the plain format.
  */
 export function numberText(value: number): string {
   if (!isPlain) return value.toLocaleString(locale, { maximumFractionDigits: 2 });
@@ -36,12 +36,15 @@ export function numberText(value: number): string {
   return decimals === undefined ? grouped : `${grouped}.${decimals}`;
 }
 
-/** "1 agent", "2 agents", for English. */
+/** Formats a count in English: "1 agent", "2 agents". */
 export function plural(amount: number, one: string, many = `${one}s`): string {
   return `${numberText(amount)} ${amount === 1 ? one : many}`;
 }
 
-/** Where Marathon draws the first screen there is no browser: it has the pages' components once for each language. Tests are in English. */
+/**
+ * There is no browser when Marathon renders the first screen, so it uses a separate build for each language. Tests run in
+ * English.
+ */
 function browserLanguage(): string {
   const tag = typeof document === "undefined" ? (import.meta.env["VITE_LANGUAGE"] ?? "en") : navigator.language;
   return /^(en|zh)\b/i.test(tag) ? tag : "en";

@@ -1,27 +1,27 @@
 import "./log.css";
 import { memo, type ReactNode, useEffect, useLayoutEffect, useRef } from "react";
 import { type Block, type LogText } from "./log-text.ts";
-import type { Look, Piece } from "./terminal-text.ts";
+import type { TextStyle, Piece } from "./terminal-text.ts";
 
-/** Nearer to the end than this counts as being at the end. */
+/** A scroll position within this distance of the end counts as the end. */
 const nearEndPx = 40;
 
 interface Props {
   readonly log: LogText;
   readonly label: string;
-  /** Marked wherever it is found, whatever the case. */
+  /** The text to highlight, matched case-insensitively. */
   readonly search: string;
-  /** The number of the line to be in view; undefined for none. */
+  /** The number of the line to scroll into view, if any. */
   readonly current: number | undefined;
   readonly isWrapped: boolean;
-  /** Whether the end stays in view as the log grows: as long as a reader stays there. */
+  /** Whether the view scrolls as the log grows. This is true while the user stays at the end. */
   readonly isFollowing: boolean;
   readonly follow: (isFollowing: boolean) => void;
-  /** Shown while there is no line. */
+  /** Shown while the log is empty. */
   readonly empty: string;
 }
 
-/** The lines of a log in the colours of a terminal. What its programs wrote is text, whatever it looks like. */
+/** Renders log lines with terminal colours. Program output is always treated as text, never as markup. */
 export function LogLines({ log, label, search, current, isWrapped, isFollowing, follow, empty }: Props): ReactNode {
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
@@ -64,7 +64,7 @@ interface LinesProps {
   readonly current: number;
 }
 
-/** Drawn once, and again only when it changes. */
+/** Memoized, so that a block is only re-rendered when it changes. */
 const Lines = memo(function Lines({ block, search, current }: LinesProps): ReactNode {
   return (
     <div className="log-block">
@@ -74,7 +74,7 @@ const Lines = memo(function Lines({ block, search, current }: LinesProps): React
         return (
           <div key={number} data-line={isFound ? number : undefined} className={number === current ? "log-current" : undefined}>
             {line.map((piece, at) => (
-              <Words key={at} piece={piece} search={isFound ? search : ""} />
+              <StyledText key={at} piece={piece} search={isFound ? search : ""} />
             ))}
             {"\n"}
           </div>
@@ -84,13 +84,13 @@ const Lines = memo(function Lines({ block, search, current }: LinesProps): React
   );
 });
 
-function Words({ piece: { text, look }, search }: { piece: Piece; search: string }): ReactNode {
+function StyledText({ piece: { text, style }, search }: { piece: Piece; search: string }): ReactNode {
   const shown = search === "" ? text : marked(text, search);
-  const className = classOf(look);
+  const className = classOf(style);
   return className === "" ? shown : <span className={className}>{shown}</span>;
 }
 
-function classOf({ colour, background, isBold, isFaint }: Look): string {
+function classOf({ colour, background, isBold, isFaint }: TextStyle): string {
   return [
     colour !== undefined && `t${colour % 8}`,
     background !== undefined && `b${background % 8}`,

@@ -4,7 +4,7 @@ import { appendText, lineText, linesWith, noText } from "./log-text.ts";
 
 const linesOf = (log: typeof noText): string[] => [...log.blocks.flatMap(({ lines }) => lines.map(lineText)), log.rest];
 
-test("however a log is cut into pieces, its lines are the same", () => {
+test("produces the same lines however a log is split into chunks", () => {
   const line = fc.string({ unit: fc.constantFrom("a", "b", " ") });
   fc.assert(
     fc.property(fc.array(line, { maxLength: 600 }), fc.array(fc.nat(2_000)), (lines, cuts) => {
@@ -18,7 +18,7 @@ test("however a log is cut into pieces, its lines are the same", () => {
   );
 });
 
-test("blocks that did not change stay the same objects, and the oldest go", () => {
+test("reuses unchanged blocks and drops the oldest ones", () => {
   const log = appendText(noText, "x\n".repeat(450));
   const more = appendText(log, "Error: y\n");
   expect(more.blocks.slice(0, 2).every((block, i) => block === log.blocks[i])).toBe(true);
@@ -26,7 +26,7 @@ test("blocks that did not change stay the same objects, and the oldest go", () =
   expect(appendText(log, "z\n".repeat(50_000)).blocks).toHaveLength(100);
 });
 
-test("a file without line ends does not grow into one line without end", () => {
+test("limits the line length for a file without line breaks", () => {
   const log = Array.from({ length: 50 }, () => "x".repeat(1_000)).reduce(appendText, noText);
   expect(Math.max(...linesOf(log).map(({ length }) => length))).toBeLessThanOrEqual(20_000);
 });

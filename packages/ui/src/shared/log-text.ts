@@ -1,57 +1,56 @@
-import { type Look, type Piece, plain, terminalPieces } from "./terminal-text.ts";
+import { type TextStyle, type Piece, plain, terminalPieces } from "./terminal-text.ts";
 
-/** So many lines are drawn as one: only the last block changes when a log grows. */
+/** Lines are rendered in blocks of this size, so that only the last block changes when a log grows. */
 const blockLines = 200;
-/** Older lines leave the view beyond this; the download has all of them. */
-const mostBlocks = 100;
+/** Older lines are dropped from the view beyond this limit. The download has all of them. */
+const maxBlocks = 100;
 
 export interface Block {
-  /** The number of its first line, counted from the first that was read. */
+  /** The number of the block's first line, counted from the first line that was read. */
   readonly from: number;
   readonly lines: readonly (readonly Piece[])[];
 }
 
-/** The lines of a log that grows. Immutable: blocks that did not change are the same objects. */
+/** The lines of a growing log. It is immutable, and unchanged blocks keep their identity. */
 export interface LogText {
   readonly blocks: readonly Block[];
-  /** What came after the last line end. */
+  /** The incomplete line after the last line break. */
   readonly rest: string;
-  readonly look: Look;
+  readonly style: TextStyle;
 }
 
-export const noText: LogText = { blocks: [], rest: "", look: plain };
+export const noText: LogText = { blocks: [], rest: "", style: plain };
 
-/** Longer lines are cut: a file without line ends would be one line of megabytes. */
-const mostLineChars = 20_000;
+/** Longer lines are truncated. Otherwise a file without line breaks would become one line of several megabytes. */
+const maxLineChars = 20_000;
 
-/** Adds text at the end. */
 export function appendText(log: LogText, text: string): LogText {
   const lines = (log.rest + text).split("\n");
   const rest = lines.pop() ?? "";
-  if (rest.length > mostLineChars) lines.push(rest);
+  if (rest.length > maxLineChars) lines.push(rest);
   const blocks = [...log.blocks];
-  let { look } = log;
+  let { style } = log;
   for (let i = 0; i < lines.length;) {
     const last = blocks.at(-1);
     const isFull = last === undefined || last.lines.length >= blockLines;
-    const room = isFull ? blockLines : blockLines - last.lines.length;
-    const added = lines.slice(i, i + room).map((line) => {
-      const { pieces, after } = terminalPieces(line.slice(0, mostLineChars), look);
-      look = after;
+    const capacity = isFull ? blockLines : blockLines - last.lines.length;
+    const added = lines.slice(i, i + capacity).map((line) => {
+      const { pieces, after } = terminalPieces(line.slice(0, maxLineChars), style);
+      style = after;
       return pieces;
     });
-    i += room;
+    i += capacity;
     if (isFull) blocks.push({ from: last ? last.from + last.lines.length : 0, lines: added });
     else blocks[blocks.length - 1] = { from: last.from, lines: [...last.lines, ...added] };
   }
-  return { blocks: blocks.slice(-mostBlocks), rest: rest.length > mostLineChars ? "" : rest, look };
+  return { blocks: blocks.slice(-maxBlocks), rest: rest.length > maxLineChars ? "" : rest, style };
 }
 
 export function lineText(pieces: readonly Piece[]): string {
   return pieces.length === 1 ? (pieces[0]?.text ?? "") : pieces.map(({ text }) => text).join("");
 }
 
-/** The numbers of the lines that have a text, whatever the case. */
+/** Returns the numbers of the lines that contain the text, ignoring case. */
 export function linesWith({ blocks }: LogText, wanted: string): readonly number[] {
   const needle = wanted.toLowerCase();
   if (needle === "") return [];

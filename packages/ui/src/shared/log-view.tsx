@@ -11,10 +11,10 @@ import { sandboxProblem } from "./sandbox-problem.tsx";
 import { SearchBox } from "./search-box.tsx";
 import { useTail } from "./tail.ts";
 
-/** Pages of 64 KiB to begin with, and how many more each time. */
+/** The number of 64 KiB pages to add each time the user requests earlier lines. */
 const pageStep = 4;
 
-/** The end of a file of a sandbox, followed as it grows for as long as the reader stays at its end. */
+/** Tails a sandbox file. The view follows new output for as long as the user stays at the end. */
 export function LogView({ files, path }: { files: SandboxFiles; path: string }): ReactNode {
   const [pages, setPages] = useState(1);
   const { log: latest, skippedBytes, error } = useTail(files, path, pages);
@@ -26,7 +26,7 @@ export function LogView({ files, path }: { files: SandboxFiles; path: string }):
   const [at, setAt] = useState(0);
   const log = paused ?? latest;
   const found = useMemo(() => linesWith(log ?? noText, search), [log, search]);
-  const place = found.length === 0 ? -1 : ((at % found.length) + found.length) % found.length;
+  const matchIndex = found.length === 0 ? -1 : ((at % found.length) + found.length) % found.length;
   const problem = error && sandboxProblem(error, false);
   const isPaused = paused !== undefined;
   return (
@@ -46,19 +46,19 @@ export function LogView({ files, path }: { files: SandboxFiles; path: string }):
             value={typed}
             change={(text) => {
               setTyped(text);
-              setAt(-1); // The newest match comes first.
+              setAt(-1); // Start at the newest match.
               if (text !== "") follow(false);
             }}
           />
           {search !== "" && (
             <>
               <span className="muted" role="status">
-                {found.length === 0 ? messages.noMatch : messages.matches(numberText(place + 1), numberText(found.length))}
+                {found.length === 0 ? messages.noMatch : messages.matches(numberText(matchIndex + 1), numberText(found.length))}
               </span>
-              <Button isSmall aria-label={messages.previous} onClick={() => setAt(place - 1)}>
+              <Button isSmall aria-label={messages.previous} onClick={() => setAt(matchIndex - 1)}>
                 {"↑"}
               </Button>
-              <Button isSmall aria-label={messages.next} onClick={() => setAt(place + 1)}>
+              <Button isSmall aria-label={messages.next} onClick={() => setAt(matchIndex + 1)}>
                 {"↓"}
               </Button>
             </>
@@ -66,7 +66,7 @@ export function LogView({ files, path }: { files: SandboxFiles; path: string }):
         </form>
         <span className="push" />
         <Button aria-pressed={isPaused} onClick={() => setPaused(isPaused ? undefined : latest)}>
-          {isPaused ? messages.goOn : messages.pause}
+          {isPaused ? messages.resumeUpdates : messages.pause}
         </Button>
         <Button aria-pressed={isWrapped} onClick={() => setIsWrapped(!isWrapped)}>
           {messages.wrap}
@@ -92,7 +92,7 @@ export function LogView({ files, path }: { files: SandboxFiles; path: string }):
           log={log}
           label={messages.contents}
           search={search}
-          current={found[place]}
+          current={found[matchIndex]}
           isWrapped={isWrapped}
           isFollowing={isFollowing && !isPaused}
           follow={follow}

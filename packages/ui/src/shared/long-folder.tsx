@@ -11,27 +11,33 @@ import type { SandboxFile, SandboxFiles } from "./sandbox.ts";
 interface Props {
   readonly files: SandboxFiles;
   readonly path: string;
-  /** How many entries there were at first. */
+  /** The initial number of entries. */
   readonly total: number;
   readonly columns: readonly CellColumn<SandboxFile>[];
-  /** Says why the agent could not be asked again; what is shown was true at `shownSinceMs`. */
+  /** Renders the error of a failed refetch. The displayed data was current at `shownSinceMs`. */
   readonly problem: (error: Error | null, shownSinceMs: number) => ReactNode;
 }
 
 const rowHeightPx = 36;
 const rowsPerPage = 200;
 const pollMs = 3000;
-/** Browsers draw no box higher than some 17 million pixels. Who looks for an entry beyond finds it by its name. */
-const mostRows = 400_000;
+/**
+ * Browsers limit an element's height to about 17 million pixels. Entries beyond this limit can be found by searching for their
+ * name.
+ */
+const maxRows = 400_000;
 
-/** A folder of any length, in the order of its names: the agent is asked only for what is in view, and for that again as long as it is. */
-export function LongFolder({ files, path, total: firstTotal, columns, problem }: Props): ReactNode {
+/**
+ * Lists a directory of any size, sorted by name. Only the visible rows are fetched from the agent, and they are polled while they
+ * stay visible.
+ */
+export function LargeDirectory({ files, path, total: firstTotal, columns, problem }: Props): ReactNode {
   const [typed, setTyped] = useState("");
   const [contains] = useDebouncedValue(typed.trim(), 250);
   const [total, setTotal] = useState(firstTotal);
   const scroller = useRef<HTMLDivElement>(null);
   const virtual = useVirtualizer({
-    count: Math.min(total, mostRows),
+    count: Math.min(total, maxRows),
     getScrollElement: () => scroller.current,
     estimateSize: () => rowHeightPx,
     overscan: 20,
@@ -53,7 +59,7 @@ export function LongFolder({ files, path, total: firstTotal, columns, problem }:
   if (known !== undefined && known !== total) setTotal(known);
   const rowAt = (index: number): SandboxFile | undefined =>
     pages[Math.floor(index / rowsPerPage) - firstPage]?.data?.entries[index % rowsPerPage];
-  useKeptPlace(
+  useScrollAnchor(
     scroller,
     firstPage * rowsPerPage,
     pages.flatMap((page) => page.data?.entries ?? []),
@@ -73,7 +79,7 @@ export function LongFolder({ files, path, total: firstTotal, columns, problem }:
         />
         <span className="muted" role="status">
           {contains === "" ? messages.entries(numberText(total)) : messages.found(numberText(total))}
-          {total > mostRows ? messages.firstShown(numberText(mostRows)) : ""}
+          {total > maxRows ? messages.firstShown(numberText(maxRows)) : ""}
         </span>
       </div>
       <div ref={scroller} className="card files-long">
@@ -105,7 +111,7 @@ export function LongFolder({ files, path, total: firstTotal, columns, problem }:
   );
 }
 
-/** An entry, or its place until the agent has answered. */
+/** An entry, or a placeholder until the agent responds. */
 function Row({ index, file, columns }: { index: number; file: SandboxFile | undefined } & Pick<Props, "columns">): ReactNode {
   return (
     <tr style={{ height: rowHeightPx }} aria-rowindex={index + 2}>
@@ -131,20 +137,22 @@ function Space({ heightPx, columns }: { heightPx: number; columns: number }): Re
   );
 }
 
-/** When entries before those in view come or go, the same ones stay in view; at the very top the list stays at its top. */
-function useKeptPlace(scroller: RefObject<HTMLDivElement | null>, firstIndex: number, loaded: readonly SandboxFile[]): void {
-  const place = useRef<{ readonly index: number; readonly path: string } | undefined>(undefined);
+/**
+ * Keeps the same entries in view when entries above them are added or removed. A list that is scrolled to the top stays there.
+ */
+function useScrollAnchor(scroller: RefObject<HTMLDivElement | null>, firstIndex: number, loaded: readonly SandboxFile[]): void {
+  const anchor = useRef<{ readonly index: number; readonly path: string } | undefined>(undefined);
   useLayoutEffect(() => {
     const element = scroller.current;
     if (!element) return;
     const topIndex = (): number => Math.floor(element.scrollTop / rowHeightPx);
-    const before = place.current;
+    const before = anchor.current;
     if (before && element.scrollTop > 0 && before.index === topIndex()) {
       const now = loaded.findIndex((file) => file.path === before.path);
       const moved = now === -1 ? 0 : firstIndex + now - before.index;
       if (moved !== 0) element.scrollTop += moved * rowHeightPx;
     }
     const top = loaded[topIndex() - firstIndex];
-    place.current = top && { index: topIndex(), path: top.path };
+    anchor.current = top && { index: topIndex(), path: top.path };
   });
 }

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 const src = join(import.meta.dirname, "..");
 const mantine = dirname(createRequire(import.meta.url).resolve("@mantine/core/styles.css"));
 
-test("every Mantine component in use, and those that it uses itself, has its style sheet imported, and no other", () => {
+test("imports the style sheets of exactly the Mantine components in use, including their internal dependencies", () => {
   const imported = readFileSync(join(import.meta.dirname, "mantine-styles.ts"), "utf8");
   const files = readdirSync(src, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".tsx"));
   const used = withInner(files.flatMap((file) => importedNames(readFileSync(join(src, file), "utf8"))));
@@ -24,14 +24,14 @@ function importedNames(source: string): string[] {
   return lists.flatMap((list) => list.split(",").map((name) => name.trim()));
 }
 
-/** The components, and all that their modules import from other components' folders. */
+/** Returns the components, plus all the components that their modules import. */
 function withInner(names: readonly string[]): Set<string> {
   const found = new Set(names);
   for (const name of found) {
-    const folder = join(mantine, "esm/components", name);
-    if (!existsSync(folder)) continue;
-    for (const file of readdirSync(folder).filter((entry) => entry.endsWith(".mjs"))) {
-      for (const match of readFileSync(join(folder, file), "utf8").matchAll(/from "\.\.\/(\w+)\//g))
+    const directory = join(mantine, "esm/components", name);
+    if (!existsSync(directory)) continue;
+    for (const file of readdirSync(directory).filter((entry) => entry.endsWith(".mjs"))) {
+      for (const match of readFileSync(join(directory, file), "utf8").matchAll(/from "\.\.\/(\w+)\//g))
         if (match[1]) found.add(match[1]);
     }
   }

@@ -1,5 +1,5 @@
-// The style sheets of the Mantine components in use, in Mantine's own order (later ones override earlier ones); all of them
-// together would be three times as large. mantine-styles.test.ts fails when a component is used whose sheet is missing here.
+// The style sheets of the Mantine components in use, in Mantine's own order (later ones override earlier ones). The complete
+// style sheet would be three times as large. mantine-styles.test.ts fails if a component's sheet is missing here.
 import "@mantine/core/styles/default-css-variables.css";
 import "@mantine/core/styles/global.css";
 import "@mantine/core/styles/ScrollArea.css";

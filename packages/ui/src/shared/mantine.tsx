@@ -3,7 +3,7 @@ import { type CSSVariablesResolver, MantineProvider, createTheme } from "@mantin
 import type { ReactNode } from "react";
 import { useScheme } from "./use-scheme.ts";
 
-/** Mantine's components in the sizes of tokens.css. */
+/** Gives Mantine's components the sizes from tokens.css. */
 const theme = createTheme({
   primaryColor: "teal",
   primaryShade: { light: 9, dark: 8 },
@@ -31,12 +31,12 @@ const colours = {
   "--mantine-primary-color-contrast": "var(--surface)",
 };
 
-/** Mantine's colours are those of tokens.css, which know both themes by themselves. */
+/** Maps Mantine's colours to the variables in tokens.css, which already cover both themes. */
 const tokenColours: CSSVariablesResolver = () => ({ variables: {}, light: colours, dark: colours });
 
 /**
- * What Mantine's components need around them. Only dialogs and menus are made of these, and no page begins with one: each brings this along, so
- * that the first screen does without a third of all scripts.
+ * The provider that Mantine components require. Only dialogs and menus use Mantine, and no page starts with one open. Each wraps
+ * itself in this provider, which keeps a third of the script size out of the initial load.
  */
 export function Mantine({ children }: { children: ReactNode }): ReactNode {
   return (

@@ -4,7 +4,7 @@ import { renderToStaticMarkup } from "react-dom/server";
 import { expect, test } from "vitest";
 import { markup, withStill } from "./markup.ts";
 
-// What is dangerous in HTML comes more often than by chance.
+// Generates strings with a high proportion of characters that are dangerous in HTML.
 const text = fc
   .array(fc.oneof(fc.constantFrom("<", ">", "&", '"', "'", "</a>", "<!--", "&lt;", "\0"), fc.string()), { maxLength: 4 })
   .map((parts) => parts.join(""));
@@ -40,7 +40,7 @@ function Titled({ title, children }: { title: string; children?: ReactNode }): R
   return createElement("span", { title }, children);
 }
 
-test("components become the HTML that React makes of them, whatever their texts are", () => {
+test("renders the same HTML as React for any text", () => {
   fc.assert(
     fc.property(node, (drawn) => {
       expect(markup(drawn)).toBe(renderToStaticMarkup(drawn));
@@ -48,7 +48,7 @@ test("components become the HTML that React makes of them, whatever their texts 
   );
 });
 
-test("a component with hooks is drawn as it says", () => {
+test("renders the static variant of a component that uses hooks", () => {
   const clock = withStill<object>(
     () => {
       throw new Error("needs React");

@@ -1,8 +1,9 @@
 import { type FC, Fragment, type ReactNode, isValidElement } from "react";
 
 /**
- * What components look like at first, as HTML, without the 200 KB of React that keep them alive: for the first screen. markup.test.ts holds it against
- * React's own. Texts and attributes are escaped, so that a name can't become markup. Components must do without hooks, or say how they look by `still`.
+ * Renders components to static HTML for the first screen, without the 200 KB React runtime. markup.test.ts compares the output
+ * with React's. Text and attributes are escaped, so that a name cannot inject markup. Components must either avoid hooks or
+ * provide a static variant in `still`.
  */
 export function markup(node: ReactNode): string {
   if (node === null || node === undefined || typeof node === "boolean") return "";
@@ -20,7 +21,7 @@ export function markup(node: ReactNode): string {
 type Props = Readonly<Record<string, unknown>> & { readonly children?: ReactNode };
 type Still<P> = FC<P> & { readonly still?: (props: P) => ReactNode };
 
-/** A component that lives by hooks, with what it looks like before React is there. */
+/** Attaches a static variant to a component that uses hooks. The variant is rendered before React has loaded. */
 export function withStill<P>(component: FC<P>, still: (props: P) => ReactNode): FC<P> {
   return Object.assign(component, { still });
 }
@@ -39,7 +40,7 @@ function attribute([name, value]: [string, unknown]): string {
   return ` ${otherNames[name] ?? name}="${escaped(String(value))}"`;
 }
 
-/** Numbers are pixels, as in React. */
+/** Numbers are treated as pixels, as in React. */
 function styleText(style: Readonly<Record<string, string | number>>): string {
   return Object.entries(style)
     .map(([name, value]) => {

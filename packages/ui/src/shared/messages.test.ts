@@ -4,19 +4,19 @@ import { parseSync } from "rolldown/utils";
 import { expect, test } from "vitest";
 
 const src = join(import.meta.dirname, "..");
-/** Attributes, and fields of columns and the like, whose text people read or hear. */
+/** The attributes and object fields, such as those of columns, whose text is displayed or read by screen readers. */
 const read = new Set(["alt", "aria-label", "confirm", "description", "empty", "label", "placeholder", "text", "title", "what"]);
-/** The name of the product, and signs, are the same in every language. */
+/** Product names, units and symbols are the same in every language. */
 const sameEverywhere = /^(Mesolite|Marathon|Mesos|stdout|stderr|JSON|CPU|GPU|GiB|MiB|s|\W*)$/u;
 
 test.each(readdirSync(src, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".tsx")))(
-  "%s has its texts in a catalogue",
+  "%s takes its texts from a catalogue",
   (file) => {
     expect(textsIn(readFileSync(join(src, file), "utf8"))).toEqual([]);
   },
 );
 
-test("texts are found wherever they stand", () => {
+test("finds hard-coded texts in attributes, children and expressions", () => {
   expect(textsIn(`const a = <p title="One">Two {x ? "Three" : \`Four \${n}\`} · <b className="x">{w.five}</b></p>;`)).toEqual([
     "One",
     "Two",
@@ -28,14 +28,14 @@ test("texts are found wherever they stand", () => {
 
 type Node = { readonly type: string; readonly [field: string]: unknown };
 
-/** What people would read of a source, but for what it takes from a catalogue. */
+/** Returns the user-visible texts in a source file that do not come from a catalogue. */
 function textsIn(source: string): string[] {
   const found: string[] = [];
   const note = (text: unknown): void => {
     const trimmed = String(text).trim();
     if (/\p{L}/u.test(trimmed) && !sameEverywhere.test(trimmed)) found.push(trimmed);
   };
-  /** @param isText whether a string here is shown */
+  /** @param isText whether a string at this position is displayed */
   const walk = (node: unknown, isText: boolean): void => {
     if (Array.isArray(node)) return node.forEach((part) => walk(part, isText));
     if (typeof node !== "object" || node === null || !("type" in node)) return;

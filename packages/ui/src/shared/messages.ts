@@ -1,9 +1,9 @@
 import { catalogue, plural } from "./language.ts";
 
-/** What all pages say. */
+/** Texts shared by all pages. */
 export const messages = catalogue({
   en: {
-    // The rail
+    // Navigation rail
     main: "Main",
     services: "Services",
     cluster: "Cluster",
@@ -31,7 +31,7 @@ export const messages = catalogue({
     notLive: "Not live",
     leader: "leader",
     noSuchPage: "Page not found.",
-    // Parts
+    // Shared components
     search: "Search",
     close: "Close",
     cancel: "Cancel",
@@ -46,7 +46,7 @@ export const messages = catalogue({
     nothingFound: "Nothing matches.",
     streamBroken: "Live updates stopped. This page polls every few seconds until they resume.",
     oldSince: "Last updated",
-    noAnswer: "The server did not respond. It is not running or is unreachable.",
+    noResponse: "The server did not respond. It is not running or is unreachable.",
     // Numbers
     ago: (time: string) => `${time} ago`,
     seconds: (amount: number) => `${amount} s`,
@@ -97,7 +97,7 @@ export const messages = catalogue({
     nothingFound: "没有匹配项。",
     streamBroken: "实时更新已中断。恢复之前，本页每隔几秒查询一次。",
     oldSince: "所示内容的时间：",
-    noAnswer: "没有收到应答：服务器未运行，或从这里无法访问。",
+    noResponse: "没有收到应答：服务器未运行，或从这里无法访问。",
     ago: (time: string) => `${time}前`,
     seconds: (amount: number) => `${amount} 秒`,
     minutes: (amount: number) => `${amount} 分钟`,

@@ -12,7 +12,7 @@ test.each([
 ])("%j is shown as %s", (name, shown) => {
   expect(
     nameParts(name)
-      .map(({ text, isStandIn }) => (isStandIn ? `[${text}]` : text))
+      .map(({ text, isPlaceholder }) => (isPlaceholder ? `[${text}]` : text))
       .join(""),
   ).toBe(shown);
 });

@@ -1,21 +1,28 @@
-/** A piece of a file's name: as it is, or what stands for characters that can't be seen or would move others. */
+/**
+ * A segment of a file name: either literal text, or a placeholder for a character that is invisible or would reorder other
+ * characters.
+ */
 export interface NamePart {
   readonly text: string;
-  readonly isStandIn: boolean;
+  readonly isPlaceholder: boolean;
 }
 
-// Control characters, marks of writing direction, spaces of no or unusual width, and the agent's stand-ins for bytes that are no UTF-8.
+// Matches control characters, text direction marks, zero-width and unusual spaces, and the agent's placeholders for bytes that
+// are not valid UTF-8.
 const unseen =
   // oxlint-disable-next-line no-control-regex -- a name may hold any of them.
   /([\0-\x1f\x7f-\xa0\xad\u061c\u115f\u1160\u2000-\u200f\u2028-\u202f\u205f-\u206f\u3000\u3164\ufeff\u{10FE80}-\u{10FEFF}])/u;
 const firstByteStandIn = 0x10fe00;
 const short: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
 
-/** A name in pieces that show everything in it: what looks alike is told apart, and `exe.gpj` can't pose as a picture. */
+/**
+ * Splits a name into segments that make every character visible. Similar names become distinguishable, and `exe.gpj` cannot be
+ * disguised as an image.
+ */
 export function nameParts(name: string): NamePart[] {
   return name
     .split(unseen)
-    .map((text, i) => (i % 2 === 1 ? { text: standInFor(text), isStandIn: true } : { text, isStandIn: false }))
+    .map((text, i) => (i % 2 === 1 ? { text: standInFor(text), isPlaceholder: true } : { text, isPlaceholder: false }))
     .filter((part) => part.text !== "");
 }
 

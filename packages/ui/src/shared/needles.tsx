@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { type Run, shareNeedles } from "./share-needles.ts";
 
-/** The instances of something as thin marks, coloured by state, in the order given. `label` says the same in words. */
+/** Shows instances as thin marks ("needles"), coloured by state, in the given order. `label` is the equivalent text. */
 export function Needles({ runs, label }: { runs: readonly Run[]; label: string }): ReactNode {
   return (
     <span className="needles" role="img" aria-label={label} title={label}>

@@ -7,15 +7,15 @@ import { isFirstScreenShown, takeOver } from "./first-screen.ts";
 const queries = new QueryClient({ defaultOptions: { queries: { retry: false, staleTime: 500 } } });
 
 interface First {
-  /** What the page will ask for in any case: the answers come while it is drawn for the first time. */
+  /** Queries that the page always needs. They are prefetched during the first render. */
   readonly queries?: readonly FetchQueryOptions<never>[];
-  /** Loads the page that the address means. */
+  /** Loads the route that the URL selects. */
   readonly load?: () => Promise<void>;
 }
 
-/** Draws a page into `root` with everything that both daemons' pages share, in place of the first screen, if there is one. */
+/** Renders a page into `root` with the providers that both UIs share. It replaces the first screen if there is one. */
 export async function mountPage(root: HTMLElement, page: ReactNode, { queries: first = [], load }: First = {}): Promise<void> {
-  const answers = first.map((query) => queries.prefetchQuery(query));
+  const prefetches = first.map((query) => queries.prefetchQuery(query));
   const draw = (): void =>
     createRoot(root).render(
       <StrictMode>
@@ -24,8 +24,8 @@ export async function mountPage(root: HTMLElement, page: ReactNode, { queries: f
     );
   if (!isFirstScreenShown()) return draw();
   let wanted = location.href;
-  await Promise.all([...answers, load?.()]);
-  // Somebody may have followed a link of the first screen meanwhile.
+  await Promise.all([...prefetches, load?.()]);
+  // The user may have followed a link on the first screen in the meantime.
   while (wanted !== location.href) {
     wanted = location.href;
     await load?.();

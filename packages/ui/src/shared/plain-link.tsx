@@ -2,20 +2,23 @@ import type { CSSProperties, ReactNode } from "react";
 import { hashOf } from "./hash-of.ts";
 
 interface Props {
-  /** A route's path, as `/agents/$agentId`. */
+  /** A route path, such as `/agents/$agentId`. */
   readonly to: string;
   readonly params?: Readonly<Record<string, string>>;
   readonly search?: Readonly<Record<string, string>>;
-  /** What is read aloud, where the content alone does not say of what. */
+  /** The label for screen readers, for links whose content alone is ambiguous. */
   readonly label?: string;
   readonly className?: string;
-  /** It leads to the page that is shown. */
+  /** Whether the link points to the current page. */
   readonly isCurrent?: boolean;
   readonly style?: CSSProperties;
   readonly children: ReactNode;
 }
 
-/** A link within the page, for tables: the router's own component listens to the router, and a table has dozens of them. */
+/**
+ * A lightweight in-app link for tables. The router's `Link` subscribes to the router, which is costly with dozens of links in a
+ * table.
+ */
 export function PlainLink({ to, params, search, label, className, isCurrent, style, children }: Props): ReactNode {
   return (
     <a

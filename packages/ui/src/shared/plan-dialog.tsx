@@ -6,9 +6,9 @@ import { messages } from "./messages.ts";
 
 interface Props {
   readonly title: string;
-  /** What the button says: the act itself, as in "Restart 4 instances". */
+  /** The label of the confirmation button. It names the action, as in "Restart 4 instances". */
   readonly confirm: string;
-  /** Something ends that does not come back. */
+  /** Whether the action is destructive and irreversible. */
   readonly isDanger?: boolean;
   /** Disables the confirmation, for example until the plan is shown. */
   readonly isDisabled?: boolean;
@@ -16,11 +16,11 @@ interface Props {
   readonly error?: Error | null;
   readonly run: () => void;
   readonly close: () => void;
-  /** What will happen, before the button that does it. */
+  /** A description of the effect, shown above the buttons. */
   readonly children: ReactNode;
 }
 
-/** Asks before something that one click can't take back, and says what it will do. */
+/** A confirmation dialog that describes the effect of an action that is not easily undone. */
 export function PlanDialog({ title, confirm, isDanger, isDisabled, isPending, error, run, close, children }: Props): ReactNode {
   return (
     <Dialog title={title} close={close}>

@@ -3,13 +3,13 @@ import { errorText } from "./http.ts";
 
 interface Props {
   readonly error: Error | null;
-  /** What did not work; the error says why. */
+  /** The operation that failed. The error gives the reason. */
   readonly what?: string;
-  /** What can be done about it. */
+  /** Suggested remedies. */
   readonly children?: ReactNode;
 }
 
-/** Why a request failed, in the server's words, or nothing. */
+/** Shows the server's error message for a failed request. Renders nothing if there is no error. */
 export function Problem({ error, what, children }: Props): ReactNode {
   if (!error) return null;
   return (
@@ -21,7 +21,7 @@ export function Problem({ error, what, children }: Props): ReactNode {
   );
 }
 
-/** In a dialog an error may come up below the part that is in view. */
+/** In a dialog, an error may appear below the visible area. */
 function reveal(element: HTMLElement | null): void {
   element?.scrollIntoView({ block: "nearest" });
 }

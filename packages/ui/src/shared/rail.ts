@@ -1,23 +1,23 @@
 import { messages } from "./messages.ts";
 
-/** Which daemon serves a page: Marathon the services', the master the cluster's. */
+/** Which daemon serves a page: Marathon serves "services" and the master serves "cluster". */
 export type Side = "services" | "cluster";
 
 export interface RailEntry {
   readonly key: string;
   readonly side: Side;
   readonly text: string;
-  /** Within the pages of its side. */
+  /** The path within the UI of the entry's daemon. */
   readonly path: string;
-  /** Keys that lead there from everywhere. */
+  /** The global keyboard shortcut for the page. */
   readonly keys?: string;
-  /** Pages below it that stand elsewhere in the address. */
+  /** Additional path prefixes that belong to this entry. */
   readonly covers?: readonly string[];
-  /** On narrow screens it stands behind "More". */
+  /** Whether narrow screens hide the entry behind "More". */
   readonly isWide?: boolean;
 }
 
-/** The pages that the rail leads to. A page that is new gets its line here. */
+/** The entries of the navigation rail. Add new pages here. */
 export const railEntries: readonly RailEntry[] = [
   {
     key: "applications",
@@ -42,7 +42,7 @@ export const railEntries: readonly RailEntry[] = [
   { key: "maintenance", side: "cluster", text: messages.maintenance, path: "/maintenance", keys: "g m", isWide: true },
 ];
 
-/** Whether a page belongs to an entry, and the entry is shown as where one is. */
+/** Whether a page belongs to an entry, so that the entry is highlighted as current. */
 export function isWithin({ path, covers = [] }: Pick<RailEntry, "path" | "covers">, page: string): boolean {
   return (
     page === path || [...(path === "/" ? [] : [path]), ...covers].some((part) => page === part || page.startsWith(`${part}/`))
@@ -50,8 +50,9 @@ export function isWithin({ path, covers = [] }: Pick<RailEntry, "path" | "covers
 }
 
 /**
- * Where a page of the other daemon is. Its address comes from whoever registered it, so that only one of the web is followed.
- * @param base what the other daemon calls its address, as in `http://10.0.0.1:5050/`
+ * Builds the URL of one of the other daemon's pages. The base URL is supplied at registration and is untrusted, so only http and
+ * https are allowed.
+ * @param base the URL that the other daemon advertises, such as `http://10.0.0.1:5050/`
  */
 export function pageAt(base: string, path: string): string | undefined {
   let url: URL;

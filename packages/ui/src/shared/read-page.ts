@@ -2,7 +2,7 @@ import { messages } from "./file-messages.ts";
 import { bytes } from "./format.ts";
 import type { SandboxFiles } from "./sandbox.ts";
 
-/** The most that the agent returns in one response. */
+/** The maximum number of bytes that the agent returns in one response. */
 export const pageBytes = 65_536;
 
 export interface Page {
@@ -13,8 +13,8 @@ export interface Page {
 }
 
 /**
- * Reads one page from `offset`. The response is text and does not say how many bytes it stands for, so the request never reaches beyond
- * `size`, the known size of the file: then the agent returns exactly the requested number of bytes.
+ * Reads one page from `offset`. The response is text and does not include its length in bytes. The request therefore never
+ * extends past `size`, the known file size, so that the agent returns exactly the requested number of bytes.
  */
 export async function readPage(
   files: SandboxFiles,

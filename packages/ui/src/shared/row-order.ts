@@ -1,4 +1,4 @@
-/** Columns of plain values plus an index that is filtered and sorted: 100,000 rows cost no object each. */
+/** A column of plain values. Filtering and sorting work on an index array, so 100,000 rows need no object per row. */
 export interface Column<Row> {
   readonly key: string;
   readonly title: string;

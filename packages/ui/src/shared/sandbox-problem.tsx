@@ -7,14 +7,14 @@ import { Problem } from "./problem.tsx";
 
 interface Props {
   readonly error: Error | null;
-  /** Whether it is the sandbox itself that was asked for, or something in it. */
+  /** Whether the request was for the sandbox root, as opposed to a path inside it. */
   readonly isRoot: boolean;
-  /** When what is still shown was true, in milliseconds since the epoch; 0 when nothing is. */
+  /** When the displayed data was last current, in milliseconds since the epoch, or 0 if no data is displayed. */
   readonly shownSinceMs: number;
   readonly openRoot: () => void;
 }
 
-/** Why a sandbox can't be seen now, and what can be done. */
+/** Explains why a sandbox cannot be shown, and what the user can do. */
 export function SandboxProblem({ error, isRoot, shownSinceMs, openRoot }: Props): ReactNode {
   if (!error) return null;
   const { what, text } = sandboxProblem(error, isRoot);
@@ -34,20 +34,22 @@ export function SandboxProblem({ error, isRoot, shownSinceMs, openRoot }: Props)
   );
 }
 
-/** The agent answers 404 without a word; the daemon in between says why it got no answer. */
+/**
+ * Maps an error to a message. The agent returns 404 without a body, whereas the proxying daemon explains why it got no response.
+ */
 export function sandboxProblem(error: Error, isRoot: boolean): { readonly what: string; readonly text: string } {
   const status = statusOf(error);
   if (status === 502 || status === 503)
     return {
-      what: messages.agentAway,
-      text: `${errorText(error)}\n${messages.agentAwayWhat}`,
+      what: messages.agentUnreachable,
+      text: `${errorText(error)}\n${messages.agentUnreachableText}`,
     };
   if (error instanceof ClientError && error.headers["mesolite-error-code"] === "agentNotFound")
     return {
       what: messages.agentGone,
-      text: messages.agentGoneWhat,
+      text: messages.agentGoneText,
     };
   if (status !== 404) return { what: messages.unreadable, text: errorText(error) };
-  if (!isRoot) return { what: messages.fileGone, text: messages.fileGoneWhat };
-  return { what: messages.noSandbox, text: messages.noSandboxWhat };
+  if (!isRoot) return { what: messages.fileGone, text: messages.fileGoneText };
+  return { what: messages.noSandbox, text: messages.noSandboxText };
 }

@@ -1,7 +1,7 @@
 import { MasterClient } from "@mesolite/client";
 import { clientOptions } from "./http.ts";
 
-/** One entry of the agent's /files/browse answer. The last part of its path is its name, see `FileName`. */
+/** One entry of the agent's /files/browse response. The last segment of the path is the name; see `FileName`. */
 export interface SandboxFile {
   readonly path: string;
   readonly nlink: number;
@@ -13,28 +13,31 @@ export interface SandboxFile {
   readonly gid: string;
 }
 
-/** A part of a folder, in the order of its names; of a file the file itself. */
-export interface FolderPage {
-  /** How many entries there are in all. */
+/** One page of a directory listing, sorted by name. For a file, the only entry is the file itself. */
+export interface DirectoryPage {
+  /** The total number of entries across all pages. */
   readonly total: number;
   readonly entries: readonly SandboxFile[];
 }
 
-export interface PageOf {
+export interface PageRequest {
   readonly offset: number;
   readonly limit: number;
   /** Only names that contain this text; "" for all. */
   readonly contains: string;
 }
 
-/** Where an executor's sandbox is, as the agent's virtual path: its newest, or that of one container. A command task's executor has the task's id. */
+/**
+ * Returns the agent's virtual path of an executor's sandbox, for the latest run or for a given container. The executor of a
+ * command task has the task's id.
+ */
 export function sandboxPath(frameworkId: string, executorId: string, run = "latest"): string {
   return `/frameworks/${frameworkId}/executors/${executorId}/runs/${run}`;
 }
 
 /**
- * Files of an agent, asked through the daemon that serves this page, so that a browser needs no route to the agent.
- * @param base where the page's daemon answers, relative to the page ("./" for the master, "../" for Marathon)
+ * Accesses an agent's files through the daemon that serves this page, so that the browser needs no network route to the agent.
+ * @param base the daemon's URL relative to the page ("./" for the master, "../" for Marathon)
  */
 export function sandboxFiles(base: string, agentId: string): SandboxFiles {
   const { connection } = new MasterClient(clientOptions(base)); // Marathon has the same routes for files.
@@ -45,8 +48,8 @@ export function sandboxFiles(base: string, agentId: string): SandboxFiles {
     browse: async (path, page, signal) => {
       const { offset, limit, contains } = page;
       const query = { path, offset, limit, contains: contains || undefined };
-      const answer = await connection.get<FolderPage | readonly SandboxFile[]>(route("browse"), { query, signal });
-      return "total" in answer ? answer : pageOfAll(answer, page);
+      const response = await connection.get<DirectoryPage | readonly SandboxFile[]>(route("browse"), { query, signal });
+      return "total" in response ? response : paginate(response, page);
     },
     read: (path, offset, length, signal) => connection.get(route("read"), { query: { path, offset, length }, signal }),
     downloadUrl: (path) => url("download", { path }),
@@ -55,16 +58,16 @@ export function sandboxFiles(base: string, agentId: string): SandboxFiles {
 }
 
 export interface SandboxFiles {
-  browse(path: string, page: PageOf, signal?: AbortSignal): Promise<FolderPage>;
-  /** Offset -1 answers the file's size as `offset` and no data. */
+  browse(path: string, page: PageRequest, signal?: AbortSignal): Promise<DirectoryPage>;
+  /** With an offset of -1, returns the file size as `offset` and no data. */
   read(path: string, offset: number, length: number, signal?: AbortSignal): Promise<{ offset: number; data: string }>;
   downloadUrl(path: string): string;
   /** Like `downloadUrl`, but a task log includes its rotated files. */
   logDownloadUrl(path: string): string;
 }
 
-/** Agents of the original know no pages, and answer everything. */
-export function pageOfAll(all: readonly SandboxFile[], { offset, limit, contains }: PageOf): FolderPage {
+/** Paginates on the client, because Apache Mesos agents do not support pagination and return all entries. */
+export function paginate(all: readonly SandboxFile[], { offset, limit, contains }: PageRequest): DirectoryPage {
   const wanted = contains.toLowerCase();
   const found = all.filter((file) => baseName(file.path).toLowerCase().includes(wanted));
   return { total: found.length, entries: found.slice(offset, offset + limit) };

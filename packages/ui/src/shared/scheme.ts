@@ -1,23 +1,25 @@
-import { choose, chosen } from "./choice.ts";
+import { savePreference, readPreference } from "./choice.ts";
 
 export type Scheme = "light" | "dark";
 
 const systemIsDark = typeof matchMedia === "undefined" ? undefined : matchMedia("(prefers-color-scheme: dark)");
 const listeners = new Set<() => void>();
 
-/** Light or dark, as somebody chose, else as the system has it. */
+/** Returns the colour scheme that the user chose, or else the system's. */
 export function schemeNow(): Scheme {
-  const scheme = chosen("theme");
+  const scheme = readPreference("theme");
   if (scheme === "light" || scheme === "dark") return scheme;
   return systemIsDark?.matches ? "dark" : "light";
 }
 
 export function chooseScheme(scheme: Scheme): void {
-  choose("theme", scheme);
+  savePreference("theme", scheme);
   show();
 }
 
-/** Colours the page from here on: tokens.css goes by this attribute, and Mantine's components look for it too. */
+/**
+ * Applies the colour scheme and keeps it up to date. Both tokens.css and Mantine's components read the attribute that this sets.
+ */
 export function startScheme(): void {
   systemIsDark?.addEventListener("change", show);
   show();
@@ -28,7 +30,7 @@ function show(): void {
   for (const listener of listeners) listener();
 }
 
-/** @returns what ends it */
+/** @returns a function that unsubscribes the listener */
 export function whenSchemeChanges(listener: () => void): () => void {
   listeners.add(listener);
   return () => void listeners.delete(listener);

@@ -6,19 +6,19 @@ import { messages } from "./messages.ts";
 interface Props {
   readonly value: string;
   readonly change: (value: string) => void;
-  /** What is searched, as in "Search id, label, image, host". */
+  /** Describes what can be searched, as in "Search id, label, image, host". */
   readonly label: string;
   readonly className?: string;
 }
 
-/** `/` leads into it, Escape empties it and leads out. */
+/** A search field. `/` focuses it, and Escape clears it and removes the focus. */
 export const SearchBox = withStill<Props>((props) => {
   const input = useRef<HTMLInputElement>(null);
   useKeys([{ keys: "/", what: messages.keySearch, run: () => input.current?.focus() }]);
-  return <Look {...props} input={input} />;
-}, Look);
+  return <SearchField {...props} input={input} />;
+}, SearchField);
 
-function Look({ value, change, label, className = "", input }: Props & { input?: Ref<HTMLInputElement> }): ReactNode {
+function SearchField({ value, change, label, className = "", input }: Props & { input?: Ref<HTMLInputElement> }): ReactNode {
   return (
     <label className={`search ${className}`}>
       <input

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { shareNeedles } from "./share-needles.ts";
 
-test("up to 48 instances have a mark each", () => {
+test("shows one mark per instance for up to 48 instances", () => {
   const runs = [
     { tone: "ok", count: 40 },
     { tone: "wait", count: 8 },
@@ -9,7 +9,7 @@ test("up to 48 instances have a mark each", () => {
   expect(shareNeedles([...runs, { tone: "bad", count: 0 }])).toEqual(runs);
 });
 
-test("more share 48 marks, and a single one in trouble keeps its own", () => {
+test("scales more instances to 48 marks, and keeps a mark for a single failing instance", () => {
   const shared = shareNeedles([
     { tone: "ok", count: 9_998 },
     { tone: "bad", count: 1 },

@@ -10,7 +10,7 @@ interface Props {
   readonly children: ReactNode;
 }
 
-/** Something beside the page, which stays where it is: details of a row, or more links on a narrow screen. */
+/** A drawer that opens without leaving the page, for the details of a row or for more links on a narrow screen. */
 export function SidePanel({ title, isOpen, close, children }: Props): ReactNode {
   return (
     <Mantine>

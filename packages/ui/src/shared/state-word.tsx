@@ -1,9 +1,9 @@
 import type { ReactNode } from "react";
 
-/** What the colours of states mean, on every page: runs, changes, waits, is in trouble, rests. */
+/** The state colours used on every page. In order, they mean running, changing, waiting, failing and idle. */
 export type Tone = "ok" | "busy" | "wait" | "bad" | "idle";
 
-/** A state as a word with its colour. */
-export function StateWord({ tone, children }: { tone: Tone; children: ReactNode }): ReactNode {
+/** Shows a state as a label with its colour. */
+export function StateLabel({ tone, children }: { tone: Tone; children: ReactNode }): ReactNode {
   return <span className={`state ${tone}`}>{children}</span>;
 }

@@ -3,26 +3,26 @@ import type { Column, Order } from "./row-order.ts";
 import { messages } from "./messages.ts";
 
 export interface CellColumn<Row> extends Column<Row> {
-  /** What to show; the plain value when absent. */
+  /** Renders the cell. Defaults to the plain value. */
   readonly cell?: (row: Row) => ReactNode;
-  /** A column of links and buttons: nothing to sort by, its title is only read aloud. */
+  /** Marks a column of links and buttons. It is not sortable, and its title is only exposed to screen readers. */
   readonly actions?: boolean;
-  /** Goes first where there is little room. State and name never do. */
+  /** Whether the column is hidden on narrow screens. State and name columns are never optional. */
   readonly isOptional?: boolean;
-  /** Any CSS width. With it, columns keep their places while rows scroll by; give it to all but one. */
+  /** Any CSS width. Fixed widths keep columns from shifting while rows scroll. Set it on all columns but one. */
   readonly width?: string;
 }
 
 export const rowHeightPx = 39;
 
-/** How a table is sorted until somebody chooses. */
+/** The default sort order, used until the user picks one. */
 export function firstOrder<Row>(columns: readonly CellColumn<Row>[]): Order {
   return { key: columns[0]?.key ?? "", descending: false };
 }
 
 export interface ShownRow<Row> {
   readonly key: Key;
-  /** Its place among all rows of the table. */
+  /** The row's index among all rows of the table. */
   readonly index: number;
   readonly row: Row;
 }
@@ -32,18 +32,18 @@ interface Props<Row> {
   readonly columns: readonly CellColumn<Row>[];
   readonly order: Order;
   readonly setOrder: (order: Order) => void;
-  /** Those in view, and how much room the others take above and below. */
+  /** The visible rows. `beforePx` and `afterPx` are the heights of the rows above and below them. */
   readonly shown: readonly ShownRow<Row>[];
   readonly beforePx: number;
   readonly afterPx: number;
-  /** How many rows the table has. */
+  /** The total number of rows. */
   readonly count: number;
   readonly table?: Ref<HTMLTableElement>;
   readonly measure?: (row: HTMLTableRowElement | null) => void;
 }
 
-/** What a table looks like, with the rows that are in view. */
-export function TableLook<Row>({ label, columns, order, setOrder, ...props }: Props<Row>): ReactNode {
+/** Renders a table with its visible rows. */
+export function TableLayout<Row>({ label, columns, order, setOrder, ...props }: Props<Row>): ReactNode {
   const { shown, beforePx, afterPx, count, table, measure } = props;
   const isFixed = columns.some(({ width }) => width !== undefined);
   return (

@@ -14,10 +14,10 @@ interface Props {
   readonly value: string;
 }
 
-/** Parts of one page. Each has an address of its own: the page's, with `?tab=`. */
+/** The tabs of a page. Each tab has its own URL, which is the page's URL plus `?tab=`. */
 export function Tabs({ label, tabs, value }: Props): ReactNode {
   const bar = useRef<HTMLElement>(null);
-  // A narrow screen has no room for all of them: the one that is open comes into sight.
+  // Scroll the active tab into view, because not all tabs fit on a narrow screen.
   useEffect(() => {
     const open = bar.current?.querySelector<HTMLElement>("[aria-current]");
     if (bar.current && open) bar.current.scrollLeft = open.offsetLeft - (bar.current.clientWidth - open.offsetWidth) / 2;
@@ -29,7 +29,7 @@ export function Tabs({ label, tabs, value }: Props): ReactNode {
           key={tab.key}
           to="."
           search={((now: object) => ({ ...now, tab: i === 0 ? undefined : tab.key })) as never}
-          activeOptions={{ exact: true }} // Else the first one, which adds nothing to the address, would always be the current one.
+          activeOptions={{ exact: true }} // Otherwise the first tab, which adds nothing to the URL, would always be active.
           aria-current={tab.key === value ? "page" : undefined}
           replace
         >

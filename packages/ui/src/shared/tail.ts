@@ -6,16 +6,16 @@ import type { SandboxFiles } from "./sandbox.ts";
 const pollMs = 1000;
 
 export interface Tail {
-  /** undefined until the first answer. */
+  /** Undefined until the first response. */
   readonly log: LogText | undefined;
-  /** The file has more before what is shown: so many bytes. */
+  /** The number of bytes in the file before the displayed part. */
   readonly skippedBytes: number;
   readonly error: Error | null;
 }
 
 /**
- * The last pages of a file, however large it is, then what is appended, until the view closes. A file that got shorter is read again.
- * @param pages how many pages before the end to begin with
+ * Reads the last pages of a file of any size, then follows appended data until the view closes. A truncated file is read again.
+ * @param pages the number of pages to load initially
  */
 export function useTail(files: SandboxFiles, path: string, pages: number): Tail {
   const [tail, setTail] = useState<Tail>({ log: undefined, skippedBytes: 0, error: null });
@@ -27,7 +27,7 @@ export function useTail(files: SandboxFiles, path: string, pages: number): Tail 
       await whileHidden(abort.signal);
       if (abort.signal.aborted) return;
       try {
-        await readOn(files, path, cursor, setTail, abort.signal);
+        await readToEnd(files, path, cursor, setTail, abort.signal);
         setTail((shown) => (shown.error ? { ...shown, error: null } : shown));
       } catch (cause) {
         if (abort.signal.aborted) return;
@@ -45,7 +45,7 @@ export function useTail(files: SandboxFiles, path: string, pages: number): Tail 
   return tail;
 }
 
-/** Nobody reads in a hidden tab: the file is asked for again when it is shown. */
+/** Waits until the browser tab is visible, so that hidden tabs do not poll. */
 function whileHidden(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (!document.hidden) return resolve();
@@ -61,15 +61,24 @@ function whileHidden(signal: AbortSignal): Promise<void> {
 }
 
 interface Cursor {
-  /** -1: nothing read yet. */
+  /** The byte offset of the next read, or -1 if nothing has been read yet. */
   at: number;
   readonly pages: number;
 }
 
 type SetTail = (next: (shown: Tail) => Tail) => void;
 
-/** Reads on from the cursor to the file's end. The cursor moves only when the text is shown, so a failed request loses nothing. */
-async function readOn(files: SandboxFiles, path: string, cursor: Cursor, setTail: SetTail, signal: AbortSignal): Promise<void> {
+/**
+ * Reads from the cursor to the end of the file. The cursor only advances when the text is shown, so a failed request loses
+ * nothing.
+ */
+async function readToEnd(
+  files: SandboxFiles,
+  path: string,
+  cursor: Cursor,
+  setTail: SetTail,
+  signal: AbortSignal,
+): Promise<void> {
   const size = (await files.read(path, -1, 0, signal)).offset;
   const isNew = cursor.at < 0 || size < cursor.at;
   let at = isNew ? Math.max(0, size - cursor.pages * pageBytes) : cursor.at;
@@ -85,7 +94,7 @@ async function readOn(files: SandboxFiles, path: string, cursor: Cursor, setTail
     at = page.next;
   }
   cursor.at = at;
-  // The first line of a page in the middle of a file is only the end of one.
+  // A read that starts in the middle of a file begins with a partial line, which is dropped.
   if (isNew && skippedBytes > 0) text = text.slice(text.indexOf("\n") + 1);
   if (isNew) setTail((shown) => ({ ...shown, skippedBytes, log: appendText(noText, text) }));
   else if (text !== "") setTail((shown) => ({ ...shown, log: appendText(shown.log ?? noText, text) }));

@@ -1,5 +1,5 @@
-/** How a piece of text looks: codes of the terminal's colours (0 to 15), bold, faint. */
-export interface Look {
+/** The style of a piece of text: terminal colour codes (0 to 15), bold and faint. */
+export interface TextStyle {
   readonly colour?: number | undefined;
   readonly background?: number | undefined;
   readonly isBold?: boolean;
@@ -8,64 +8,68 @@ export interface Look {
 
 export interface Piece {
   readonly text: string;
-  readonly look: Look;
+  readonly style: TextStyle;
 }
 
-export const plain: Look = {};
+export const plain: TextStyle = {};
 
-// Programs write escape sequences: ESC [ … letter, ESC ] … BEL or ESC \, and some of two characters. Only colours have a meaning in a list of lines.
-// oxlint-disable-next-line no-control-regex -- they are what is looked for
+// Matches escape sequences: ESC [ … letter, ESC ] … terminated by BEL or ESC \, and some short forms. The log view only
+// interprets colours.
+// oxlint-disable-next-line no-control-regex -- escape sequences start with control characters
 const sequence = /\u001b(?:\[([0-9;:?]*)([@-~])|\][^\u0007\u001b]*(?:\u0007|\u001b\\)|[@-Z\\^_=>]|[()][0-9A-Za-z])/g;
 
 /**
- * A line as a terminal would show it, in pieces of one look each.
- * @param before how the line before ended: colours go on over line ends
+ * Splits a line into uniformly styled pieces, as a terminal would display it.
+ * @param before the style at the end of the previous line, because colours carry over line breaks
  */
-export function terminalPieces(line: string, before: Look): { readonly pieces: readonly Piece[]; readonly after: Look } {
+export function terminalPieces(
+  line: string,
+  before: TextStyle,
+): { readonly pieces: readonly Piece[]; readonly after: TextStyle } {
   const text = overwritten(line);
-  if (!text.includes("\u001b")) return { pieces: [{ text, look: before }], after: before };
+  if (!text.includes("\u001b")) return { pieces: [{ text, style: before }], after: before };
   const pieces: Piece[] = [];
-  let look = before;
+  let style = before;
   let from = 0;
   for (const found of text.matchAll(sequence)) {
-    if (found.index > from) pieces.push({ text: text.slice(from, found.index), look });
+    if (found.index > from) pieces.push({ text: text.slice(from, found.index), style });
     from = found.index + found[0].length;
-    if (found[2] === "m") look = lookAfter(found[1] ?? "", look);
+    if (found[2] === "m") style = styleAfter(found[1] ?? "", style);
   }
-  if (from < text.length) pieces.push({ text: text.slice(from), look });
-  return { pieces, after: look };
+  if (from < text.length) pieces.push({ text: text.slice(from), style });
+  return { pieces, after: style };
 }
 
-/** A bar of progress goes back to the beginning of its line again and again: the last state of it is what is left. */
+/** A progress bar rewrites its line with carriage returns, so only the last state is kept. */
 function overwritten(line: string): string {
   const text = line.endsWith("\r") ? line.slice(0, -1) : line;
   return text.slice(text.lastIndexOf("\r") + 1);
 }
 
-function lookAfter(codes: string, before: Look): Look {
-  let look = before;
+function styleAfter(codes: string, before: TextStyle): TextStyle {
+  let style = before;
   const numbers = codes.split(/[;:]/).map(Number);
   for (let i = 0; i < numbers.length; i++) {
     const code = numbers[i] ?? 0;
-    if (code === 0) look = plain;
-    else if (code === 1) look = { ...look, isBold: true };
-    else if (code === 2) look = { ...look, isFaint: true };
-    else if (code === 22) look = { ...look, isBold: false, isFaint: false };
-    else if (code >= 30 && code <= 37) look = { ...look, colour: code - 30 };
-    else if (code === 39) look = { ...look, colour: undefined };
-    else if (code >= 40 && code <= 47) look = { ...look, background: code - 40 };
-    else if (code === 49) look = { ...look, background: undefined };
-    else if (code >= 90 && code <= 97) look = { ...look, colour: code - 82 };
-    else if (code >= 100 && code <= 107) look = { ...look, background: code - 92 };
+    if (code === 0) style = plain;
+    else if (code === 1) style = { ...style, isBold: true };
+    else if (code === 2) style = { ...style, isFaint: true };
+    else if (code === 22) style = { ...style, isBold: false, isFaint: false };
+    else if (code >= 30 && code <= 37) style = { ...style, colour: code - 30 };
+    else if (code === 39) style = { ...style, colour: undefined };
+    else if (code >= 40 && code <= 47) style = { ...style, background: code - 40 };
+    else if (code === 49) style = { ...style, background: undefined };
+    else if (code >= 90 && code <= 97) style = { ...style, colour: code - 82 };
+    else if (code >= 100 && code <= 107) style = { ...style, background: code - 92 };
     else if (code === 38 || code === 48) {
-      // One of 256 colours, or three numbers: the nearest of the 16 is as good in a log.
+      // A 256-colour index or an RGB triple. The nearest of the 16 basic colours is good enough for a log.
       const isOf256 = numbers[i + 1] === 5;
       const colour = isOf256 ? nearest256(numbers[i + 2] ?? 7) : nearestRgb(numbers.slice(i + 2, i + 5));
-      look = code === 38 ? { ...look, colour } : { ...look, background: colour };
+      style = code === 38 ? { ...style, colour } : { ...style, background: colour };
       i += isOf256 ? 2 : 4;
     }
   }
-  return look;
+  return style;
 }
 
 function nearest256(index: number): number {
@@ -76,8 +80,8 @@ function nearest256(index: number): number {
 }
 
 function nearestRgb([red = 0, green = 0, blue = 0]: readonly number[]): number {
-  const most = Math.max(red, green, blue);
-  if (most < 60) return 8;
-  const isOn = (part: number): number => Number(part > most * 0.6);
-  return isOn(red) + 2 * isOn(green) + 4 * isOn(blue) + (most > 200 ? 8 : 0);
+  const max = Math.max(red, green, blue);
+  if (max < 60) return 8;
+  const isOn = (part: number): number => Number(part > max * 0.6);
+  return isOn(red) + 2 * isOn(green) + 4 * isOn(blue) + (max > 200 ? 8 : 0);
 }

@@ -8,7 +8,7 @@ const [light = "", dark = ""] = css.split('[data-mantine-color-scheme="dark"]');
 test.each([
   ["light", tokensOf(light)],
   ["dark", { ...tokensOf(light), ...tokensOf(dark) }],
-])("text on every ground of the %s theme has a contrast of 4.5 : 1 or more", (_theme, tokens) => {
+])("text on every background of the %s theme has a contrast of at least 4.5:1", (_theme, tokens) => {
   const faint = ["text", "muted", "faint", "accent", "ok", "busy", "wait", "bad", "idle"].flatMap((name) =>
     ["bg", "surface", "sunken", ...(tokens[`${name}-soft`] ? [`${name}-soft`] : [])]
       .filter((ground) => contrast(tokens[name]!, tokens[ground]!) < 4.5)
@@ -23,7 +23,7 @@ function tokensOf(text: string): Record<string, string> {
   return Object.fromEntries([...text.matchAll(/--([\w-]+): (#[0-9a-f]{6})/g)].map(([, name = "", value = ""]) => [name, value]));
 }
 
-/** As the accessibility guidelines (WCAG 2) define it. */
+/** The contrast ratio as defined by WCAG 2. */
 function contrast(a: string, b: string): number {
   const [dim = 0, bright = 0] = [luminance(a), luminance(b)].sort((x, y) => x - y);
   return (bright + 0.05) / (dim + 0.05);

@@ -1,12 +1,12 @@
 import { useDebouncedCallback } from "@mantine/hooks";
 import { useRef, useState } from "react";
 
-/** The address follows a pause in typing, not every letter. */
-const pauseMs = 250;
+/** The URL is updated after a pause in typing, not on every keystroke. */
+const debounceMs = 250;
 
 /**
- * What somebody types into a box whose text stands in the address too: shown at once, and put into the address after a pause. When the
- * address changes by a link or the browser's buttons, the box follows.
+ * State for a text input that is mirrored in the URL. The input updates immediately, and the URL after a pause. If a link or
+ * browser navigation changes the URL, the input follows.
  */
 export function useTyped(address: string, keep: (text: string) => void): readonly [string, (text: string) => void] {
   const [text, setText] = useState(address);
@@ -15,7 +15,7 @@ export function useTyped(address: string, keep: (text: string) => void): readonl
   const keepSoon = useDebouncedCallback((next: string) => {
     kept.current = next;
     keep(next);
-  }, pauseMs);
+  }, debounceMs);
   if (address !== seen) {
     setSeen(address);
     if (address !== kept.current) setText(address);

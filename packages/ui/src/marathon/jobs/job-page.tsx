@@ -2,7 +2,7 @@ import type { Schedule } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { Link, getRouteApi } from "@tanstack/react-router";
 import { type ReactNode, Suspense, lazy, useState } from "react";
-import { Aged } from "../../shared/banner.tsx";
+import { MaybeStale } from "../../shared/banner.tsx";
 import { Button } from "../../shared/button.tsx";
 import { span } from "../../shared/format.ts";
 import { Problem } from "../../shared/problem.tsx";
@@ -35,7 +35,7 @@ export function JobPage(): ReactNode {
       <Head jobId={jobId} job={job} />
       <Problem error={error} what={job ? messages.staleData : messages.noResponseFromMarathon} />
       {job && (
-        <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
+        <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>
           <Tabs label={jobId} tabs={tabs} value={tab} />
           {tab === "configuration" ? (
             <Suspense>
@@ -47,7 +47,7 @@ export function JobPage(): ReactNode {
               <JobRuns job={job} />
             </>
           )}
-        </Aged>
+        </MaybeStale>
       )}
     </>
   );

@@ -6,7 +6,7 @@ import type { CellColumn } from "../../shared/table-look.tsx";
 import { span } from "../../shared/format.ts";
 import { PlainLink } from "../../shared/plain-link.tsx";
 import { Problem } from "../../shared/problem.tsx";
-import { StateWord } from "../../shared/state-word.tsx";
+import { StateLabel } from "../../shared/state-word.tsx";
 import { type Action, useAction } from "../use-action.ts";
 import { type RunRow, runRows, toneOfRun } from "./job-rows.ts";
 import { type Job, stopRun } from "./jobs.ts";
@@ -51,7 +51,7 @@ function columns(jobId: string): CellColumn<RunRow>[] {
       title: messages.state,
       width: "120px",
       value: ({ state }) => messages[state],
-      cell: ({ state }) => <StateWord tone={toneOfRun[state]}>{messages[state]}</StateWord>,
+      cell: ({ state }) => <StateLabel tone={toneOfRun[state]}>{messages[state]}</StateLabel>,
     },
     {
       key: "began",

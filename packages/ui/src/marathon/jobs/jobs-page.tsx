@@ -2,13 +2,13 @@ import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { Ago } from "../../shared/ago.tsx";
-import { Aged } from "../../shared/banner.tsx";
+import { MaybeStale } from "../../shared/banner.tsx";
 import { DataTable } from "../../shared/data-table.tsx";
 import type { CellColumn } from "../../shared/table-look.tsx";
 import { span } from "../../shared/format.ts";
 import { PlainLink } from "../../shared/plain-link.tsx";
 import { Problem } from "../../shared/problem.tsx";
-import { StateWord } from "../../shared/state-word.tsx";
+import { StateLabel } from "../../shared/state-word.tsx";
 import { type JobRow, jobRow } from "./job-rows.ts";
 import { jobs } from "./jobs.ts";
 import { messages } from "./messages.ts";
@@ -27,7 +27,7 @@ export function JobsPage(): ReactNode {
       </div>
       <Problem error={error} what={data ? messages.staleData : messages.noResponseFromMarathon} />
       {data && (
-        <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
+        <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>
           <DataTable
             label={messages.jobs}
             rows={data.map(jobRow)}
@@ -36,7 +36,7 @@ export function JobsPage(): ReactNode {
             empty={messages.noJobYet}
             isMain
           />
-        </Aged>
+        </MaybeStale>
       )}
     </>
   );
@@ -62,7 +62,7 @@ function columns(nowMs: number): CellColumn<JobRow>[] {
       cell: ({ last }) =>
         last ? (
           <>
-            <StateWord tone={last.isSuccess ? "ok" : "bad"}>{last.isSuccess ? messages.succeeded : messages.failed}</StateWord>{" "}
+            <StateLabel tone={last.isSuccess ? "ok" : "bad"}>{last.isSuccess ? messages.succeeded : messages.failed}</StateLabel>{" "}
             <span className="muted">
               <Ago atMs={last.atMs} />
             </span>
@@ -78,8 +78,8 @@ function columns(nowMs: number): CellColumn<JobRow>[] {
       value: ({ running, waiting }) => running + waiting,
       cell: ({ running, waiting }) => (
         <>
-          {running > 0 && <StateWord tone="busy">{messages.runningCount(running)}</StateWord>}{" "}
-          {waiting > 0 && <StateWord tone="wait">{messages.waitingRuns(waiting)}</StateWord>}
+          {running > 0 && <StateLabel tone="busy">{messages.runningCount(running)}</StateLabel>}{" "}
+          {waiting > 0 && <StateLabel tone="wait">{messages.waitingRuns(waiting)}</StateLabel>}
         </>
       ),
     },

@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { Link, getRouteApi } from "@tanstack/react-router";
 import { type ReactNode, Suspense, lazy, useState } from "react";
 import { Ago } from "../../shared/ago.tsx";
-import { Aged } from "../../shared/banner.tsx";
+import { MaybeStale } from "../../shared/banner.tsx";
 import { Button } from "../../shared/button.tsx";
 import { DataTable } from "../../shared/data-table.tsx";
 import { PlainLink } from "../../shared/plain-link.tsx";
@@ -35,7 +35,7 @@ export function SecretsPage(): ReactNode {
       </div>
       <Problem error={error} what={data ? messages.staleData : messages.noResponseFromMarathon} />
       {data && (
-        <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
+        <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>
           <DataTable
             label={messages.secrets}
             rows={data}
@@ -44,7 +44,7 @@ export function SecretsPage(): ReactNode {
             empty={messages.noSecretYet}
             isMain
           />
-        </Aged>
+        </MaybeStale>
       )}
       <Suspense>
         {data && set !== undefined && (

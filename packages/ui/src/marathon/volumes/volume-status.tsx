@@ -1,7 +1,7 @@
 import type { Volume } from "@mesolite/api";
 import type { ReactNode } from "react";
 import { Ago } from "../../shared/ago.tsx";
-import { StateWord, type Tone } from "../../shared/state-word.tsx";
+import { StateLabel, type Tone } from "../../shared/state-word.tsx";
 import { volumeMessages } from "./messages.ts";
 import type { VolumeState } from "./volume.ts";
 
@@ -19,7 +19,7 @@ export function VolumeStatus({ volume }: { volume: Volume }): ReactNode {
   const note = noteOf(volume);
   return (
     <>
-      <StateWord tone={tones[state]}>{volumeMessages.states[state]}</StateWord>{" "}
+      <StateLabel tone={tones[state]}>{volumeMessages.states[state]}</StateLabel>{" "}
       {state === "retained" && retainedAt !== undefined && (
         <span className="muted">
           <Ago atMs={Date.parse(retainedAt)} />

@@ -2,7 +2,7 @@ import type { Volume } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { Link, getRouteApi, useNavigate } from "@tanstack/react-router";
 import { type ReactNode, Suspense, lazy, useMemo, useState } from "react";
-import { Aged, Banner } from "../../shared/banner.tsx";
+import { MaybeStale, Banner } from "../../shared/banner.tsx";
 import { type Chip, Chips } from "../../shared/chips.tsx";
 import { DataTable } from "../../shared/data-table.tsx";
 import { Problem } from "../../shared/problem.tsx";
@@ -33,9 +33,9 @@ export function VolumesPage(): ReactNode {
       </div>
       {isGone(error) ? <Banner>{volumeMessages.unsupported}</Banner> : <Problem error={error} what={volumeMessages.notLoaded} />}
       {data && (
-        <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
+        <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>
           <VolumeList all={data} onDelete={select} />
-        </Aged>
+        </MaybeStale>
       )}
       <Suspense>{selected && <DeleteVolume volume={selected} close={() => select(undefined)} />}</Suspense>
     </>

@@ -112,7 +112,7 @@ async function readLines(
       rest = await applyLines(rest + chunk.value, cluster, () => changed(cluster));
       if (cluster.isComplete) alive();
     }
-    if (!cluster.isComplete) throw new Error("The answer broke off");
+    if (!cluster.isComplete) throw new Error("The response was truncated");
   } finally {
     clearTimeout(timer);
     signal.removeEventListener("abort", abort);
