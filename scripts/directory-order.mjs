@@ -81,7 +81,7 @@ export const directoryOrder = {
     "turn.ts",
     // Decisions that read the state.
     "secrets/",
-    "rights/",
+    "permissions/",
     "matching/",
     // Event handlers.
     "outbox/",

@@ -27,11 +27,11 @@ describe("a backup", () => {
   });
 
   test.each([
-    ["another file", ["{}"], /not a Mesolite Marathon backup/],
-    ["nothing", [], /truncated/],
-    ["a half", [...backupLines(contents)].slice(0, 3), /truncated/],
-    ["one that lacks a line", [...backupLines(contents)].filter((_, i) => i !== 2), /^line \d+ is invalid/],
-    ["one that goes on behind its end", [...backupLines(contents), "{}"], /^line \d+ is invalid/],
+    ["not a backup", ["{}"], /not a Mesolite Marathon backup/],
+    ["empty", [], /truncated/],
+    ["truncated", [...backupLines(contents)].slice(0, 3), /truncated/],
+    ["missing a line", [...backupLines(contents)].filter((_, i) => i !== 2), /^line \d+ is invalid/],
+    ["followed by extra data", [...backupLines(contents), "{}"], /^line \d+ is invalid/],
   ])("is rejected when it is %s", (_, lines, message) => {
     const found = read(lines);
     expect(found.ok ? "read" : found.error).toMatch(message);

@@ -96,7 +96,7 @@ test.each<[string, readonly Field[], Record<string, unknown>, Field[]?]>([
   ],
   ["no ports", [host], { portDefinitions: [] }],
   [
-    "ports of old",
+    "deprecated ports",
     [
       [6, 8080],
       [18, 1],
@@ -218,7 +218,7 @@ test.each<[string, readonly Field[], Record<string, unknown>, Field[]?]>([
     },
   ],
   [
-    "how it is launched, replaced and killed",
+    "launch, upgrade and kill settings",
     [
       host,
       [13, 2500],
@@ -390,7 +390,7 @@ test.each<[string, readonly Field[], Record<string, unknown>, Field[]?]>([
     },
   ],
   [
-    "an address of its own, of 1.4",
+    "IP-per-task of 1.4",
     [
       [
         25,

@@ -58,7 +58,7 @@ export interface OldVersion {
 /** Returns the storage version, or the reason why the state cannot be imported. */
 export function readOldVersion(nodes: OldNodes): Result<OldVersion> {
   if (nodes.has("migration-in-progress"))
-    return err("the original Marathon has an unfinished storage migration: start that Marathon again and let it finish");
+    return err("the old Marathon has an unfinished storage migration: start that Marathon again and let it finish");
   const bytes = nodes.get("internal:storage:version");
   if (bytes === undefined)
     return err("no Marathon state was found at this path (the node internal:storage:version does not exist)");

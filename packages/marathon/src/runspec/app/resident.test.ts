@@ -33,7 +33,7 @@ describe("an app with a persistent volume", () => {
 
   it.each([
     ["its own name", "/db", defaultConfig, "db"],
-    ["that of its top-level group", "/g/sub/db", defaultConfig, "g"],
+    ["the name of its top-level group", "/g/sub/db", defaultConfig, "g"],
     ["Marathon's", "/g/db", { ...defaultConfig, mesosRole: "marathon" }, "marathon"],
   ])("defaults its role to %s", (_, id, config, role) => {
     expect(read(definition(data, { id }), config).role).toBe(role);
@@ -63,7 +63,7 @@ describe("an update", () => {
 
   it.each([
     ["the command", { cmd: "y", env: { A: "1" }, instances: 7 }],
-    ["what a task takes", { cpus: 2, mem: 512, disk: 100 }],
+    ["the resources of a task", { cpus: 2, mem: 512, disk: 100 }],
     ["other volumes", { container: { type: "MESOS", volumes: [{ containerPath: "/etc", hostPath: "/etc" }, data] } }],
   ])("may change %s", (_, change) => {
     expect(problemsOf(change)).toEqual([]);

@@ -13,20 +13,20 @@ function app(more: Partial<App> = {}): App {
 it.each<[string, Partial<App>]>([
   ["scale and version", { instances: 7, version: "v2", versionInfo: { lastScalingAt: "v2", lastConfigChangeAt: "v2" } }],
   ["the order of keys", { env: { B: "2", A: "1" } }],
-  ["absent and undefined", { user: undefined }],
+  ["absent versus undefined", { user: undefined }],
 ])("ignores %s", (_, change) => {
   expect(isSameConfig(app(), app(change))).toBe(true);
 });
 
 it.each<[string, Partial<App>]>([
-  ["a value", { cmd: "y" }],
-  ["a nested value", { env: { A: "1", B: "3" } }],
-  ["a key more", { env: { A: "1", B: "2", C: "3" } }],
-  ["a key less", { env: { A: "1" } }],
+  ["a changed value", { cmd: "y" }],
+  ["a changed nested value", { env: { A: "1", B: "3" } }],
+  ["an added key", { env: { A: "1", B: "2", C: "3" } }],
+  ["a removed key", { env: { A: "1" } }],
   ["a longer list", { constraints: [["hostname", "UNIQUE"]] }],
   ["the order of a list", { portDefinitions: [] }],
-  ["a list that is absent", { portDefinitions: undefined }],
-  ["an object in place of a word", { unreachableStrategy: "disabled" }],
+  ["an absent list", { portDefinitions: undefined }],
+  ["an object instead of a string", { unreachableStrategy: "disabled" }],
 ])("detects %s", (_, change) => {
   expect([isSameConfig(app(), app(change)), isSameConfig(app(change), app())]).toEqual([false, false]);
 });

@@ -14,9 +14,9 @@ function due(cron: string, timezone: string, after: string, count: number): stri
 
 describe("in Berlin, when 2:00 becomes 3:00 on 29 March (at 01:00 UTC)", () => {
   it.each([
-    ["a time that is missing comes at once", "30 2 * * *", ["03-28T01:30", "03-29T01:00", "03-30T00:30"]],
-    ["so does each of a list, once", "0,30 2 * * *", ["03-28T01:00", "03-28T01:30", "03-29T01:00", "03-30T00:00"]],
-    ["a time after it stays where it is", "30 3 * * *", ["03-28T02:30", "03-29T01:30", "03-30T01:30"]],
+    ["a skipped time is due immediately after the gap", "30 2 * * *", ["03-28T01:30", "03-29T01:00", "03-30T00:30"]],
+    ["several skipped times are due only once", "0,30 2 * * *", ["03-28T01:00", "03-28T01:30", "03-29T01:00", "03-30T00:00"]],
+    ["a time after the gap is unchanged", "30 3 * * *", ["03-28T02:30", "03-29T01:30", "03-30T01:30"]],
   ])("%s: %s", (_, cron, expected) => {
     expect(due(cron, "Europe/Berlin", "2026-03-27T12:00Z", expected.length)).toEqual(expected);
   });
@@ -33,24 +33,24 @@ describe("in Berlin, when 2:00 becomes 3:00 on 29 March (at 01:00 UTC)", () => {
 
 describe("in Berlin, when 3:00 becomes 2:00 on 25 October (at 01:00 UTC)", () => {
   it.each([
-    ["a time that comes twice is due once", "30 2 * * *", "2026-10-24T12:00Z", ["10-25T00:30", "10-26T01:30"]],
-    ["asked between the two, too", "30 2 * * *", "2026-10-25T00:45Z", ["10-26T01:30"]],
-    ["every hour stays that", "0 * * * *", "2026-10-24T23:30Z", ["10-25T00:00", "10-25T01:00", "10-25T02:00"]],
+    ["a repeated time is due once", "30 2 * * *", "2026-10-24T12:00Z", ["10-25T00:30", "10-26T01:30"]],
+    ["it is not due again when queried between the repetitions", "30 2 * * *", "2026-10-25T00:45Z", ["10-26T01:30"]],
+    ["an hourly schedule stays hourly", "0 * * * *", "2026-10-24T23:30Z", ["10-25T00:00", "10-25T01:00", "10-25T02:00"]],
   ])("%s: %s", (_, cron, after, expected) => {
     expect(due(cron, "Europe/Berlin", after, expected.length)).toEqual(expected);
   });
 });
 
 it.each([
-  ["midnight that is missing, in Cairo", "0 0 * * *", "Africa/Cairo", ["04-22T22:00", "04-23T22:00", "04-24T21:00"]],
+  ["a skipped midnight in Cairo", "0 0 * * *", "Africa/Cairo", ["04-22T22:00", "04-23T22:00", "04-24T21:00"]],
   ["the last day of the month", "0 12 L * *", "UTC", ["04-30T12:00", "05-31T12:00"]],
   ["the second Monday", "0 0 * * MON#2", "UTC", ["05-11T00:00", "06-08T00:00"]],
-  ["a Monday that is a first", "0 0 1 * 1", "UTC", ["06-01T00:00", "02-01T00:00"]],
+  ["a Monday that is the first of the month", "0 0 1 * 1", "UTC", ["06-01T00:00", "02-01T00:00"]],
   ["Sunday as 7", "0 0 * * 7", "UTC", ["04-26T00:00"]],
   ["a year", "0 0 1 1 * 2030", "UTC", ["01-01T00:00", "never"]],
   ["29 February", "0 0 29 2 *", "UTC", ["02-29T00:00"]],
-  ["half an hour beside full ones", "0 9 * * *", "Asia/Kolkata", ["04-23T03:30"]],
-  ["a name", "@daily", "UTC", ["04-23T00:00"]],
+  ["a time zone with a half-hour offset", "0 9 * * *", "Asia/Kolkata", ["04-23T03:30"]],
+  ["a nickname", "@daily", "UTC", ["04-23T00:00"]],
 ])("%s", (_, cron, timezone, expected) => {
   expect(due(cron, timezone, "2026-04-22T19:00Z", expected.length)).toEqual(expected);
 });

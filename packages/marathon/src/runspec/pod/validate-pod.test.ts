@@ -22,7 +22,7 @@ const container = (more = {}) => ({ containers: [{ ...main, ...more }] });
 describe("a pod is rejected", () => {
   it.each([
     [
-      "an image that not all have",
+      "images in only some containers",
       {
         containers: [
           { ...main, image },
@@ -32,15 +32,15 @@ describe("a pod is rejected", () => {
       "/containers(1)/image",
     ],
     ["two networks", { ...container({ image }), networks: ["a", "b"].map((name) => ({ mode: "container", name })) }, "/networks"],
-    ["shared memory of all its containers", { linuxInfo: { ipcInfo: { mode: "PRIVATE" } } }, "/linuxInfo/ipcInfo/mode"],
-    ["a network of its own", { networks: [{ mode: "container/bridge" }] }, "/networks(0)/mode"],
+    ["pod-level shared memory", { linuxInfo: { ipcInfo: { mode: "PRIVATE" } } }, "/linuxInfo/ipcInfo/mode"],
+    ["a bridge network", { networks: [{ mode: "container/bridge" }] }, "/networks(0)/mode"],
     [
       "a path outside of the sandbox",
       { volumes: [{ name: "d" }], ...container({ volumeMounts: [{ name: "d", mountPath: "/d" }] }) },
       "/containers(0)/volumeMounts(0)/mountPath",
     ],
     [
-      "a volume to read only",
+      "a read-only volume",
       { volumes: [{ name: "d" }], ...container({ volumeMounts: [{ name: "d", mountPath: "d", readOnly: true }] }) },
       "/containers(0)/volumeMounts(0)/readOnly",
     ],
