@@ -1,7 +1,7 @@
 import { holderOf } from "@mesolite/marathon";
 import { checkCovered } from "./invariants/covered-agents.ts";
 import { checkExecutorsSettled } from "./invariants/executor-invariants.ts";
-import { checkGivenBack } from "./invariants/kept-volumes.ts";
+import { checkReleased } from "./invariants/kept-volumes.ts";
 import { checkLiveness } from "./invariants/liveness.ts";
 import { checkAnswered, checkMachinesSettled } from "./invariants/quiescence.ts";
 import { checkHomes } from "./invariants/resident-data.ts";
@@ -28,7 +28,7 @@ export function checkSettled(world: World, upToDate: ReadonlySet<string>): void 
     containers: [...host.containers.values()].map(({ spec }) => spec),
   }));
   checkMachinesSettled(machines, there);
-  for (const { name, agent } of machines) if (agent) checkGivenBack(name, agent);
+  for (const { name, agent } of machines) if (agent) checkReleased(name, agent);
   for (const { volumes, agent } of agents) volumes?.checkGivenBack(agent?.state.kept.resources);
   const booked = world.leadingMaster?.master?.state ?? { executors: new Map() };
   const keeping = new Set(world.frameworks.filter(({ keepsExecutors }) => keepsExecutors).map(({ frameworkId }) => frameworkId));
@@ -37,7 +37,7 @@ export function checkSettled(world: World, upToDate: ReadonlySet<string>): void 
   world.keeper?.checkAnswered((id) => agentIds.has(id));
   for (const framework of world.frameworks) checkLiveness(framework, agentIds, world.queue.nowMs, (id) => watch.wasRemoved(id));
   checkMarathon(world, upToDate, agentIds);
-  world.people.machines?.checkSettled();
+  world.clients.machines?.checkSettled();
 }
 
 function agentIdsOf({ agents }: World): ReadonlySet<string> {
@@ -46,7 +46,7 @@ function agentIdsOf({ agents }: World): ReadonlySet<string> {
 
 /** The operator gives up data that no longer exists. */
 export function resolveLostData(world: World): void {
-  const { marathon } = world.people.operators;
+  const { marathon } = world.clients.operators;
   const agentIds = agentIdsOf(world);
   const kept = new Set(
     world.agents.flatMap(({ agent }) => agent?.state.kept.resources.map((one) => holderOf(one)?.instanceId) ?? []),
@@ -57,7 +57,7 @@ export function resolveLostData(world: World): void {
 }
 
 /** Counts the Marathon instances that are waiting for agents that will never return. */
-export function countInVain(world: World): number {
+export function countStranded(world: World): number {
   const { marathon } = world.leadingMarathon ?? {};
   const agentIds = agentIdsOf(world);
   const byApp = marathon ? countAwaited(marathon.state, (agentId) => !agentIds.has(agentId)) : new Map<string, number>();
@@ -70,7 +70,7 @@ function checkMarathon(world: World, upToDate: ReadonlySet<string>, agentIds: Re
   const { marathon } = leader ?? {};
   if (!marathon) return;
   const isGone = (agentId: string): boolean => !agentIds.has(agentId);
-  world.people.jobs?.checkSettled(marathon.state);
+  world.clients.jobs?.checkSettled(marathon.state);
   checkWanted(marathon.state, world.marathonTasks(), upToDate, isGone);
   checkCovered(marathon.state, [...(world.leadingMaster?.master?.state.agents.values() ?? [])]);
   const machines = world.agents.flatMap(({ process: { name }, agent }) =>

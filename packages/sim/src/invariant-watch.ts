@@ -2,7 +2,7 @@ import type { MarathonEvent, MarathonState } from "@mesolite/marathon";
 import type { Master, MasterEvent } from "@mesolite/master";
 import type { Resources } from "@mesolite/resources";
 import type { TaskID } from "@mesolite/wire";
-import { AcknowledgedEnds } from "./invariants/acknowledged-writes.ts";
+import { AcknowledgedTerminalUpdates } from "./invariants/acknowledged-writes.ts";
 import type { Amounts } from "./invariants/amounts.ts";
 import { AnnouncedDeployments } from "./invariants/announced-deployments.ts";
 import { checkOnePerAgent } from "./invariants/covered-agents.ts";
@@ -38,7 +38,7 @@ export class InvariantWatch {
   readonly #removed = new Map<MasterNode, ReadonlySet<string>>();
   readonly #removedFrameworks = new Set<string>();
   readonly #marathonTaskIds = new Map<MarathonNode, ReadonlySet<string>>();
-  #ends = new AcknowledgedEnds();
+  #ends = new AcknowledgedTerminalUpdates();
   #deployments = new AnnouncedDeployments();
   readonly #canaries = new PausedCanaries();
   readonly #rollbacks = new AutomaticRollbacks();
@@ -51,7 +51,7 @@ export class InvariantWatch {
    * Per master state, the agents whose resource accounting was wrong for a known reason after the last step. They stay exempt
    * until it is correct again.
    */
-  readonly #spared = new WeakMap<object, ReadonlySet<string>>();
+  readonly #exempt = new WeakMap<object, ReadonlySet<string>>();
 
   /** @param total the machine's total resources */
   agentStepped(node: AgentNode, total: Amounts, all: readonly AgentNode[]): void {
@@ -87,10 +87,10 @@ export class InvariantWatch {
       const agent = master.state.agents.get(agentId);
       return agent !== undefined && isHeldAgain(agent);
     };
-    const before = this.#spared.get(master.state);
+    const before = this.#exempt.get(master.state);
     const isSpared = (agentId: string): boolean =>
       before?.has(agentId) === true || overbooked.has(agentId) || isHeldTwice(agentId);
-    this.#spared.set(master.state, checkResources(master.state, freeOn, isSpared));
+    this.#exempt.set(master.state, checkResources(master.state, freeOn, isSpared));
     checkReservations(master.state);
     checkDrains(master.state);
     checkUncheckpointed(master.state);
@@ -131,7 +131,7 @@ export class InvariantWatch {
 
   /** An operator has restored a backup, which forgets acknowledged writes on purpose. Instances may then get the same task id again. */
   restored(): void {
-    this.#ends = new AcknowledgedEnds();
+    this.#ends = new AcknowledgedTerminalUpdates();
     this.#deployments = new AnnouncedDeployments();
     this.#canaries.restored();
     this.history.mayBeReused(this.#launchedTaskIds);
@@ -151,7 +151,7 @@ export class InvariantWatch {
   /** Runs at quiescence; see `StoredUpdates`. */
   checkStored(isAway: (frameworkId: string) => boolean): void {
     this.stored.checkDelivered(
-      (status) => this.history.wasTold(status) || this.history.isSilent(status),
+      (status) => this.history.wasReceived(status) || this.history.isSilent(status),
       (frameworkId) => isAway(frameworkId) || this.wasRemoved(frameworkId),
     );
   }

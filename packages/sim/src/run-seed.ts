@@ -1,45 +1,50 @@
 import { type ContainerSpec, Random } from "@mesolite/base";
 import { appIdOfTask } from "@mesolite/marathon";
-import { beRough, type Fault, faultKinds } from "./faults/fault-phase.ts";
-import { checkSettled, resolveLostData, countInVain } from "./final-checks.ts";
+import { runFaultPhase, type Fault, faultKinds } from "./faults/fault-phase.ts";
+import { checkSettled, resolveLostData, countStranded } from "./final-checks.ts";
 import { checkExecutorsKept } from "./invariants/executor-invariants.ts";
-import { checkKept, heldUpApps } from "./invariants/wanted-apps.ts";
+import { checkKept, blockedApps } from "./invariants/wanted-apps.ts";
 import type { MarathonOperator } from "./workloads/marathon-operator.ts";
 import type { MasterOperator } from "./workloads/master-operator.ts";
 import { type Shape, World } from "./world.ts";
 
-/** What one seed did. */
+/** The results of one seed. */
 export interface SeedReport {
   readonly seed: number;
   readonly events: number;
   readonly updates: number;
   readonly tasks: number;
   readonly faults: Readonly<Record<Fault, number>>;
-  /** What was asked of Marathon and the master by people, and accepted. */
+  /** The number of operator requests that Marathon and the master accepted, by kind. */
   readonly operations: Readonly<MarathonOperator["counts"] & MasterOperator["counts"]>;
-  /** Of Marathon's tasks, in the end. */
+  /** The number of Marathon tasks that were running at the end. */
   readonly running: number;
-  /** Which events met which states: `machine: state x event`. */
+  /** The coverage cells that were reached, as `machine: state x event`. */
   readonly cells: readonly string[];
-  /** Stands for all messages and faults with their times: equal for equal runs. */
+  /** A hash of all messages and faults with their times. Identical runs have the same hash. */
   readonly traceHash: number;
 }
 
 type Variant = Pick<Shape, "onDrivers" | "isLocked">;
 
-const roughMs = 15 * 60_000;
-/** The batch frameworks go on for a while: a cluster must also settle under load. */
-const calmMs = 4 * 60_000;
-/** Then they launch nothing more, so that what they ran ends. Longer in all than an agent's longest backoff, an update's retry after that much trouble, and Marathon's reconciliation. */
+const faultPhaseMs = 15 * 60_000;
+/**
+ * The batch frameworks keep launching tasks for this long after the faults stop, because a cluster must also settle under load.
+ */
+const settleMs = 4 * 60_000;
+/**
+ * Then they stop launching, so that their tasks finish. In total, this exceeds an agent's maximum backoff, the update retry
+ * interval after the fault phase, and Marathon's reconciliation interval.
+ */
 const drainMs = 12 * 60_000;
-/** After everything was started anew. */
+/** The time to settle after all daemons have been restarted. */
 const restartedMs = 5 * 60_000;
 
 /**
- * One simulated cluster from one seed: its shape and the mix of faults are drawn from it. A rough phase, then a calm one in which
- * everything must settle.
- * @param variant what no drawn cluster has
- * @throws Violation (or what a core threw) with the last events in `cause`
+ * Simulates one cluster, whose shape and fault mix are derived from the seed. A fault phase is followed by a fault-free phase in
+ * which the cluster must settle.
+ * @param variant options that are never drawn at random
+ * @throws SeedFailure with the last events; its `cause` is the Violation or the error that a core threw
  */
 export function runSeed(seed: number, variant: Variant = {}): SeedReport {
   const draw = new Random(seed ^ 0x5eed);
@@ -48,15 +53,15 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
   try {
     world.start();
     world.run(20_000);
-    operateUntil(world, world.queue.nowMs + roughMs);
-    beRough(world, draw, roughMs, faults);
+    operateUntil(world, world.queue.nowMs + faultPhaseMs);
+    runFaultPhase(world, draw, faultPhaseMs, faults);
     world.heal();
     world.run(60_000);
-    const upToDate = world.people.operators.marathon.settle();
-    world.people.operators.master.settle();
-    world.people.machines?.settle();
-    world.people.jobs?.settle();
-    world.run(calmMs - 60_000);
+    const upToDate = world.clients.operators.marathon.settle();
+    world.clients.operators.master.settle();
+    world.clients.machines?.settle();
+    world.clients.jobs?.settle();
+    world.run(settleMs - 60_000);
     for (const framework of world.frameworks) framework.stop();
     world.keeper?.stop();
     for (let leftMs = drainMs; leftMs > 0; leftMs -= 60_000) {
@@ -76,14 +81,14 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     updates: world.watch.history.count,
     tasks,
     faults,
-    operations: { ...world.people.operators.marathon.counts, ...world.people.operators.master.counts },
+    operations: { ...world.clients.operators.marathon.counts, ...world.clients.operators.master.counts },
     running: world.marathonTasks().length,
     cells: [...world.coverage.cells],
     traceHash: world.trace.hash,
   };
 }
 
-/** A seed broke an invariant, or a core: how to see it again, and what happened last. */
+/** Thrown when a seed violates an invariant or a core throws. The message has the replay command and the last events. */
 export class SeedFailure extends Error {
   override readonly name = "SeedFailure";
   readonly seed: number;
@@ -99,23 +104,23 @@ export class SeedFailure extends Error {
   }
 }
 
-/** A restart in calm loses nothing and moves nothing, whoever is first. */
+/** Restarts all daemons in random order, and checks that no task is lost or moved. */
 function restartAll(world: World, draw: Random): void {
   const { marathon } = world.leadingMarathon ?? {};
-  const heldUp = marathon ? heldUpApps(marathon.state) : new Set<string>();
-  // An update goes on when a new master has forgotten the agent that it waited for.
-  const stays = ({ taskId }: ContainerSpec): boolean => !heldUp.has(appIdOfTask(taskId));
+  const blocked = marathon ? blockedApps(marathon.state) : new Set<string>();
+  // Exclude blocked updates, which resume once a new master has forgotten the agent that they were waiting for.
+  const stays = ({ taskId }: ContainerSpec): boolean => !blocked.has(appIdOfTask(taskId));
   const before = world.marathonTasks().filter(stays);
-  const inVain = countInVain(world);
+  const stranded = countStranded(world);
   const executors = world.executors().filter(stays);
   for (const daemon of draw.shuffle([...world.daemons])) {
     world.run(draw.int(5_000));
     daemon.crash();
-    // Shorter than an agent may be away, also from a master that was not restarted yet.
+    // The downtime is shorter than the agent timeout, even for a master that has not been restarted yet.
     world.queue.after(draw.int(10_000), () => daemon.start());
   }
   world.run(restartedMs);
-  checkKept(before, world.marathonTasks().filter(stays), inVain);
+  checkKept(before, world.marathonTasks().filter(stays), stranded);
   checkExecutorsKept(executors, world.executors().filter(stays));
 }
 
@@ -124,7 +129,7 @@ function drawShape(draw: Random): Shape {
     agents: Array.from({ length: 3 + draw.int(3) }, (_, index) => ({
       cpus: 2 + draw.int(5),
       memMiB: 512 + 256 * draw.int(6),
-      gpus: index >= 3 && draw.chance(0.5) ? 1 + draw.int(2) : 0, // Marathon leaves machines with GPUs to those who need them.
+      gpus: index >= 3 && draw.chance(0.5) ? 1 + draw.int(2) : 0, // Marathon keeps machines with GPUs for apps that need GPUs.
     })),
     frameworks: 2 + draw.int(2),
     masters: draw.chance(0.5) ? 3 : 1,
@@ -132,10 +137,10 @@ function drawShape(draw: Random): Shape {
   };
 }
 
-/** Requests at random moments, often several in a row. */
+/** Sends operator requests at random times, often in bursts. */
 function operateUntil(world: World, endMs: number): void {
-  const { queue, random, people } = world;
-  const { operators } = people;
+  const { queue, random, clients } = world;
+  const { operators } = clients;
   queue.after(random.int(random.chance(0.3) ? 2_000 : 40_000), () => {
     if (queue.nowMs >= endMs) return;
     if (random.chance(0.15)) operators.master.act();

@@ -1,4 +1,4 @@
-/** An invariant that does not hold: which, where, and what was seen. */
+/** A violated invariant, with its name and a description of what was observed. */
 export class Violation extends Error {
   override readonly name = "Violation";
   readonly invariant: string;

@@ -16,7 +16,7 @@ import { ElectedMasters } from "./nodes/elected-masters.ts";
 import { KnownLeaders } from "./nodes/known-leaders.ts";
 import { MarathonBackups } from "./nodes/marathon-backups.ts";
 import { MarathonNode } from "./nodes/marathon-node.ts";
-import { drawMarathonConfig, drawMasterFlags, drawRareFlags, usualTimeoutMs } from "./nodes/master-flags.ts";
+import { drawMarathonConfig, drawMasterFlags, drawRareFlags, defaultReregisterTimeoutMs } from "./nodes/master-flags.ts";
 import { MasterNode } from "./nodes/master-node.ts";
 import { EventQueue } from "./platform/event-queue.ts";
 import { drawClockRate } from "./platform/process-clock.ts";
@@ -26,22 +26,22 @@ import { SimulatedNetwork } from "./platform/simulated-network.ts";
 import { Slowness } from "./platform/slowness.ts";
 import { type MessageBody, subjectOf, Trace } from "./platform/trace.ts";
 import { guestRules } from "./workloads/guest.ts";
-import { drawPeople, type People } from "./workloads/operators.ts";
-import { drawManners, ScriptedFramework } from "./workloads/scripted-framework.ts";
-import { VolumeKeeper } from "./workloads/volume-framework.ts";
+import { drawClients, type Clients } from "./workloads/operators.ts";
+import { drawFrameworkBehavior, ScriptedFramework } from "./workloads/scripted-framework.ts";
+import { VolumeFramework } from "./workloads/volume-framework.ts";
 
-/** How large a simulated cluster is. */
+/** The size and configuration of a simulated cluster. */
 export interface Shape {
   readonly agents: readonly { readonly cpus: number; readonly memMiB: number; readonly gpus?: number }[];
-  /** Batch frameworks. */
+  /** The number of batch frameworks. */
   readonly frameworks: number;
-  /** The batch frameworks are on old drivers; else on the v1 API. */
+  /** Whether the batch frameworks use the legacy driver instead of the v1 API. */
   readonly onDrivers?: boolean;
   /** Agents must authenticate. */
   readonly isLocked?: boolean;
-  /** One stands alone, with a disk; several elect a leader and keep their state in the ensemble. */
+  /** A single master runs standalone with a local disk. Several masters elect a leader and keep their state in the ensemble. */
   readonly masters: number;
-  /** As the masters. */
+  /** The number of Marathons, with the same meaning as for masters. */
   readonly marathons: number;
 }
 
@@ -57,24 +57,24 @@ export class World {
   readonly slowness: Slowness;
   readonly network: SimulatedNetwork;
   readonly ensemble: SimEnsemble;
-  /** Of all sessions at the ensemble. */
+  /** Shared by all ZooKeeper sessions. */
   readonly sessionFaults: SessionFaults = { reset: 0, resets: 0 };
-  /** Addresses that can't reach the ensemble. */
+  /** The addresses that are partitioned from the ensemble, for each direction. */
   readonly cutFromEnsemble = { there: new Set<string>(), back: new Set<string>() };
   readonly masters: readonly MasterNode[];
   readonly schedulers: ElectedMasters;
   readonly agents: readonly AgentNode[];
   readonly frameworks: readonly ScriptedFramework[];
-  /** In many worlds there is one. */
-  readonly keeper: VolumeKeeper | undefined;
+  /** The stateful framework, which only some worlds have. */
+  readonly keeper: VolumeFramework | undefined;
   readonly marathons: readonly MarathonNode[];
-  readonly people: People;
+  readonly clients: Clients;
   readonly watch = new InvariantWatch();
-  /** Of Marathon's apps. */
+  /** Tracks the persistent volumes of Marathon's apps. */
   readonly data = new ResidentData();
   readonly backups = new MarathonBackups(() => {
     this.watch.restored();
-    this.people.operators.marathon.restored();
+    this.clients.operators.marathon.restored();
   });
   readonly coverage = new CoverageRecorder();
   readonly trace: Trace;
@@ -86,8 +86,8 @@ export class World {
   constructor(seed: number, shape: Shape) {
     this.random = new Random(seed);
     this.slowness = new Slowness(this.random);
-    const ofRules = new Random(seed ^ 0x0b1acc1e);
-    this.#masterFlags = { ...drawMasterFlags(this.random), ...drawRareFlags(ofRules) };
+    const rulesRandom = new Random(seed ^ 0x0b1acc1e);
+    this.#masterFlags = { ...drawMasterFlags(this.random), ...drawRareFlags(rulesRandom) };
     if (shape.isLocked)
       Object.assign(this.#masterFlags, {
         mustAuthenticate: { agents: true, frameworks: false },
@@ -116,42 +116,42 @@ export class World {
           streams: shape.onDrivers ? this.#newDriver(i) : this.schedulers,
           name: `batch-${i}`,
           wanted: 2 + random.int(4),
-          manners: drawManners(random),
+          behavior: drawFrameworkBehavior(random),
         }),
     );
     const ofPods = new Random(seed ^ 0x00009112);
     const hasPods = ofPods.chance(0.3);
-    // Agents with as many executors as they may have would never be offered to the others again.
+    // Remove the limit, because an agent that reached it with long-lived executors would never be offered again.
     if (hasPods || this.frameworks.some(({ keepsExecutors }) => keepsExecutors)) delete this.#masterFlags.maxExecutorsPerAgent;
-    const ofKeeper = new Random(seed ^ 0x0ddd15c0);
-    this.keeper = ofKeeper.chance(0.4)
-      ? new VolumeKeeper(queue, ofKeeper, this.schedulers, (status) => this.watch.operations.told(status))
+    const keeperRandom = new Random(seed ^ 0x0ddd15c0);
+    this.keeper = keeperRandom.chance(0.4)
+      ? new VolumeFramework(queue, keeperRandom, this.schedulers, (status) => this.watch.operations.received(status))
       : undefined;
     this.marathons = Array.from({ length: shape.marathons }, (_, index) => this.#newMarathon(index, marathonGroup));
-    for (const framework of this.frameworks) this.#tellWhoLeads(framework, framework.name);
-    if (this.keeper) this.#tellWhoLeads(this.keeper, this.keeper.name);
-    for (const marathon of this.marathons) this.#tellWhoLeads(marathon, `${marathon.process.name} as a framework`);
-    this.people = drawPeople(seed, this, { ofRules, hasRules, ofPods: hasPods ? ofPods : undefined });
+    for (const framework of this.frameworks) this.#followLeader(framework, framework.name);
+    if (this.keeper) this.#followLeader(this.keeper, this.keeper.name);
+    for (const marathon of this.marathons) this.#followLeader(marathon, `${marathon.process.name} as a framework`);
+    this.clients = drawClients(seed, this, { ofRules: rulesRandom, hasRules, ofPods: hasPods ? ofPods : undefined });
   }
 
-  /** Everything that has a disk. */
+  /** All masters, agents and Marathons. */
   get daemons(): readonly (MasterNode | AgentNode | MarathonNode)[] {
     return [...this.masters, ...this.agents, ...this.marathons];
   }
 
-  /** Those that elect a leader among them. */
+  /** The daemons that take part in a leader election. */
   get contenders(): readonly (MasterNode | MarathonNode)[] {
     return [...this.masters, ...this.marathons].filter(({ contender }) => contender !== undefined);
   }
 
-  /** The master that the ensemble holds for the leader; it may not know yet, or not be alive. */
+  /** The leading master according to the ensemble. It may not know that yet, or may have crashed. */
   get leadingMaster(): MasterNode | undefined {
     return this.#leaderOf(this.masters);
   }
 
-  /** Agents that are cut off for longer are unreachable: to a master that was elected meanwhile, or else by their pings. */
-  get patienceMs(): number {
-    return Math.min(this.#masterFlags.agentReregisterTimeoutMs ?? usualTimeoutMs, 90_000);
+  /** The time after which a partitioned agent is unreachable, by a new master's reregistration timeout or by missed pings. */
+  get agentTimeoutMs(): number {
+    return Math.min(this.#masterFlags.agentReregisterTimeoutMs ?? defaultReregisterTimeoutMs, 90_000);
   }
 
   get leadingMarathon(): MarathonNode | undefined {
@@ -160,14 +160,14 @@ export class World {
 
   start(): void {
     for (const master of this.masters) master.start();
-    // Some machines are added later, when things go wrong already.
+    // Some machines join late, during the fault phase.
     for (const agent of this.agents)
       this.queue.after(this.random.int(this.random.chance(0.25) ? 180_000 : 3_000), () => agent.start());
     for (const framework of this.frameworks) this.queue.after(this.random.int(3000), () => framework.start());
     for (const marathon of this.marathons) this.queue.after(this.random.int(3000), () => marathon.start());
     const { keeper } = this;
     if (keeper) this.queue.after(2_000, () => keeper.start());
-    const { machines, jobs, whitelister, subscribers } = this.people;
+    const { machines, jobs, whitelister, subscribers } = this.clients;
     machines?.start();
     jobs?.start();
     whitelister?.start();
@@ -180,47 +180,48 @@ export class World {
     while (this.queue.runNext(untilMs)) this.steps++;
   }
 
-  /** Everyone is up and stays up: restarts what is down. */
+  /** Heals all faults and restarts every daemon that is down. */
   heal(): void {
-    for (const framework of this.frameworks) framework.calmDown();
+    for (const framework of this.frameworks) framework.stopDisruptions();
     for (const { process } of this.daemons) {
-      process.spare();
+      process.cancelPendingFaults();
       process.isDiskFull = false;
       process.isDiskHung = false;
       process.isFrozen = false;
     }
-    for (const { streams } of this.masters) streams.mendAll();
+    for (const { streams } of this.masters) streams.healAll();
     if (this.network.faults.loss > 0) this.network.breakAllLinks();
     Object.assign(this.network.faults, { loss: 0, late: 0, lateMs: 0, duplicate: 0 });
     for (const { address: agent } of this.agents)
       for (const { address: master } of this.masters) {
-        this.network.mend(agent, master, "resumes");
-        this.network.mend(master, agent, "resumes");
+        this.network.heal(agent, master, "resumes");
+        this.network.heal(master, agent, "resumes");
       }
-    this.people.whitelister?.stop();
+    this.clients.whitelister?.stop();
     this.sessionFaults.reset = 0;
     this.slowness.end();
-    // Masters that are elected from now on: with less, agents that look for them meanwhile may be given up.
-    this.#masterFlags.agentReregisterTimeoutMs = usualTimeoutMs;
+    // Applies to masters that are elected from now on. With a shorter timeout, agents could be marked unreachable before they
+    // find the new master.
+    this.#masterFlags.agentReregisterTimeoutMs = defaultReregisterTimeoutMs;
     for (const cut of Object.values(this.cutFromEnsemble)) cut.clear();
     this.ensemble.start();
-    for (const { contender } of this.contenders) contender?.goOn();
+    for (const { contender } of this.contenders) contender?.resume();
     for (const daemon of this.daemons) daemon.start();
   }
 
-  /** What runs of Marathon's, on all machines. */
+  /** Returns Marathon's running containers on all machines. */
   marathonTasks(): ContainerSpec[] {
     const frameworkId = this.leadingMarathon?.marathon?.state.frameworkId;
     return this.agents.flatMap((node) => node.host.alive()).filter((spec) => spec.frameworkId === frameworkId);
   }
 
-  /** The containers of executors that frameworks brought, on all machines. */
+  /** Returns the running executor containers on all machines. */
   executors(): ContainerSpec[] {
     return this.agents.flatMap(({ host }) => host.alive().filter(isExecutor));
   }
 
-  /** Whether a task that runs on the host holds the port; in bad times some probes are lost. */
-  #answers(host: string, port: number): boolean {
+  /** Returns whether a running task on the host has this port. During the fault phase, some probes are lost. */
+  #isListening(host: string, port: number): boolean {
     if (this.network.faults.loss > 0 && this.random.chance(this.network.faults.loss)) return false;
     const node = this.agents.find((agent) => agent.hostname === host);
     return node?.host.alive().some((spec) => spec.environment["PORT0"] === String(port)) ?? false;
@@ -254,16 +255,16 @@ export class World {
       ),
       observe: (node) => {
         this.watch.agentStepped(node, total, this.agents);
-        this.people.secrets?.check(node.host.tasks());
+        this.clients.secrets?.check(node.host.tasks());
       },
       acknowledged: (frameworkId, status) =>
         this.watch.stored.acknowledged(frameworkId, { ...status, agent_id: agent.agent?.state.info.id }),
     });
-    this.#leaders.tell(agent, agent.address, () => agent.leaderChanged());
+    this.#leaders.follow(agent, agent.address, () => agent.leaderChanged());
     return agent;
   }
 
-  /** Whoever started the agent starts it again, as systemd does. */
+  /** Restarts an agent that has exited, as systemd would. */
   #supervise(node: AgentNode): void {
     node.crash();
     this.queue.after(1_000 + this.random.int(9_000), () => node.start());
@@ -282,7 +283,7 @@ export class World {
       network: this.network,
       address: `127.0.9.${index + 1}:4000`,
       leader: () => this.#leaders.knownTo(this.frameworks[index] as SchedulerClient)?.pid,
-      told: (status) => this.watch.history.told(status),
+      received: (status) => this.watch.history.received(status),
     });
   }
 
@@ -295,9 +296,9 @@ export class World {
       group,
       flags: this.#masterFlags,
       before: (event, { master }) => master && this.coverage.master(master, event),
-      observe: (node, { kind }) => node.master && this.watch.masterStepped(node, node.master, kind, this.people.operators),
+      observe: (node, { kind }) => node.master && this.watch.masterStepped(node, node.master, kind, this.clients.operators),
       acts: (node) => this.watch.masterActs(node),
-      told: (status) => this.watch.history.told(status),
+      received: (status) => this.watch.history.received(status),
       note: (text) => this.trace.note(text),
       clockRate: drawClockRate(this.random),
       slowness: this.slowness,
@@ -311,7 +312,7 @@ export class World {
       streams: this.schedulers,
       index,
       group,
-      answers: (host, port) => this.#answers(host, port),
+      isListening: (host, port) => this.#isListening(host, port),
       listReservations: () => reservationsAt(this.leadingMaster?.master?.state),
       backups: this.backups,
       config: this.#marathonConfig,
@@ -320,20 +321,20 @@ export class World {
       slowness: this.slowness,
       observe: (node, event) => {
         if (!node.marathon) return;
-        this.watch.marathonStepped(node, node.marathon.state, { event, nowMs: this.queue.nowMs }, this.people.operators);
+        this.watch.marathonStepped(node, node.marathon.state, { event, nowMs: this.queue.nowMs }, this.clients.operators);
         if (node === this.leadingMarathon) this.watch.leaderStepped(node.marathon.state, event);
-        this.people.jobs?.runs.checkStepped(node.marathon.state);
-        if (event.kind === "started") this.people.jobs?.runs.checkRecovered(node.marathon.state);
+        this.clients.jobs?.runs.checkStepped(node.marathon.state);
+        if (event.kind === "started") this.clients.jobs?.runs.checkRecovered(node.marathon.state);
       },
       before: (event, { marathon }) => {
-        if (event.kind === "timer" && event.timer.kind === "deploymentOverdue") this.people.operators.marathon.overdue();
+        if (event.kind === "timer" && event.timer.kind === "deploymentOverdue") this.clients.operators.marathon.overdue();
         if (marathon) this.data.beforeStep(marathon.state, event);
         this.coverage.marathon(marathon, event);
       },
-      takenBack: ({ marathon }) => marathon && this.people.operators.marathon.takenBack(marathon.state),
+      rolledBack: ({ marathon }) => marathon && this.clients.operators.marathon.rolledBack(marathon.state),
       acts: ({ contender }) => contender?.checkLeads(),
       deploying: (node, id) => this.watch.deploying(node, id),
-      heardOfJob: (event) => this.people.jobs?.runs.heard(event),
+      jobEventPublished: (event) => this.clients.jobs?.runs.leaderChanged(event),
       acknowledged: ({ task_id, uuid }) => this.watch.acknowledged(task_id, uuid),
     });
   }
@@ -342,15 +343,15 @@ export class World {
     return nodes.find(({ contender }) => !contender || contender.leads);
   }
 
-  /** Gives a client of the masters' API a session of its own. */
-  #tellWhoLeads(client: SchedulerClient, name: string): void {
-    this.#leaders.tell(client, name, () => this.schedulers.heard(client));
+  /** Gives a scheduler client its own session for leader detection. */
+  #followLeader(client: SchedulerClient, name: string): void {
+    this.#leaders.follow(client, name, () => this.schedulers.leaderChanged(client));
   }
 
   #sent(from: string, to: string, message: unknown): void {
     const { name, body } = message as { name: string; body: MessageBody };
     this.trace.note(`${from} -> ${to} ${name.replace("mesos.internal.", "")}${subjectOf(body)}`);
-    // Executors say to their agents what these may tell later.
+    // Record only updates from agents. Executors send the same message to their agent.
     if (name === "mesos.internal.StatusUpdateMessage" && body.update?.status && from.startsWith("slave"))
       this.watch.history.sent(body.update.status, body.update.framework_id?.value);
     if (name === "mesos.internal.UpdateOperationStatusMessage" && body.status)

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { runSeed } from "../src/run-seed.ts";
 
-test.each([1, 2, 3, 4])("agents that must authenticate are as much of a cluster as others (seed %i)", (seed) => {
+test.each([1, 2, 3, 4])("the invariants hold when agents must authenticate (seed %i)", (seed) => {
   const { tasks, cells } = runSeed(seed, { isLocked: true });
   expect(tasks).toBeGreaterThan(20);
   expect(cells).toContain("master: leading x authenticationEnded");

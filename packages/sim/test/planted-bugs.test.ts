@@ -10,23 +10,23 @@ interface PlantedBug {
   readonly find: string;
 }
 
-const folder = new URL("../planted/", import.meta.url);
-const bugs = JSON.parse(readFileSync(new URL("planted-bugs.json", folder), "utf8")) as readonly PlantedBug[];
-const mostSeeds = 200;
+const directory = new URL("../planted/", import.meta.url);
+const bugs = JSON.parse(readFileSync(new URL("planted-bugs.json", directory), "utf8")) as readonly PlantedBug[];
+const maxSeeds = 200;
 
-test.each(bugs)("$name: the place to plant it is in $file, once", ({ file, find }) => {
-  const source = readFileSync(new URL(`../../../${file}`, folder), "utf8");
+test.each(bugs)("$name: the text to replace occurs exactly once in $file", ({ file, find }) => {
+  const source = readFileSync(new URL(`../../../${file}`, directory), "utf8");
   expect(source.split(find).length - 1).toBe(1);
 });
 
-// The children run the built packages: `npm test` builds before it tests.
+// The child processes run the built packages. `npm test` builds them first.
 test.concurrent.each(bugs.map(({ name }, index) => [name, index] as const))(
-  `within ${mostSeeds} seeds is found: %s`,
+  `is found within ${maxSeeds} seeds: %s`,
   { tags: ["slow"] },
   async (_, index) => {
-    const script = fileURLToPath(new URL("find-planted.mjs", folder));
-    const room = "--max-semi-space-size=32"; // As in scripts/sim.mjs.
-    const { stdout } = await promisify(execFile)(process.execPath, [room, script, String(index), String(mostSeeds)]);
+    const script = fileURLToPath(new URL("find-planted.mjs", directory));
+    const heapFlag = "--max-semi-space-size=32"; // As in scripts/sim.mjs.
+    const { stdout } = await promisify(execFile)(process.execPath, [heapFlag, script, String(index), String(maxSeeds)]);
     expect(stdout).toMatch(/^seed \d+: /);
   },
 );

@@ -4,8 +4,8 @@ import { expect, test } from "vitest";
 
 const script = fileURLToPath(new URL("../../../scripts/sim.mjs", import.meta.url));
 
-// In processes of their own, one for each core, which run the built packages: `npm test` builds before it tests.
-test("200 seeds keep the invariants and reach enough, judged together", async () => {
+// The seeds run in child processes, one per CPU core, which use the built packages. `npm test` builds them first.
+test("200 seeds satisfy the invariants and together reach the coverage thresholds", async () => {
   const child = spawn(process.execPath, [script, "--seeds", "200", "--from", "1"], { stdio: ["ignore", "pipe", "pipe"] });
   let [lines, problems] = ["", ""];
   child.stdout.on("data", (chunk) => (lines += chunk));

@@ -7,7 +7,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-/** Every now and then a master forgets all that it knows, and knows what its snapshot says instead. */
+/** Periodically replaces a master's state with the state restored from its own snapshot. */
 function renewEvery(steps: number): { renewals: number } {
   const counts = { renewals: 0 };
   const { step } = Master.prototype;
@@ -23,7 +23,7 @@ function renewEvery(steps: number): { renewals: number } {
   return counts;
 }
 
-test.each([1, 2, 3])("a master that goes on from its snapshot does the same from then on (seed %i)", (seed) => {
+test.each([1, 2, 3])("a master that continues from its snapshot behaves identically (seed %i)", (seed) => {
   const { traceHash, events } = runSeed(seed);
   const counts = renewEvery(97);
   expect(runSeed(seed)).toMatchObject({ traceHash, events });

@@ -7,7 +7,7 @@ import { runSeed } from "@mesolite/sim";
 const { cells, ...report } = runSeed(Number(process.argv[1]));
 console.log(JSON.stringify(report));`;
 
-/** What a seed does in a process of its own. Built packages: `npm test` builds before it tests. */
+/** Runs a seed in a child process and returns its report. This uses the built packages; `npm test` builds them first. */
 async function reportOf(seed: number, flags: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<string> {
   const args = [...flags, "--input-type=module", "-e", program, String(seed)];
   const { stdout } = await promisify(execFile)(process.execPath, args, {
@@ -17,8 +17,8 @@ async function reportOf(seed: number, flags: readonly string[], env: NodeJS.Proc
   return stdout;
 }
 
-test("the same seed does the same in two processes, to the last message", async () => {
-  // Hash seeds, time zone and generator differ: nothing of them may show.
+test("the same seed produces an identical trace in two processes", async () => {
+  // The V8 hash seed, the time zone and the Math.random seed differ. None of them may affect the result.
   const here = await reportOf(7, ["--hash-seed=1", "--random-seed=1"], { TZ: "UTC" });
   const there = await reportOf(7, ["--hash-seed=2", "--random-seed=2"], { TZ: "Asia/Kathmandu" });
   expect(JSON.parse(here)).toMatchObject({ seed: 7, traceHash: expect.any(Number) as number });

@@ -1,4 +1,4 @@
-// Encoder and decoder of one message, as straight code.
+// Emits the binary encoder and decoder of one message as straight-line code.
 
 const wireTypes = { double: 1, float: 5, string: 2, bytes: 2, message: 2 };
 const methods = { bytes: "payload", enum: "enumeration" };
@@ -57,7 +57,7 @@ function writeMap(field, held, imports) {
   ];
 }
 
-/** `into` is what an earlier half of the same message has left: the two halves are merged. */
+/** `into` holds the result of an earlier occurrence of the same message field. Protobuf requires the occurrences to be merged. */
 export function emitRead(type, imports) {
   const required = type.fields.filter((field) => field.label === "required").map((field) => `m.${field.name} === undefined`);
   return [
@@ -135,7 +135,10 @@ function readRepeated(field, tag, held, imports) {
   return [...single, ...packed];
 }
 
-/** An entry is a message of key 1 and value 2, in any order, either of which may be absent. */
+/**
+ * A map entry is a message with the key in field 1 and the value in field 2. They may come in any order, and either may be
+ * absent.
+ */
 function readMap(field, held, imports) {
   const value = field.kind === "message" ? `readEntry(r, ${imports.use(field.target, "read")})` : `readTextEntry(r)`;
   if (field.kind !== "message" && field.kind !== "string") throw new Error(`${field.name}: maps hold messages or text`);

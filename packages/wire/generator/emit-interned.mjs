@@ -1,10 +1,10 @@
-// Messages of which thousands are equal: see codec/interned.ts.
+// Message types that often have thousands of equal instances; see codec/interned.ts.
 
 const interned = new Set(["Labels", "Resource", "FrameworkID", "AgentID", "NetworkInfo"]);
 
 export const isInterned = (type) => interned.has(type.name);
 
-/** The three functions of the message under other names, and in their place ones that go through the table. */
+/** Renames the message's write, read and text functions, and emits wrappers that use the intern table. */
 export function emitInterned({ name }, functions) {
   const renamed = functions.map((line) =>
     line.replace(new RegExp(`^export function (write|read|text)${name}\\(`), `function $1New${name}(`),

@@ -1,4 +1,5 @@
-// JSON text of one message in Mesos's form: declared order, explicit defaults shown unless deprecated.
+// Emits the JSON writer of one message in Mesos's format: fields in declared order, with explicit defaults included unless
+// deprecated.
 
 const writers = {
   double: "jsonDouble",
@@ -34,7 +35,10 @@ export function emitText(type, imports) {
 const shownDefault = (field) => field.label === "optional" && field.default !== undefined && !field.deprecated;
 const alwaysShown = (field) => field.label === "required" || field.shownEmpty || shownDefault(field);
 
-/** `separator` is known once a field that is always shown has been written; before that it is found at run time. */
+/**
+ * `separator` is known statically once a field that is always present has been written. Before that, it is determined at run
+ * time.
+ */
 function textField(field, separator, imports) {
   const held = `m.${field.name}`;
   const known = separator ?? "comma";

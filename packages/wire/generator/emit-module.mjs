@@ -74,7 +74,7 @@ function row(field, imports) {
   return `[${[...cells, ...more].join(", ")}]`;
 }
 
-/** What a namespace exports: types, codecs, number tables and defaults, not the functions that modules share. */
+/** Emits a namespace's exports: types, codecs, enum tables and defaults, but not the functions that modules share internally. */
 export function emitBarrel(namespace, files) {
   const lines = files.map(({ module, types }) => {
     const names = types.flatMap((type) => [type.name, ...(hasDefaults(type) ? [`${type.name}_defaults`] : [])]).sort();
@@ -87,7 +87,7 @@ function hasDefaults(type) {
   return type.kind === "message" && type.fields.some((field) => field.default !== undefined && field.label === "optional");
 }
 
-/** Messages that travel over libprocess, by the name that they travel under. */
+/** Emits the table of libprocess messages, keyed by wire name. */
 export function emitLibprocessTable(files) {
   const wanted = files.filter(({ file }) => sentByLibprocess.some((prefix) => file.startsWith(prefix)));
   const rows = wanted.flatMap(({ module, types }) => types.filter(isTopLevel).map((type) => ({ module, ...type })));

@@ -1,4 +1,4 @@
-// TypeScript types: an interface for a message, a union of texts and a table of numbers for an enum.
+// Emits TypeScript types: an interface for each message, and a string union and a table of numbers for each enum.
 
 const plain = {
   double: "number",
@@ -49,7 +49,7 @@ function fieldDoc(field) {
   return notes.length === 0 ? [] : [`  /** ${notes.join(" ")} */`];
 }
 
-/** What an absent field means, where the schema says so. */
+/** Emits the default values that the schema declares for optional fields. */
 function emitDefaults(type) {
   const rows = type.fields.filter((field) => field.default !== undefined && field.label === "optional");
   if (rows.length === 0) return [];

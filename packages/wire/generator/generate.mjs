@@ -6,14 +6,14 @@ import { emitBarrel, emitLibprocessTable, emitModule } from "./emit-module.mjs";
 import { loadSchema } from "./load-schema.mjs";
 
 const here = dirname(fileURLToPath(import.meta.url));
-const protoFolder = join(here, "../proto");
-const outFolder = join(here, "../src/gen");
+const protoDirectory = join(here, "../proto");
+const outDirectory = join(here, "../src/gen");
 
-/** File name → text of everything that src/gen must hold. */
+/** Returns the expected contents of src/gen, by file name. */
 function generated() {
-  const { files } = loadSchema(protoFolder);
+  const { files } = loadSchema(protoDirectory);
   const out = new Map(files.map((file) => [`${file.module}.ts`, emitModule(file)]));
-  const namespaces = byNamespace(files); // Map.groupBy is younger than Node 20.
+  const namespaces = byNamespace(files); // Map.groupBy is not available in Node 20.
   const names = [...namespaces.keys()].sort(byText);
   for (const name of names) out.set(barrelName(name), emitBarrel(name, namespaces.get(name)));
   const lines = names.map((name) => `export * ${name === "" ? "" : `as ${name} `}from "./${barrelName(name)}";`);
@@ -46,9 +46,9 @@ function textOf(path) {
 }
 
 const wanted = generated();
-mkdirSync(outFolder, { recursive: true });
-const stale = readdirSync(outFolder).filter((name) => !wanted.has(name));
-const changed = [...wanted.keys()].filter((name) => textOf(join(outFolder, name)) !== wanted.get(name));
+mkdirSync(outDirectory, { recursive: true });
+const stale = readdirSync(outDirectory).filter((name) => !wanted.has(name));
+const changed = [...wanted.keys()].filter((name) => textOf(join(outDirectory, name)) !== wanted.get(name));
 
 if (process.argv.includes("--check")) {
   const wrong = [...changed, ...stale].sort(byText);
@@ -59,7 +59,7 @@ if (process.argv.includes("--check")) {
     process.exitCode = 1;
   }
 } else {
-  for (const name of stale) rmSync(join(outFolder, name));
-  for (const name of changed) writeFileSync(join(outFolder, name), wanted.get(name));
+  for (const name of stale) rmSync(join(outDirectory, name));
+  for (const name of changed) writeFileSync(join(outDirectory, name), wanted.get(name));
   console.log(`${wanted.size} files in packages/wire/src/gen, ${changed.length} written, ${stale.length} removed`);
 }

@@ -1,4 +1,4 @@
-// Names that one generated module takes from others. A name that the module defines itself is imported under an alias.
+// Collects the imports of one generated module. A name that collides with one of the module's own is imported under an alias.
 
 export class Imports {
   #module;
@@ -10,7 +10,7 @@ export class Imports {
     this.#own = new Set(ownNames);
   }
 
-  /** The local spelling of `prefix + target.name`, imported when it lives elsewhere. */
+  /** Returns the local name for `prefix + target.name`, and imports it if another module defines it. */
   use(target, prefix = "", suffix = "") {
     const name = `${prefix}${target.name}${suffix}`;
     if (target.module === this.#module) return name;

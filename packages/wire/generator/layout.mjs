@@ -1,6 +1,6 @@
-// Which schema file's messages are exported where. "" is the package itself; anything else a namespace object.
+// Defines the namespace in which each schema file's messages are exported. "" is the package's top level.
 
-/** Schema folder or file → namespace. The longest matching prefix wins. */
+/** Maps a schema directory or file to its namespace. The longest matching prefix wins. */
 const namespaces = [
   ["v1/", ""],
   ["well-known/", "wellKnown"],

@@ -6,23 +6,23 @@ import { moduleOf, namespaceOf, renamed } from "./layout.mjs";
 
 const { Enum, MapField, Root, Type } = protobuf;
 
-/** All schema files below `folder`, sorted, as paths with forward slashes. */
-export function schemaFiles(folder) {
-  return readdirSync(folder, { recursive: true, withFileTypes: true })
+/** Returns the sorted paths of all schema files under `directory`, with forward slashes. */
+export function schemaFiles(directory) {
+  return readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && entry.name.endsWith(".proto"))
-    .map((entry) => relative(folder, join(entry.parentPath, entry.name)).split(sep).join("/"))
+    .map((entry) => relative(directory, join(entry.parentPath, entry.name)).split(sep).join("/"))
     .sort((a, b) => (a < b ? -1 : 1));
 }
 
 /** @returns {{root: Root, files: {file: string, module: string, namespace: string, types: object[]}[]}} */
-export function loadSchema(folder) {
+export function loadSchema(directory) {
   const root = new Root();
-  // options.proto extends protobuf's own descriptor, which only protoc has at hand; it defines no message.
-  const files = schemaFiles(folder)
+  // Skip options.proto: it defines no messages, and extends protobuf's own descriptor, which only protoc provides.
+  const files = schemaFiles(directory)
     .filter((file) => file !== "options.proto")
     .map((file) => {
       const before = new Set(allObjects(root));
-      protobuf.parse(readFileSync(join(folder, file), "utf8"), root, { keepCase: true });
+      protobuf.parse(readFileSync(join(directory, file), "utf8"), root, { keepCase: true });
       const objects = allObjects(root).filter((object) => !before.has(object));
       return { file, objects };
     });
@@ -44,7 +44,7 @@ export function loadSchema(folder) {
   };
 }
 
-/** Messages and enums, each before those nested in it. */
+/** Returns all messages and enums, each before its nested types. */
 function allObjects(parent) {
   return parent.nestedArray.flatMap((object) => {
     const self = object instanceof Type || object instanceof Enum ? [object] : [];

@@ -28,7 +28,7 @@ const task: TaskInfo = {
   check: { type: "COMMAND", command: { command } },
 };
 
-test("finds every place in which a launch has secrets", () => {
+test("finds all secrets in a launch", () => {
   const operations: readonly Offer_Operation[] = [
     { type: "LAUNCH", launch: { task_infos: [plain, task] } },
     { type: "LAUNCH_GROUP", launch_group: { executor, task_group: { tasks: [task] } } },
@@ -43,7 +43,7 @@ test("finds every place in which a launch has secrets", () => {
   expect(changed[0]?.launch?.task_infos?.[0]).toBe(plain);
 });
 
-test("leaves what has none as it is", () => {
+test("returns the same object if there are no secrets", () => {
   const operations: readonly Offer_Operation[] = [{ type: "LAUNCH", launch: { task_infos: [plain] } }, { type: "RESERVE" }];
   expect(withOperationSecrets(operations, () => ({}))).toBe(operations);
 });

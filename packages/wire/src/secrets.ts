@@ -1,4 +1,7 @@
-/** Where secrets stand in what is launched. Whoever stores, shows or sends one changes them all by the functions here. */
+/**
+ * Transforms one secret. Code that stores, displays or sends a launch uses the functions in this file to transform all of its
+ * secrets.
+ */
 import type {
   CheckInfo,
   CommandInfo,
@@ -13,13 +16,13 @@ import type {
 
 export type SecretChange = (secret: Secret) => Secret;
 
-/** For whoever only needs to know what runs. */
+/** Removes the value, for consumers that only need to know what is running. */
 export const withoutValue: SecretChange = (secret) => ({ ...secret, value: undefined });
 
-/** What has secrets of a TaskInfo. A Task has some of it. */
+/** The fields of a TaskInfo that can contain secrets. A Task has a subset of them. */
 type TaskParts = Partial<Pick<TaskInfo, "command" | "container" | "executor" | "health_check" | "check">>;
 
-/** Each of these returns the very object that it was given where that has no secret. */
+/** Transforms the secrets of a task. Like the other functions here, it returns the same object if there are none. */
 export function withTaskSecrets<Task extends TaskParts>(task: Task, change: SecretChange): Task {
   const { command, container, executor, health_check, check } = task;
   return replaced<TaskParts>(task, {
@@ -51,7 +54,7 @@ export function withContainerSecrets(container: ContainerInfo, change: SecretCha
   });
 }
 
-/** The launches among operations. */
+/** Transforms the secrets of all launch operations. */
 export function withOperationSecrets(operations: readonly Offer_Operation[], change: SecretChange): readonly Offer_Operation[] {
   return eachOf(operations, (operation) => {
     const { launch, launch_group } = operation;

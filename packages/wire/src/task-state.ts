@@ -1,6 +1,6 @@
 import type { OperationState, TaskState } from "./gen/index.ts";
 
-/** Whether a task in this state is over for good. UNREACHABLE and UNKNOWN are not. */
+/** Returns whether a task state is terminal. TASK_UNREACHABLE and TASK_UNKNOWN are not. */
 export function isTerminal(state: TaskState): boolean {
   switch (state) {
     case "TASK_FINISHED":
@@ -22,7 +22,9 @@ export function isTerminal(state: TaskState): boolean {
   }
 }
 
-/** Whether an operation in this state is over for good. Of an unreachable agent it may still be told how it ended. */
+/**
+ * Returns whether an operation state is terminal. OPERATION_UNREACHABLE is not, because the agent may still report the outcome.
+ */
 export function isOperationOver(state: OperationState): boolean {
   switch (state) {
     case "OPERATION_FINISHED":

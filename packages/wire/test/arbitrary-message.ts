@@ -4,7 +4,7 @@ import type { FieldSchema, MessageSchema } from "../src/index.ts";
 
 type Fields = Record<string, unknown>;
 
-/** How deep random messages nest; below it only what is required is filled in. */
+/** The maximum nesting depth of random messages. Beyond it, only required fields are set. */
 const depthLimit = 4;
 
 /** Random valid messages of one type: every field kind, no empty lists or maps, at most one member of a oneof. */
@@ -12,7 +12,7 @@ export function arbitraryMessage(schema: MessageSchema, depth = 0): fc.Arbitrary
   const fields = schema.fields.filter((field) => depth < depthLimit || field.label === "required");
   const required = fields.filter((field) => field.label === "required");
   const free = fields.filter((field) => field.label !== "required");
-  // Few fields at a time: some messages have more than fifty, and their sum would drown what matters.
+  // Set only a few fields at a time. Some messages have more than fifty, and setting all would bury the interesting cases.
   return fc
     .subarray(free, { maxLength: Math.min(free.length, 6) })
     .chain((chosen) =>

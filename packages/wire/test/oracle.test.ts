@@ -1,4 +1,4 @@
-// Our codecs against protobufjs, which reads the same schema files: bytes must be the same, in both directions.
+// Compares the codecs with protobufjs, which reads the same schema files. The bytes must match in both directions.
 import { readFileSync, readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import * as fc from "fast-check";
@@ -8,12 +8,12 @@ import * as wire from "../src/index.ts";
 import type { MessageCodec } from "../src/index.ts";
 import { arbitraryMessage } from "./arbitrary-message.ts";
 
-const folder = fileURLToPath(new URL("../proto", import.meta.url));
+const directory = fileURLToPath(new URL("../proto", import.meta.url));
 const root = new protobuf.Root();
 // options.proto extends protobuf's own descriptor and defines no message.
-for (const file of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
+for (const file of readdirSync(directory, { recursive: true, encoding: "utf8" })) {
   if (file.endsWith(".proto") && file !== "options.proto")
-    protobuf.parse(readFileSync(`${folder}/${file}`, "utf8"), root, { keepCase: true });
+    protobuf.parse(readFileSync(`${directory}/${file}`, "utf8"), root, { keepCase: true });
 }
 root.resolveAll();
 
@@ -39,7 +39,7 @@ function isCodec(value: unknown): value is MessageCodec<object> {
 
 const codecs = [...everywhere, ...apis].flatMap((space) => (Object.values(space) as unknown[]).filter(isCodec));
 
-/** protobufjs gives Buffers; ours are plain. */
+/** protobufjs returns Buffers, whereas the codecs return plain Uint8Arrays. */
 function plain(value: unknown): unknown {
   if (value instanceof Uint8Array) return Uint8Array.from(value);
   if (Array.isArray(value)) return value.map(plain);
@@ -87,9 +87,9 @@ const large: readonly MessageCodec<object>[] = [
   internal.ReregisterSlaveMessage,
 ];
 
-describe("large types at length", () => {
+describe("large types, with more runs", () => {
   for (const codec of large) {
-    it(`${codec.name}: JSON there and back keeps the message`, () => {
+    it(`${codec.name}: a JSON round trip preserves the message`, () => {
       fc.assert(
         fc.property(arbitraryMessage(codec.schema), (message) => {
           const json: unknown = JSON.parse(codec.toJsonText(message));
@@ -103,7 +103,7 @@ describe("large types at length", () => {
       );
     });
 
-    it(`${codec.name}: damaged bytes give a message or a WireError, nothing else`, () => {
+    it(`${codec.name}: corrupted bytes yield either a message or a WireError`, () => {
       const damage = fc.tuple(fc.nat(), fc.nat(255), fc.nat());
       fc.assert(
         fc.property(arbitraryMessage(codec.schema), damage, (message, [at, byte, cut]) => {

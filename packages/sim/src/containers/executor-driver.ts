@@ -33,7 +33,7 @@ export function connectDriver(process: ExecutorProcess, ids: ExecutorIds, locati
       const outbound = message as AgentOutbound;
       if (outbound.name === "mesos.internal.ExecutorRegisteredMessage") hasRegistered = true;
       if (outbound.name === "mesos.internal.ReconnectExecutorMessage") process.reconnect();
-      else hear(process, outbound);
+      else forwardToProcess(process, outbound);
     },
     // The break of an earlier connection can be reported after the agent has already reconnected.
     linkBroken: () => network.isLinked(address, agentPid) || process.abandoned(),
@@ -46,7 +46,7 @@ export function connectDriver(process: ExecutorProcess, ids: ExecutorIds, locati
       send({ name: "mesos.internal.ReregisterExecutorMessage", body });
     },
     update: (status) => send({ name: "mesos.internal.StatusUpdateMessage", body: { update: updateOf(status), pid } }),
-    speak: (data) =>
+    sendMessage: (data) =>
       send({
         name: "mesos.internal.ExecutorToFrameworkMessage",
         body: { agent_id: { value: "" }, framework_id, executor_id, data },
@@ -64,21 +64,21 @@ export function connectDriver(process: ExecutorProcess, ids: ExecutorIds, locati
 }
 
 /** Translates the agent's libprocess messages to v1 API events. */
-function hear(process: ExecutorProcess, { name, body }: AgentOutbound): void {
+function forwardToProcess(process: ExecutorProcess, { name, body }: AgentOutbound): void {
   switch (name) {
     case "mesos.internal.ExecutorRegisteredMessage":
     case "mesos.internal.ExecutorReregisteredMessage":
-      return process.hear({ type: "SUBSCRIBED" });
+      return process.receive({ type: "SUBSCRIBED" });
     case "mesos.internal.RunTaskMessage":
-      return process.hear({ type: "LAUNCH", launch: { task: body.task } });
+      return process.receive({ type: "LAUNCH", launch: { task: body.task } });
     case "mesos.internal.KillTaskMessage":
-      return process.hear({ type: "KILL", kill: { task_id: body.task_id } });
+      return process.receive({ type: "KILL", kill: { task_id: body.task_id } });
     case "mesos.internal.StatusUpdateAcknowledgementMessage":
-      return process.hear({ type: "ACKNOWLEDGED", acknowledged: { task_id: body.task_id, uuid: body.uuid } });
+      return process.receive({ type: "ACKNOWLEDGED", acknowledged: { task_id: body.task_id, uuid: body.uuid } });
     case "mesos.internal.FrameworkToExecutorMessage":
-      return process.hear({ type: "MESSAGE", message: { data: body.data } });
+      return process.receive({ type: "MESSAGE", message: { data: body.data } });
     case "mesos.internal.ShutdownExecutorMessage":
-      return process.hear({ type: "SHUTDOWN" });
+      return process.receive({ type: "SHUTDOWN" });
     case "mesos.internal.RegisterSlaveMessage":
     case "mesos.internal.ReregisterSlaveMessage":
     case "mesos.internal.UpdateSlaveMessage":

@@ -6,7 +6,7 @@ import { executorCommand } from "./executor-container.ts";
 import { connectDriver } from "./executor-driver.ts";
 import { drawExecutorBehavior } from "./executor-manners.ts";
 import { ExecutorProcess } from "./executor-process.ts";
-import { type AgentDoor, ExecutorStreams } from "./executor-streams.ts";
+import { type AgentEndpoint, ExecutorStreams } from "./executor-streams.ts";
 import type { Program, RunningTask } from "./scripted-host.ts";
 
 export interface ExecutorHostParts {
@@ -15,7 +15,7 @@ export interface ExecutorHostParts {
   readonly network: SimulatedNetwork;
   readonly hostname: string;
   readonly agentPid: string;
-  readonly agent: AgentDoor;
+  readonly agent: AgentEndpoint;
   /** Returns the IDs of all tasks on the machine. */
   readonly neighbours: () => readonly string[];
   /** Called when the agent acknowledges an executor's status update for one of the executor's own tasks. */
@@ -43,7 +43,7 @@ export class ExecutorHost {
       random,
       exit,
       neighbours,
-      manners: drawExecutorBehavior(random),
+      behavior: drawExecutorBehavior(random),
       acknowledged: (status: TaskStatus) => acknowledged(frameworkId, status),
     };
     const process = new ExecutorProcess(parts, (self) =>

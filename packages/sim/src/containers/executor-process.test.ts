@@ -17,9 +17,9 @@ const good: ExecutorBehavior = {
 };
 
 /** Starts a subscribed executor and records everything that it sends and does. */
-function start(manners: Partial<ExecutorBehavior> = {}) {
+function start(behavior: Partial<ExecutorBehavior> = {}) {
   const queue = new EventQueue(0);
-  const said: string[] = [];
+  const sent: string[] = [];
   const statuses: TaskStatus[] = [];
   const subscriptions: Unacknowledged[] = [];
   const exits: Exit[] = [];
@@ -27,7 +27,7 @@ function start(manners: Partial<ExecutorBehavior> = {}) {
     {
       queue,
       random: new Random(1),
-      manners: { ...good, ...manners },
+      behavior: { ...good, ...behavior },
       exit: (exit) => {
         exits.push(exit);
         process.ended();
@@ -39,9 +39,9 @@ function start(manners: Partial<ExecutorBehavior> = {}) {
       subscribe: (unacknowledged) => void subscriptions.push(unacknowledged),
       update: (status) => {
         statuses.push(status);
-        said.push(`${status.task_id.value} ${status.state}`);
+        sent.push(`${status.task_id.value} ${status.state}`);
       },
-      speak: () => {},
+      sendMessage: () => {},
       leave: () => {},
       end: () => {},
     }),
@@ -51,24 +51,24 @@ function start(manners: Partial<ExecutorBehavior> = {}) {
     while (queue.runNext(untilMs));
   };
   const launch = (id: string, script: string): void =>
-    process.hear({
+    process.receive({
       type: "LAUNCH",
       launch: { task: { name: id, task_id: { value: id }, agent_id: { value: "s" }, data: encodeUtf8(script) } },
     });
   run(10);
-  process.hear({ type: "SUBSCRIBED" });
-  return { process, said, statuses, subscriptions, exits, run, launch };
+  process.receive({ type: "SUBSCRIBED" });
+  return { process, said: sent, statuses, subscriptions, exits, run, launch };
 }
 
 test("retries status updates until they are acknowledged", () => {
-  const { process, said, statuses, run, launch } = start();
+  const { process, said: sent, statuses, run, launch } = start();
   launch("a", "finish 1000");
   run(15_000);
-  expect(said).toEqual(["a TASK_RUNNING", "a TASK_FINISHED", "a TASK_RUNNING", "a TASK_FINISHED"]);
+  expect(sent).toEqual(["a TASK_RUNNING", "a TASK_FINISHED", "a TASK_RUNNING", "a TASK_FINISHED"]);
   for (const { task_id, uuid = new Uint8Array() } of statuses.slice(0, 2))
-    process.hear({ type: "ACKNOWLEDGED", acknowledged: { task_id, uuid } });
+    process.receive({ type: "ACKNOWLEDGED", acknowledged: { task_id, uuid } });
   run(30_000);
-  expect(said).toHaveLength(4);
+  expect(sent).toHaveLength(4);
 });
 
 test("resubscribes with unacknowledged tasks and updates, or exits after the recovery timeout", () => {
@@ -92,8 +92,8 @@ test("misbehaves as configured", () => {
   expect(fragile.exits).toHaveLength(1);
   const deaf = start({ hangsInShutdown: true, ignoresKills: true });
   deaf.launch("a", "run");
-  deaf.process.hear({ type: "KILL", kill: { task_id: { value: "a" } } });
-  deaf.process.hear({ type: "SHUTDOWN" });
+  deaf.process.receive({ type: "KILL", kill: { task_id: { value: "a" } } });
+  deaf.process.receive({ type: "SHUTDOWN" });
   deaf.run(10_000);
   expect(deaf.process.running).toEqual(["a"]);
   expect(deaf.exits).toEqual([]);

@@ -15,7 +15,7 @@ export interface ExecutorLink {
   subscribe(unacknowledged: Unacknowledged): void;
   /** If the agent rejects the update, `refused` is called, and likewise for the updates that were sent right after it. */
   update(status: TaskStatus): void;
-  speak(data: Uint8Array): void;
+  sendMessage(data: Uint8Array): void;
   /** Closes the connection so that the executor reconnects. This does nothing for a legacy driver. */
   leave(): void;
   /** Called when the process has exited. */
@@ -26,7 +26,7 @@ export interface ExecutorLink {
 export interface ExecutorProcessParts {
   readonly queue: EventQueue;
   readonly random: Random;
-  readonly manners: ExecutorBehavior;
+  readonly behavior: ExecutorBehavior;
   readonly exit: (exit: Exit) => void;
   /** Returns the IDs of all tasks on the machine, including those of other executors. */
   readonly neighbours: () => readonly string[];
@@ -43,7 +43,7 @@ interface Task {
 
 /** The `--recovery_timeout` of the simulated agents. An executor exits after being disconnected for this long. */
 export const recoveryTimeoutMs = 60_000;
-const repeatMs = 10_000;
+const resendIntervalMs = 10_000;
 
 /**
  * Simulates a custom executor. It runs each task according to the script in its `data` (`finish MS`, `fail MS`, `run`), retries
@@ -54,12 +54,12 @@ export class ExecutorProcess {
   readonly #link: ExecutorLink;
   readonly #tasks = new Map<string, Task>();
   /** Tasks for which no update has been acknowledged yet. */
-  readonly #unseen = new Set<string>();
+  readonly #unacknowledgedTasks = new Set<string>();
   /** Unacknowledged updates by UUID, in the order in which they were created. */
-  readonly #untold = new Map<string, TaskStatus>();
+  readonly #unacknowledgedUpdates = new Map<string, TaskStatus>();
   #isConnected = false;
   #isBehind = false;
-  #isEnding = false;
+  #isTerminating = false;
   #hasEnded = false;
   /** Incremented on every connect and disconnect, to invalidate earlier recovery timeouts. */
   #connections = 0;
@@ -67,12 +67,12 @@ export class ExecutorProcess {
   constructor(parts: ExecutorProcessParts, connect: (self: ExecutorProcess) => ExecutorLink) {
     this.#parts = parts;
     this.#link = connect(this);
-    const { registersAfterMs, diesAfterMs, leavesEveryMs, claimsOthers } = parts.manners;
+    const { registersAfterMs, diesAfterMs, leavesEveryMs, claimsOthers } = parts.behavior;
     if (registersAfterMs !== undefined) this.#after(registersAfterMs, () => this.#subscribe());
     if (diesAfterMs !== undefined) this.#after(diesAfterMs, () => this.#exit({ kind: "signaled", signal: 11 }));
     if (leavesEveryMs !== undefined) this.#every(leavesEveryMs, () => this.#link.leave());
     if (claimsOthers) this.#every(10_000, () => this.#claimOther());
-    this.#every(repeatMs, () => this.#repeat());
+    this.#every(resendIntervalMs, () => this.#resendUpdates());
     this.#watchIdleness();
   }
 
@@ -82,7 +82,7 @@ export class ExecutorProcess {
   }
 
   /** Handles an event from the agent. */
-  hear(event: executor.Event): void {
+  receive(event: executor.Event): void {
     if (this.#hasEnded) return;
     switch (event.type) {
       case "SUBSCRIBED":
@@ -98,7 +98,7 @@ export class ExecutorProcess {
       case "ACKNOWLEDGED":
         return event.acknowledged && this.#acknowledged(event.acknowledged);
       case "MESSAGE":
-        return this.#link.speak(event.message?.data ?? new Uint8Array());
+        return this.#link.sendMessage(event.message?.data ?? new Uint8Array());
       case "SHUTDOWN":
         return this.terminate();
       case "ERROR":
@@ -114,7 +114,7 @@ export class ExecutorProcess {
   /** Handles a lost connection or a failed attempt to connect. The executor retries until the recovery timeout expires. */
   disconnected(): void {
     if (this.#hasEnded) return;
-    if (this.#isConnected) this.#giveUpLater();
+    if (this.#isConnected) this.#startRecoveryTimeout();
     this.#isConnected = false;
     this.#after(100 + this.#parts.random.int(1_900), () => this.#isConnected || this.#subscribe());
   }
@@ -125,7 +125,7 @@ export class ExecutorProcess {
     this.#isBehind = true;
     this.#after(1_000, () => {
       this.#isBehind = false;
-      this.#repeat();
+      this.#resendUpdates();
     });
   }
 
@@ -139,13 +139,13 @@ export class ExecutorProcess {
     if (this.#hasEnded) return;
     if (!this.#isConnected) return this.#exit({ kind: "exited", code: 1 }); // The executor never registered, so the agent will not ask it to reconnect.
     this.#isConnected = false;
-    this.#giveUpLater();
+    this.#startRecoveryTimeout();
   }
 
   /** Handles SHUTDOWN or SIGTERM: kills all tasks, then exits. */
   terminate(): void {
-    if (this.#isEnding || this.#hasEnded || this.#parts.manners.hangsInShutdown) return;
-    this.#isEnding = true;
+    if (this.#isTerminating || this.#hasEnded || this.#parts.behavior.hangsInShutdown) return;
+    this.#isTerminating = true;
     for (const id of this.running) this.#endTask(id, "TASK_KILLED");
     this.#after(this.#parts.random.int(2_000), () => this.#exit({ kind: "exited", code: 0 }));
   }
@@ -157,11 +157,11 @@ export class ExecutorProcess {
   }
 
   #subscribe(): void {
-    const tasks = [...this.#unseen].flatMap((id) => this.#tasks.get(id)?.info ?? []);
-    this.#link.subscribe({ tasks, updates: [...this.#untold.values()] });
+    const tasks = [...this.#unacknowledgedTasks].flatMap((id) => this.#tasks.get(id)?.info ?? []);
+    this.#link.subscribe({ tasks, updates: [...this.#unacknowledgedUpdates.values()] });
   }
 
-  #giveUpLater(): void {
+  #startRecoveryTimeout(): void {
     const lost = ++this.#connections;
     this.#after(recoveryTimeoutMs, () => lost === this.#connections && this.#exit({ kind: "exited", code: 1 }));
   }
@@ -172,8 +172,8 @@ export class ExecutorProcess {
       const id = info.task_id.value;
       if (this.#tasks.has(id)) continue;
       this.#tasks.set(id, { info, group, isOver: false });
-      this.#unseen.add(id);
-      this.#say(id, "TASK_RUNNING");
+      this.#unacknowledgedTasks.add(id);
+      this.#sendUpdate(id, "TASK_RUNNING");
       this.#follow(id, new TextDecoder().decode(info.data));
     }
   }
@@ -185,47 +185,48 @@ export class ExecutorProcess {
   }
 
   #kill(taskId: string): void {
-    if (!this.#parts.manners.ignoresKills) this.#after(this.#parts.random.int(500), () => this.#endTask(taskId, "TASK_KILLED"));
+    if (!this.#parts.behavior.ignoresKills) this.#after(this.#parts.random.int(500), () => this.#endTask(taskId, "TASK_KILLED"));
   }
 
   #endTask(taskId: string, state: TaskState): void {
     const task = this.#tasks.get(taskId);
     if (!task || task.isOver || this.#hasEnded) return;
-    const { crashesOnTerminalUpdate } = this.#parts.manners;
+    const { crashesOnTerminalUpdate } = this.#parts.behavior;
     if (crashesOnTerminalUpdate === "before") return this.#exit({ kind: "exited", code: 2 });
     task.isOver = true;
-    this.#say(taskId, state);
+    this.#sendUpdate(taskId, state);
     if (crashesOnTerminalUpdate === "after") return this.#exit({ kind: "exited", code: 2 });
     if (state !== "TASK_FINISHED") for (const other of task.group) this.#endTask(other, "TASK_KILLED");
     this.#watchIdleness();
   }
 
-  #say(taskId: string, state: TaskState): void {
+  #sendUpdate(taskId: string, state: TaskState): void {
     const { random, queue } = this.#parts;
     const uuid = toVersion4Uuid(Uint8Array.from({ length: 16 }, () => random.int(256)));
     const status: TaskStatus = { task_id: { value: taskId }, state, uuid, timestamp: queue.nowMs / 1000 };
-    this.#untold.set(uuid.join(), status);
+    this.#unacknowledgedUpdates.set(uuid.join(), status);
     if (this.#isConnected && !this.#isBehind) this.#link.update(status);
   }
 
-  #repeat(): void {
-    if (this.#isConnected && !this.#isBehind) for (const status of this.#untold.values()) this.#link.update(status);
+  #resendUpdates(): void {
+    if (this.#isConnected && !this.#isBehind)
+      for (const status of this.#unacknowledgedUpdates.values()) this.#link.update(status);
   }
 
   #claimOther(): void {
     const others = this.#parts.neighbours().filter((id) => !this.#tasks.has(id));
-    if (others.length > 0 && this.#isConnected) this.#say(this.#parts.random.pick(others), "TASK_FAILED");
+    if (others.length > 0 && this.#isConnected) this.#sendUpdate(this.#parts.random.pick(others), "TASK_FAILED");
   }
 
   #acknowledged({ task_id, uuid }: executor.Event_Acknowledged): void {
-    const status = this.#untold.get(uuid.join());
-    this.#untold.delete(uuid.join());
-    this.#unseen.delete(task_id.value);
+    const status = this.#unacknowledgedUpdates.get(uuid.join());
+    this.#unacknowledgedUpdates.delete(uuid.join());
+    this.#unacknowledgedTasks.delete(task_id.value);
     if (status && this.#tasks.has(task_id.value)) this.#parts.acknowledged(status);
   }
 
   #watchIdleness(): void {
-    const { idleMs } = this.#parts.manners;
+    const { idleMs } = this.#parts.behavior;
     const known = this.#tasks.size;
     if (idleMs === undefined) return;
     this.#after(5_000 + idleMs, () => {

@@ -5,7 +5,7 @@ import type { EventQueue } from "../platform/event-queue.ts";
 import type { ExecutorLink, ExecutorProcess } from "./executor-process.ts";
 
 /** Access to the machine's agent, equivalent to what the real daemon's HTTP layer has. */
-export interface AgentDoor {
+export interface AgentEndpoint {
   /** Changes when the process restarts; undefined while it is down. */
   incarnation(): number | undefined;
   /** Returns undefined until the agent has started. */
@@ -34,10 +34,10 @@ type Call = Omit<executor.Call, "framework_id" | "executor_id">;
 export class ExecutorStreams {
   readonly #queue: EventQueue;
   readonly #random: Random;
-  readonly #agent: AgentDoor;
+  readonly #agent: AgentEndpoint;
   readonly #streams = new Map<string, Stream>();
 
-  constructor(queue: EventQueue, random: Random, agent: AgentDoor) {
+  constructor(queue: EventQueue, random: Random, agent: AgentEndpoint) {
     this.#queue = queue;
     this.#random = random;
     this.#agent = agent;
@@ -82,7 +82,7 @@ export class ExecutorStreams {
           before === refusals ? this.#agent.deliver({ kind: "executorUpdated", ...ids, status }) : refuse();
         call({ type: "UPDATE", update: { status } }, take, refuse);
       },
-      speak: (data) =>
+      sendMessage: (data) =>
         call({ type: "MESSAGE", message: { data } }, () => this.#agent.deliver({ kind: "executorSpoke", ...ids, data })),
       leave: () => this.#breakOf(process),
       end: () => this.#breakOf(process),
@@ -91,7 +91,7 @@ export class ExecutorStreams {
 
   /** Performs the agent's `sendToExecutor` effect. */
   send(streamId: string, event: executor.Event): void {
-    this.#onStream(streamId, ({ process }) => process.hear(event));
+    this.#onStream(streamId, ({ process }) => process.receive(event));
   }
 
   /** Performs the agent's `closeExecutorStream` effect. */

@@ -10,11 +10,11 @@ const member = (containerId: string, value = "run", parent = "group") =>
 /** Launches these containers one after the other, and records the events that the agent receives. */
 function machine(...specs: readonly ContainerSpec[]) {
   const queue = new EventQueue(0);
-  const heard: string[] = [];
+  const events: string[] = [];
   const host = new ScriptedHost(queue, new Random(1), {
-    started: (id) => void heard.push(`${id} started`),
-    exited: (id, exit) => void heard.push(`${id} ${exit.kind}`),
-    launchFailed: (id) => void heard.push(`${id} failed`),
+    started: (id) => void events.push(`${id} started`),
+    exited: (id, exit) => void events.push(`${id} ${exit.kind}`),
+    launchFailed: (id) => void events.push(`${id} failed`),
   });
   const run = (): void => {
     while (queue.runNext(queue.nowMs + 60_000));
@@ -23,28 +23,28 @@ function machine(...specs: readonly ContainerSpec[]) {
     host.launch(spec);
     run();
   }
-  return { host, heard, run };
+  return { host, heard: events, run };
 }
 
 test("nested containers terminate before their parent, whether it is killed or destroyed", () => {
   for (const end of ["kill", "destroy"] as const) {
-    const { host, heard, run } = machine(group, member("a"), member("b"));
+    const { host, heard: events, run } = machine(group, member("a"), member("b"));
     if (end === "kill") host.kill("group", "SIGTERM");
     else host.destroy("group");
     run();
-    expect(heard.slice(3).sort()).toEqual(["a signaled", "b signaled", "group signaled"]);
-    expect(heard.at(-1)).toBe("group signaled");
+    expect(events.slice(3).sort()).toEqual(["a signaled", "b signaled", "group signaled"]);
+    expect(events.at(-1)).toBe("group signaled");
     expect(host.alive()).toEqual([]);
   }
 });
 
 test("a container without a command outlives its nested containers, and rejects new ones after it is killed", () => {
-  const { host, heard, run } = machine(group, member("a", "finish 5"));
+  const { host, heard: events, run } = machine(group, member("a", "finish 5"));
   expect(host.alive()).toEqual([group]);
   host.kill("group", "SIGKILL");
   host.launch(member("late"));
   run();
-  expect(heard).toEqual(["group started", "a started", "a exited", "group signaled", "late failed"]);
+  expect(events).toEqual(["group started", "a started", "a exited", "group signaled", "late failed"]);
 });
 
 test("recovery returns the known containers, and kills unknown ones along with their nested containers", () => {

@@ -86,7 +86,7 @@ export class ScriptedHost {
   launch(spec: ContainerSpec): void {
     const known = this.containers.get(spec.containerId);
     if (known) return;
-    if (spec.parent !== undefined && !this.#takesNested(spec.parent))
+    if (spec.parent !== undefined && !this.#acceptsNested(spec.parent))
       return this.#queue.after(1, () => this.#listener.launchFailed(spec.containerId, "the container around it does not run"));
     const container: Container = {
       spec,
@@ -203,7 +203,7 @@ export class ScriptedHost {
     return running;
   }
 
-  #takesNested(containerId: string): boolean {
+  #acceptsNested(containerId: string): boolean {
     const container = this.containers.get(containerId);
     return container?.phase === "running" && container.killedBy === undefined;
   }
@@ -258,8 +258,8 @@ export class ScriptedHost {
     container.limitation = limitation;
     container.program?.ended();
     this.#listener.exited(containerId, exit, limitation);
-    const around = this.containers.get(parent ?? "");
-    if (around) this.#endEmpty(around);
+    const parentContainer = this.containers.get(parent ?? "");
+    if (parentContainer) this.#endEmpty(parentContainer);
   }
 
   #endNested(container: Container): void {

@@ -122,8 +122,8 @@ export class Contender {
   }
 
   /** Simulates SIGCONT. */
-  goOn(): void {
-    this.#life?.program.goOn();
+  resume(): void {
+    this.#life?.program.resume();
   }
 
   /** Steps down because the term's core may no longer act or its store rejects writes. */

@@ -21,7 +21,7 @@ import { SimStore } from "./sim-store.ts";
 
 /** The contract must also hold when some requests reset their connection. */
 const resetRates = [0, 0.2];
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 
 /** An ensemble with a virtual clock that advances only while the test waits for something. */
 class Bench {
@@ -45,9 +45,9 @@ class Bench {
   }
 
   until(condition: () => boolean): void {
-    const endMs = this.queue.nowMs + patienceMs;
+    const endMs = this.queue.nowMs + timeoutMs;
     while (!condition())
-      if (!this.queue.runNext(endMs)) throw new Error(`did not come true within ${patienceMs} ms of virtual time`);
+      if (!this.queue.runNext(endMs)) throw new Error(`did not come true within ${timeoutMs} ms of virtual time`);
   }
 
   /** Advances time until `start` calls back. */
@@ -141,7 +141,7 @@ function portOf(bench: Bench, store: SimStore, isAlive: () => boolean): Store {
   };
 
   function letTimePass(isDone: () => boolean): void {
-    for (let i = 0; i < 100 && !isDone(); i++) if (!bench.queue.runNext(bench.queue.nowMs + patienceMs)) return;
+    for (let i = 0; i < 100 && !isDone(); i++) if (!bench.queue.runNext(bench.queue.nowMs + timeoutMs)) return;
     if (!isDone() && isAlive()) setImmediate(() => letTimePass(isDone));
   }
 }
@@ -168,7 +168,7 @@ describe("a deposed leader", () => {
     expect(next.node).not.toBe(old.node);
     expect(old.candidacy.leadingNode()).toBe(old.node);
     expect(old.candidacy.mayAct()).toBe(false);
-    old.program.goOn();
+    old.program.resume();
     bench.until(() => outcomes.length > 0);
     expect(outcomes[0]?.fault).toBe("fenced");
     expect(ensemble.tree.get(`${root}/k`)).toBeUndefined();

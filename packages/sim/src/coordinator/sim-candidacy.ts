@@ -22,8 +22,8 @@ export class SimCandidacy {
   readonly #stopListening: () => void;
   #name: string | undefined;
   #leading = false;
-  #isLooking = false;
-  #over = false;
+  #isReading = false;
+  #hasEnded = false;
 
   /** @param onChange called with true on election, and with false when the leader must step down immediately */
   constructor(parts: CandidacyParts, data: Uint8Array, onChange: (leading: boolean) => void) {
@@ -31,7 +31,7 @@ export class SimCandidacy {
     this.#data = data;
     this.#onChange = onChange;
     this.#stopListening = parts.session.listen({
-      connected: () => this.#look(),
+      connected: () => this.#readCandidates(),
       atRisk: () => this.#leading && this.#stepDown(),
       ended: () => this.#sessionEnded(),
     });
@@ -57,7 +57,7 @@ export class SimCandidacy {
   }
 
   #enrol(): void {
-    if (this.#over) return;
+    if (this.#hasEnded) return;
     const { session, ensemble, group, label } = this.#parts;
     const create = { kind: "create", path: `${group}/${label}`, data: this.#data, acl: [], mode: "ephemeralSequential" } as const;
     session.request(
@@ -67,7 +67,7 @@ export class SimCandidacy {
         this.#findOwn(([name]) => {
           if (name === undefined) return this.#enrol();
           this.#name = name;
-          this.#look();
+          this.#readCandidates();
         });
       },
     );
@@ -78,26 +78,26 @@ export class SimCandidacy {
     const { session, ensemble, group } = this.#parts;
     const own = (id: bigint): string[] =>
       ensemble.tree.childrenOf(group).filter((name) => ensemble.tree.get(this.#pathOf(name))?.stat.ephemeralOwner === id);
-    session.ask(own, (answer) => answer && found(rankCandidates(answer.value).map(({ name }) => name)));
+    session.requestWithRetry(own, (answer) => answer && found(rankCandidates(answer.value).map(({ name }) => name)));
   }
 
-  #look(): void {
+  #readCandidates(): void {
     const { session, ensemble, group } = this.#parts;
     // A read in progress is retried on a new connection, and its watch reports any later change.
-    if (this.#over || this.#name === undefined || this.#isLooking) return;
-    this.#isLooking = true;
-    const watch = session.watcher(() => this.#look());
-    session.ask(
+    if (this.#hasEnded || this.#name === undefined || this.#isReading) return;
+    this.#isReading = true;
+    const watch = session.watcher(() => this.#readCandidates());
+    session.requestWithRetry(
       (id) => ensemble.children(id, group, watch),
       (answer) => {
-        this.#isLooking = false;
+        this.#isReading = false;
         if (answer) this.#compare(rankCandidates(answer.value).map(({ name }) => name));
       },
     );
   }
 
   #compare(candidates: readonly string[]): void {
-    if (this.#over || this.#name === undefined) return;
+    if (this.#hasEnded || this.#name === undefined) return;
     if (candidates.includes(this.#name)) {
       if (candidates[0] === this.#name) this.#lead();
     } else if (this.#leading) this.#stepDown();
@@ -116,7 +116,7 @@ export class SimCandidacy {
   #stepDown(): void {
     const led = this.#leading;
     this.#leading = false;
-    this.#over = true;
+    this.#hasEnded = true;
     this.#stopListening();
     if (led) this.#onChange(false);
   }
@@ -135,7 +135,7 @@ export class SimCandidacy {
         if (ensemble.tree.get(path)?.stat.ephemeralOwner === id) ensemble.commit(id, [{ kind: "delete", path, version: -1 }]);
       }
     };
-    session.ask(remove, gone); // If the session has expired, its node is already gone.
+    session.requestWithRetry(remove, gone); // If the session has expired, its node is already gone.
   }
 
   #pathOf(name: string): string {

@@ -83,7 +83,7 @@ export class SimEnsemble {
   commit(session: bigint, changes: readonly Change[]): Committed {
     const committed = this.tree.commit(changes, session, this.#queue.nowMs);
     if ("errors" in committed) return committed;
-    for (const { kind, path } of committed.events) if (kind === "childrenChanged") this.#tell(path);
+    for (const { kind, path } of committed.events) if (kind === "childrenChanged") this.#fireWatches(path);
     return committed;
   }
 
@@ -111,7 +111,7 @@ export class SimEnsemble {
     });
   }
 
-  #tell(path: string): void {
+  #fireWatches(path: string): void {
     const watches = this.#watches.get(path) ?? [];
     this.#watches.delete(path);
     for (const { fire } of watches) fire();

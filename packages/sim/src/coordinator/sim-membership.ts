@@ -16,7 +16,7 @@ interface MembershipParts {
  */
 export function watchLeader(parts: MembershipParts, onChange: (data: Uint8Array | undefined) => void): { stop(): void } {
   const watch = new LeaderWatch(parts, onChange);
-  watch.look();
+  watch.refresh();
   return watch;
 }
 
@@ -27,7 +27,7 @@ class LeaderWatch {
   readonly #onChange: (data: Uint8Array | undefined) => void;
   readonly #stopListening: () => void;
   #leader: string | undefined;
-  #isLooking = false;
+  #isReading = false;
   #stopped = false;
 
   constructor({ ensemble, session, group }: MembershipParts, onChange: (data: Uint8Array | undefined) => void) {
@@ -35,7 +35,7 @@ class LeaderWatch {
     this.#session = session;
     this.#group = group;
     this.#onChange = onChange;
-    this.#stopListening = session.listen({ connected: () => this.look(), ended: () => this.#tell(undefined, undefined) });
+    this.#stopListening = session.listen({ connected: () => this.refresh(), ended: () => this.#notify(undefined, undefined) });
   }
 
   stop(): void {
@@ -43,22 +43,22 @@ class LeaderWatch {
     this.#stopListening();
   }
 
-  look(): void {
+  refresh(): void {
     // A read in progress is retried on a new connection, and its watch reports any later change.
-    if (this.#stopped || this.#isLooking) return;
-    this.#isLooking = true;
-    const watch = this.#session.watcher(() => this.look());
+    if (this.#stopped || this.#isReading) return;
+    this.#isReading = true;
+    const watch = this.#session.watcher(() => this.refresh());
     const read = (id: bigint): { name: string; data: Uint8Array | undefined } | undefined => {
       const [leader] = rankCandidates(this.#ensemble.children(id, this.#group, watch));
       return leader && { name: leader.name, data: this.#ensemble.tree.get(`${this.#group}/${leader.name}`)?.data };
     };
-    this.#session.ask(read, (answer) => {
-      this.#isLooking = false;
-      if (answer) this.#tell(answer.value?.name, answer.value?.data);
+    this.#session.requestWithRetry(read, (answer) => {
+      this.#isReading = false;
+      if (answer) this.#notify(answer.value?.name, answer.value?.data);
     });
   }
 
-  #tell(leader: string | undefined, data: Uint8Array | undefined): void {
+  #notify(leader: string | undefined, data: Uint8Array | undefined): void {
     if (this.#stopped || leader === this.#leader) return;
     this.#leader = leader;
     this.#onChange(data);

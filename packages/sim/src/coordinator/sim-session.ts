@@ -75,7 +75,7 @@ export class SimSession {
   #connection: Connection | undefined;
   /** Requests that wait for a connection. */
   #waiting: Request[] = [];
-  #wasTold = false;
+  #hasReportedRisk = false;
   #alarms = 0;
 
   constructor(parts: SimSessionParts) {
@@ -128,9 +128,9 @@ export class SimSession {
    * Retries until there is a response. Use it for reads and idempotent writes.
    * @param done receives undefined if the session expired
    */
-  ask<T>(serve: (session: bigint) => T, done: (answer: { readonly value: T } | undefined) => void): void {
+  requestWithRetry<T>(serve: (session: bigint) => T, done: (answer: { readonly value: T } | undefined) => void): void {
     this.request(serve, (outcome) => {
-      if (outcome.kind === "unknown") this.ask(serve, done);
+      if (outcome.kind === "unknown") this.requestWithRetry(serve, done);
       else done(outcome.kind === "answered" ? outcome : undefined);
     });
   }
@@ -139,10 +139,10 @@ export class SimSession {
    * Returns a watch that calls `onFired` in the process. If the connection breaks first, the notification is lost and the caller
    * must read again.
    */
-  watcher(told: () => void): () => void {
+  watcher(received: () => void): () => void {
     return () => {
       const connection = this.#connection;
-      this.#travel(() => connection === this.#connection && told());
+      this.#travel(() => connection === this.#connection && received());
     };
   }
 
@@ -168,7 +168,7 @@ export class SimSession {
     this.#id = id;
     if (this.#connection) this.#connection.isOpen = true;
     this.#heartbeat.greeted(sentAtMs, ensemble.sessionTimeoutMs, clock.nowMs());
-    this.#wasTold = false;
+    this.#hasReportedRisk = false;
     for (const request of this.#waiting.splice(0)) request.send();
     this.#arm();
     for (const listener of [...this.#listeners]) listener.connected?.();
@@ -241,7 +241,7 @@ export class SimSession {
     const { clock, queue } = this.#parts;
     const alarm = ++this.#alarms;
     const { pingDueMs, silentAtMs, safeUntilMs } = this.#heartbeat;
-    const riskAtMs = this.#wasTold ? Infinity : (safeUntilMs ?? Infinity);
+    const riskAtMs = this.#hasReportedRisk ? Infinity : (safeUntilMs ?? Infinity);
     const dueMs = Math.min(riskAtMs, this.#connection?.isOpen ? Math.min(pingDueMs, silentAtMs) : Infinity);
     if (dueMs === Infinity) return;
     // Round up, because the clock has millisecond resolution.
@@ -251,8 +251,8 @@ export class SimSession {
   #due(): void {
     const nowMs = this.#parts.clock.nowMs();
     const { pingDueMs, silentAtMs, safeUntilMs } = this.#heartbeat;
-    if (!this.#wasTold && safeUntilMs !== undefined && nowMs >= safeUntilMs) {
-      this.#wasTold = true;
+    if (!this.#hasReportedRisk && safeUntilMs !== undefined && nowMs >= safeUntilMs) {
+      this.#hasReportedRisk = true;
       for (const listener of [...this.#listeners]) listener.atRisk?.();
     }
     const connection = this.#connection;
@@ -269,8 +269,8 @@ export class SimSession {
       (isAlive) => {
         if (!isAlive) return this.#sessionEnded();
         this.#heartbeat.pingAnswered(clock.nowMs());
-        const isSafeAgain = this.#wasTold && this.safeForMs() > 0;
-        if (isSafeAgain) this.#wasTold = false;
+        const isSafeAgain = this.#hasReportedRisk && this.safeForMs() > 0;
+        if (isSafeAgain) this.#hasReportedRisk = false;
         this.#arm();
         if (isSafeAgain) for (const listener of [...this.#listeners]) listener.connected?.();
       },

@@ -55,7 +55,7 @@ export class SimStore {
         keys.map((name) => [decodeURIComponent(name), ensemble.tree.get(`${root}/${name}`)?.data ?? new Uint8Array(0)]),
       );
     };
-    session.ask(read, (answer) => done(answer ? answer.value : fenced("the session has ended")));
+    session.requestWithRetry(read, (answer) => done(answer ? answer.value : fenced("the session has ended")));
   }
 
   /** @param done called once: without an error if the write is durable, otherwise with a "fenced" or "io" error */
@@ -81,12 +81,12 @@ export class SimStore {
     this.#parts.session.request(
       (id) => this.#multi(id, pending.puts, mark, version),
       (outcome) => {
-        if (outcome.kind === "ended") return this.#refuse(pending, "the session has ended");
-        if (outcome.kind === "unknown") return this.#findOut(pending, mark);
+        if (outcome.kind === "ended") return this.#reject(pending, "the session has ended");
+        if (outcome.kind === "unknown") return this.#resolveUnknownOutcome(pending, mark);
         const committed = outcome.value;
         if (!("errors" in committed)) return this.#done(pending, version + 1);
-        if (committed.errors[0] === noNode) return this.#refuse(pending, `${this.#parts.node} is gone`);
-        this.#findOut(pending, mark);
+        if (committed.errors[0] === noNode) return this.#reject(pending, `${this.#parts.node} is gone`);
+        this.#resolveUnknownOutcome(pending, mark);
       },
     );
   }
@@ -103,16 +103,16 @@ export class SimStore {
   }
 
   /** Checks whether the multi with this mark was applied. If it was not, and no other process has written, it is sent again. */
-  #findOut(pending: Pending, mark: Uint8Array): void {
+  #resolveUnknownOutcome(pending: Pending, mark: Uint8Array): void {
     const { ensemble, session } = this.#parts;
-    session.ask(
+    session.requestWithRetry(
       () => ensemble.tree.get(this.#writes),
       (answer) => {
-        if (!answer) return this.#refuse(pending, "the session has ended");
+        if (!answer) return this.#reject(pending, "the session has ended");
         const { data, stat } = answer.value ?? {};
         if (data && sameBytes(data, mark)) return this.#done(pending, stat?.version ?? 0);
         if (stat?.version === this.#version) this.#write(pending, mark);
-        else this.#refuse(pending, "another process writes");
+        else this.#reject(pending, "another process writes");
       },
     );
   }
@@ -123,7 +123,7 @@ export class SimStore {
     this.#next();
   }
 
-  #refuse(pending: Pending, why: string): void {
+  #reject(pending: Pending, why: string): void {
     const error = fenced(why);
     this.#ended ??= error;
     this.#isBusy = false;

@@ -46,13 +46,13 @@ export function executorCell(
       return { state: stateOf(executor), event: event.kind };
     }
     case "messageReceived":
-      return saidByDriver(state, event.message);
+      return driverMessageCell(state, event.message);
     default:
       return undefined;
   }
 }
 
-function saidByDriver(state: AgentState, { name, body }: Extract<AgentEvent, { kind: "messageReceived" }>["message"]) {
+function driverMessageCell(state: AgentState, { name, body }: Extract<AgentEvent, { kind: "messageReceived" }>["message"]) {
   const cell = (frameworkId: string, executorId: string, event: string) => ({
     state: stateOf(state.frameworks.get(frameworkId)?.executors.get(executorId)),
     event,

@@ -13,7 +13,7 @@ export class CoverageRecorder {
    * The same cells, indexed by state, event and machine. Most steps hit a known cell, and the index avoids building a string for
    * them.
    */
-  readonly #met = new Map<string, Map<string, Set<string>>>();
+  readonly #seen = new Map<string, Map<string, Set<string>>>();
 
   agent(agent: Agent | undefined, event: AgentEvent): void {
     if (!agent) return;
@@ -55,7 +55,7 @@ export class CoverageRecorder {
     const { status } = event.event.update;
     const instance = withTask(state, status.task_id.value);
     const condition = instance?.condition ?? "forgotten";
-    this.#note("instance", ends.has(condition) ? "ended" : condition, status.state);
+    this.#note("instance", terminalStates.has(condition) ? "ended" : condition, status.state);
   }
 
   #masterFramework(state: Master["state"], event: MasterEvent): void {
@@ -78,12 +78,12 @@ export class CoverageRecorder {
     const tasks = state.tasks.get(frameworkId);
     const known = tasks?.active.get(taskId) ?? tasks?.unreachable.get(taskId);
     const taskState = known?.state ?? "forgotten";
-    this.#note("master's task", ends.has(taskState) ? "ended" : taskState, event);
+    this.#note("master's task", terminalStates.has(taskState) ? "ended" : taskState, event);
   }
 
   #note(machine: string, state: string, event: string): void {
-    let events = this.#met.get(state);
-    if (!events) this.#met.set(state, (events = new Map()));
+    let events = this.#seen.get(state);
+    if (!events) this.#seen.set(state, (events = new Map()));
     let machines = events.get(event);
     if (!machines) events.set(event, (machines = new Set()));
     if (machines.has(machine)) return;
@@ -98,7 +98,7 @@ function withTask({ instances }: Marathon["state"], taskId: string) {
 }
 
 /** Terminal task states and instance conditions. Coverage treats them all as one state. */
-const ends = new Set([
+const terminalStates = new Set([
   ...[
     "TASK_FINISHED",
     "TASK_FAILED",
@@ -112,7 +112,7 @@ const ends = new Set([
   ...["Error", "Failed", "Finished", "Killed", "Gone", "Dropped", "Unknown"],
 ]);
 
-interface Met {
+interface ContainerEvent {
   readonly name: string;
   readonly containerId?: string;
   readonly taskId?: string;
@@ -126,7 +126,7 @@ function runOf({ frameworks }: Agent["state"], taskId: string) {
   return undefined;
 }
 
-function containerEvent(event: AgentEvent): Met | undefined {
+function containerEvent(event: AgentEvent): ContainerEvent | undefined {
   switch (event.kind) {
     case "containerStarted":
     case "containerLaunchFailed":

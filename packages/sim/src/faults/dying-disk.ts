@@ -1,18 +1,18 @@
 import type { AgentNode } from "../nodes/agent-node.ts";
-import type { Trouble } from "./fault-context.ts";
+import type { FaultContext } from "./fault-context.ts";
 
 /**
  * Hangs a machine's disk for some seconds. Containers keep running and the agent receives their events, but it cannot act. Then
  * the agent is killed, or a watchdog reboots the machine.
  */
-export function dyingDisk({ world, draw, untilMs }: Trouble, agent: AgentNode): void {
-  const { queue, people } = world;
+export function dyingDisk({ world, draw, untilMs }: FaultContext, agent: AgentNode): void {
+  const { queue, clients } = world;
   const { process, hostname } = agent;
   const isReboot = draw.chance(0.4);
   const hungMs = 500 + draw.int(draw.chance(0.7) ? 4_000 : 30_000);
   const downMs = draw.int(draw.chance(0.7) ? 1_000 : 60_000);
   process.isDiskHung = true;
-  if (draw.chance(0.7)) people.operators.marathon.killTasksOn(hostname);
+  if (draw.chance(0.7)) clients.operators.marathon.killTasksOn(hostname);
   queue.after(hungMs, () => {
     if (queue.nowMs >= untilMs) return;
     // Writes that were not synced do not survive a reboot.

@@ -1,11 +1,11 @@
 import type { Random } from "@mesolite/base";
 import type { World } from "../world.ts";
-import { electionStrokes, type Stroke, strokes } from "./inject.ts";
+import { electionFaults, type PointFault, pointFaults } from "./inject.ts";
 import { launchMoments, type Moment, moments } from "./timed-faults.ts";
 
 /** The fault profile of a world. Each world has its own mix, in which some faults are frequent and others absent. */
 export interface Mix {
-  readonly strokes: readonly Stroke[];
+  readonly strokes: readonly PointFault[];
   /** The injector waits for one of these moments and then injects a fault. */
   readonly moments: readonly Moment[];
   /** If set, faults are injected only at those moments. */
@@ -14,27 +14,27 @@ export interface Mix {
    * The maximum extra delay that usually follows a fault. Without it, the next fault could disrupt a scenario that is still
    * unfolding.
    */
-  readonly restMs?: number;
+  readonly cooldownMs?: number;
   /** Configures background faults for this mix, in addition to the world's own. */
-  readonly nuisances?: (world: World, draw: Random) => void;
+  readonly backgroundFaults?: (world: World, draw: Random) => void;
 }
 
 export function drawMix(world: World, draw: Random): Mix {
-  const possible: readonly Stroke[] = world.contenders.length > 0 ? [...strokes, ...electionStrokes] : strokes;
-  if (draw.chance(0.7)) return drawOneTrouble(world, draw, possible);
+  const possible: readonly PointFault[] = world.contenders.length > 0 ? [...pointFaults, ...electionFaults] : pointFaults;
+  if (draw.chance(0.7)) return drawFocusedMix(world, draw, possible);
   const all = draw.shuffle(Object.keys(moments) as Moment[]);
   return { strokes: possible.filter(() => draw.chance(0.5)), moments: all.slice(0, 1 + draw.int(3)) };
 }
 
 /** Draws a mix that repeats one kind of fault, so that the aftereffects of successive faults interact. */
-function drawOneTrouble(world: World, draw: Random, possible: readonly Stroke[]): Mix {
+function drawFocusedMix(world: World, draw: Random, possible: readonly PointFault[]): Mix {
   if (draw.chance(0.5)) {
     const all = draw.shuffle([...launchMoments]);
-    return { strokes: ["strand", "strand", draw.pick(possible)], moments: all.slice(0, 2), restMs: 2 * world.patienceMs };
+    return { strokes: ["strand", "strand", draw.pick(possible)], moments: all.slice(0, 2), cooldownMs: 2 * world.agentTimeoutMs };
   }
   if (draw.chance(0.75)) return draw.pick([...themes, overtaking]);
   const all = draw.shuffle(Object.keys(moments) as Moment[]);
-  return { strokes: [draw.pick(lastingStrokes), draw.pick(possible)], moments: all.slice(0, 2) };
+  return { strokes: [draw.pick(lastingFaults), draw.pick(possible)], moments: all.slice(0, 2) };
 }
 
 /** Lets messages on a new connection overtake delayed ones. Even with this mix, the interesting outcomes are rare. */
@@ -42,7 +42,7 @@ const overtaking: Mix = {
   strokes: ["breakLink"],
   moments: ["firstUpdateIsLate"],
   isStrict: true,
-  nuisances: ({ network }, draw) => {
+  backgroundFaults: ({ network }, draw) => {
     Object.assign(network.faults, { late: 0.1 + 0.2 * draw.unit(), lateMs: 10_000 + draw.int(20_000) });
   },
 };
@@ -56,30 +56,30 @@ const themes: readonly Mix[] = [
   {
     strokes: ["dyingDisk"],
     moments: ["instanceProvisioned", "instanceProvisioned", "containerLaunches", "containerIsKilled"],
-    nuisances: ({ slowness: { mostMs } }, draw) => {
-      mostMs.slowRecovery = 5_000 + draw.int(30_000);
-      mostMs.slowLaunch = 1_000 + draw.int(10_000);
+    backgroundFaults: ({ slowness: { maxMs } }, draw) => {
+      maxMs.slowRecovery = 5_000 + draw.int(30_000);
+      maxMs.slowLaunch = 1_000 + draw.int(10_000);
     },
   },
   {
     strokes: ["freeze", "crashUnseen", "crashMaster"],
     moments: ["agentRegisters", "agentLooksForMaster", "agentRecovers"],
-    nuisances: ({ slowness: { mostMs } }, draw) => {
-      mostMs.slowRecovery = 5_000 + draw.int(30_000);
-      mostMs.slowCommit = 500 + draw.int(5_000);
+    backgroundFaults: ({ slowness: { maxMs } }, draw) => {
+      maxMs.slowRecovery = 5_000 + draw.int(30_000);
+      maxMs.slowCommit = 500 + draw.int(5_000);
     },
   },
   {
     strokes: ["crashAgentMidBatch", "crashAgentMidBatch", "crashAgent", "reboot", "breakExecutor"],
     moments: ["executorStarts", "executorIsAway", "executorIsKilled", "groupStarts"],
-    nuisances: ({ slowness: { mostMs } }, draw) => {
-      mostMs.slowRecovery = 500 + draw.int(10_000);
+    backgroundFaults: ({ slowness: { maxMs } }, draw) => {
+      maxMs.slowRecovery = 500 + draw.int(10_000);
     },
   },
   overtaking,
 ];
 
-const lastingStrokes: readonly Stroke[] = [
+const lastingFaults: readonly PointFault[] = [
   "crashUnseen",
   "reboot",
   "oneWayPartition",

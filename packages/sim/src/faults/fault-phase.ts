@@ -3,38 +3,38 @@ import type { AgentNode } from "../nodes/agent-node.ts";
 import { slowKinds } from "../platform/slowness.ts";
 import type { World } from "../world.ts";
 import { drawMix, type Mix } from "./fault-mix.ts";
-import { electionStrokes, strike, strokes } from "./inject.ts";
+import { electionFaults, injectFault, pointFaults } from "./inject.ts";
 import { moments } from "./timed-faults.ts";
 
 /** Background faults, which occur at random throughout the fault phase. Each occurrence is counted. */
-const nuisances = ["loss", "late", "duplicate", "unknownOutcome", ...slowKinds] as const;
+const backgroundFaults = ["loss", "late", "duplicate", "unknownOutcome", ...slowKinds] as const;
 /**
  * Faults that result from other faults: a reordered message, a rejected commit, a commit torn by a crash, and a deposed leader.
  */
 const consequences = ["reorder", "refusedCommit", "tornCommit", "deposed"] as const;
 
-export const faultKinds = [...strokes, ...electionStrokes, ...nuisances, ...consequences] as const;
+export const faultKinds = [...pointFaults, ...electionFaults, ...backgroundFaults, ...consequences] as const;
 export type Fault = (typeof faultKinds)[number];
 
-/** Injects faults for `roughMs`. */
-export function beRough(world: World, draw: Random, roughMs: number, faults: Record<Fault, number>): void {
+/** Injects faults for `durationMs`. */
+export function runFaultPhase(world: World, draw: Random, durationMs: number, faults: Record<Fault, number>): void {
   const { network, queue, sessionFaults, slowness } = world;
-  const endMs = queue.nowMs + roughMs;
+  const endMs = queue.nowMs + durationMs;
   const mix = drawMix(world, draw);
-  drawNuisances(world, draw);
-  mix.nuisances?.(world, draw);
+  drawBackgroundFaults(world, draw);
+  mix.backgroundFaults?.(world, draw);
   const hasLoss = network.faults.loss > 0;
   while (queue.nowMs < endMs) {
-    const agent = mix.isStrict || draw.chance(0.5) ? lieInWait(world, draw, mix) : passTime(world, draw);
+    const agent = mix.isStrict || draw.chance(0.5) ? waitForMoment(world, draw, mix) : passTime(world, draw);
     if (!agent || mix.strokes.length === 0) continue;
     // Sometimes inject two faults together, because concurrent faults interact in ways that sequential ones do not.
     for (let left = draw.chance(0.7) ? 1 : 2; left > 0; left--) {
       const kind = draw.pick(mix.strokes);
       faults[kind]++;
       world.trace.note(`FAULT ${kind}`);
-      strike({ world, draw, untilMs: endMs }, kind, agent);
+      injectFault({ world, draw, untilMs: endMs }, kind, agent);
     }
-    if (mix.restMs !== undefined && draw.chance(0.7)) world.run(Math.min(draw.int(mix.restMs), endMs - queue.nowMs));
+    if (mix.cooldownMs !== undefined && draw.chance(0.7)) world.run(Math.min(draw.int(mix.cooldownMs), endMs - queue.nowMs));
   }
   const { lost, late, duplicated, reordered } = network.counts;
   faults.loss += hasLoss ? lost : 0;
@@ -50,16 +50,16 @@ export function beRough(world: World, draw: Random, roughMs: number, faults: Rec
   }
 }
 
-function drawNuisances({ network, sessionFaults, slowness }: World, draw: Random): void {
+function drawBackgroundFaults({ network, sessionFaults, slowness }: World, draw: Random): void {
   if (draw.chance(0.6)) network.faults.loss = draw.unit() * 0.1;
   if (draw.chance(0.6)) Object.assign(network.faults, { late: draw.unit() * 0.2, lateMs: 10 + draw.int(20_000) });
   if (draw.chance(0.6)) network.faults.duplicate = draw.unit() * 0.1;
   if (draw.chance(0.6)) sessionFaults.reset = draw.unit() * 0.1;
-  if (draw.chance(0.4)) slowness.mostMs.slowCall = 50 + draw.int(8_000);
-  if (draw.chance(0.4)) slowness.mostMs.slowCommit = 50 + draw.int(draw.chance(0.2) ? 30_000 : 5_000);
-  if (draw.chance(0.6)) slowness.mostMs.slowRecovery = 1_000 + draw.int(60_000);
-  if (draw.chance(0.5)) slowness.mostMs.slowLaunch = 1_000 + draw.int(60_000);
-  if (draw.chance(0.4)) slowness.mostMs.slowNews = 1_000 + draw.int(60_000);
+  if (draw.chance(0.4)) slowness.maxMs.slowCall = 50 + draw.int(8_000);
+  if (draw.chance(0.4)) slowness.maxMs.slowCommit = 50 + draw.int(draw.chance(0.2) ? 30_000 : 5_000);
+  if (draw.chance(0.6)) slowness.maxMs.slowRecovery = 1_000 + draw.int(60_000);
+  if (draw.chance(0.5)) slowness.maxMs.slowLaunch = 1_000 + draw.int(60_000);
+  if (draw.chance(0.4)) slowness.maxMs.slowNews = 1_000 + draw.int(60_000);
 }
 
 /**
@@ -72,13 +72,13 @@ function passTime(world: World, draw: Random): AgentNode {
 }
 
 /** The poll interval. Moments that are shorter than this may be missed. */
-const lookMs = 20;
+const pollIntervalMs = 20;
 
 /**
  * Runs the world until one of the mix's moments occurs, but no longer than the usual gap between faults.
  * @returns the affected agent; if no moment occurred, a random agent, or undefined for a strict mix
  */
-function lieInWait(world: World, draw: Random, { moments: wanted, isStrict }: Mix): AgentNode | undefined {
+function waitForMoment(world: World, draw: Random, { moments: wanted, isStrict }: Mix): AgentNode | undefined {
   const { queue } = world;
   const moment = draw.pick(wanted);
   const untilMs = queue.nowMs + 1000 + draw.int(30_000);
@@ -86,7 +86,7 @@ function lieInWait(world: World, draw: Random, { moments: wanted, isStrict }: Mi
   while (queue.nowMs < untilMs) {
     const agent = moments[moment](world);
     if (agent) return agent;
-    world.run(lookMs);
+    world.run(pollIntervalMs);
   }
   return isStrict ? undefined : draw.pick(world.agents);
 }

@@ -3,11 +3,11 @@ import { isExecutor } from "../containers/executor-container.ts";
 import type { AgentNode } from "../nodes/agent-node.ts";
 import type { World } from "../world.ts";
 import { dyingDisk } from "./dying-disk.ts";
-import type { Trouble } from "./fault-context.ts";
+import type { FaultContext } from "./fault-context.ts";
 import { lastMinute } from "./near-timeout.ts";
 
 /** Faults that are injected at a point in time. */
-export const strokes = [
+export const pointFaults = [
   "crashMaster",
   "crashMasterMidBatch",
   "crashAgent",
@@ -32,15 +32,15 @@ export const strokes = [
   "freeze",
 ] as const;
 /** Additional faults for worlds with leader election. */
-export const electionStrokes = ["stopLeader", "cutFromEnsemble", "ensembleDown"] as const;
-export type Stroke = (typeof strokes | typeof electionStrokes)[number];
+export const electionFaults = ["stopLeader", "cutFromEnsemble", "ensembleDown"] as const;
+export type PointFault = (typeof pointFaults | typeof electionFaults)[number];
 
 /**
  * Injects one fault, which heals after a while.
  * @param agent the target, if the fault affects an agent
  */
-export function strike(trouble: Trouble, kind: Stroke, agent: AgentNode): void {
-  const { world, draw } = trouble;
+export function injectFault(context: FaultContext, kind: PointFault, agent: AgentNode): void {
+  const { world, draw } = context;
   const { queue } = world;
   const master = oneOf(draw, world.masters, world.leadingMaster);
   const marathon = oneOf(draw, world.marathons, world.leadingMarathon);
@@ -75,15 +75,15 @@ export function strike(trouble: Trouble, kind: Stroke, agent: AgentNode): void {
     case "rackPartition":
       return cutOff(world, draw, rack(world, draw, agent));
     case "strand":
-      return strand(trouble, agent);
+      return strand(context, agent);
     case "crashUnseen":
-      return crashUnseen(trouble, agent);
+      return crashUnseen(context, agent);
     case "lateAttempt":
       return lateAttempt(world, draw, agent);
     case "lastMinute":
-      return lastMinute(trouble, agent);
+      return lastMinute(context, agent);
     case "dyingDisk":
-      return dyingDisk(trouble, agent);
+      return dyingDisk(context, agent);
     case "fullDisk":
       return fillDisk(world, draw, agent);
     case "freeze":
@@ -131,7 +131,7 @@ function contenderOf({ contenders, leadingMaster, leadingMarathon }: World, draw
 function stop(world: World, draw: Random): void {
   const { contender } = contenderOf(world, draw);
   contender?.stop();
-  world.queue.after(1_000 + draw.int(40_000), () => contender?.goOn());
+  world.queue.after(1_000 + draw.int(40_000), () => contender?.resume());
 }
 
 /** Partitions a contender or an agent from the ensemble. A partitioned agent misses leader changes. */
@@ -167,7 +167,7 @@ function cutOff({ network, queue }: World, draw: Random, directions: readonly Di
   const healing = draw.chance(0.5) ? "resumes" : "breaks";
   for (const [from, to] of directions) network.cut(from, to);
   queue.after(draw.chance(0.5) ? 1_000 + draw.int(100_000) : 90_000 + draw.int(150_000), () => {
-    for (const [from, to] of directions) network.mend(from, to, healing);
+    for (const [from, to] of directions) network.heal(from, to, healing);
   });
 }
 
@@ -175,7 +175,7 @@ function cutOff({ network, queue }: World, draw: Random, directions: readonly Di
  * Partitions an agent, possibly in one direction only, while the master and Marathon fail over, so that Marathon's view of the
  * agent's tasks becomes stale. The agent usually returns to a newly elected master, and Marathon is often down at that time.
  */
-function strand({ world, draw, untilMs }: Trouble, agent: AgentNode): void {
+function strand({ world, draw, untilMs }: FaultContext, agent: AgentNode): void {
   const { network, queue, masters } = world;
   const isMute = draw.chance(0.5);
   const directions = masters.flatMap((master) => bothWays(agent, master).slice(0, isMute ? 1 : 2));
@@ -185,10 +185,10 @@ function strand({ world, draw, untilMs }: Trouble, agent: AgentNode): void {
   const isKill = draw.chance(0.3);
   const killMs = isMute && draw.chance(0.6) ? draw.int(8_000) : 0;
   const beginMs = isKill ? killMs + 500 : draw.chance(0.5) ? 0 : draw.int(5_000);
-  const lastsMs = draw.chance(0.8) ? world.patienceMs + draw.int(60_000) : 1_000 + draw.int(world.patienceMs);
+  const lastsMs = draw.chance(0.8) ? world.agentTimeoutMs + draw.int(60_000) : 1_000 + draw.int(world.agentTimeoutMs);
   const downMs = draw.int(20_000);
   const healing = draw.chance(0.7) ? "resumes" : "breaks";
-  if (isKill) later(killMs, () => world.people.operators.marathon.killTasksOn(agent.hostname));
+  if (isKill) later(killMs, () => world.clients.operators.marathon.killTasksOn(agent.hostname));
   if (draw.chance(0.5)) later(isKill && draw.chance(0.5) ? beginMs : 0, () => crashMarathon(draw.int(1_000)));
   queue.after(isKill && isMute ? 0 : beginMs, () => {
     for (const [from, to] of directions) network.cut(from, to);
@@ -197,12 +197,12 @@ function strand({ world, draw, untilMs }: Trouble, agent: AgentNode): void {
   if (draw.chance(0.65)) later(beginMs, () => crash(world, world.leadingMaster ?? draw.pick(masters), downMs));
   if (draw.chance(0.5)) later(beginMs + lastsMs - downMs, () => crashMarathon(2 * downMs));
   queue.after(beginMs + lastsMs, () => {
-    for (const [from, to] of directions) network.mend(from, to, healing);
+    for (const [from, to] of directions) network.heal(from, to, healing);
   });
 }
 
 /** Restarts an agent without the master noticing, so the master keeps sending it commands while it recovers. */
-function crashUnseen({ world, draw }: Trouble, agent: AgentNode): void {
+function crashUnseen({ world, draw }: FaultContext, agent: AgentNode): void {
   const { masters } = world;
   cutOff(
     world,
@@ -251,10 +251,10 @@ function isAgent({ agents }: World, daemon: World["daemons"][number]): boolean {
  * events. A master rarely writes, so an operator call forces it to.
  */
 function fillDisk(world: World, draw: Random, agent: AgentNode): void {
-  const { queue, masters, people } = world;
+  const { queue, masters, clients } = world;
   const { process } = draw.pick([draw.pick(withDisk(world)), agent, masters.length === 1 ? draw.pick(masters) : agent]);
   process.isDiskFull = true;
-  if (masters.some((master) => master.process === process)) people.operators.master.act();
+  if (masters.some((master) => master.process === process)) clients.operators.master.act();
   queue.after(draw.chance(0.7) ? draw.int(60_000) : 60_000 + draw.int(60_000), () => {
     process.isDiskFull = false;
   });

@@ -1,6 +1,6 @@
 import type { AgentNode } from "../nodes/agent-node.ts";
 import type { MasterNode } from "../nodes/master-node.ts";
-import type { Trouble } from "./fault-context.ts";
+import type { FaultContext } from "./fault-context.ts";
 
 /**
  * How close to a timeout the `lastMinute` fault begins; see `timed-faults.ts`. An elected master must resume before its session
@@ -15,24 +15,24 @@ export function lastMinuteMs({ contender }: Pick<MasterNode, "contender">): numb
  * agent returns or an operator removes the absent party, so the master handles both events together. Some pauses are long enough
  * for several timeouts to expire.
  */
-export function lastMinute({ world, draw, untilMs }: Trouble, agent: AgentNode): void {
-  const { queue, network, masters, people } = world;
+export function lastMinute({ world, draw, untilMs }: FaultContext, agent: AgentNode): void {
+  const { queue, network, masters, clients } = world;
   const master = world.leadingMaster ?? draw.pick(masters);
   const { contender, process } = master;
   const heldMs = lastMinuteMs(master) + (contender ? draw.int(3_000) : draw.int(draw.chance(0.5) ? 5_000 : 40_000));
   if (contender) contender.stop();
   else process.isFrozen = true;
   queue.after(heldMs, () => {
-    if (contender) contender.goOn();
+    if (contender) contender.resume();
     else process.isFrozen = false;
   });
-  if (draw.chance(0.6)) people.operators.master.endAbsent();
+  if (draw.chance(0.6)) clients.operators.master.endAbsent();
   if (draw.chance(0.5)) return;
   queue.after(draw.int(heldMs), () => {
     if (queue.nowMs >= untilMs) return;
     for (const { address } of masters) {
-      network.mend(agent.address, address, "resumes");
-      network.mend(address, agent.address, "resumes");
+      network.heal(agent.address, address, "resumes");
+      network.heal(address, agent.address, "resumes");
     }
     agent.start();
   });

@@ -21,7 +21,7 @@ export const moments = {
   executorIsAway: (world) => withExecutor(world, ({ hasSubscribed, connection }) => hasSubscribed && !connection),
   executorIsKilled: (world) => withExecutor(world, ({ kill }) => kill !== undefined),
   groupStarts: (world) => withExecutor(world, ({ phase }) => phase === "launching", "default"),
-  masterGivesUpAgent: givenUp,
+  masterGivesUpAgent: agentNearTimeout,
   masterGivesUpFramework: ({ agents, leadingMaster }) =>
     dueSoon(leadingMaster).some(({ kind }) => kind === "failoverTimedOut") ? agents[0] : undefined,
   firstUpdateIsLate: (world) => world.agents.find((node) => isFirstUpdateLate(world, node)),
@@ -49,7 +49,7 @@ function dueSoon(master: World["leadingMaster"]) {
   return master ? [...master.process.dueWithin(lastMinuteMs(master))] : [];
 }
 
-function givenUp({ agents, leadingMaster }: World): AgentNode | undefined {
+function agentNearTimeout({ agents, leadingMaster }: World): AgentNode | undefined {
   for (const event of dueSoon(leadingMaster)) {
     if (event.kind !== "agentReregisterTimedOut") continue;
     const pid = leadingMaster?.master?.state.agents.get(event.agentId)?.pid;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { contentsOf } from "../workloads/marathon-operator.ts";
-import { AcknowledgedEnds, AcknowledgedWrites } from "./acknowledged-writes.ts";
+import { AcknowledgedTerminalUpdates, AcknowledgedWrites } from "./acknowledged-writes.ts";
 
 const contents = (fields: Readonly<Record<string, string>>): Map<string, string> => new Map(Object.entries(fields));
 
@@ -22,9 +22,9 @@ describe("acknowledged writes: forged histories", () => {
   test("a recently deleted key may be present or absent, but only at the next recovery", () => {
     const writes = new AcknowledgedWrites("m");
     writes.answered("/a", contents({ "/a": "1", "/b": "1" }));
-    writes.doubt((key) => key === "/a");
+    writes.markUncertain((key) => key === "/a");
     writes.checkRecovered(contents({ "/a": "1", "/b": "1" }));
-    writes.doubt((key) => key === "/a");
+    writes.markUncertain((key) => key === "/a");
     writes.checkRecovered(contents({ "/b": "1" }));
     expect(() => writes.checkRecovered(contents({}))).toThrow(/m acknowledged \/b = 1, and has undefined/);
   });
@@ -47,7 +47,7 @@ describe("acknowledged writes: forged histories", () => {
   });
 
   test("detects a task that is alive again after its terminal update was acknowledged", () => {
-    const ends = new AcknowledgedEnds();
+    const ends = new AcknowledgedTerminalUpdates();
     ends.acknowledged("t", "TASK_FAILED");
     expect(() => ends.checkRecovered(["s", "t"])).toThrow(/TASK_FAILED of task t/);
   });
@@ -62,7 +62,7 @@ test("a write without a response may or may not be applied, until the next recov
     writes.checkRecovered(contents({ "/a": value }));
     expect(() => writes.checkRecovered(contents({ "/a": "3" }))).toThrow();
   }
-  const ends = new AcknowledgedEnds();
+  const ends = new AcknowledgedTerminalUpdates();
   ends.acknowledged("t", "TASK_FAILED");
   ends.checkRecovered(["s"]);
 });

@@ -27,19 +27,19 @@ export class AcknowledgedWrites {
 
   /** Records the daemon's response, and its contents at that time. */
   answered(key: string, contents: Contents): void {
-    this.turnedAway(key);
+    this.rejected(key);
     this.#known = contents;
   }
 
   /** Records that the daemon did not accept the request. */
-  turnedAway(key: string): void {
+  rejected(key: string): void {
     const left = (this.#unanswered.get(key) ?? 1) - 1;
     if (left > 0) this.#unanswered.set(key, left);
     else this.#unanswered.delete(key);
   }
 
   /** Marks keys whose subject was just removed as uncertain: their deletion may or may not have been persisted. */
-  doubt(isGone: (key: string) => boolean): void {
+  markUncertain(isGone: (key: string) => boolean): void {
     const gone = [...this.#known.keys()].filter(isGone);
     if (gone.length === 0) return;
     for (const key of gone) this.asked(key);
@@ -63,7 +63,7 @@ export class AcknowledgedWrites {
  * Tracks the terminal updates that a framework acknowledged. Its store must record these tasks as terminal, because the updates
  * are never resent.
  */
-export class AcknowledgedEnds {
+export class AcknowledgedTerminalUpdates {
   readonly #ended = new Map<string, string>();
 
   acknowledged(taskId: string, state: string): void {

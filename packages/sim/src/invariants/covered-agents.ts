@@ -37,7 +37,7 @@ export function checkCovered({ root, instances }: CoverageView, agents: readonly
       const isOpen = isMeant && amounts(agent.total).gpus === 0;
       if (running.has(agent.id) && !isMeant)
         throw new Violation("every agent", `${app.id} runs on agent ${agent.id}, which does not match`);
-      if (!running.has(agent.id) && isOpen && hasRoom(app, agent))
+      if (!running.has(agent.id) && isOpen && hasCapacity(app, agent))
         throw new Violation("every agent", `agent ${agent.id} has room for ${app.id}, and no instance of it`);
     }
   }
@@ -48,7 +48,7 @@ function matches({ constraints }: App, { info }: AgentRecord): boolean {
   return constraints.every(([, , value = ""]) => !new RegExp(`^(?:${value})$`).test(info.hostname));
 }
 
-function hasRoom(app: App, { total, used }: AgentRecord): boolean {
+function hasCapacity(app: App, { total, used }: AgentRecord): boolean {
   const [all, taken] = [amounts(total.filter(({ reservations }) => !reservations?.length)), amounts(used)];
   return (["cpus", "mem"] as const).every((name) => all[name] - taken[name] >= thousandths(app[name]));
 }

@@ -1,7 +1,7 @@
 import type { AgentRecord } from "@mesolite/master";
 import type { Resource } from "@mesolite/resources";
 import { expect, it } from "vitest";
-import { checkGivenBack, checkReservations, KeptVolumes } from "./kept-volumes.ts";
+import { checkReleased, checkReservations, KeptVolumes } from "./kept-volumes.ts";
 
 const path = "/sim/volumes/roles/keeper/v";
 const make = { kind: "make", id: "1", path } as const;
@@ -67,6 +67,6 @@ it("detects leftover volumes and operations", () => {
   expect(() => volumes.checkGivenBack()).not.toThrow();
   const kept = { resources: [], steps: [], removing: [] };
   const operations = new Map();
-  expect(() => checkGivenBack("a", { kept, operations })).not.toThrow();
-  expect(() => checkGivenBack("a", { kept: { ...kept, resources: [volume] }, operations })).toThrow("1 reservations and volumes");
+  expect(() => checkReleased("a", { kept, operations })).not.toThrow();
+  expect(() => checkReleased("a", { kept: { ...kept, resources: [volume] }, operations })).toThrow("1 reservations and volumes");
 });

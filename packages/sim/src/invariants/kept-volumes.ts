@@ -96,7 +96,7 @@ export function isHeldAgain({
 }
 
 /** Checks at quiescence that an agent has no leftover operations, reservations or volumes, except those of Marathon's apps. */
-export function checkGivenBack(name: string, { kept, operations }: Pick<AgentState, "kept" | "operations">): void {
+export function checkReleased(name: string, { kept, operations }: Pick<AgentState, "kept" | "operations">): void {
   const { steps, removing } = kept;
   const resources = kept.resources.filter((resource) => !holderOf(resource));
   if (operations.size > 0)

@@ -40,7 +40,7 @@ export interface FrameworkView {
 }
 
 /** At quiescence, a framework that wants offers must get one within this time, which is several times its decline filter. */
-const willingMs = 60_000;
+const maxOfferWaitMs = 60_000;
 
 /**
  * Checks at quiescence that a framework that wants offers gets them, and that it receives a terminal update for each of its
@@ -58,7 +58,7 @@ export function checkLiveness(
   isRemoved: (frameworkId: string) => boolean = () => false,
 ): void {
   if (tasks.size === 0) throw new Violation("liveness", `${name} could never launch anything`);
-  if (lastOfferMs < nowMs - willingMs)
+  if (lastOfferMs < nowMs - maxOfferWaitMs)
     throw new Violation("liveness", `${name} is willing, and was offered nothing for ${(nowMs - lastOfferMs) / 1000} s`);
   if (frameworkId !== undefined && isRemoved(frameworkId)) return;
   for (const [id, task] of tasks) {

@@ -10,7 +10,7 @@ it("detects an operation status that never reaches its framework", () => {
   expect(() => history.checkAllDelivered(nobody, nobody)).toThrow("how operation o ended");
   expect(() => history.checkAllDelivered((id) => id === "f", nobody)).not.toThrow();
   expect(() => history.checkAllDelivered(nobody, () => true)).not.toThrow();
-  history.told(status);
+  history.received(status);
   expect(() => history.checkAllDelivered(nobody, nobody)).not.toThrow();
 });
 

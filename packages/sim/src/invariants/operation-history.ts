@@ -9,9 +9,9 @@ export class OperationHistory {
     string,
     { readonly id: string; readonly frameworkId: string; readonly agent_id: AgentID | undefined }
   >();
-  readonly #told = new Set<string>();
+  readonly #received = new Set<string>();
   /** Statuses that a master acknowledged on behalf of a framework that did not resubscribe in time. */
-  readonly #givenUp = new Set<string>();
+  readonly #abandoned = new Set<string>();
 
   /** Records that an agent sent or resent an operation's terminal status. */
   sent({ operation_id, uuid, agent_id }: OperationStatus, frameworkId: string | undefined): void {
@@ -19,8 +19,8 @@ export class OperationHistory {
       this.#sent.set(hexText(uuid.value), { id: operation_id.value, frameworkId, agent_id });
   }
 
-  told({ uuid }: OperationStatus): void {
-    if (uuid) this.#told.add(hexText(uuid.value));
+  received({ uuid }: OperationStatus): void {
+    if (uuid) this.#received.add(hexText(uuid.value));
   }
 
   /**
@@ -29,7 +29,7 @@ export class OperationHistory {
    */
   acknowledged({ value }: UUID, isKnown: (frameworkId: string) => boolean): void {
     const sent = this.#sent.get(hexText(value));
-    if (sent && !isKnown(sent.frameworkId)) this.#givenUp.add(hexText(value));
+    if (sent && !isKnown(sent.frameworkId)) this.#abandoned.add(hexText(value));
   }
 
   /**
@@ -41,7 +41,7 @@ export class OperationHistory {
     isSilent: (status: Pick<OperationStatus, "agent_id">) => boolean,
   ): void {
     for (const [uuid, { id, frameworkId, agent_id }] of this.#sent) {
-      const isSettled = this.#told.has(uuid) || this.#givenUp.has(uuid);
+      const isSettled = this.#received.has(uuid) || this.#abandoned.has(uuid);
       if (!isSettled && !isRemoved(frameworkId) && !isSilent({ agent_id }))
         throw new Violation("operations", `how operation ${id} ended its framework was never told`);
     }

@@ -65,7 +65,7 @@ function cluster(): ReturnType<typeof newMasterState> {
 
 function viewOf(events: readonly master.Event[]): OperatorView {
   const view = new OperatorView();
-  for (const event of events) view.hear(event);
+  for (const event of events) view.receive(event);
   return view;
 }
 

@@ -22,7 +22,7 @@ export class OperatorView {
     this.#sees = sees;
   }
 
-  hear(event: master.Event): void {
+  receive(event: master.Event): void {
     const { subscribed, agent_added, agent_removed, framework_added, framework_updated, framework_removed } = event;
     if (subscribed?.get_state) this.#begin(subscribed.get_state);
     if (agent_added) this.#agentAdded(agent_added.agent.agent_info.id?.value ?? "");
@@ -33,16 +33,16 @@ export class OperatorView {
     const { task_added, task_updated } = event;
     if (task_added) {
       const { framework_id, task_id, agent_id, state } = task_added.task;
-      this.#heardTask(`${framework_id.value}/${task_id.value}/${agent_id.value}`, state);
+      this.#recordTask(`${framework_id.value}/${task_id.value}/${agent_id.value}`, state);
     }
     if (!task_updated) return;
     const { framework_id, status, state } = task_updated;
     const key = `${framework_id.value}/${status.task_id.value}/${status.agent_id?.value}`;
     if (!this.#tasks.has(key)) throw new Violation("events", `an update of task ${key} comes before the task`);
-    this.#heardTask(key, state);
+    this.#recordTask(key, state);
   }
 
-  #heardTask(key: string, state: TaskState): void {
+  #recordTask(key: string, state: TaskState): void {
     this.#tasks.set(key, state);
     if (isTerminal(state) || state === "TASK_UNREACHABLE") this.#open.delete(key);
     else this.#open.add(key);
@@ -56,8 +56,9 @@ export class OperatorView {
     same("agents", this.#agents, state.agents);
     same("recovered agents", this.#recovered, state.recoveredAgents);
     for (const framework of state.frameworks.values()) {
-      const [heard, phase] = [this.#frameworks.get(framework.id), this.#sees(framework.info) ? framework.phase : undefined];
-      if (heard !== phase) throw new Violation("events", `framework ${framework.id} is ${phase}, a subscriber heard ${heard}`);
+      const [received, phase] = [this.#frameworks.get(framework.id), this.#sees(framework.info) ? framework.phase : undefined];
+      if (received !== phase)
+        throw new Violation("events", `framework ${framework.id} is ${phase}, a subscriber heard ${received}`);
     }
     for (const id of this.#frameworks.keys())
       if (!state.frameworks.has(id) && !state.leavingFrameworks.has(id))
@@ -81,8 +82,9 @@ export class OperatorView {
   }
 
   #checkTask(task: TaskRecord): void {
-    const heard = this.#tasks.get(keyOf(task));
-    if (heard !== task.state) throw new Violation("events", `task ${task.id} is ${task.state}, a subscriber heard ${heard}`);
+    const received = this.#tasks.get(keyOf(task));
+    if (received !== task.state)
+      throw new Violation("events", `task ${task.id} is ${task.state}, a subscriber heard ${received}`);
   }
 
   #begin({ get_agents, get_frameworks, get_tasks }: master.Response_GetState): void {
@@ -90,7 +92,7 @@ export class OperatorView {
     for (const { id } of get_agents?.recovered_agents ?? []) this.#recovered.add(id?.value ?? "");
     for (const framework of get_frameworks?.frameworks ?? []) this.#frameworks.set(idOf(framework), phaseOf(framework));
     for (const task of [...(get_tasks?.tasks ?? []), ...(get_tasks?.unreachable_tasks ?? [])])
-      this.hear({ type: "TASK_ADDED", task_added: { task } });
+      this.receive({ type: "TASK_ADDED", task_added: { task } });
   }
 
   #agentAdded(id: string): void {
@@ -136,15 +138,15 @@ function phaseOf({ active, connected, recovered }: Framework): string {
   return recovered ? "recovered" : "disconnected";
 }
 
-function same(what: string, heard: ReadonlySet<string>, there: ReadonlyMap<string, unknown>): void {
-  if (isSame(heard, there)) return;
-  const missed = [...there.keys()].find((id) => !heard.has(id));
-  const wrong = [...heard].find((id) => !there.has(id));
+function same(what: string, received: ReadonlySet<string>, there: ReadonlyMap<string, unknown>): void {
+  if (isSame(received, there)) return;
+  const missed = [...there.keys()].find((id) => !received.has(id));
+  const wrong = [...received].find((id) => !there.has(id));
   throw new Violation("events", `of the ${what} a subscriber ${missed ? `has not heard of ${missed}` : `still knows ${wrong}`}`);
 }
 
-function isSame(heard: ReadonlySet<string>, there: ReadonlyMap<string, unknown>): boolean {
-  if (heard.size !== there.size) return false;
-  for (const id of there.keys()) if (!heard.has(id)) return false;
+function isSame(received: ReadonlySet<string>, there: ReadonlyMap<string, unknown>): boolean {
+  if (received.size !== there.size) return false;
+  for (const id of there.keys()) if (!received.has(id)) return false;
   return true;
 }

@@ -23,20 +23,23 @@ export function checkOverCapacity({ root, instances, deployments }: CapacityView
     const live = instances.ofApp(app.id).filter((instance) => isLive(instance) && !instance.condition.startsWith("Unreachable"));
     if (!live.some(({ task }) => task && !known.has(task.id))) continue;
     const kept = live.filter(({ goal }) => goal === "Running").length;
-    const most = Math.max(mostOf(app), ...[...deployments.values()].map(({ plan }) => mostOf(plan.change.apps[app.id]?.before)));
-    if (kept > most)
-      throw new Violation("capacity", `${app.id} wants ${app.instances} instances, at most ${most}; a launch makes it ${kept}`);
+    const max = Math.max(
+      maxInstancesOf(app),
+      ...[...deployments.values()].map(({ plan }) => maxInstancesOf(plan.change.apps[app.id]?.before)),
+    );
+    if (kept > max)
+      throw new Violation("capacity", `${app.id} wants ${app.instances} instances, at most ${max}; a launch makes it ${kept}`);
   }
 }
 
-function mostOf(app: App | null | undefined): number {
+function maxInstancesOf(app: App | null | undefined): number {
   if (!app) return 0;
   const { instances, upgradeStrategy, instanceNumbers } = app;
   if (app.onEveryAgent) return Infinity; // See `checkOnePerAgent`.
   if (instanceNumbers) return instances;
-  const atOnce = Math.floor(instances * (1 + upgradeStrategy.maximumOverCapacity));
+  const maxConcurrent = Math.floor(instances * (1 + upgradeStrategy.maximumOverCapacity));
   const healthy = Math.ceil(instances * upgradeStrategy.minimumHealthCapacity);
-  return healthy === atOnce && !app.residency ? atOnce + 1 : atOnce;
+  return healthy === maxConcurrent && !app.residency ? maxConcurrent + 1 : maxConcurrent;
 }
 
 /** Returns the task IDs of all instances. */

@@ -8,8 +8,8 @@ export type TermView = Pick<MarathonState, "deployments" | "startedAtMs">;
  * The grace period. A busy or frozen Marathon may handle other events first; after a disk stall, for example, it receives the
  * whole backlog at once.
  */
-const patienceMs = 60_000;
-const patienceMoments = 50;
+const graceMs = 60_000;
+const graceMoments = 50;
 
 /**
  * Checks that a deployment that misses its deadline is rolled back. Deployments with canaries are skipped because they may be
@@ -30,7 +30,7 @@ export class OverdueDeployments {
       this.#seen.set(plan.id, seen);
       if (nowMs > seen.lastMs) seen.moments++;
       seen.lastMs = nowMs;
-      if (seen.moments > patienceMoments && nowMs > seen.sinceMs + patienceMs)
+      if (seen.moments > graceMoments && nowMs > seen.sinceMs + graceMs)
         throw new Violation("deadline", `deployment ${plan.id} had ${seconds} s, and goes on`);
     }
   }

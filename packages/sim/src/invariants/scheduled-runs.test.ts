@@ -57,8 +57,8 @@ test.each([
     () => history([...began], ["finished", "a"]).checkSettled(view([], 0), "j", [noon]),
     /has run 1 times: 0 succeeded/,
   ],
-])("detects a forged history: %s", (_, forge, sentence) => {
-  expect(forge).toThrow(sentence);
+])("detects a forged history: %s", (_, forge, message) => {
+  expect(forge).toThrow(message);
 });
 
 test("a retry may be launched before the deadline of its run, and not after it", () => {

@@ -17,7 +17,7 @@ describe("forged histories", () => {
     const history = new UpdateHistory();
     history.sent(status("t", "TASK_RUNNING", 1));
     history.sent(status("t", "TASK_FINISHED", 2));
-    history.told(status("t", "TASK_RUNNING", 1));
+    history.received(status("t", "TASK_RUNNING", 1));
     expect(() => history.checkAllDelivered()).toThrow(/1 of 2 updates of task t never arrived/);
   });
 
@@ -25,7 +25,7 @@ describe("forged histories", () => {
     const history = new UpdateHistory();
     history.sent(status("t", "TASK_RUNNING", 1));
     history.sent(status("t", "TASK_FINISHED", 2));
-    expect(() => history.told(status("t", "TASK_FINISHED", 2))).toThrow(/out of order/);
+    expect(() => history.received(status("t", "TASK_FINISHED", 2))).toThrow(/out of order/);
   });
 
   test("allows gaps but not reordering after a master has removed the framework", () => {
@@ -33,15 +33,15 @@ describe("forged histories", () => {
     for (const [i, state] of (["TASK_STARTING", "TASK_RUNNING", "TASK_FINISHED"] as const).entries())
       history.sent(status("t", state, i), "f");
     history.removed("f");
-    history.told(status("t", "TASK_RUNNING", 1));
-    expect(() => history.told(status("t", "TASK_STARTING", 0))).toThrow(/out of order/);
-    expect(() => history.told(status("t", "TASK_LOST", 3))).toThrow(/out of order/);
+    history.received(status("t", "TASK_RUNNING", 1));
+    expect(() => history.received(status("t", "TASK_STARTING", 0))).toThrow(/out of order/);
+    expect(() => history.received(status("t", "TASK_LOST", 3))).toThrow(/out of order/);
   });
 
   test("detects a task that runs although it was reported as terminal", () => {
     const history = new UpdateHistory();
     history.sent(status("t", "TASK_LOST", 1));
-    history.told(status("t", "TASK_LOST", 1));
+    history.received(status("t", "TASK_LOST", 1));
     expect(() => history.checkGone([running("t")])).toThrow(/TASK_LOST/);
   });
 
@@ -69,7 +69,7 @@ describe("forged histories", () => {
 test("accepts a running task that is TASK_LOST on a removed agent, and undelivered updates of a removed framework", () => {
   const history = new UpdateHistory();
   history.sent(status("t", "TASK_RUNNING", 1), "f");
-  history.told({ ...status("t", "TASK_LOST", 1), uuid: undefined, reason: "REASON_AGENT_REMOVED" });
+  history.received({ ...status("t", "TASK_LOST", 1), uuid: undefined, reason: "REASON_AGENT_REMOVED" });
   history.checkGone([running("t")]);
   history.checkAllDelivered((frameworkId) => frameworkId === "f");
   expect(() => history.checkAllDelivered((frameworkId) => frameworkId === "g")).toThrow(/never arrived/);
@@ -83,8 +83,8 @@ test("accepts duplicate updates, and running tasks that were not reported as ter
   const history = new UpdateHistory();
   history.sent(status("t", "TASK_RUNNING", 1));
   history.sent(status("t", "TASK_RUNNING", 1));
-  history.told(status("t", "TASK_RUNNING", 1));
-  history.told(status("t", "TASK_RUNNING", 1));
+  history.received(status("t", "TASK_RUNNING", 1));
+  history.received(status("t", "TASK_RUNNING", 1));
   history.checkAllDelivered();
   history.checkGone([running("t")]);
   checkMachine("m", { cpus: 1000, mem: 10_000, disk: 0, gpus: 0 }, [running("t")]);

@@ -193,7 +193,7 @@ const goneStates: ReadonlySet<TaskState> = new Set<TaskState>([
  * TASK_LOST for an unreachable agent or an unknown task, which guarantees nothing. Neither does an operator's claim that an agent
  * is gone.
  */
-function isPromise({ state, reason, source }: TaskStatus): boolean {
+function guaranteesTermination({ state, reason, source }: TaskStatus): boolean {
   if (state === "TASK_GONE_BY_OPERATOR" && source === "SOURCE_MASTER") return false; // The agent may not know yet that it was marked as gone.
   if (reason === "REASON_AGENT_DISCONNECTED") return false; // The task runs until its agent is back and kills it.
   if (state === "TASK_LOST" && (reason === "REASON_AGENT_REMOVED" || reason === "REASON_RECONCILIATION")) return false;
@@ -237,17 +237,17 @@ export class UpdateHistory {
    * Records that a framework received a status. A new update must be the next one in send order. Gaps are allowed after a master
    * has removed the framework.
    */
-  told(status: TaskStatus): void {
-    if (isPromise(status)) this.#gone.set(status.task_id.value, status.state);
+  received(status: TaskStatus): void {
+    if (guaranteesTermination(status)) this.#gone.set(status.task_id.value, status.state);
     if (!status.uuid) return;
     const taskId = status.task_id.value;
     const sent = this.#sent.get(taskId) ?? [];
     const last = this.#delivered.get(taskId)?.at(-1);
     const next = last === undefined ? 0 : sent.indexOf(last) + 1;
     if (!addOnce(this.#delivered, status)) return;
-    const place = sent.indexOf(textOf(status.uuid));
+    const position = sent.indexOf(textOf(status.uuid));
     const mayMiss = this.#removed.has(this.#owners.get(taskId) ?? "");
-    if ((place < next || (place > next && !mayMiss)) && !this.#reusable.has(taskId))
+    if ((position < next || (position > next && !mayMiss)) && !this.#reusable.has(taskId))
       throw new Violation(
         "updates",
         `${status.state} of task ${taskId} arrived out of order: it is not update ${next + 1} of the task`,
@@ -255,7 +255,7 @@ export class UpdateHistory {
   }
 
   /** Returns whether the framework has received this update. */
-  wasTold(status: TaskStatus): boolean {
+  wasReceived(status: TaskStatus): boolean {
     return this.#delivered.get(status.task_id.value)?.includes(textOf(status.uuid)) ?? false;
   }
 

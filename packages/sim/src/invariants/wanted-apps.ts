@@ -23,7 +23,7 @@ export function checkWanted(
   const awaited = countAwaited(view, isGone);
   checkDeployments(view, awaited);
   checkNumbers(view);
-  const heldUp = heldUpApps(view);
+  const blocked = blockedApps(view);
   const byTask = new Map([...view.instances.all()].flatMap(tasksOf));
   const running = new Map<string, number>();
   for (const { taskId, command } of alive) {
@@ -34,7 +34,7 @@ export function checkWanted(
     const app = view.root.apps.get(appId);
     if (!app) throw new Violation("wanted", `task ${taskId} runs and its app is deleted`);
     if (condition !== "Running") throw new Violation("wanted", `task ${taskId} runs and is ${condition} to Marathon`);
-    const isUpdated = upToDate.has(appId) && !heldUp.has(appId);
+    const isUpdated = upToDate.has(appId) && !blocked.has(appId);
     checkCommand(taskId, command, isUpdated ? app : view.versions.get(appId)?.get(runSpecVersion), container);
     byTask.delete(taskId);
     if (container === undefined) running.set(appId, (running.get(appId) ?? 0) + 1);
@@ -97,7 +97,7 @@ export function countAwaited({ instances }: MarathonView, isGone: (agentId: stri
  * Returns the apps whose update is blocked at quiescence, because they must keep instances healthy while one is waiting for a
  * gone agent.
  */
-export function heldUpApps({ deployments }: MarathonView): ReadonlySet<string> {
+export function blockedApps({ deployments }: MarathonView): ReadonlySet<string> {
   const actions = [...deployments.values()].flatMap(({ open }) => [...open.values()]);
   return new Set(actions.filter(({ action }) => action === "RestartApplication").map(({ app }) => app));
 }
@@ -122,12 +122,12 @@ function checkCommand(taskId: string, command: ContainerSpec["command"], app: Ap
  * @param stranded the number of instances that were waiting for gone agents. If a new master's registry has forgotten those
  * agents, their tasks are unknown to it, and Marathon relaunches them elsewhere.
  */
-export function checkKept(before: readonly ContainerSpec[], after: readonly ContainerSpec[], inVain = 0): void {
+export function checkKept(before: readonly ContainerSpec[], after: readonly ContainerSpec[], stranded = 0): void {
   const ids = (specs: readonly ContainerSpec[]): Set<string> => new Set(specs.map(({ taskId }) => taskId));
   const [old, now] = [ids(before), ids(after)];
   for (const id of old) if (!now.has(id)) throw new Violation("kept", `task ${id} did not survive restarts in calm`);
   const begun = after.filter(({ taskId }) => !old.has(taskId));
   const instances = begun.filter(({ parent }) => parent === undefined).length;
   const [one] = begun;
-  if (one && instances > inVain) throw new Violation("kept", `task ${one.taskId} was launched because of restarts in calm`);
+  if (one && instances > stranded) throw new Violation("kept", `task ${one.taskId} was launched because of restarts in calm`);
 }

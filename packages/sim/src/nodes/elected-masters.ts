@@ -37,7 +37,7 @@ export class ElectedMasters implements SchedulerService {
   }
 
   /** Called when the client learns who the leader is. Disconnects the client if it is connected to another master. */
-  heard(client: SchedulerClient): void {
+  leaderChanged(client: SchedulerClient): void {
     const [master, leader] = [this.#subscribedTo.get(client), this.#leaderFor(client)];
     if (!master || !leader || master === leader || !master.streams.isConnected(client)) return;
     this.clientEnded(client);

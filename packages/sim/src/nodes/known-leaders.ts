@@ -7,13 +7,13 @@ import type { MasterNode } from "./master-node.ts";
 
 interface KnownLeadersParts {
   readonly masters: readonly MasterNode[];
-  /** Where they elect a leader; absent: there is one master, and everybody knows it. */
+  /** The masters' election group. If undefined, there is a single master that everyone knows. */
   readonly group: Group | undefined;
   readonly queue: EventQueue;
   readonly random: Random;
 }
 
-/** Which master leads, as each machine and each framework knows it: all have heard it at a time of their own, or not yet. */
+/** Tracks which master each machine and framework believes is the leader. Each learns of a change at a different time. */
 export class KnownLeaders {
   readonly #parts: KnownLeadersParts;
   readonly #followers = new Map<object, Follower>();
@@ -23,20 +23,20 @@ export class KnownLeaders {
   }
 
   /**
-   * Gives somebody a session of their own.
-   * @param address that can be cut off from the ensemble
-   * @param onChange called when they hear of another leader
+   * Gives a client its own session, through which it follows the leader.
+   * @param address the address by which the client can be partitioned from the ensemble
+   * @param onChange called when the client learns of a new leader
    */
-  tell(who: object, address: string, onChange: () => void): void {
+  follow(client: object, address: string, onChange: () => void): void {
     const { group, queue, random } = this.#parts;
     if (!group) return;
     const clockRate = drawClockRate(random);
-    this.#followers.set(who, new Follower({ group, queue, random, clockRate, address, onChange }));
+    this.#followers.set(client, new Follower({ group, queue, random, clockRate, address, onChange }));
   }
 
-  knownTo(who: object): MasterNode | undefined {
+  knownTo(client: object): MasterNode | undefined {
     const { group, masters } = this.#parts;
-    const leader = this.#followers.get(who)?.leader;
+    const leader = this.#followers.get(client)?.leader;
     return group ? masters.find(({ address }) => address === leader) : masters[0];
   }
 }

@@ -27,9 +27,9 @@ export interface MarathonNodeParts {
   readonly queue: EventQueue;
   readonly random: Random;
   readonly streams: SchedulerService;
-  /** Whether something answers at this address now. */
-  readonly answers: (host: string, port: number) => boolean;
-  /** What the leading master knows now; undefined if there is none. */
+  /** Returns whether something is currently listening on this address. */
+  readonly isListening: (host: string, port: number) => boolean;
+  /** Returns the leading master's current reservations, or undefined if there is no leader. */
   readonly listReservations: () => readonly AgentReservations[] | undefined;
   readonly backups: MarathonBackups;
   readonly note: (text: string) => void;
@@ -38,19 +38,19 @@ export interface MarathonNodeParts {
   readonly before: (event: MarathonEvent, node: MarathonNode) => void;
   /** Called when an acknowledgement of an update is sent. */
   readonly acknowledged: (acknowledge: scheduler.Call_Acknowledge) => void;
-  /** A deployment is under way, as listeners hear with each of its steps. */
+  /** Called when Marathon announces a step of a deployment to event subscribers. */
   readonly deploying: (node: MarathonNode, deploymentId: string) => void;
-  /** One was not done in time, and has been taken back. */
-  readonly takenBack: (node: MarathonNode) => void;
-  /** Listeners hear of a job. */
-  readonly heardOfJob: (event: JobEvent) => void;
+  /** Called when a deployment has missed its deadline and was rolled back. */
+  readonly rolledBack: (node: MarathonNode) => void;
+  /** Called when Marathon publishes a job event. */
+  readonly jobEventPublished: (event: JobEvent) => void;
   readonly slowness: Slowness;
   readonly config?: Partial<MarathonConfig>;
   readonly clockRate?: number | undefined;
   readonly index: number;
-  /** With whom it contends for leadership; absent: it stands alone. */
+  /** The election group. If absent, this Marathon runs standalone. */
   readonly group?: Group | undefined;
-  /** Called before each effect that others can see. */
+  /** Called before each externally visible effect. */
   readonly acts?: ((node: MarathonNode) => void) | undefined;
 }
 
@@ -62,7 +62,7 @@ export interface MarathonRequest {
   readonly query?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** What is read of an event on the bus. */
+/** The fields of an event bus message that the simulator reads. */
 interface BusEvent extends JobEvent {
   readonly plan?: { readonly id: string };
   readonly reasonCode?: string;
@@ -73,22 +73,28 @@ interface Subscription {
   readonly suppressedRoles: readonly string[];
 }
 
-/** Marathon in the simulated cluster: its core and disk, and the shell's duties: REST, the scheduler stream with its retries, probes. */
+/**
+ * A simulated Marathon: the real core, a disk, and a stand-in for the shell's REST API, scheduler stream with retries, and
+ * probes.
+ */
 export class MarathonNode implements SchedulerClient {
-  /** One term of leadership, where there is a group. */
+  /** With an election group, each incarnation of this process is one term of leadership. */
   readonly process: SimulatedProcess<MarathonEvent, MarathonEffect>;
   readonly contender: Contender | undefined;
   readonly #parts: MarathonNodeParts;
-  /** What the next SUBSCRIBE says; the first of a life opens the stream, later ones only change it. */
+  /**
+   * The contents of the next SUBSCRIBE. The first `subscribe` effect of an incarnation opens the stream; later ones only update
+   * this value.
+   */
   #subscription: Subscription | undefined;
-  /** Of this life's last SUBSCRIBED. */
+  /** The ID from the last SUBSCRIBED event of this incarnation. */
   #frameworkId: FrameworkInfo["id"];
   #isSubscribed = false;
-  /** Its first batch has been performed: before that its HTTP port is not open. */
+  /** Whether the first batch has been performed. The HTTP port is not open before that. */
   #isStarted = false;
   readonly #requests = new Map<string, (status: number | undefined) => void>();
   #downMs = 0;
-  #isAskedToAbdicate = false;
+  #isAbdicationRequested = false;
 
   constructor(parts: MarathonNodeParts) {
     this.#parts = parts;
@@ -130,41 +136,45 @@ export class MarathonNode implements SchedulerClient {
     this.#termEnded();
   }
 
-  /** Crashes among the effects of its next batch, and starts again `downMs` later. */
+  /** Crashes partway through the effects of the next batch, and restarts `downMs` later. */
   crashMidBatch(downMs: number): void {
     this.#downMs = downMs;
     this.process.crashMidBatch();
   }
 
   /**
-   * One HTTP request, as a person with curl would send it.
-   * @param answered gets the status; undefined when nobody answers: Marathon is down, or crashed over it, and also when its disk is full:
-   * then it is called once more when the write is saved after all, or never will be. 503: nothing happened.
+   * Sends one HTTP request, as an operator would with curl.
+   * @param onResponse receives the status, or undefined if Marathon is down or crashed during the request. It also receives
+   * undefined if the disk is full, and is then called again once the write is saved or finally lost. 503 means that nothing was
+   * changed.
    */
-  request({ method, path, body, query = {} }: MarathonRequest, answered: (status: number | undefined) => void = () => {}): void {
-    if (this.contender?.isStopped) return answered(undefined); // Nobody waits that long.
+  request(
+    { method, path, body, query = {} }: MarathonRequest,
+    onResponse: (status: number | undefined) => void = () => {},
+  ): void {
+    if (this.contender?.isStopped) return onResponse(undefined); // The client would time out.
     const { marathon } = this;
-    if (!marathon || !this.#isStarted) return answered(undefined);
+    if (!marathon || !this.#isStarted) return onResponse(undefined);
     const requestId = this.#parts.random.uuid();
     const text = body === undefined ? undefined : JSON.stringify(body);
     const request = { requestId, method, path, query, headers: {}, body: text, remoteAddress: "127.0.0.1", seal: simSeal };
     const finish = (status: number | undefined): void => {
       this.#parts.note(`operator ${method} ${path} ${text ?? ""} -> ${status}`);
       if (status !== undefined && status >= 500) throw new InvariantError(`${method} ${path} was answered with ${status}`);
-      answered(status);
+      onResponse(status);
     };
     const result = handleApi(marathon.state, request, this.#parts.queue.nowMs);
     if (result.kind === "answer") return finish(result.answer.status);
     if (result.kind === "explain") return finish(result.answer({}).status);
     if (result.kind === "dryRun") throw new InvariantError("only checkDryRun asks for one");
     checkDryRun(marathon.state, request, this.#parts.queue.nowMs);
-    if (this.process.isShortOfSpace) return answered(503);
+    if (this.process.isShortOfSpace) return onResponse(503);
     this.#requests.set(requestId, finish);
-    this.#isAskedToAbdicate ||= path === "/v2/leader";
+    this.#isAbdicationRequested ||= path === "/v2/leader";
     this.process.deliver(result.event);
   }
 
-  /** Requests that wait for an answer. */
+  /** The number of requests that are waiting for a response. */
   get openRequests(): number {
     return this.#requests.size;
   }
@@ -185,7 +195,7 @@ export class MarathonNode implements SchedulerClient {
     this.process.deliver({ kind: "schedulerCallFailed", call, message });
   }
 
-  /** What reaches a process that was stopped waits for it; so do its own timers. */
+  /** Runs an action in the process. Input and timers are deferred while the process is stopped. */
   #inProgram(action: () => void): void {
     if (this.contender) this.contender.run(action);
     else action();
@@ -242,7 +252,7 @@ export class MarathonNode implements SchedulerClient {
   #termEnded(): void {
     this.process.crash();
     this.#isStarted = false;
-    this.#isAskedToAbdicate = false;
+    this.#isAbdicationRequested = false;
     const unanswered = [...this.#requests.values()];
     this.#requests.clear();
     for (const answer of unanswered) answer(undefined);
@@ -290,7 +300,7 @@ export class MarathonNode implements SchedulerClient {
   }
 
   #abdicate(): void {
-    if (!this.#isAskedToAbdicate) throw new InvariantError("Marathon gave up leadership that nobody asked it to give up");
+    if (!this.#isAbdicationRequested) throw new InvariantError("Marathon gave up leadership that nobody asked it to give up");
     if (this.contender) return this.contender.broken();
     this.crash();
     this.#parts.queue.after(this.#parts.random.int(1000), () => this.start());
@@ -309,9 +319,9 @@ export class MarathonNode implements SchedulerClient {
 
   #publish(event: BusEvent): void {
     const { eventType, plan, reasonCode } = event;
-    if (eventType === "deployment_failed" && reasonCode === "deadlineExceeded") this.#parts.takenBack(this);
+    if (eventType === "deployment_failed" && reasonCode === "deadlineExceeded") this.#parts.rolledBack(this);
     if (eventType === "deployment_info" && plan) this.#parts.deploying(this, plan.id);
-    if (event.jobId !== undefined) this.#parts.heardOfJob(event);
+    if (event.jobId !== undefined) this.#parts.jobEventPublished(event);
   }
 
   #reply(requestId: string, status: number): void {
@@ -324,17 +334,18 @@ export class MarathonNode implements SchedulerClient {
   #subscribe(): void {
     if (!this.#subscription) return;
     const { frameworkInfo, suppressedRoles } = this.#subscription;
-    // As the real client: the core's next `subscribe` may have to wait for the disk.
+    // Reuse the last framework ID, as the real client does, because the core's next `subscribe` effect may be waiting for the
+    // disk.
     this.#parts.streams.subscribe(this, { ...frameworkInfo, id: frameworkInfo.id ?? this.#frameworkId }, suppressedRoles);
   }
 
   #probe({ probeId, protocol, host, port }: ProbeEffect): void {
-    const { answers, queue, random } = this.#parts;
+    const { isListening, queue, random } = this.#parts;
     const { incarnation } = this.process;
     queue.after(1 + random.int(100), () => {
       if (this.incarnation() !== incarnation) return;
       const alive: ProbeResult = protocol === "tcp" ? { kind: "tcp" } : { kind: "http", status: 200 };
-      const result: ProbeResult = answers(host, port) ? alive : { kind: "failed", message: "connection refused" };
+      const result: ProbeResult = isListening(host, port) ? alive : { kind: "failed", message: "connection refused" };
       this.process.deliver({ kind: "probeFinished", probeId, result });
     });
   }

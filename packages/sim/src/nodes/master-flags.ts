@@ -2,28 +2,28 @@ import type { Random } from "@mesolite/base";
 import type { MarathonConfig } from "@mesolite/marathon";
 import type { MasterFlags } from "@mesolite/master";
 
-/** Mesos's default: how long agents may look for a master that has just been elected. */
-export const usualTimeoutMs = 600_000;
+/** The Mesos default for how long agents have to reregister with a newly elected master. */
+export const defaultReregisterTimeoutMs = 600_000;
 
 /**
- * Five pings of 15 s without an answer, the first of them sent within 15 s: an agent that ends is then given up at about the same time for its
- * pings and for its link.
+ * About as long as five missed 15 s pings, the first sent within 15 s. With this timeout, a dead agent's ping timeout and
+ * reregistration timeout expire at about the same time.
  */
-const pingPatienceMs = 82_000;
+const pingTimeoutMs = 82_000;
 
-/** Short timeouts, small bounds and small slices, so that ten minutes are enough to meet all of them. */
+/** Draws short timeouts, small limits and small slices, so that ten minutes of simulated time exercise all of them. */
 export function drawMasterFlags(random: Random): Partial<MasterFlags> {
   return {
-    filterGpuResources: false, // Offers are for everyone: what matters is that GPUs are counted.
+    filterGpuResources: false, // Offer GPUs to every framework, so that GPU accounting is exercised.
     agentReregisterTimeoutMs: random.pick([
       30_000,
       30_000,
       45_000,
       60_000,
-      pingPatienceMs,
-      pingPatienceMs,
+      pingTimeoutMs,
+      pingTimeoutMs,
       180_000,
-      usualTimeoutMs,
+      defaultReregisterTimeoutMs,
     ]),
     ...(random.chance(0.5) && { offerTimeoutMs: 10_000 }),
     ...(random.chance(0.5) && { mostPerSlice: 1 }),
@@ -32,7 +32,7 @@ export function drawMasterFlags(random: Random): Partial<MasterFlags> {
   };
 }
 
-/** Flags that not every cluster has. Drawn from a generator of their own. */
+/** Draws flags that only some clusters have. The caller passes a separate random number generator. */
 export function drawRareFlags(random: Random): Partial<MasterFlags> {
   return {
     ...(random.chance(0.2) && { agentRemovalIntervalMs: random.pick([5_000, 20_000]) }),

@@ -27,18 +27,18 @@ export interface MasterNodeParts {
   readonly flags?: Partial<MasterFlags>;
   /** Called after every step, with the event that it handled. */
   readonly observe: (node: MasterNode, event: MasterEvent) => void;
-  /** A framework got a status update. */
-  readonly told: (status: TaskStatus) => void;
+  /** Called when a framework receives a status update. */
+  readonly received: (status: TaskStatus) => void;
   readonly note: (text: string) => void;
   readonly slowness: Slowness;
   /** See {@link SimulatedProcess}. */
   readonly clockRate?: number | undefined;
   readonly before?: ((event: MasterEvent, node: MasterNode) => void) | undefined;
-  /** Each on a host of its own. */
+  /** Determines the address. Each master runs on its own host. */
   readonly index: number;
-  /** With whom it contends for leadership; absent: it stands alone. */
+  /** The election group. If absent, this master runs standalone. */
   readonly group?: Group | undefined;
-  /** Called before each effect that others can see. */
+  /** Called before each externally visible effect. */
   readonly acts?: ((node: MasterNode) => void) | undefined;
 }
 
@@ -46,27 +46,27 @@ interface Subscriber {
   readonly view: OperatorView;
   readonly viewer: Viewer;
   readonly ended: () => void;
-  /** It has had the state. */
+  /** Whether the subscriber has received the initial state. */
   isBegun: boolean;
 }
 
-/** A master of the simulated cluster, with the HTTP streams of its frameworks, and of those who follow its events. */
+/** A simulated master, including the HTTP streams of its frameworks and operator API subscribers. */
 export class MasterNode {
   readonly address: string;
   readonly pid: string;
-  /** One term of leadership, where there is a group. */
+  /** With an election group, each incarnation of this process is one term of leadership. */
   readonly process: SimulatedProcess<MasterEvent, MasterEffect>;
   readonly streams: SchedulerStreams;
   readonly contender: Contender | undefined;
   readonly #parts: MasterNodeParts;
-  /** In the file of --whitelist: each term begins with reading it. Absent: no such flag. */
+  /** The hosts in the --whitelist file, which is read at the start of each term. Undefined if the flag is not set. */
   #listed: readonly string[] | undefined;
   readonly #requests = new Map<string, (status: number | undefined) => void>();
   readonly #subscribers = new Map<string, Subscriber>();
-  /** Of one term. */
+  /** Replaced for each term. */
   #authentication: AuthenticationServer;
   #challenges = 0;
-  /** Those that have ended: connections end with them. */
+  /** The number of finished terms. Connections close when a term ends. */
   #terms = 0;
   #downMs = 0;
 
@@ -124,39 +124,43 @@ export class MasterNode {
     this.#termEnded();
   }
 
-  /** Crashes among the effects of its next batch, and starts again `downMs` later. */
+  /** Crashes partway through the effects of the next batch, and restarts `downMs` later. */
   crashMidBatch(downMs: number): void {
     this.#downMs = downMs;
     this.process.crashMidBatch();
   }
 
   /**
-   * A write of an operator.
-   * @param answered gets the status; undefined when the master was down, had not read its state yet, or crashed over it, and also when its
-   * disk is full: then it is called once more when the write is saved after all, or never will be. 503: nothing happened.
+   * Sends an operator API call that writes.
+   * @param onResponse receives the status, or undefined if the master is down, has not recovered yet, or crashed during the call.
+   * It also receives undefined if the disk is full, and is then called again once the write is saved or finally lost. 503 means
+   * that nothing was changed.
    */
-  request(call: master.Call, answered: (status: number | undefined) => void): void {
-    if (!this.master) return answered(undefined);
-    if (this.process.isShortOfSpace) return answered(503);
+  request(call: master.Call, onResponse: (status: number | undefined) => void): void {
+    if (!this.master) return onResponse(undefined);
+    if (this.process.isShortOfSpace) return onResponse(503);
     const requestId = this.#parts.random.uuid();
     this.#requests.set(requestId, (status) => {
       this.#parts.note(`operator ${JSON.stringify(call)} -> ${status}`);
-      answered(status);
+      onResponse(status);
     });
     this.process.deliver({ kind: "operatorCall", requestId, call });
   }
 
-  /** The file of --whitelist has changed. @param hosts absent: all agents may be offered */
+  /**
+   * Simulates a change to the --whitelist file.
+   * @param hosts undefined allows all agents
+   */
   whitelist(hosts: readonly string[] | undefined): void {
     this.#listed = hosts;
     this.process.deliver({ kind: "whitelistRead", hosts });
   }
 
   /**
-   * SUBSCRIBE of the operator API.
-   * @param ended called when the stream has ended, whoever ended it
-   * @param principal who subscribes
-   * @returns what ends it; undefined when the master is down
+   * Subscribes to the operator API's event stream.
+   * @param ended called when either side closes the stream
+   * @param principal the subscriber's principal
+   * @returns a function that closes the stream, or undefined if the master is down
    */
   subscribe(view: OperatorView, ended: () => void, principal?: string): (() => void) | undefined {
     if (!this.master) return undefined;
@@ -186,7 +190,7 @@ export class MasterNode {
     subscriber.isBegun = true;
     const decoder = new RecordDecoder();
     for (const piece of subscribedRecord(cluster, "protobuf"))
-      for (const record of decoder.push(piece as Uint8Array).records) subscriber.view.hear(master.Event.decode(record));
+      for (const record of decoder.push(piece as Uint8Array).records) subscriber.view.receive(master.Event.decode(record));
   }
 
   #checkSubscribers(): void {
@@ -271,7 +275,7 @@ export class MasterNode {
       case "publish":
         for (const { view, viewer, isBegun } of this.#subscribers.values()) {
           const event = isBegun ? visibleEvent(viewer, effect) : undefined;
-          if (event) view.hear(event);
+          if (event) view.receive(event);
         }
         return;
       case "reply":

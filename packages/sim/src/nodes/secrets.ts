@@ -2,13 +2,13 @@ import type { HmacMd5 } from "@mesolite/http-api";
 import type { SecretSeal } from "@mesolite/marathon";
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
 
-/** What every agent of a simulated cluster knows, where one must. */
+/** The credential of all simulated agents, in clusters that require authentication. */
 export const secret = { principal: "agent", secret: "s3cret" };
 
-/** Nobody here listens who could learn the key from it. */
+/** An insecure stand-in for HMAC-MD5. The simulation has no eavesdroppers. */
 export const plainDigest: HmacMd5 = (key, data) => `${key}/${data.join(".")}`;
 
-/** Closed is the name and the value, backwards. */
+/** Fake encryption: the ciphertext is `name=value` with its bytes reversed. */
 export const simSeal: SecretSeal = {
   keyId: "sim",
   close: (value, name) => encodeUtf8(`${name}=${decodeUtf8(value)}`).toReversed(),

@@ -1,4 +1,4 @@
-/** What happens next in a simulated world: actions ordered by time, and by order of scheduling at equal times. */
+/** The scheduled actions of a simulated world, ordered by time and then by the order in which they were scheduled. */
 export class EventQueue {
   #heap: Entry[] = [];
   #order = 0;
@@ -16,7 +16,7 @@ export class EventQueue {
     return this.#heap.length;
   }
 
-  /** Runs `action` at `atMs`, or at the next whole millisecond; a time that has passed means now. */
+  /** Schedules `action` at `atMs`, rounded up to a whole millisecond. A time in the past means now. */
   at(atMs: number, action: () => void): void {
     const entry = { atMs: Math.max(Math.ceil(atMs), this.#nowMs), order: this.#order++, action };
     const heap = this.#heap;

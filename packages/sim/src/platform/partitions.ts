@@ -1,11 +1,11 @@
 import type { EventQueue } from "./event-queue.ts";
 
-/** How connections fare that a partition cut: TCP sends again what was held up, or has given up meanwhile. */
+/** What happens to connections when a partition heals: TCP either retransmits the pending data or has timed out. */
 export type Healing = "resumes" | "breaks";
 
 /**
- * Which directions between two addresses carry nothing. What is sent meanwhile waits in the sender's socket: after the partition it
- * arrives, in order, or the connections break and it is lost. Nobody is told of a partition while it lasts.
+ * Tracks one-way partitions between addresses. Messages sent during a partition wait in the sender's socket. Afterwards they
+ * either arrive in order or are lost with the connection. Neither side is notified while the partition lasts.
  */
 export class Partitions {
   readonly #cuts = new Map<string, (() => void)[]>();
@@ -19,17 +19,17 @@ export class Partitions {
     return this.#cuts.size > 0 && this.#cuts.has(key(from, to));
   }
 
-  /** Nothing from `from` reaches `to` any more. */
+  /** Blocks all traffic from `from` to `to`. */
   cut(from: string, to: string): void {
     if (!this.isCut(from, to)) this.#cuts.set(key(from, to), []);
   }
 
-  /** Keeps a message for after the partition. */
+  /** Holds a message until the partition heals. */
   hold(from: string, to: string, send: () => void): void {
     this.#cuts.get(key(from, to))?.push(send);
   }
 
-  mend(from: string, to: string, healing: Healing): void {
+  heal(from: string, to: string, healing: Healing): void {
     const held = this.#cuts.get(key(from, to)) ?? [];
     this.#cuts.delete(key(from, to));
     if (healing === "resumes") for (const send of held) this.#queue.after(0, send);

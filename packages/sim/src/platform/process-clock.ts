@@ -2,8 +2,8 @@ import type { Random } from "@mesolite/base";
 import type { EventQueue } from "./event-queue.ts";
 
 /**
- * The clock that one life of a process reads: it starts at the true time and then runs a little fast or slow, as the oscillators of
- * real machines do. A restart reads the true time again, which may be before what the last life read.
+ * The clock of one process incarnation. It starts at the true time and then drifts, like a real machine's clock. A restart resets
+ * it to the true time, which may be earlier than the previous incarnation's last reading.
  */
 export class ProcessClock {
   readonly #queue: EventQueue;
@@ -17,9 +17,10 @@ export class ProcessClock {
     this.#rate = rate;
   }
 
-  /** Whole milliseconds, as the real driver's. */
+  /** Returns whole milliseconds, like the real driver's clock. */
   nowMs(): number {
-    // The small addition makes up for rounding (beside a whole epoch it would be lost): at `trueMs(x)` this clock reads at least x.
+    // The epsilon compensates for floating-point error, so that this clock reads at least x at `trueMs(x)`. It is added before
+    // the epoch offset, which would absorb it.
     return this.#startedMs + Math.floor((this.#queue.nowMs - this.#startedMs) * this.#rate + 1e-6);
   }
 

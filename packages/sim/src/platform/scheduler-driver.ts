@@ -9,26 +9,29 @@ export interface SchedulerDriverParts {
   readonly queue: EventQueue;
   readonly random: Random;
   readonly network: SimulatedNetwork;
-  /** `127.0.9.1:4000`; nobody else's. */
+  /** A unique address, such as `127.0.9.1:4000`. */
   readonly address: string;
-  /** The pid of the master that leads, as far as the driver knows. */
+  /** Returns the PID of the master that the driver believes is the leader. */
   readonly leader: () => string | undefined;
-  /** A framework got a status update. */
-  readonly told: (status: TaskStatus) => void;
+  /** Called when the framework receives a status update. */
+  readonly received: (status: TaskStatus) => void;
 }
 
 /**
- * The old driver of one framework: it listens itself, speaks libprocess, and repeats its registration until it is answered. It registers
- * again when its link breaks, or another master leads.
+ * The legacy scheduler driver of one framework. It listens on its own address, uses libprocess, and retries registration until it
+ * gets a response. It reregisters when its link breaks or the leader changes.
  */
 export class SchedulerDriver implements SchedulerService {
   readonly #parts: SchedulerDriverParts;
   #client: SchedulerClient | undefined;
-  #life: number | undefined;
+  #incarnation: number | undefined;
   #master: string | undefined;
   #frameworkId: string | undefined;
   #isConnected = false;
-  /** In this life: from then on another scheduler may have taken over. */
+  /**
+   * Whether this incarnation has registered. After that it must not force registration, because another scheduler may have taken
+   * over.
+   */
   #hasRegistered = false;
   #attempts = 0;
 
@@ -37,22 +40,22 @@ export class SchedulerDriver implements SchedulerService {
     parts.network.listen(parts.address, {
       neverDoubles: true,
       incarnation: () => this.#client?.incarnation(),
-      receive: (from, message) => this.#hear(from, message as DriverBoundMessage),
+      receive: (from, message) => this.#receive(from, message as DriverBoundMessage),
       linkBroken: (pid) => pid === this.#master && this.#disconnected(),
     });
   }
 
   subscribe(client: SchedulerClient, info: FrameworkInfo, suppressed_roles: readonly string[]): void {
-    const life = client.incarnation();
-    if (life === undefined) return;
-    if (life !== this.#life) this.#hasRegistered = false;
+    const incarnation = client.incarnation();
+    if (incarnation === undefined) return;
+    if (incarnation !== this.#incarnation) this.#hasRegistered = false;
     this.#client = client;
-    this.#life = life;
+    this.#incarnation = incarnation;
     this.#isConnected = false;
     const attempt = ++this.#attempts;
     const force = info.id !== undefined && !this.#hasRegistered;
-    const ask = (): void => {
-      if (attempt !== this.#attempts || client.incarnation() !== life) return;
+    const register = (): void => {
+      if (attempt !== this.#attempts || client.incarnation() !== incarnation) return;
       const { queue, random, network, address, leader } = this.#parts;
       const master = leader();
       if (this.#isConnected && master !== undefined && master !== this.#master) return this.#disconnected();
@@ -60,20 +63,20 @@ export class SchedulerDriver implements SchedulerService {
         this.#master = master;
         network.link(address, master);
         const subscribe = { framework_info: info, suppressed_roles, force };
-        this.#say({ name: "mesos.scheduler.Call", body: { type: "SUBSCRIBE", framework_id: info.id, subscribe } });
+        this.#send({ name: "mesos.scheduler.Call", body: { type: "SUBSCRIBE", framework_id: info.id, subscribe } });
       }
-      queue.after(1_000 + random.int(3_000), ask);
+      queue.after(1_000 + random.int(3_000), register);
     };
-    ask();
+    register();
   }
 
   call(client: SchedulerClient, call: scheduler.Call): void {
-    if (!this.#isConnected || client.incarnation() !== this.#life) return client.callFailed(call, "not connected");
-    this.#say({
+    if (!this.#isConnected || client.incarnation() !== this.#incarnation) return client.callFailed(call, "not connected");
+    this.#send({
       name: "mesos.scheduler.Call",
       body: { ...call, subscribe: undefined, framework_id: { value: this.#frameworkId ?? "" } },
     });
-    if (call.type === "TEARDOWN") this.#disconnected(); // It is over, and begins anew.
+    if (call.type === "TEARDOWN") this.#disconnected(); // The framework is gone, so the scheduler starts over.
   }
 
   clientEnded(): void {
@@ -82,19 +85,19 @@ export class SchedulerDriver implements SchedulerService {
     this.#parts.network.processEnded(this.#parts.address);
   }
 
-  #say(message: DriverMessage): void {
+  #send(message: DriverMessage): void {
     const { network, address } = this.#parts;
-    if (this.#master !== undefined) network.send(`scheduler-${this.#life}@${address}`, this.#master, message);
+    if (this.#master !== undefined) network.send(`scheduler-${this.#incarnation}@${address}`, this.#master, message);
   }
 
   #disconnected(): void {
-    if (!this.#isConnected) return; // It is asking already.
+    if (!this.#isConnected) return; // The driver is already retrying.
     this.#isConnected = false;
     this.#attempts++;
     this.#client?.disconnected();
   }
 
-  #hear(from: string, { name, body }: DriverBoundMessage): void {
+  #receive(from: string, { name, body }: DriverBoundMessage): void {
     const client = this.#client;
     if (!client || from !== this.#master) return;
     switch (name) {
@@ -122,7 +125,7 @@ export class SchedulerDriver implements SchedulerService {
       client.event({ type: "RESCIND_INVERSE_OFFER", rescind_inverse_offer: body as scheduler.Event_RescindInverseOffer });
     if (name !== "mesos.internal.StatusUpdateMessage" || !("update" in body)) return;
     const { status } = body.update;
-    this.#parts.told(status);
+    this.#parts.received(status);
     client.event({ type: "UPDATE", update: { status } });
   }
 }

@@ -10,25 +10,25 @@ const suppress: scheduler.Call = { type: "SUPPRESS", suppress: { roles: [] } };
 
 let queue = new EventQueue(0);
 let master: MasterEvent[] = [];
-let heard: string[] = [];
+let clientEvents: string[] = [];
 let streams = newStreams();
 let streamId = "";
 
 const client: SchedulerClient = {
   incarnation: () => 1,
-  event: ({ type }) => void heard.push(String(type)),
-  disconnected: () => void heard.push("disconnected"),
-  callFailed: (_, message) => void heard.push(message),
+  event: ({ type }) => void clientEvents.push(String(type)),
+  disconnected: () => void clientEvents.push("disconnected"),
+  callFailed: (_, message) => void clientEvents.push(message),
 };
 
 function newStreams(): SchedulerStreams {
   const door = { incarnation: () => 1, deliver: (event: MasterEvent) => void master.push(event) };
   const random = new Random(1);
-  return new SchedulerStreams({ queue, random, master: door, told: () => undefined, slowness: new Slowness(random) });
+  return new SchedulerStreams({ queue, random, master: door, received: () => undefined, slowness: new Slowness(random) });
 }
 
-/** What the master was told since the last question. */
-const told = (): readonly string[] => master.splice(0).map((event) => event.kind);
+/** Returns the events that the master received since the previous call. */
+const received = (): readonly string[] => master.splice(0).map((event) => event.kind);
 
 function runUntil(ms: number): void {
   while (queue.runNext(ms));
@@ -37,7 +37,7 @@ function runUntil(ms: number): void {
 beforeEach(() => {
   queue = new EventQueue(0);
   master = [];
-  heard = [];
+  clientEvents = [];
   streams = newStreams();
   streams.subscribe(client, { user: "", name: "f" }, []);
   runUntil(10);
@@ -48,50 +48,50 @@ function heartbeat(): void {
   streams.sendEvent(streamId, { type: "HEARTBEAT" });
 }
 
-test("on a silent link both sides wait; what was sent arrives when it is mended", () => {
+test("both sides wait on a silent link, and pending messages arrive when it heals", () => {
   streams.silenceOne(30_000, "resumes");
   heartbeat();
   streams.call(client, suppress);
   runUntil(29_000);
-  expect([told(), heard]).toEqual([["schedulerSubscribed"], []]);
+  expect([received(), clientEvents]).toEqual([["schedulerSubscribed"], []]);
   runUntil(31_000);
-  expect([told(), heard]).toEqual([["schedulerCall"], ["HEARTBEAT"]]);
+  expect([received(), clientEvents]).toEqual([["schedulerCall"], ["HEARTBEAT"]]);
 });
 
-test("a reset link fails what waits, and both sides notice", () => {
+test("a reset link fails pending calls and notifies both sides", () => {
   streams.silenceOne(30_000, "breaks");
   heartbeat();
   streams.call(client, suppress);
   runUntil(31_000);
-  expect(told()).toEqual(["schedulerSubscribed", "schedulerStreamClosed"]);
-  expect(heard).toEqual(["connection reset", "disconnected"]);
+  expect(received()).toEqual(["schedulerSubscribed", "schedulerStreamClosed"]);
+  expect(clientEvents).toEqual(["connection reset", "disconnected"]);
 });
 
-test("a client that misses its heartbeats leaves, and can't come back yet; the master hears its last call and of its end much later", () => {
+test("a client that misses heartbeats disconnects and cannot reconnect yet; the master gets its last call and the close much later", () => {
   streams.silenceOne(200_000, "resumes");
   streams.call(client, suppress);
   runUntil(80_000);
-  expect([told(), heard]).toEqual([["schedulerSubscribed"], ["disconnected"]]);
+  expect([received(), clientEvents]).toEqual([["schedulerSubscribed"], ["disconnected"]]);
   streams.subscribe(client, { user: "", name: "f" }, []);
   runUntil(90_000);
-  expect([told(), heard]).toEqual([[], ["disconnected", "disconnected"]]);
+  expect([received(), clientEvents]).toEqual([[], ["disconnected", "disconnected"]]);
   heartbeat();
   runUntil(201_000);
-  expect(told()).toEqual(["schedulerCall", "schedulerStreamClosed"]);
-  expect(heard).toEqual(["disconnected", "disconnected"]);
+  expect(received()).toEqual(["schedulerCall", "schedulerStreamClosed"]);
+  expect(clientEvents).toEqual(["disconnected", "disconnected"]);
   streams.subscribe(client, { user: "", name: "f" }, []);
   runUntil(202_000);
-  expect(told()).toEqual(["schedulerSubscribed"]);
+  expect(received()).toEqual(["schedulerSubscribed"]);
 });
 
-test("the patience with a link that has broken is not that with the next one", () => {
+test("the heartbeat timeout of a broken link does not affect the next link", () => {
   streams.silenceOne(1_000, "breaks");
   runUntil(2_000);
   streams.subscribe(client, { user: "", name: "f" }, []);
   runUntil(50_000);
   streams.silenceOne(100_000, "resumes");
   runUntil(100_000);
-  expect(heard).toEqual(["disconnected"]);
+  expect(clientEvents).toEqual(["disconnected"]);
   runUntil(130_000);
-  expect(heard).toEqual(["disconnected", "disconnected"]);
+  expect(clientEvents).toEqual(["disconnected", "disconnected"]);
 });

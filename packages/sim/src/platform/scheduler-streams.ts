@@ -21,8 +21,8 @@ export interface SchedulerService {
   clientEnded(client: SchedulerClient): void;
 }
 
-/** The master's side, as its daemon would feed it. */
-export interface MasterDoor {
+/** Access to the master, equivalent to what the real daemon's HTTP layer has. */
+export interface MasterEndpoint {
   incarnation(): number | undefined;
   deliver(event: MasterEvent): void;
 }
@@ -33,11 +33,11 @@ interface Stream {
   readonly clientIncarnation: number;
   readonly masterIncarnation: number;
   frameworkId: string | undefined;
-  /** When what was sent last arrives. */
+  /** The arrival time of the most recently sent event. */
   lastArrivalMs: number;
-  /** The master has closed it; the client may not know yet. */
+  /** The master has closed the stream. The client may not know yet. */
   isClosed: boolean;
-  /** The client has left it; the master may not know yet. */
+  /** The client has closed the stream. The master may not know yet. */
   isAbandoned: boolean;
 }
 
@@ -48,23 +48,24 @@ interface Request {
   readonly streamId: string;
 }
 
-/** Five heartbeats, 15 s apart: then clients take the connection for lost. */
-const patienceMs = 75_000;
+/** Clients consider the connection lost after missing five heartbeats, which are 15 s apart. */
+const heartbeatTimeoutMs = 75_000;
 
 /**
- * HTTP between frameworks and the master: a call arrives or fails, in order; an event stream delivers in order until it breaks,
- * and then both sides notice, and calls under way fail, whether the master has got them or not. On a silent link neither notices anything
- * until it is mended, or the client misses the heartbeats: then it leaves a stream which the master goes on writing to.
+ * Simulates HTTP between frameworks and the master. Calls arrive or fail in order. An event stream delivers in order until it
+ * breaks; then both sides are notified, and in-flight calls fail whether or not the master received them. On a silent link,
+ * neither side notices anything until the link heals or the client misses its heartbeats. The client then abandons the stream
+ * while the master keeps writing to it.
  */
 export class SchedulerStreams implements SchedulerService {
   readonly counts = { broken: 0, failedCalls: 0 };
   readonly #queue: EventQueue;
   readonly #random: Random;
-  readonly #master: MasterDoor;
-  readonly #told: (status: TaskStatus) => void;
+  readonly #master: MasterEndpoint;
+  readonly #onUpdate: (status: TaskStatus) => void;
   readonly #slowness: Slowness;
   readonly #streams = new Map<string, Stream>();
-  /** Calls that the master has got, and whose answers have not arrived. */
+  /** Calls that the master has received and whose responses have not yet reached the client. */
   readonly #requests = new Map<string, Request>();
   readonly #lastArrivalMs = new Map<SchedulerClient, number>();
   readonly #links = new SilentLinks<SchedulerClient>();
@@ -72,14 +73,14 @@ export class SchedulerStreams implements SchedulerService {
   constructor(parts: {
     readonly queue: EventQueue;
     readonly random: Random;
-    readonly master: MasterDoor;
-    readonly told: (status: TaskStatus) => void;
+    readonly master: MasterEndpoint;
+    readonly received: (status: TaskStatus) => void;
     readonly slowness: Slowness;
   }) {
     this.#queue = parts.queue;
     this.#random = parts.random;
     this.#master = parts.master;
-    this.#told = parts.told;
+    this.#onUpdate = parts.received;
     this.#slowness = parts.slowness;
   }
 
@@ -89,10 +90,10 @@ export class SchedulerStreams implements SchedulerService {
     this.#queue.at(this.#arrivalMs(client), () => {
       if (client.incarnation() !== incarnation) return;
       if (this.#links.isSilent(client))
-        return this.#queue.after(3000 + this.#random.int(3000), () => this.#tellDisconnected(client, incarnation));
+        return this.#queue.after(3000 + this.#random.int(3000), () => this.#notifyDisconnected(client, incarnation));
       const masterIncarnation = this.#master.incarnation();
       if (masterIncarnation === undefined)
-        return this.#queue.after(1000 + this.#random.int(500), () => this.#tellDisconnected(client, incarnation));
+        return this.#queue.after(1000 + this.#random.int(500), () => this.#notifyDisconnected(client, incarnation));
       const frameworkId = frameworkInfo.id?.value;
       const stream: Stream = {
         id: this.#random.uuid(),
@@ -147,21 +148,21 @@ export class SchedulerStreams implements SchedulerService {
     });
   }
 
-  /** The master's `sendEvent`. */
+  /** Performs the master's `sendEvent` effect. */
   sendEvent(streamId: string, event: scheduler.Event): void {
     const stream = this.#streams.get(streamId);
     if (!stream) return;
     if (event.type === "SUBSCRIBED") stream.frameworkId = event.subscribed?.framework_id.value;
-    this.#onStream(stream, () => this.#heard(stream, event));
+    this.#onStream(stream, () => this.#deliverEvent(stream, event));
   }
 
-  #heard(stream: Stream, event: scheduler.Event): void {
+  #deliverEvent(stream: Stream, event: scheduler.Event): void {
     if (!this.#streams.has(stream.id) || stream.isAbandoned || stream.client.incarnation() !== stream.clientIncarnation) return;
-    if (event.update) this.#told(event.update.status);
+    if (event.update) this.#onUpdate(event.update.status);
     stream.client.event(event);
   }
 
-  /** The master's `closeStream`, after what was sent on it. */
+  /** Performs the master's `closeStream` effect. The stream closes after the pending events have arrived. */
   closeStream(streamId: string): void {
     const stream = this.#streams.get(streamId);
     if (!stream) return;
@@ -169,7 +170,10 @@ export class SchedulerStreams implements SchedulerService {
     this.#onStream(stream, () => this.#end(streamId));
   }
 
-  /** The master's `reply`: lost when the connection breaks meanwhile. The client then sees a failure of a call that was carried out. */
+  /**
+   * Performs the master's `reply` effect. If the connection breaks first, the response is lost and the client sees a failure for
+   * a call that was executed.
+   */
   reply(requestId: string, status: number, body: string): void {
     this.#queue.after(2, () => {
       const client = this.#requests.get(requestId)?.client;
@@ -183,7 +187,7 @@ export class SchedulerStreams implements SchedulerService {
     if (request && status >= 400) this.#fail(request.client, request.incarnation, request.call, `${status} ${body}`);
   }
 
-  /** In order. */
+  /** Delivers on a stream, preserving order. */
   #onStream(stream: Stream, arrive: () => void): void {
     stream.lastArrivalMs = Math.max(this.#queue.nowMs + 2 + this.#slowness.extraMs("slowCall"), stream.lastArrivalMs);
     this.#queue.at(stream.lastArrivalMs, () => this.#links.pass(stream.client, arrive));
@@ -203,23 +207,23 @@ export class SchedulerStreams implements SchedulerService {
     for (const [id, request] of this.#requests) if (request.client === client) this.#requests.delete(id);
   }
 
-  /** Breaks one stream as a reset connection does, if there is any. */
+  /** Resets the connection of one random stream, if there is one. */
   breakOne(): void {
     const stream = this.#pickOne();
     if (stream) this.#break(stream);
   }
 
   /**
-   * Cuts a client off without a word, if one is connected.
-   * @param healing whether what was sent meanwhile arrives in the end, or the connection is reset
+   * Silently drops the traffic of one random connected client.
+   * @param healing whether the pending messages eventually arrive or the connection is reset
    */
   silenceOne(forMs: number, healing: "resumes" | "breaks"): void {
     const stream = this.#pickOne();
     if (!stream) return;
     const { client, clientIncarnation } = stream;
     this.#links.silence(client);
-    this.#queue.after(patienceMs, () => {
-      // It has ended otherwise, and the link may be silent again: what the client has now has nothing to do with it.
+    this.#queue.after(heartbeatTimeoutMs, () => {
+      // This stream has already closed. If the link is silent again, this timeout does not apply to the client's new stream.
       if (!this.#streams.has(stream.id) || stream.isAbandoned) return;
       if (!this.#links.isSilent(client) || client.incarnation() !== clientIncarnation) return;
       this.#abandon(client);
@@ -227,14 +231,14 @@ export class SchedulerStreams implements SchedulerService {
       client.disconnected();
     });
     this.#queue.after(forMs, () => {
-      if (healing === "resumes") return this.#links.mend(client);
+      if (healing === "resumes") return this.#links.heal(client);
       this.#links.reset(client);
       for (const each of this.#streams.values()) if (each.client === client) this.#break(each);
     });
   }
 
-  mendAll(): void {
-    for (const client of this.#links.clients) this.#links.mend(client);
+  healAll(): void {
+    for (const client of this.#links.clients) this.#links.heal(client);
   }
 
   #pickOne(): Stream | undefined {
@@ -243,11 +247,11 @@ export class SchedulerStreams implements SchedulerService {
   }
 
   #break(stream: Stream): void {
-    this.#tellMaster(stream);
+    this.#notifyMaster(stream);
     this.#end(stream.id);
   }
 
-  /** The client closes its streams; the master hears of it when it hears of anything. */
+  /** Closes the client's streams. The master is notified only once the link carries traffic. */
   #abandon(client: SchedulerClient): void {
     for (const stream of this.#streams.values()) {
       if (stream.client !== client) continue;
@@ -256,7 +260,7 @@ export class SchedulerStreams implements SchedulerService {
     }
   }
 
-  #tellMaster(stream: Stream): void {
+  #notifyMaster(stream: Stream): void {
     this.#queue.after(1 + this.#random.int(50), () => {
       if (this.#master.incarnation() === stream.masterIncarnation)
         this.#master.deliver({ kind: "schedulerStreamClosed", streamId: stream.id });
@@ -270,7 +274,7 @@ export class SchedulerStreams implements SchedulerService {
     if (stream.isAbandoned) return;
     this.counts.broken++;
     this.#failRequests((request) => request.streamId === streamId, "connection reset");
-    this.#queue.after(1 + this.#random.int(50), () => this.#tellDisconnected(stream.client, stream.clientIncarnation));
+    this.#queue.after(1 + this.#random.int(50), () => this.#notifyDisconnected(stream.client, stream.clientIncarnation));
   }
 
   #failRequests(concerned: (request: Request) => boolean, message: string): void {
@@ -281,7 +285,7 @@ export class SchedulerStreams implements SchedulerService {
     }
   }
 
-  #tellDisconnected(client: SchedulerClient, incarnation: number): void {
+  #notifyDisconnected(client: SchedulerClient, incarnation: number): void {
     if (client.incarnation() === incarnation && !this.#streamOf(client, incarnation)) client.disconnected();
   }
 

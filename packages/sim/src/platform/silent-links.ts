@@ -1,16 +1,16 @@
-/** What is under way on a silent link. */
+/** A message that is pending on a silent link. */
 interface Held {
-  /** It arrives. */
+  /** Delivers the message. */
   readonly arrive: () => void;
-  /** The link is reset: it never will. */
+  /** Called instead if the link is reset. */
   readonly fail: () => void;
 }
 
 const nothing = (): void => undefined;
 
 /**
- * Links that are cut without a word to either side, as by a switch that drops everything. What is sent waits, in its order: TCP tries
- * again until the link is mended, or reset.
+ * Links that drop all traffic without notifying either side, like a faulty switch. Messages wait in order, because TCP
+ * retransmits until the link heals or is reset.
  */
 export class SilentLinks<Client> {
   readonly #held = new Map<Client, Held[]>();
@@ -23,14 +23,14 @@ export class SilentLinks<Client> {
     return this.#held.has(client);
   }
 
-  /** Something arrives: now, or when the link is mended. */
+  /** Delivers a message now, or when the link heals. */
   pass(client: Client, arrive: () => void, fail: () => void = nothing): void {
     const held = this.#held.get(client);
     if (held) held.push({ arrive, fail });
     else arrive();
   }
 
-  mend(client: Client): void {
+  heal(client: Client): void {
     for (const { arrive } of this.#take(client)) arrive();
   }
 

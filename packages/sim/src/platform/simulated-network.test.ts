@@ -14,7 +14,7 @@ interface Rig {
   restart(): void;
 }
 
-/** Two processes, of which the first is linked to the second unless it says otherwise. */
+/** Creates two processes. By default, the first is linked to the second. */
 function rig({ isLinked = true } = {}): Rig {
   const queue = new EventQueue(0);
   const network = new SimulatedNetwork(queue, new Random(1));
@@ -38,18 +38,18 @@ function rig({ isLinked = true } = {}): Rig {
   };
 }
 
-test("what is sent during a partition arrives after it, in order", () => {
+test("messages sent during a partition arrive in order after it heals", () => {
   const { network, received, pass } = rig();
   network.cut(a, b);
   for (const message of [1, 2]) network.send(`y@${a}`, pid, message);
   pass(60_000);
   expect(received).toEqual([]);
-  network.mend(a, b, "resumes");
+  network.heal(a, b, "resumes");
   pass(1_000);
   expect(received).toEqual([1, 2]);
 });
 
-test("what is sent on a connection whose other end is gone never reaches the process that is there now", () => {
+test("a message on a connection to a dead process never reaches its successor", () => {
   const { network, received, broken, pass, restart } = rig();
   for (const [from, to] of [
     [a, b],
@@ -60,8 +60,8 @@ test("what is sent on a connection whose other end is gone never reaches the pro
   network.send(`y@${a}`, pid, "for the former one");
   pass(60_000);
   expect(broken).toEqual([]);
-  network.mend(a, b, "resumes");
-  network.mend(b, a, "resumes");
+  network.heal(a, b, "resumes");
+  network.heal(b, a, "resumes");
   pass(1_000);
   expect([received, broken]).toEqual([[], [pid]]);
   network.send(`y@${a}`, pid, "for the present one");
@@ -71,32 +71,32 @@ test("what is sent on a connection whose other end is gone never reaches the pro
 
 test.each([
   ["a time of loss", (network: SimulatedNetwork) => network.breakAllLinks()],
-  ["a partition that breaks connections", (network: SimulatedNetwork) => network.mend(b, a, "breaks")],
-])("who was about to connect hears that it failed after %s: what was sent meanwhile may be lost", (_, end) => {
+  ["a partition that breaks connections", (network: SimulatedNetwork) => network.heal(b, a, "breaks")],
+])("a pending connection attempt is reported as failed after %s, because messages may have been lost", (_, end) => {
   const { network, broken, pass } = rig({ isLinked: false });
   network.cut(b, a);
   network.link(a, pid);
   pass(1_000);
   end(network);
-  network.mend(b, a, "resumes");
+  network.heal(b, a, "resumes");
   pass(20_000);
   expect(broken).toEqual([pid]);
   expect(network.isLinked(a, pid)).toBe(false);
 });
 
-test("a connection that can't be made is given up after a while, and what waits for it is lost", () => {
+test("a connection attempt times out, and the messages waiting for it are lost", () => {
   const { network, received, pass } = rig({ isLinked: false });
   network.cut(a, b);
   network.send(`y@${a}`, pid, "too early");
   pass(20_000);
   network.send(`y@${a}`, pid, "in time");
   pass(5_000);
-  network.mend(a, b, "resumes");
+  network.heal(a, b, "resumes");
   pass(1_000);
   expect(received).toEqual(["in time"]);
 });
 
-test("what is said twice arrives twice, but nothing that nobody says twice", () => {
+test("duplicates messages, except those that are never retried", () => {
   const { network, received, pass } = rig();
   network.faults.duplicate = 1;
   const [update, exit] = ["StatusUpdateMessage", "ExitedExecutorMessage"].map((name) => ({ name: `mesos.internal.${name}` }));

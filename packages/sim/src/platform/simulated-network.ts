@@ -2,11 +2,11 @@ import type { Random } from "@mesolite/base";
 import type { EventQueue } from "./event-queue.ts";
 import { type Healing, Partitions } from "./partitions.ts";
 
-/** Whoever listens at an address. */
+/** A process that listens on an address. */
 export interface Peer {
-  /** Between two processes of one machine nothing gets lost, late or doubled; their connections do break. */
+  /** Messages between processes on the same machine are never lost, delayed or duplicated, but their connections can break. */
   readonly machine?: string;
-  /** Nothing between it and others arrives twice: nobody there repeats what must not be done twice. */
+  /** Messages to and from this peer are never duplicated, because its protocol does not retry non-idempotent calls. */
   readonly neverDoubles?: boolean;
   /** Changes when the process restarts; undefined while it is down. */
   incarnation(): number | undefined;
@@ -17,7 +17,7 @@ export interface Peer {
 export interface NetworkFaults {
   /** Probability that one message is lost. */
   loss: number;
-  /** Probability that a message is late, and by how much at most. */
+  /** The probability that a message is delayed, and the maximum delay. */
   late: number;
   lateMs: number;
   /** Probability that a message arrives twice. */
@@ -25,33 +25,34 @@ export interface NetworkFaults {
 }
 
 /**
- * No connection doubles anything: what arrives twice stands for what is said twice. Nobody says these twice, and a copy could not be told from
- * the end of the next executor of that name.
+ * Messages that are never duplicated. TCP does not duplicate, so a simulated duplicate models a retry. These messages are never
+ * retried, and a copy would be indistinguishable from the exit of the next executor with the same ID.
  */
-const saidOnce = new Set(["mesos.internal.ExitedExecutorMessage"]);
+const neverDuplicated = new Set(["mesos.internal.ExitedExecutorMessage"]);
 
-/** A connection attempt into a partition fails after this long and up to as long again. */
+/** A connection attempt across a partition fails after between one and two times this duration. */
 const connectTimeoutMs = 5_000;
 
 /**
- * libprocess messages between addresses (`ip:port`): ordered between two processes as long as their link stands, lossy, late, sometimes
- * doubled. Links break when the peer's process ends, and are told so; messages to a process that is down are lost, as on a refused
- * connection. A message under way when a link breaks may still arrive, after later ones that took a new connection.
+ * Simulates libprocess messaging between addresses (`ip:port`). Messages between two processes stay in order while their link is
+ * up, but can be lost, delayed or duplicated. When a process exits, its links break and its peers are notified. Messages to a
+ * process that is down are lost. A message that is in flight when a link breaks may still arrive, after later messages on a new
+ * connection.
  */
 export class SimulatedNetwork {
   readonly faults: NetworkFaults = { loss: 0, late: 0, lateMs: 0, duplicate: 0 };
-  /** Sees every message that is sent, also those that get lost. */
+  /** Called for every message that is sent, including those that get lost. */
   onSend: (from: string, to: string, message: unknown) => void = () => {};
   readonly counts = { sent: 0, lost: 0, late: 0, duplicated: 0, reordered: 0, brokenLinks: 0 };
   readonly #queue: EventQueue;
   readonly #random: Random;
   readonly #peers = new Map<string, Peer>();
   readonly #lastArrivalMs = new Map<string, number>();
-  /** By direction: the number of the newest message that has arrived, to see what overtook what. */
+  /** The sequence number of the newest delivered message in each direction, used to detect reordering. */
   readonly #newestArrived = new Map<string, number>();
   readonly #partitions: Partitions;
   readonly #links: Link[] = [];
-  /** Connections that are being made, into a partition. */
+  /** Pending connection attempts across a partition. */
   readonly #attempts = new Set<Attempt>();
 
   constructor(queue: EventQueue, random: Random) {
@@ -84,18 +85,18 @@ export class SimulatedNetwork {
     };
     const deliver = (): void => {
       this.#queue.at(this.#arrivalMs(from, to), arrive);
-      if (isLocal || isExact || !this.#random.chance(this.faults.duplicate) || isSaidOnce(message)) return;
+      if (isLocal || isExact || !this.#random.chance(this.faults.duplicate) || isNeverDuplicated(message)) return;
       this.counts.duplicated++;
       this.#queue.at(this.#arrivalMs(from, to), arrive);
     };
     if (!this.#partitions.isCut(from, to)) return deliver();
-    const givenUpMs = connection ? Infinity : this.#queue.nowMs + 2 * connectTimeoutMs;
-    this.#partitions.hold(from, to, () => this.#queue.nowMs < givenUpMs && deliver());
+    const deadlineMs = connection ? Infinity : this.#queue.nowMs + 2 * connectTimeoutMs;
+    this.#partitions.hold(from, to, () => this.#queue.nowMs < deadlineMs && deliver());
   }
 
   /**
-   * An attempt that was given up and tried again, and that is still on its way somewhere.
-   * @returns brings it, whenever it is called: to that very process
+   * Captures a message that the sender has timed out on and retried, but that is still somewhere in the network.
+   * @returns a function that delivers the message, provided that the recipient has not restarted
    */
   straggler(fromPid: string, toPid: string, message: unknown): () => void {
     const peer = this.#peers.get(addressOf(toPid));
@@ -105,13 +106,15 @@ export class SimulatedNetwork {
     };
   }
 
-  /** The one on which `from` sends to `to`. Its other end may be gone without anybody having heard of it; what is sent then is lost. */
+  /**
+   * Returns the connection on which `from` sends to `to`. The peer may have exited unnoticed, in which case messages are lost.
+   */
   #connection(from: string, to: string): Link | undefined {
     const self = this.#peers.get(from)?.incarnation();
     return this.#links.findLast((l) => l.from === from && l.incarnation === self && addressOf(l.pid) === to);
   }
 
-  /** Watches a peer's process for the process at `from`. */
+  /** Links the process at `from` to a peer, so that it is notified when the peer exits. */
   link(from: string, toPid: string): void {
     const to = addressOf(toPid);
     const self = this.#peers.get(from)?.incarnation();
@@ -125,7 +128,7 @@ export class SimulatedNetwork {
     if (!known) this.#links.push({ from, incarnation: self, pid: toPid, peerIncarnation: other });
   }
 
-  /** Whether a link stands, as far as anybody knows. */
+  /** Returns whether a link exists and is not known to be broken. */
   isLinked(from: string, toPid: string): boolean {
     return this.#connection(from, addressOf(toPid)) !== undefined;
   }
@@ -134,21 +137,21 @@ export class SimulatedNetwork {
     this.#drop((link) => link.from === from && link.pid === toPid);
   }
 
-  /** The process at `address` ended: everyone who linked to it hears so, or will when a partition is over. */
+  /** Breaks all links to the process at `address`, which has exited. Partitioned peers are notified when the partition heals. */
   processEnded(address: string): void {
     const ended = this.#drop((l) => addressOf(l.pid) === address && !this.#partitions.isCut(address, l.from));
     for (const link of ended) this.#break(link.from, link.incarnation, link.pid);
     this.#drop((link) => link.from === address);
   }
 
-  /** Whether the last message that is under way between these two needs longer than this. */
+  /** Returns whether the last in-flight message from `from` to `to` needs more than `ms` to arrive. */
   isLate(from: string, to: string, ms: number): boolean {
     return (this.#lastArrivalMs.get(`${from} ${to}`) ?? 0) > this.#queue.nowMs + ms;
   }
 
   /**
-   * Breaks one link as a reset connection does, if there is any: rather one that has messages under way, which later ones may then overtake.
-   * @param address rather one of this peer's
+   * Resets one link, if there is one. It prefers a link with messages in flight, so that later messages can overtake them.
+   * @param address prefer a link of this peer
    */
   breakOneLink(address?: string): void {
     const of = this.#links.filter(({ from, pid }) => from === address || addressOf(pid) === address);
@@ -163,21 +166,24 @@ export class SimulatedNetwork {
     for (const direction of directionsOf(link)) this.#lastArrivalMs.delete(direction);
   }
 
-  /** What TCP loses it loses with its connection: after a time of loss all links break, so that both ends compare what they know. */
+  /**
+   * Breaks all links after a period of message loss, so that both sides reconcile. Real TCP loses data only along with the
+   * connection.
+   */
   breakAllLinks(): void {
     for (const link of this.#drop(() => true)) this.#break(link.from, link.incarnation, link.pid);
     this.#fail(() => true);
   }
 
-  /** From now on nothing from `from` reaches `to`; the other direction is another partition. */
+  /** Blocks all traffic from `from` to `to`. The reverse direction is a separate partition. */
   cut(from: string, to: string): void {
     this.#partitions.cut(from, to);
   }
 
-  /** Ends a partition. Links to processes that ended meanwhile break in any case. */
-  mend(from: string, to: string, healing: Healing): void {
+  /** Heals a partition. Links to processes that exited in the meantime always break. */
+  heal(from: string, to: string, healing: Healing): void {
     if (!this.#partitions.isCut(from, to)) return;
-    this.#partitions.mend(from, to, healing);
+    this.#partitions.heal(from, to, healing);
     const isBetween = ({ from: a, pid }: Attempt): boolean =>
       (a === from && addressOf(pid) === to) || (a === to && addressOf(pid) === from);
     const isStale = (link: Link): boolean => this.#peers.get(addressOf(link.pid))?.incarnation() !== link.peerIncarnation;
@@ -261,11 +267,11 @@ function directionsOf({ from, pid }: Link): readonly string[] {
   return [`${from} ${to}`, `${to} ${from}`];
 }
 
-/** `127.0.0.1:5050` of `master@127.0.0.1:5050`. */
+/** Returns `127.0.0.1:5050` for `master@127.0.0.1:5050`. */
 export function addressOf(pid: string): string {
   return pid.slice(pid.indexOf("@") + 1);
 }
 
-function isSaidOnce(message: unknown): boolean {
-  return saidOnce.has((message as { readonly name?: string }).name ?? "");
+function isNeverDuplicated(message: unknown): boolean {
+  return neverDuplicated.has((message as { readonly name?: string }).name ?? "");
 }

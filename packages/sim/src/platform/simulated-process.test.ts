@@ -14,7 +14,7 @@ interface Persist {
 
 type Effect = Persist | SetTimer<Event> | ClearTimer | { readonly kind: "done" };
 
-/** Writes a mark whenever it is told to, and wakes itself once, ten seconds after its start. */
+/** A core that writes a marker on request, and sets one timer for ten seconds after its start. */
 const core = (): Core<Event, Effect> => ({
   step: ({ kind }, nowMs) => {
     if (kind === "started") return [{ kind: "setTimer", id: "t", atMs: nowMs + 10_000, event: { kind: "due" } }];
@@ -46,7 +46,7 @@ function started() {
   return { process, done, runUntil };
 }
 
-test("while its disk hangs nothing is done; afterwards it is", () => {
+test("performs no effects until a hung disk recovers", () => {
   const { process, done, runUntil } = started();
   process.isDiskHung = true;
   process.deliver({ kind: "written" });
@@ -57,7 +57,7 @@ test("while its disk hangs nothing is done; afterwards it is", () => {
   expect(done).toHaveLength(1);
 });
 
-test("a process that ends while its disk hangs has written what it had to", () => {
+test("keeps the pending write if the process crashes while its disk hangs", () => {
   const { process, runUntil } = started();
   process.isDiskHung = true;
   process.deliver({ kind: "written" });
@@ -66,7 +66,7 @@ test("a process that ends while its disk hangs has written what it had to", () =
   expect([...process.disk.read().keys()]).toEqual(["mark"]);
 });
 
-test("it is known what its timers will bring, until they have", () => {
+test("lists the events of pending timers until they fire", () => {
   const { process, runUntil } = started();
   const due = (ms: number): readonly string[] => [...process.dueWithin(ms)].map(({ kind }) => kind);
   expect(due(5_000)).toEqual([]);

@@ -5,17 +5,17 @@ import { ProcessClock } from "./process-clock.ts";
 import type { Stoppable } from "./stoppable.ts";
 import { TornDisk } from "./torn-disk.ts";
 
-/** A term of leadership: what it starts from, and the shared store that takes the place of the process's own disk. */
+/** A term of leadership: its initial state, and the shared store that replaces the process's own disk. */
 export interface Term {
   readonly recovered: ReadonlyMap<string, Uint8Array>;
-  /** @param done called when `puts` are durable; never when the term is over before */
+  /** @param done called when `puts` are durable; not called if the term ends first */
   readonly commit: (puts: readonly Put[], done: () => void) => void;
-  /** Asked before each batch's effects. */
+  /** Checked before the effects of each batch are performed. */
   readonly mayAct: () => boolean;
   readonly program: Stoppable;
 }
 
-/** What a process of the simulated world is made of. `boot` makes a fresh core and its first event from what the disk holds. */
+/** The parts of a simulated process. `boot` creates a new core and its first event from the contents of the disk. */
 export interface ProcessParts<Event, Effect extends { readonly kind: string }> {
   readonly name: string;
   readonly boot: (recovered: ReadonlyMap<string, Uint8Array>) => { readonly core: Core<Event, Effect>; readonly first: Event };
@@ -24,20 +24,21 @@ export interface ProcessParts<Event, Effect extends { readonly kind: string }> {
   readonly observe: (self: SimulatedProcess<Event, Effect>, event: Event) => void;
   /** Called before every step. */
   readonly before?: ((event: Event, self: SimulatedProcess<Event, Effect>) => void) | undefined;
-  /** It crashed in the middle of a batch, as `crashMidBatch` had asked. */
+  /** Called when the process has crashed in the middle of a batch, as requested by `crashMidBatch`. */
   readonly crashed: () => void;
-  /** Its term may not act any more; the core is gone. */
+  /** Called when the term may no longer act. The core has been discarded. */
   readonly deposed?: (() => void) | undefined;
   /**
-   * Absent: every event is handled at once and alone, commits take no time, the clock is the true one. Given: events that arrive close
-   * together share a batch, a commit takes a few milliseconds (or waits for a full disk), and the clock runs at this rate.
+   * If absent, the process is ideal: it handles each event immediately and on its own, commits take no time, and the clock is
+   * exact. If set, events that arrive close together share a batch, a commit takes a few milliseconds (or blocks on a full disk),
+   * and the clock runs at this rate.
    */
   readonly clockRate?: number | undefined;
-  /** Called when a batch's effects are performed: what others were told of the core is how it is. */
+  /** Called after a batch's effects have been performed, when everything that was published matches the core's state. */
   readonly settled?: (() => void) | undefined;
-  /** Its disk has been full for a second: people who wait for an answer get one, see `RunCoreOptions.onFull`. */
+  /** Called when the disk has been full for a second, so that waiting clients get a response; see `RunCoreOptions.onFull`. */
   readonly full?: (() => void) | undefined;
-  /** How much longer than usual a commit on its own disk takes. */
+  /** Returns the extra delay for a commit to the local disk. */
   readonly extraCommitMs?: (() => number) | undefined;
 }
 
@@ -46,30 +47,33 @@ interface Batch<Effect> {
   readonly effects: readonly Effect[];
 }
 
-/** As the real driver waits between two attempts at a full disk. */
+/** The real driver's retry interval for a full disk. */
 const fullDiskRetryMs = 1_000;
-/** How often it is looked whether a stopped process or a hung disk goes on. */
-const thawLookMs = 200;
+/** The interval for polling whether a frozen process or a hung disk has recovered. */
+const stallPollIntervalMs = 200;
 
 /**
- * One daemon in the simulated world: a core, its timers, and a disk of its own ({@link TornDisk}) or a term's shared store. It follows the
- * real driver's contract (`stepBatch`): persist, then act. A crash loses the core, the timers and all events on their way to it, and tears
- * the commit that was under way.
+ * One simulated daemon: a core, its timers, and either a local disk ({@link TornDisk}) or a term's shared store. It follows the
+ * real driver's contract (`stepBatch`): persist first, then perform effects. A crash loses the core, the timers and all pending
+ * events, and tears the commit in progress.
  */
 export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
   readonly name: string;
   readonly disk = new TornDisk();
-  /** Refuses commits: they wait, and everything that depends on them. */
+  /** While this is set, commits are rejected and retried, which blocks everything that depends on them. */
   isDiskFull = false;
-  /** Syncs hang: commits wait as well, but a process that ends meanwhile has written what it had to. */
+  /** While this is set, syncs hang and commits block. The data is already written, so it survives a process crash. */
   isDiskHung = false;
-  /** Stopped, as by SIGSTOP or with its whole machine: what arrives and what falls due waits, and is handled together. */
+  /**
+   * While this is set, the process is paused, as by SIGSTOP. Incoming events and due timers queue up and are then handled
+   * together.
+   */
   isFrozen = false;
-  /** How often a commit was refused. */
+  /** The number of rejected commit attempts. */
   refusedCommits = 0;
-  /** A commit has waited for space for a second, and still waits: people are turned away. */
+  /** Set while a commit has been waiting for disk space for more than a second. New write requests are rejected. */
   isShortOfSpace = false;
-  /** Counts boots; what was sent to an earlier incarnation does not reach a later one. */
+  /** The number of boots. Events for an earlier incarnation never reach a later one. */
   incarnation = 0;
   readonly #parts: ProcessParts<Event, Effect>;
   readonly #queue: EventQueue;
@@ -79,7 +83,7 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
   #hasBooted = false;
   #clock: ProcessClock;
   #timers = new TimerHeap<Event>();
-  /** What the timers hold, to be looked through. */
+  /** A copy of the pending timers that can be iterated. */
   #armed = new Map<string, { readonly atMs: number; readonly event: Event }>();
   #inbox: Event[] = [];
   #isBusy = false;
@@ -99,12 +103,12 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
     return this.#core !== undefined;
   }
 
-  /** Undefined while the process is down, and until it has taken in its first event. */
+  /** Undefined while the process is down, and until it has handled its first event. */
   get core(): Core<Event, Effect> | undefined {
     return this.#hasBooted ? this.#core : undefined;
   }
 
-  /** @param term absent: it starts from its own disk, and answers to nobody */
+  /** @param term if absent, the process runs standalone from its own disk */
   start(term?: Term): void {
     if (this.#core) return;
     this.incarnation++;
@@ -130,29 +134,29 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
     this.#failsNextCommit = false;
   }
 
-  /** What timers will bring within this time. */
+  /** Yields the events of the timers that fire within `ms`. */
   *dueWithin(ms: number): Iterable<Event> {
     const untilMs = this.#clock.nowMs() + ms;
     for (const { atMs, event } of this.#armed.values()) if (atMs <= untilMs) yield event;
   }
 
-  /** Crashes at the worst moment: during the next batch's commit or after it, somewhere among its effects. */
+  /** Schedules a crash at the worst moment: during the next batch's commit, or partway through its effects. */
   crashMidBatch(): void {
     this.#crashDuringNextBatch = true;
   }
 
-  /** Its disk fails at the next commit: the daemon ends, as after any error that is not a full disk, and is started again. */
+  /** Makes the next commit fail. As after any disk error other than a full disk, the daemon exits and is restarted. */
   failNextCommit(): void {
     this.#failsNextCommit = true;
   }
 
-  /** Takes `crashMidBatch` and `failNextCommit` back, if that batch has not come yet. */
-  spare(): void {
+  /** Cancels a pending `crashMidBatch` or `failNextCommit`. */
+  cancelPendingFaults(): void {
     this.#crashDuringNextBatch = false;
     this.#failsNextCommit = false;
   }
 
-  /** Hands in an event; a process that is down never hears of it. */
+  /** Delivers an event. The event is dropped if the process is down. */
   deliver(event: Event): void {
     if (!this.#core) return;
     this.#inbox.push(event);
@@ -160,7 +164,7 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
     if (!this.#isBusy) this.#nextTurn();
   }
 
-  /** Like `deliver`, later; lost when the process has crashed or restarted by then. */
+  /** Delivers an event after a delay, unless the process has crashed or restarted by then. */
   deliverAfter(delayMs: number, event: Event): void {
     this.#later(delayMs, () => this.deliver(event));
   }
@@ -171,7 +175,7 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
   }
 
   #runBatch(): void {
-    if (this.isFrozen) return this.#later(thawLookMs, () => this.#runBatch());
+    if (this.isFrozen) return this.#later(stallPollIntervalMs, () => this.#runBatch());
     const batch = this.#step();
     if (batch.puts.length === 0) return this.#finish(batch);
     this.#committing = batch.puts;
@@ -183,7 +187,7 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
 
   #commit(batch: Batch<Effect>, isRetry = false): void {
     if (this.#failsNextCommit) return this.#crashNow();
-    if (this.isFrozen || this.isDiskHung) return this.#later(thawLookMs, () => this.#commit(batch, isRetry));
+    if (this.isFrozen || this.isDiskHung) return this.#later(stallPollIntervalMs, () => this.#commit(batch, isRetry));
     if (!this.isDiskFull) return this.#finish(batch);
     this.refusedCommits++;
     if (isRetry && !this.isShortOfSpace) {
@@ -193,7 +197,7 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
     this.#later(fullDiskRetryMs, () => this.#commit(batch, true));
   }
 
-  /** Takes all that has arrived. */
+  /** Runs the core on all queued events. */
   #step(): Batch<Effect> {
     const { before, observe } = this.#parts;
     const events = this.#inbox;
@@ -256,7 +260,7 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
     this.#armed.set(timer.id, timer);
     const timers = this.#timers;
     const fire = (): void => {
-      if (timers !== this.#timers) return; // Of an earlier incarnation.
+      if (timers !== this.#timers) return; // The timer belongs to an earlier incarnation.
       const event = timers.popDue(this.#clock.nowMs());
       if (this.#armed.get(timer.id) === timer) this.#armed.delete(timer.id);
       if (event !== undefined) this.deliver(event);
@@ -264,7 +268,7 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
     this.#queue.at(this.#clock.trueMs(timer.atMs), () => this.#inProgram(fire));
   }
 
-  /** In this life only. */
+  /** Schedules an action that runs only if this incarnation is still alive. */
   #later(delayMs: number, action: () => void): void {
     const { incarnation } = this;
     const act = (): void => {

@@ -1,10 +1,13 @@
 import type { Random } from "@mesolite/base";
 
-/** What may take longer than usual: calls and events of frameworks, commits on a disk, an agent's recovery, a launch (a fetch), news of a leader. */
+/**
+ * The operations that can be slowed down: framework calls and events, disk commits, agent recovery, launches (fetching), and
+ * leader detection.
+ */
 export const slowKinds = ["slowCall", "slowCommit", "slowRecovery", "slowLaunch", "slowNews"] as const;
 export type SlowKind = (typeof slowKinds)[number];
 
-/** How often something is slow, where it can be. */
+/** The probability that an operation is slow, when slowness is enabled for its kind. */
 const shares: Readonly<Record<SlowKind, number>> = {
   slowCall: 0.2,
   slowCommit: 0.3,
@@ -16,13 +19,13 @@ const shares: Readonly<Record<SlowKind, number>> = {
 const none: Readonly<Record<SlowKind, number>> = { slowCall: 0, slowCommit: 0, slowRecovery: 0, slowLaunch: 0, slowNews: 0 };
 
 /**
- * How slow things are in a world's bad times. What is short by rule is hardly ever met by anything else: an agent that recovers in a
- * millisecond hears nothing meanwhile, events that never wait for a disk never share a batch.
+ * Extra delays during the fault phase. Without them, short operations almost never overlap with anything: an agent that recovers
+ * in a millisecond receives no messages meanwhile, and events that never wait for a disk never share a batch.
  */
 export class Slowness {
-  /** How much longer at most; 0: as usual. */
-  readonly mostMs: Record<SlowKind, number> = { ...none };
-  /** How often something took longer. */
+  /** The maximum extra delay for each kind. 0 disables it. */
+  readonly maxMs: Record<SlowKind, number> = { ...none };
+  /** The number of delayed operations of each kind. */
   readonly counts: Record<SlowKind, number> = { ...none };
   readonly #random: Random;
 
@@ -30,16 +33,16 @@ export class Slowness {
     this.#random = random;
   }
 
-  /** What this one takes in addition. */
+  /** Draws the extra delay for one operation. */
   extraMs(kind: SlowKind): number {
-    const mostMs = this.mostMs[kind];
-    if (mostMs === 0 || !this.#random.chance(shares[kind])) return 0;
+    const maxMs = this.maxMs[kind];
+    if (maxMs === 0 || !this.#random.chance(shares[kind])) return 0;
     this.counts[kind]++;
-    return this.#random.int(mostMs);
+    return this.#random.int(maxMs);
   }
 
-  /** From now on all is as fast as usual. */
+  /** Disables all extra delays. */
   end(): void {
-    Object.assign(this.mostMs, none);
+    Object.assign(this.maxMs, none);
   }
 }

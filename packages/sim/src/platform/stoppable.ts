@@ -1,4 +1,7 @@
-/** A running program as its machine's scheduler sees it: what is to happen in it happens now, later (SIGSTOP), or never (it ended). */
+/**
+ * Models the OS scheduling of a process: an action runs now, is deferred while the process is stopped, or is dropped after it has
+ * exited.
+ */
 export class Stoppable {
   #held: (() => void)[] | undefined;
   #ended = false;
@@ -13,19 +16,19 @@ export class Stoppable {
     else action();
   }
 
-  /** SIGSTOP: nothing happens until `goOn`; time passes, and what arrives waits. */
+  /** Simulates SIGSTOP. Actions are queued until `resume`, while time keeps passing. */
   stop(): void {
     this.#held ??= [];
   }
 
-  /** SIGCONT: all that waited happens, in order. */
-  goOn(): void {
+  /** Simulates SIGCONT. The queued actions run in order. */
+  resume(): void {
     const held = this.#held ?? [];
     this.#held = undefined;
     for (const action of held) this.run(action);
   }
 
-  /** For good. */
+  /** Terminates the process permanently. */
   end(): void {
     this.#ended = true;
     this.#held = undefined;

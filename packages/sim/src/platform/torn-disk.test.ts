@@ -5,7 +5,7 @@ import { checkContents, TornDisk } from "./torn-disk.ts";
 const put = (key: string, text: string) => ({ key, value: new TextEncoder().encode(text) });
 const textOf = (value: Uint8Array | undefined): string | undefined => value && new TextDecoder().decode(value);
 
-test("acknowledged commits survive every crash; one that was under way is there as a whole or not at all", () => {
+test("acknowledged commits survive every crash, and a commit in progress is atomic", () => {
   const random = new Random(1);
   const disk = new TornDisk();
   const seen = { whole: 0, gone: 0 };
@@ -22,20 +22,20 @@ test("acknowledged commits survive every crash; one that was under way is there 
   expect(disk.tears).toBeGreaterThan(100);
 });
 
-test("a disk that lost an acknowledged commit, or holds half of one, is rejected", () => {
+test("detects a lost acknowledged commit, and a partial commit", () => {
   const value = Uint8Array.of(1);
   const acknowledged = new Map([["a", value]]);
-  const underWay = [
+  const inProgress = [
     { key: "b", value },
     { key: "c", value },
   ];
-  expect(checkContents(acknowledged, acknowledged, underWay)).toBe("acknowledged");
-  expect(checkContents(new Map([...acknowledged, ["b", value], ["c", value]]), acknowledged, underWay)).toBe("uncertain");
-  expect(() => checkContents(new Map(), acknowledged, underWay)).toThrow("a disk holds neither");
-  expect(() => checkContents(new Map([...acknowledged, ["b", value]]), acknowledged, underWay)).toThrow("a disk holds neither");
+  expect(checkContents(acknowledged, acknowledged, inProgress)).toBe("acknowledged");
+  expect(checkContents(new Map([...acknowledged, ["b", value], ["c", value]]), acknowledged, inProgress)).toBe("uncertain");
+  expect(() => checkContents(new Map(), acknowledged, inProgress)).toThrow("a disk holds neither");
+  expect(() => checkContents(new Map([...acknowledged, ["b", value]]), acknowledged, inProgress)).toThrow("a disk holds neither");
 });
 
-test("what a process had written when it ended is there, though it had not been synced", () => {
+test("data that was written but not synced survives a process crash", () => {
   const disk = new TornDisk();
   disk.commit([put("a", "1")]);
   disk.crashDuring([put("a", "2"), put("b", "2")], new Random(1), true);

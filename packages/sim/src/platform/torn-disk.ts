@@ -2,38 +2,39 @@ import { type Put, type Random, sameBytes } from "@mesolite/base";
 import { decodeFrame, encodeFrame } from "@mesolite/coordination";
 import { Violation } from "../violation.ts";
 
-/** Then all that they hold becomes the log's beginning, as by a compaction. */
-const framesAtMost = 1_000;
+/** The log is compacted when it reaches this many frames. */
+const maxFrames = 1_000;
 
 type Contents = ReadonlyMap<string, Uint8Array>;
 
 /**
- * A process's own disk: a log of the embedded store's frames. Each commit is one frame and one sync. A crash while a frame is being written
- * tears it: any of its bytes may be there, in any mixture with zeros. What a restart finds is read from the bytes.
+ * A process's local disk, modeled as a log of the embedded store's frames. Each commit is one frame and one sync. A crash during
+ * a write tears the frame, so that any of its bytes may be missing or zero. Recovery decodes the resulting bytes.
  */
 export class TornDisk {
-  /** Crashes that left neither all nor nothing of a commit. */
+  /** The number of crashes that left a partial frame. */
   tears = 0;
-  /** What the log was begun with, and the log. */
+  /** The snapshot that the log starts from, and the log's frames. */
   #base: Contents = new Map();
   #frames: Uint8Array[] = [];
   #firstSequence = 1;
-  /** What commits that were acknowledged have made of it. */
+  /** The contents according to all acknowledged commits. */
   readonly #acknowledged = new Map<string, Uint8Array>();
-  /** Of a commit under way at the crash: it may be there, as a whole. */
+  /** The writes of the commit that was in progress at the crash. Either all or none of them may be present. */
   #uncertain: readonly Put[] = [];
 
-  /** Durable when it returns. */
+  /** Commits synchronously. The writes are durable when this returns. */
   commit(puts: readonly Put[]): void {
     if (puts.length === 0) return;
     this.#frames.push(this.#frame(puts));
     apply(puts, this.#acknowledged);
-    if (this.#frames.length >= framesAtMost) this.#compact();
+    if (this.#frames.length >= maxFrames) this.#compact();
   }
 
   /**
-   * The process, or its machine, ends while `puts` are being written.
-   * @param isWritten the process had written them all, and waited for the sync: the machine goes on, and will write them
+   * Simulates a crash of the process or machine while `puts` are being written.
+   * @param isWritten the process had written everything and was waiting for the sync; the machine stays up, so the data reaches
+   * the disk
    */
   crashDuring(puts: readonly Put[], random: Random, isWritten = false): void {
     if (puts.length === 0) return;
@@ -44,7 +45,10 @@ export class TornDisk {
     this.#uncertain = puts;
   }
 
-  /** As after a restart. @throws Violation when an acknowledged commit is gone, or part of another one is there */
+  /**
+   * Recovers the contents, as after a restart.
+   * @throws Violation if an acknowledged commit is lost or a commit is partially present
+   */
   read(): Contents {
     const contents = new Map(this.#base);
     let sequence = this.#firstSequence;
@@ -73,8 +77,8 @@ export class TornDisk {
 }
 
 /**
- * What a disk holds after a crash: all that was acknowledged, and of the commit that was under way all or nothing.
- * @returns whether that one is there
+ * Checks that a disk holds all acknowledged commits after a crash, and either all or none of the commit in progress.
+ * @returns "uncertain" if the commit in progress is present
  */
 export function checkContents(found: Contents, acknowledged: Contents, uncertain: readonly Put[]): "acknowledged" | "uncertain" {
   if (isSame(found, acknowledged)) return "acknowledged";
@@ -84,14 +88,14 @@ export function checkContents(found: Contents, acknowledged: Contents, uncertain
   throw new Violation("durability", "a disk holds neither what was acknowledged nor that and the commit under way");
 }
 
-/** What is on the medium of bytes that were not synced yet: up to some point, and in pieces. */
+/** Returns what reaches the medium of bytes that were not synced: a prefix, possibly with a hole. */
 function tear(bytes: Uint8Array, random: Random): Uint8Array {
   const kind = random.pick(["nothing", "all", "some", "holes"] as const);
   if (kind === "all") return bytes;
   if (kind === "nothing") return new Uint8Array(0);
   const torn = bytes.slice(0, 1 + random.int(bytes.length));
   if (kind === "some") return torn;
-  // The file's length was written before its data: pieces read as zeros.
+  // The file's length was persisted before its data, so part of it reads as zeros.
   const from = random.int(torn.length);
   return torn.fill(0, from, from + 1 + random.int(torn.length - from));
 }

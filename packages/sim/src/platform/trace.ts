@@ -1,6 +1,6 @@
 import type { FrameworkID, OperationStatus, TaskID, TaskStatus, UUID } from "@mesolite/wire";
 
-/** What happened in a world: its last lines for a failing seed's report, and one number for all of them. */
+/** The event trace of a world. It keeps the most recent lines for failure reports, and a hash of all lines. */
 export class Trace {
   readonly #clock: { readonly nowMs: number };
   readonly #startMs: number;
@@ -12,7 +12,7 @@ export class Trace {
     this.#startMs = clock.nowMs;
   }
 
-  /** Stands for everything that was noted so far (FNV-1a). */
+  /** The FNV-1a hash of all lines so far. */
   get hash(): number {
     return this.#hash >>> 0;
   }
@@ -29,19 +29,19 @@ export class Trace {
   }
 }
 
-/** What is read of a message on the way. */
+/** The fields of a network message that the simulator inspects. */
 export interface MessageBody {
   readonly update?: { readonly status?: TaskStatus; readonly framework_id?: FrameworkID };
-  /** Of an operation. */
+  /** An operation status. */
   readonly status?: OperationStatus;
-  /** Of an operation's status that is acknowledged. */
+  /** The UUID of an acknowledged operation status. */
   readonly status_uuid?: UUID;
   readonly framework_id?: FrameworkID;
   readonly task_id?: TaskID;
   readonly task?: { readonly task_id?: TaskID };
 }
 
-/** Of what task a message is. */
+/** Returns the task ID and state of a message, for the trace. */
 export function subjectOf({ update, task_id, task }: MessageBody): string {
   const id = update?.status?.task_id ?? task_id ?? task?.task_id;
   return `${id ? ` ${id.value}` : ""}${update?.status ? ` ${update.status.state}` : ""}`;

@@ -1,6 +1,6 @@
 import type { Acls } from "@mesolite/http-api";
 
-/** Somebody who may see some frameworks only: those of the user with his name. */
+/** A principal that may view only the frameworks of the user with the same name. */
 export const guest = "guest";
 
 export const guestRules: Acls = {
@@ -13,7 +13,7 @@ export const guestRules: Acls = {
   },
 };
 
-/** What he sees, said without the rules. */
+/** Returns whether the guest may view a framework, without evaluating the ACLs. */
 export function isForGuests({ user }: { readonly user: string }): boolean {
   return user === guest;
 }

@@ -3,7 +3,7 @@ import { allVolumes, type MarathonState } from "@mesolite/marathon";
 import { type MarathonBackups, rawCopySuffix } from "../nodes/marathon-backups.ts";
 import type { MarathonRequest } from "../nodes/marathon-node.ts";
 
-/** A request that undoes or repeats earlier changes, with its kind for the report of a batch. */
+/** A request that undoes or repeats earlier changes. `kind` is used in the batch report. */
 export interface HistoryRequest {
   readonly kind: "rollBack" | "dropApps" | "reapply" | "deleteVolume" | "backUp" | "restore";
   readonly request: MarathonRequest;
@@ -13,9 +13,10 @@ const force = { force: ["true"] };
 const maxBackups = 3;
 
 /**
- * Draws a rollback, a group update that drops apps, an apply that brings them back, the deletion of a volume, a backup or a restore.
- * @param definitions bodies that created apps and pods, by id; those that exist and those that may come back
- * @param backups absent where a restore would break other invariants by design: jobs that are due again run again
+ * Draws a rollback, a group update that drops apps, an apply that recreates them, a volume deletion, a backup or a restore.
+ * @param definitions the request bodies that created apps and pods, by ID, both for existing ones and for those that may be
+ * recreated
+ * @param backups undefined in worlds with jobs, where a restore would by design run due jobs again and break their invariants
  */
 export function drawHistoryRequest(
   random: Random,
@@ -66,7 +67,7 @@ export function drawHistoryRequest(
   }
 }
 
-/** The definitions, of which an app may depend on the one before it. They then share a deployment with several steps. */
+/** Returns the definitions, with some apps depending on the previous one. Such apps share a deployment with several steps. */
 function chained(random: Random, definitions: ReadonlyMap<string, unknown>): readonly unknown[] {
   const ids = [...definitions.keys()];
   return [...definitions.values()].map((body, i) => {

@@ -6,16 +6,19 @@ import type { EventQueue } from "../platform/event-queue.ts";
 interface Scheduled {
   readonly body: { readonly id: string; readonly schedules: readonly object[] };
   readonly everyMs: number;
-  /** When a leader said that it has the job. */
+  /** When a leader confirmed that the job exists. */
   madeMs?: number;
-  /** When it was disabled. */
+  /** When the job's schedule was disabled. */
   endMs?: number;
 }
 
-/** Clocks of leaders differ from true time by so much, and a request takes its time. */
-const blurMs = 30_000;
+/** A tolerance for the clock drift of leaders and for request latency. */
+const toleranceMs = 30_000;
 
-/** Somebody whose jobs run every few minutes, who starts and stops some runs by hand, and watches that each due one runs once. */
+/**
+ * An operator with jobs that run every few minutes. It also starts and stops some runs manually, and checks that each due run
+ * happens exactly once.
+ */
 export class JobOperator {
   readonly runs = new ScheduledRuns();
   readonly #jobs: readonly Scheduled[];
@@ -38,16 +41,16 @@ export class JobOperator {
 
   start(): void {
     for (const job of this.#jobs)
-      this.#insist({ method: "POST", path: "/v1/jobs", body: job.body }, () => (job.madeMs = this.#queue.nowMs));
-    this.#meddle();
+      this.#requestWithRetry({ method: "POST", path: "/v1/jobs", body: job.body }, () => (job.madeMs = this.#queue.nowMs));
+    this.#interveneLater();
   }
 
-  /** Nothing more is due: what runs comes to its end. */
+  /** Disables all schedules, so that the active runs can finish. */
   settle(): void {
     for (const job of this.#jobs) {
       const { id, schedules } = job.body;
       const path = `/v1/jobs/${id}/schedules/often`;
-      this.#insist({ method: "PUT", path, body: { ...schedules[0], enabled: false } }, () => {});
+      this.#requestWithRetry({ method: "PUT", path, body: { ...schedules[0], enabled: false } }, () => {});
       job.endMs = this.#queue.nowMs;
     }
   }
@@ -55,14 +58,15 @@ export class JobOperator {
   checkSettled(state: RunsView): void {
     for (const { body, everyMs, madeMs = Infinity, endMs = 0 } of this.#jobs) {
       const due: number[] = [];
-      for (let atMs = Math.ceil((madeMs + blurMs) / everyMs) * everyMs; atMs < endMs - blurMs; atMs += everyMs) due.push(atMs);
+      for (let atMs = Math.ceil((madeMs + toleranceMs) / everyMs) * everyMs; atMs < endMs - toleranceMs; atMs += everyMs)
+        due.push(atMs);
       this.runs.checkSettled(state, body.id, due);
     }
   }
 
-  /** Until somebody leads, and does it: a job that is there already, or no more, is as it should be. */
-  #insist(request: MarathonRequest, done: () => void): void {
-    const again = (): void => this.#queue.after(1_000 + this.#random.int(2_000), () => this.#insist(request, done));
+  /** Retries a request until a leader handles it. A job that already exists or no longer exists counts as success. */
+  #requestWithRetry(request: MarathonRequest, done: () => void): void {
+    const again = (): void => this.#queue.after(1_000 + this.#random.int(2_000), () => this.#requestWithRetry(request, done));
     if (!this.#leader().marathon) return again();
     this.#leader().request(request, (status) => {
       if (status === 422) throw new InvariantError(`${request.method} ${request.path} is refused`);
@@ -71,7 +75,7 @@ export class JobOperator {
     });
   }
 
-  #meddle(): void {
+  #interveneLater(): void {
     this.#queue.after(this.#random.int(240_000), () => {
       const node = this.#leader();
       const job = this.#random.pick(this.#jobs);
@@ -81,7 +85,7 @@ export class JobOperator {
       if (active && this.#random.chance(0.5)) node.request({ method: "POST", path: `${path}/${active.run.id}/actions/stop` });
       else node.request({ method: "POST", path });
       node.request({ method: "GET", path: `/v1/jobs/${job.body.id}/explain` });
-      this.#meddle();
+      this.#interveneLater();
     });
   }
 }

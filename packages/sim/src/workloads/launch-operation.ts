@@ -2,14 +2,14 @@ import type { Random } from "@mesolite/base";
 import { encodeUtf8, type ExecutorInfo, type Offer_Operation, type Resource, type TaskInfo } from "@mesolite/wire";
 import { executorCommand } from "../containers/executor-container.ts";
 
-/** Who runs the tasks of a launch: the agent, an executor that the framework brings (of either connection), or the default executor. */
+/** What runs the tasks of a launch: the agent itself, a custom executor (v1 API or driver), or the default executor. */
 export const launchKinds = ["commands", "stream", "driver", "streamGroup", "defaultGroup"] as const;
 export type LaunchKind = (typeof launchKinds)[number];
 
-/** What an executor takes for itself. */
+/** The resources of an executor itself. */
 export const executorSize = { cpus: 0.1, memMiB: 32, diskMiB: 10 } as const;
 
-/** One operation that launches all of these command tasks. An executor reads the command of its task from `data`. */
+/** Returns one operation that launches all of these command tasks. A custom executor reads its task's command from `data`. */
 export function launchOperation(kind: LaunchKind, tasks: readonly TaskInfo[], role: string, random: Random): Offer_Operation {
   switch (kind) {
     case "commands":
@@ -34,10 +34,10 @@ function withData({ command, ...task }: TaskInfo): TaskInfo {
   return { ...task, data: encodeUtf8(command?.value ?? "") };
 }
 
-/** Always the same for an id, as masters demand while it runs. */
+/** Returns the same ExecutorInfo for the same ID, as the master requires while the executor is running. */
 function ownExecutor(connection: "stream" | "driver", role: string): ExecutorInfo {
   const command = { value: `${executorCommand} ${connection}` };
-  // One of them is quicker than its agent's flag expects.
+  // One executor requests a shorter grace period than the agent's default.
   const grace = connection === "stream" ? { shutdown_grace_period: { nanoseconds: 2e9 } } : {};
   return { type: "CUSTOM", executor_id: { value: `by-${connection}` }, command, resources: resources(role), ...grace };
 }

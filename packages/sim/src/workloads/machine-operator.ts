@@ -11,23 +11,23 @@ interface MachineOperatorParts {
   readonly agents: readonly AgentNode[];
   readonly operator: MasterOperator;
   readonly frameworks: readonly { readonly name: string; readonly inverseOffers: ReadonlySet<string> }[];
-  /** What the master that leads knows; undefined while none does. */
+  /** Returns the leading master's state, or undefined if there is no leader. */
   readonly leading: () => MasterState | undefined;
 }
 
-/** How often it looks after a drain. */
-const lookMs = 10_000;
+/** The interval for polling the progress of drains. */
+const pollIntervalMs = 10_000;
 
-/** Longer than the updates take that were asked for last. */
-const calmDrainMs = 100_000;
+/** Longer than the last requested app updates take. */
+const finalDrainDelayMs = 100_000;
 
 /**
- * A person who empties machines before they are serviced, and throws some away. It draws from a generator of its own: where there is none, a
- * seed does what it did before.
+ * An operator that drains machines for maintenance and decommissions some. It has its own random number generator, so it does not
+ * affect seeds that lack it.
  */
 export class MachineOperator {
   readonly #parts: MachineOperatorParts;
-  #isCalm = false;
+  #isSettling = false;
 
   constructor(parts: MachineOperatorParts) {
     this.#parts = parts;
@@ -36,16 +36,16 @@ export class MachineOperator {
   start(): void {
     const { queue, random } = this.#parts;
     queue.after(10_000 + random.int(100_000), () => {
-      if (this.#isCalm) return;
+      if (this.#isSettling) return;
       this.#act();
       this.start();
     });
   }
 
-  /** Puts all machines back to service, and empties the busiest when Marathon has done what it was asked: see `checkSettled`. */
+  /** Returns all machines to service, and drains the busiest one after Marathon has finished its updates; see `checkSettled`. */
   settle(): void {
-    this.#isCalm = true;
-    this.#parts.queue.after(calmDrainMs, () => this.#drainBusiest());
+    this.#isSettling = true;
+    this.#parts.queue.after(finalDrainDelayMs, () => this.#drainBusiest());
     this.#finish();
   }
 
@@ -57,7 +57,7 @@ export class MachineOperator {
     if (agent) this.#parts.operator.drain(agent.id, {});
   }
 
-  /** In calm: every drain has come to an end, and every inverse offer was answered or taken back. */
+  /** Checks at quiescence that every drain has finished, and that every inverse offer was accepted, declined or rescinded. */
   checkSettled(): void {
     const open = this.#parts.frameworks.find(({ inverseOffers }) => inverseOffers.size > 0);
     if (open) throw new Violation("maintenance", `${open.name} holds an inverse offer, and no maintenance is scheduled`);
@@ -71,15 +71,15 @@ export class MachineOperator {
     const agents = this.#registered(({ deactivated }) => !deactivated);
     const drained = this.#registered(({ drain }) => drain?.state === "DRAINED");
     if (drained.length > 0 && random.chance(0.6)) return operator.reactivate(random.pick(drained).id);
-    if (agents.length < 3) return; // Some have to do the work.
+    if (agents.length < 3) return; // Keep enough agents to run the workload.
     const agent = random.pick(agents);
-    if (random.chance(0.15)) return this.#throwAway(agent);
+    if (random.chance(0.15)) return this.#decommission(agent);
     const max_grace_period = random.chance(0.5) ? { seconds: random.int(20) } : undefined;
     const mark_gone = random.chance(0.2);
     operator.drain(agent.id, { max_grace_period, mark_gone });
   }
 
-  /** Schedules machines, takes one of them down, or brings one up again. */
+  /** Updates the maintenance schedule, takes a machine down, or brings one back up. */
   #maintain(): void {
     const { random, operator, agents, queue, leading } = this.#parts;
     const machines = [...(leading()?.machines.values() ?? [])];
@@ -92,8 +92,11 @@ export class MachineOperator {
     operator.schedule({ windows: names.map((hostname) => ({ machine_ids: [{ hostname }], unavailability: { start } })) });
   }
 
-  /** The machine is off when its agent is marked gone. Somebody uses it again: as a new agent, whatever it remembers. */
-  #throwAway({ id, pid }: AgentRecord): void {
+  /**
+   * Powers a machine off and marks its agent as gone. The machine later restarts and must register as a new agent, despite its
+   * checkpointed state.
+   */
+  #decommission({ id, pid }: AgentRecord): void {
     const { queue, random, operator, agents } = this.#parts;
     const node = agents.find((one) => one.pid === pid);
     if (!node) return;
@@ -104,7 +107,7 @@ export class MachineOperator {
 
   #finish(): void {
     const { queue, operator, leading } = this.#parts;
-    queue.after(lookMs, () => {
+    queue.after(pollIntervalMs, () => {
       for (const agent of this.#registered(({ drain, connected }) => drain?.state === "DRAINED" && connected)) {
         this.#checkEmpty(agent);
         operator.reactivate(agent.id);
@@ -120,7 +123,7 @@ export class MachineOperator {
   #checkEmpty({ id, pid }: AgentRecord): void {
     const frameworks = this.#parts.leading()?.frameworks;
     const tasks = this.#parts.agents.find((node) => node.pid === pid)?.host.tasks() ?? [];
-    // Those of removed frameworks have a grace to end in, of which the master does not hear.
+    // Ignore tasks of removed frameworks: they have a grace period that the master does not track.
     const left = tasks.find(({ frameworkId }) => frameworks?.has(frameworkId));
     if (left) throw new Violation("drain", `agent ${id} is drained, and runs task ${left.taskId}`);
   }
@@ -130,7 +133,7 @@ export class MachineOperator {
   }
 }
 
-/** After every event of a master: an agent that is drained has no task and no offer; one that is being drained has no offer. */
+/** Checks after every master event that a drained agent has no tasks, and that a drained or draining agent has no offers. */
 export function checkDrains({ agents, tasksByAgent, offersByAgent }: MasterState): void {
   for (const { id, drain } of agents.values()) {
     if (!drain) continue;
@@ -139,7 +142,7 @@ export function checkDrains({ agents, tasksByAgent, offersByAgent }: MasterState
   }
 }
 
-/** After every event of a master: a disconnected agent has only tasks of frameworks that use checkpointing. */
+/** Checks after every master event that a disconnected agent has only tasks of frameworks that use checkpointing. */
 export function checkUncheckpointed({ agents, frameworks, tasksByAgent }: MasterState): void {
   for (const { id, connected } of agents.values()) {
     for (const frameworkId of (connected ? undefined : tasksByAgent.get(id)?.keys()) ?? []) {
@@ -153,7 +156,10 @@ export function checkUncheckpointed({ agents, frameworks, tasksByAgent }: Master
   }
 }
 
-/** After every event of a master: who is asked about maintenance can answer, and it is about an agent that takes tasks. */
+/**
+ * Checks after every master event that each inverse offer is for an active framework, and for an active agent with scheduled
+ * maintenance.
+ */
 export function checkInverseOffers({ inverseOffers, agents, frameworks }: MasterState): void {
   for (const { id, agent_id, framework_id } of inverseOffers.values()) {
     const agent = agents.get(agent_id?.value ?? "");

@@ -6,21 +6,24 @@ import { sickCheck } from "../nodes/agent-node.ts";
 import type { MarathonBackups } from "../nodes/marathon-backups.ts";
 import type { MarathonNode, MarathonRequest } from "../nodes/marathon-node.ts";
 import { drawHistoryRequest } from "./history-operator.ts";
-import type { SecretKeeper } from "./secret-operator.ts";
+import type { SecretOperator } from "./secret-operator.ts";
 
-/** Few and small, so that every app fits into the smallest cluster next to the batch frameworks: a full cluster never comes to rest. */
+/**
+ * Apps are few and small, so that all fit into the smallest cluster next to the batch frameworks. A full cluster would never
+ * settle.
+ */
 const maxApps = 3;
 const maxInstances = 3;
-/** An app that wants distinct hosts may want no more than there are in the smallest cluster. */
+/** An app that requires distinct hosts must not have more instances than the smallest cluster can place. */
 const maxDistinct = 2;
 
 interface AppScript {
   readonly id: string;
   readonly distinctHosts: boolean;
   readonly keepsData: boolean;
-  /** The body that created it. */
+  /** The request body that created the app. */
   readonly definition: unknown;
-  /** It is a pod, and was last asked to be this. */
+  /** For a pod, its most recently requested definition. */
   pod?: PodScript | undefined;
 }
 
@@ -33,11 +36,11 @@ interface HistoryScript {
 interface PodScript {
   readonly id: string;
   readonly instances: number;
-  /** One for each container. */
+  /** One command per container. */
   readonly commands: readonly string[];
-  /** The last one fails its health check. */
+  /** Whether the last container fails its health check. */
   readonly isSickly: boolean;
-  /** A deadline and canaries. */
+  /** The deadline and canary settings. */
   readonly upgrade?: Record<string, unknown>;
 }
 
@@ -46,7 +49,7 @@ function podBody({ id, instances, commands, isSickly, upgrade }: PodScript): unk
   const containers = commands.map((shell, i) => ({
     name: `c${i}`,
     exec: { command: { shell } },
-    resources: { cpus: 0.01, mem: 8 }, // Its executor takes as much as an app.
+    resources: { cpus: 0.01, mem: 8 }, // The pod's executor already takes as much as an app.
     endpoints: [{ name: `e${i}`, hostPort: 0 }],
     volumeMounts: [{ name: "shared", mountPath: "shared" }],
     ...(isSickly && i === commands.length - 1 && { healthCheck: check }),
@@ -55,20 +58,23 @@ function podBody({ id, instances, commands, isSickly, upgrade }: PodScript): unk
   return { id, containers, scheduling, volumes: [{ name: "shared" }], scaling: { kind: "fixed", instances } };
 }
 
-interface OfSomeWorlds {
+interface OptionalFeatures {
   readonly data?: Random | undefined;
   readonly history?: HistoryScript | undefined;
   readonly releases?: Random | undefined;
   readonly pods?: Random | undefined;
-  readonly secrets?: SecretKeeper | undefined;
+  readonly secrets?: SecretOperator | undefined;
   readonly beforeKill?: Random | undefined;
   readonly covering?: Random | undefined;
 }
 
-/** The app that is to be on every agent, where there is one. */
+/** The ID of the `onEveryAgent` app, in worlds that have one. */
 const coveringId = "/all";
 
-/** A person who creates, scales, changes, restarts and deletes apps over REST, seldom waiting for the last deployment to finish. */
+/**
+ * An operator that creates, scales, updates, restarts and deletes apps through the REST API, rarely waiting for the previous
+ * deployment to finish.
+ */
 export class MarathonOperator {
   /** Requests that were accepted, by kind. */
   readonly counts = {
@@ -90,32 +96,35 @@ export class MarathonOperator {
   readonly #leader: () => MarathonNode;
   readonly #random: Random;
   /**
-   * Which commands the apps get, and how long they wait for unreachable instances: each seed has its own bent. What is stubborn is killed by
-   * its agent, whoever can reach that, and takes its time to end.
+   * This seed's bias in choosing app commands and unreachable strategies. Stubborn tasks fail their health checks, so their agent
+   * kills them even during a partition, and they are slow to terminate.
    */
-  readonly #bent: { readonly isBrief: boolean; readonly isPatient: boolean; readonly isStubborn: boolean };
+  readonly #bias: { readonly isBrief: boolean; readonly isPatient: boolean; readonly isStubborn: boolean };
   readonly #apps = new Map<string, AppScript>();
   /** All apps that were ever created: a rollback or a restore may bring one back. */
   readonly #scripts = new Map<string, AppScript>();
   readonly #history: HistoryScript | undefined;
-  /** Some worlds have apps with persistent volumes. They draw from a generator of their own, so that other worlds are not affected. */
+  /**
+   * Set in worlds with persistent volumes. Each optional feature has its own random number generator, so that other worlds are
+   * not affected.
+   */
   readonly #data: Random | undefined;
-  /** In some worlds deployments have deadlines and canaries, drawn by a generator of their own for the same reason. */
+  /** Set in worlds whose deployments have deadlines and canaries. */
   readonly #releases: Random | undefined;
-  /** Some worlds have pods, likewise. */
+  /** Set in worlds with pods. */
   readonly #pods: Random | undefined;
-  /** In some worlds apps name a secret that comes and goes. */
-  readonly #secrets: SecretKeeper | undefined;
-  /** In some worlds apps have a command for their end. */
+  /** Set in worlds whose apps refer to a secret that is repeatedly set and deleted. */
+  readonly #secrets: SecretOperator | undefined;
+  /** Set in worlds whose apps have a pre-kill command. */
   readonly #beforeKill: Random | undefined;
-  /** Some worlds have an app on every agent, likewise. */
+  /** Set in worlds with an `onEveryAgent` app. */
   readonly #covering: Random | undefined;
   #created = 0;
 
   constructor(
     leader: () => MarathonNode,
     random: Random,
-    { data, history, releases, pods, secrets, beforeKill, covering }: OfSomeWorlds = {},
+    { data, history, releases, pods, secrets, beforeKill, covering }: OptionalFeatures = {},
   ) {
     this.#covering = covering;
     this.#secrets = secrets;
@@ -126,7 +135,7 @@ export class MarathonOperator {
     this.#pods = pods;
     this.#leader = leader;
     this.#random = random;
-    this.#bent = { isBrief: random.chance(0.4), isPatient: random.chance(0.55), isStubborn: random.chance(0.25) };
+    this.#bias = { isBrief: random.chance(0.4), isPatient: random.chance(0.55), isStubborn: random.chance(0.25) };
   }
 
   act(): void {
@@ -161,11 +170,11 @@ export class MarathonOperator {
       case 8:
         return this.#cancel();
       default:
-        return this.#look(app);
+        return this.#read(app);
     }
   }
 
-  /** Of an app that has some on this host; rather of one that has just been launched there. */
+  /** Kills the tasks of an app that runs on this host, preferring an app that was just launched there. */
   killTasksOn(host: string): void {
     const there = [...(this.#leader().marathon?.state.instances.all() ?? [])].filter(({ agent }) => agent?.host === host);
     const { appId } = there.find(({ condition }) => condition === "Provisioned") ?? there[0] ?? {};
@@ -173,7 +182,7 @@ export class MarathonOperator {
     if (app && !app.pod) this.#killTasks(app);
   }
 
-  /** Called when Marathon has come back from its store. */
+  /** Called when Marathon has recovered from its store. */
   recovered(state: MarathonState): void {
     this.writes.checkRecovered(contentsOf(state));
   }
@@ -190,7 +199,10 @@ export class MarathonOperator {
     for (const { id } of missing) this.#write("deleteVolume", "*", { method: "DELETE", path: `/v2/volumes/${id}` });
   }
 
-  /** An instance waits indefinitely for a volume that no machine has, if its agent has left for good. The manual says to wipe it. */
+  /**
+   * Wipes instances whose agent is gone and whose volume no machine has, as the manual recommends. They would otherwise wait
+   * indefinitely.
+   */
   wipeLostInstances(isLost: (instanceId: string, agentId: string) => boolean): void {
     for (const { id, appId, goal, condition, task, agent, reservation } of this.#leader().marathon?.state.instances.all() ?? []) {
       const isWaiting = reservation && task && goal === "Running" && !condition.startsWith("Unreachable");
@@ -218,9 +230,10 @@ export class MarathonOperator {
   }
 
   /**
-   * Ends the flapping, so that everything can come to rest: apps whose command ends by itself, or is killed by its agent, get one that does not. Of the others some
-   * are restarted.
-   * @returns the apps whose instances will all be replaced. Elsewhere a cancelled deployment may leave some at an older definition.
+   * Stops all flapping so that the cluster can settle. Apps whose command exits or fails health checks get a command that keeps
+   * running, and some of the other apps are restarted.
+   * @returns the apps whose instances will all be replaced; in other apps, a cancelled deployment may leave instances of an older
+   * version
    */
   settle(): ReadonlySet<string> {
     this.#secrets?.set();
@@ -251,7 +264,7 @@ export class MarathonOperator {
     return replaced;
   }
 
-  /** A pod is always sent whole: to scale it is to send the same with another number. */
+  /** A pod is always sent in full, so scaling resends it with a different instance count. */
   #actOnPod(app: AppScript, pod: PodScript, random: Random): void {
     const path = `/v2/pods${app.id}`;
     const kind = random.pick(["scale", "scale", "update", "update", "remove", "killTasks", "look"] as const);
@@ -268,7 +281,7 @@ export class MarathonOperator {
     });
   }
 
-  /** Two or three, of which mostly some end by themselves, well or badly. */
+  /** Draws two or three containers, some of which usually finish or fail on their own. */
   #containers(random: Random): Pick<PodScript, "commands" | "isSickly"> {
     const isSickly = random.chance(0.2);
     const ending = (): string =>
@@ -279,7 +292,7 @@ export class MarathonOperator {
 
   #createPod(random: Random): void {
     const id = `/pod-${this.#created++}`;
-    const pod = { id, instances: random.int(maxInstances + 1), ...this.#containers(random), upgrade: this.#caution() };
+    const pod = { id, instances: random.int(maxInstances + 1), ...this.#containers(random), upgrade: this.#rolloutSafeguards() };
     this.#write("create", id, { method: "POST", path: "/v2/pods", body: podBody(pod) }, (status) => {
       if (status === undefined || status < 300)
         this.#remember({ id, distinctHosts: false, keepsData: false, definition: podBody(pod), pod });
@@ -323,11 +336,11 @@ export class MarathonOperator {
       instances: this.#instances(app),
       backoffSeconds: 1,
       maxLaunchDelaySeconds: 60,
-      taskKillGracePeriodSeconds: random.chance(this.#bent.isStubborn ? 0.8 : 0.3) ? 120 : 1 + random.int(60),
+      taskKillGracePeriodSeconds: random.chance(this.#bias.isStubborn ? 0.8 : 0.3) ? 120 : 1 + random.int(60),
       upgradeStrategy: {
         minimumHealthCapacity: random.pick([0, 0.5, 1]),
         maximumOverCapacity: random.pick([0, 0.5, 1]),
-        ...this.#caution(),
+        ...this.#rolloutSafeguards(),
       },
       unreachableStrategy: this.#unreachableStrategy(),
       constraints: app.distinctHosts ? [["hostname", "UNIQUE"]] : [],
@@ -337,17 +350,17 @@ export class MarathonOperator {
       ...this.#change(),
       ...(keepsData && {
         container: { type: "MESOS", volumes: [{ containerPath: "data", persistent: { size: 32 } }] },
-        upgradeStrategy: { minimumHealthCapacity: this.#data?.pick([0, 0.5, 1]), ...this.#caution() },
+        upgradeStrategy: { minimumHealthCapacity: this.#data?.pick([0, 0.5, 1]), ...this.#rolloutSafeguards() },
         unreachableStrategy: "disabled",
       }),
     };
     this.#write("create", app.id, { method: "POST", path: "/v2/apps", body }, (status) => {
-      // A Marathon that crashed over the request may have stored it.
+      // Marathon may have stored the app even if it crashed during the request.
       if (status === undefined || status < 300) this.#remember({ ...app, definition: body });
     });
   }
 
-  #caution(): Record<string, unknown> {
+  #rolloutSafeguards(): Record<string, unknown> {
     const draw = this.#releases;
     if (!draw) return {};
     const pause = draw.chance(0.5) ? { pauseSeconds: draw.int(90) } : {};
@@ -357,7 +370,7 @@ export class MarathonOperator {
     };
   }
 
-  /** Has a deployment go on that may be paused, or not. */
+  /** Promotes a deployment, which may or may not be paused. */
   #promote(): void {
     const leader = this.#leader();
     const [deployment] = leader.marathon?.state.deployments.values() ?? [];
@@ -366,18 +379,18 @@ export class MarathonOperator {
     if (deployment) leader.request({ method: "POST", path: `/v2/deployments/${deployment.plan.id}/promote`, query });
   }
 
-  /** Marathon takes a deployment back by itself: nobody knows when exactly that is stored. */
+  /** Called when Marathon is about to roll back an overdue deployment. It is unknown when that write becomes durable. */
   overdue(): void {
     this.writes.asked("*");
   }
 
-  takenBack(state: MarathonState): void {
+  rolledBack(state: MarathonState): void {
     this.writes.answered("*", contentsOf(state));
   }
 
   #unreachableStrategy(): unknown {
     const patient = { inactiveAfterSeconds: this.#random.int(20), expungeAfterSeconds: 400 };
-    if (this.#bent.isPatient) return patient;
+    if (this.#bias.isPatient) return patient;
     return this.#random.pick([{ inactiveAfterSeconds: 0, expungeAfterSeconds: 0 }, patient, "disabled"]);
   }
 
@@ -394,14 +407,14 @@ export class MarathonOperator {
     this.#write("killTasks", app.id, { method: "DELETE", path: `/v2/apps${app.id}/tasks`, query });
   }
 
-  /** Takes a deployment back, or just stops it. */
+  /** Rolls a deployment back, or cancels it without a rollback. */
   #cancel(): void {
     const [id] = this.#leader().marathon?.state.deployments.keys() ?? [];
     const query: MarathonRequest["query"] = this.#random.chance(0.5) ? { force: ["true"] } : {};
     if (id !== undefined) this.#write("cancel", "*", { method: "DELETE", path: `/v2/deployments/${id}`, query });
   }
 
-  #look(app: AppScript): void {
+  #read(app: AppScript): void {
     for (const path of [
       `/v2/apps${app.id}`,
       `/v2/apps${app.id}/explain`,
@@ -428,14 +441,14 @@ export class MarathonOperator {
     return { cpus: 0.1, mem, cmd: this.#command(isSickly), healthChecks };
   }
 
-  /** What is sick often hangs when it is to end, too. */
+  /** Draws a command. Unhealthy tasks are often also slow to terminate. */
   #command(isSickly: boolean): string {
     const random = this.#random;
-    if ((isSickly && random.chance(0.5)) || (this.#bent.isStubborn && random.chance(0.6)))
+    if ((isSickly && random.chance(0.5)) || (this.#bias.isStubborn && random.chance(0.6)))
       return random.pick(["stubborn", `drain ${random.int(120_000)}`]);
-    if (random.chance(this.#bent.isBrief ? 0.1 : 0.4)) return "run";
-    const mostMs = this.#bent.isBrief ? 10_000 : 60_000;
-    const ending = [`finish ${random.int(mostMs)}`, `fail ${random.int(mostMs)} 3`, `oom ${random.int(mostMs)}`];
+    if (random.chance(this.#bias.isBrief ? 0.1 : 0.4)) return "run";
+    const maxMs = this.#bias.isBrief ? 10_000 : 60_000;
+    const ending = [`finish ${random.int(maxMs)}`, `fail ${random.int(maxMs)} 3`, `oom ${random.int(maxMs)}`];
     const lasting = ["stubborn", `drain ${random.int(120_000)}`, `burst ${random.int(60_000)}`, "hang", "broken"];
     return random.pick(random.chance(0.6) ? ending : lasting);
   }
@@ -453,7 +466,7 @@ export class MarathonOperator {
       sickly,
       sickly,
     ];
-    const kind = this.#bent.isStubborn && this.#random.chance(0.6) ? sickly : this.#random.pick(kinds);
+    const kind = this.#bias.isStubborn && this.#random.chance(0.6) ? sickly : this.#random.pick(kinds);
     return kind ? [{ ...times, ...kind }] : [];
   }
 
@@ -461,28 +474,28 @@ export class MarathonOperator {
     return this.#random.chance(0.5) ? { force: ["true"] } : {};
   }
 
-  /** @param key the app that it may change; "*": any */
+  /** @param key the app that the request may change, or "*" for any app */
   #write(
     kind: keyof MarathonOperator["counts"],
     key: string,
     request: MarathonRequest,
-    answered: (status: number | undefined) => void = () => {},
+    onResponse: (status: number | undefined) => void = () => {},
   ): void {
     const node = this.#leader();
     if (node.marathon) this.writes.asked(key);
     node.request(request, (status) => {
       const { marathon } = node;
-      if (status === 503) return this.writes.turnedAway(key);
+      if (status === 503) return this.writes.rejected(key);
       if (status !== undefined && status < 300) this.counts[kind]++;
       if (status !== undefined && marathon) this.writes.answered(key, contentsOf(marathon.state));
-      answered(status);
+      onResponse(status);
     });
   }
 }
 
-/** What operators wrote: the definitions as a whole. */
+/** Returns the full app definitions, which are what operators write. */
 export function contentsOf({ root }: Pick<MarathonState, "root">): Contents {
-  // The version and the scale of a pod are those of the app that stands for it. Its own copies of them are not read.
+  // Ignore a pod's own version and scaling fields. Marathon reads these values from the app that represents the pod.
   const text = (app: App): string =>
     JSON.stringify({ ...app, pod: app.pod && { ...app.pod, version: undefined, scaling: undefined } });
   return new Map([...root.apps.values()].map((app) => [app.id, text(app)]));

@@ -4,7 +4,9 @@ import type { MachineID, maintenance, master } from "@mesolite/wire";
 import { AcknowledgedWrites, type Contents } from "../invariants/acknowledged-writes.ts";
 import type { MasterNode } from "../nodes/master-node.ts";
 
-/** A person who sets limits and weights of roles and takes machines out of service for a while, over the master's operator API. */
+/**
+ * An operator that sets role quotas and weights and temporarily takes machines out of service, through the master's operator API.
+ */
 export class MasterOperator {
   /** Requests that were accepted, by kind. */
   readonly counts = {
@@ -26,7 +28,7 @@ export class MasterOperator {
   readonly #roles: readonly string[];
   readonly #isStrict: boolean;
 
-  /** @param roles of the batch frameworks; whether they get limits at all is drawn */
+  /** @param roles the roles of the batch frameworks; whether they get quota limits at all is random */
   constructor(leader: () => MasterNode, random: Random, roles: readonly string[]) {
     this.#leader = leader;
     this.#random = random;
@@ -54,31 +56,31 @@ export class MasterOperator {
     }
   }
 
-  /** Ends frameworks that are not there. */
+  /** Tears down disconnected frameworks. */
   endAbsent(): void {
     for (const { info, phase } of this.#leader().master?.state.frameworks.values() ?? [])
       if (phase === "disconnected") this.#tearDown(info.name);
   }
 
-  /** Puts every machine back to service, also those that a new master still waits for. */
+  /** Reactivates every agent, including those that have not yet reregistered with a new master. */
   settle(): void {
     const awaited = [...(this.#leader().master?.state.recoveredAgents.values() ?? [])].filter(({ deactivated }) => deactivated);
     for (const id of [...this.#agentIds((deactivated) => deactivated), ...awaited.map((agent) => agent.id)]) this.reactivate(id);
   }
 
-  /** Called when the master has come back from its store. */
+  /** Called when the master has recovered from its store. */
   recovered(state: MasterState): void {
     this.stepped(state);
     this.writes.checkRecovered(contentsOf(state));
   }
 
   /**
-   * Called after every event of the master. An agent that was replaced by a new one at its address, or dropped from the registry's list of
-   * unreachable ones, took its mark along. Who may leave the registry is for `RegistryWrites` to check.
+   * Called after every master event. An agent loses its deactivation mark when a new agent replaces it at its address, or when it
+   * is pruned from the registry's unreachable list. `RegistryWrites` checks which agents may leave the registry.
    */
   stepped({ agents, recoveredAgents, unreachableAgents }: MasterState): void {
     const isThere = (id: string): boolean => agents.has(id) || recoveredAgents.has(id) || unreachableAgents.has(id);
-    this.writes.doubt((key) => key.startsWith(markPrefix) && !isThere(key.slice(markPrefix.length)));
+    this.writes.markUncertain((key) => key.startsWith(markPrefix) && !isThere(key.slice(markPrefix.length)));
   }
 
   #limit(role: string): void {
@@ -87,18 +89,18 @@ export class MasterOperator {
       cpus: { value: 1 + random.int(3) },
       ...(random.chance(0.5) && { mem: { value: 128 + 64 * random.int(4) } }),
     };
-    // Forced: also limits below what the role has already.
+    // Use `force`, so that limits below the role's current allocation are accepted.
     const update_quota = { quota_configs: [{ role, limits }], force: true };
-    this.#ask("limit", `quota ${role}`, { type: "UPDATE_QUOTA", update_quota });
+    this.#request("limit", `quota ${role}`, { type: "UPDATE_QUOTA", update_quota });
   }
 
   #unlimit(role: string): void {
-    this.#ask("unlimit", `quota ${role}`, { type: "UPDATE_QUOTA", update_quota: { quota_configs: [{ role }] } });
+    this.#request("unlimit", `quota ${role}`, { type: "UPDATE_QUOTA", update_quota: { quota_configs: [{ role }] } });
   }
 
   #weigh(role: string): void {
     const weight_infos = [{ role, weight: 1 + this.#random.int(3) }];
-    this.#ask("weight", `weight ${role}`, { type: "UPDATE_WEIGHTS", update_weights: { weight_infos } });
+    this.#request("weight", `weight ${role}`, { type: "UPDATE_WEIGHTS", update_weights: { weight_infos } });
   }
 
   #activate(type: "DEACTIVATE_AGENT" | "REACTIVATE_AGENT"): void {
@@ -106,19 +108,22 @@ export class MasterOperator {
     if (ids.length === 0) return;
     const id = this.#random.pick(ids);
     if (type === "REACTIVATE_AGENT") return this.reactivate(id);
-    this.#ask("deactivate", `${markPrefix}${id}`, { type, deactivate_agent: { agent_id: { value: id } } });
+    this.#request("deactivate", `${markPrefix}${id}`, { type, deactivate_agent: { agent_id: { value: id } } });
   }
 
   reactivate(id: string): void {
     const call: master.Call = { type: "REACTIVATE_AGENT", reactivate_agent: { agent_id: { value: id } } };
-    this.#ask("reactivate", `${markPrefix}${id}`, call);
+    this.#request("reactivate", `${markPrefix}${id}`, call);
   }
 
-  /** A framework that is used to it: see `Manners`. */
+  /** Tears down a framework, but only one that is scripted to handle it; see `FrameworkBehavior`. */
   #tearDown(role: string): void {
     const framework = [...(this.#leader().master?.state.frameworks.values() ?? [])].find(({ info }) => info.name === role);
     if (!framework || (framework.info.failover_timeout ?? 0) >= 3600) return;
-    this.#ask("tearDown", `framework ${framework.id}`, { type: "TEARDOWN", teardown: { framework_id: { value: framework.id } } });
+    this.#request("tearDown", `framework ${framework.id}`, {
+      type: "TEARDOWN",
+      teardown: { framework_id: { value: framework.id } },
+    });
   }
 
   #agentIds(matches: (deactivated: boolean) => boolean): string[] {
@@ -127,34 +132,34 @@ export class MasterOperator {
     return known.filter((agent) => matches(agent.deactivated)).map(({ id }) => id);
   }
 
-  /** Until it is empty, and then until somebody reactivates it; with `mark_gone` for ever. */
-  drain(id: string, wishes: Omit<master.Call_DrainAgent, "agent_id">): void {
-    this.#ask("drain", `${markPrefix}${id}`, { type: "DRAIN_AGENT", drain_agent: { agent_id: { value: id }, ...wishes } });
+  /** Drains an agent. It stays deactivated until it is reactivated, or permanently with `mark_gone`. */
+  drain(id: string, options: Omit<master.Call_DrainAgent, "agent_id">): void {
+    this.#request("drain", `${markPrefix}${id}`, { type: "DRAIN_AGENT", drain_agent: { agent_id: { value: id }, ...options } });
   }
 
   markGone(id: string): void {
-    this.#ask("markGone", `${markPrefix}${id}`, { type: "MARK_AGENT_GONE", mark_agent_gone: { agent_id: { value: id } } });
+    this.#request("markGone", `${markPrefix}${id}`, { type: "MARK_AGENT_GONE", mark_agent_gone: { agent_id: { value: id } } });
   }
 
-  /** Takes the place of the schedule before. */
+  /** Replaces the maintenance schedule. */
   schedule(schedule: maintenance.Schedule): void {
-    this.#ask("schedule", scheduleKey, { type: "UPDATE_MAINTENANCE_SCHEDULE", update_maintenance_schedule: { schedule } });
+    this.#request("schedule", scheduleKey, { type: "UPDATE_MAINTENANCE_SCHEDULE", update_maintenance_schedule: { schedule } });
   }
 
   takeDown(machine: MachineID): void {
-    this.#ask("takeDown", scheduleKey, { type: "START_MAINTENANCE", start_maintenance: { machines: [machine] } });
+    this.#request("takeDown", scheduleKey, { type: "START_MAINTENANCE", start_maintenance: { machines: [machine] } });
   }
 
   bringUp(machine: MachineID): void {
-    this.#ask("bringUp", scheduleKey, { type: "STOP_MAINTENANCE", stop_maintenance: { machines: [machine] } });
+    this.#request("bringUp", scheduleKey, { type: "STOP_MAINTENANCE", stop_maintenance: { machines: [machine] } });
   }
 
-  #ask(kind: keyof MasterOperator["counts"], key: string, call: master.Call): void {
+  #request(kind: keyof MasterOperator["counts"], key: string, call: master.Call): void {
     const node = this.#leader();
     if (node.master) this.writes.asked(key);
     node.request(call, (status) => {
       const { master } = node;
-      if (status === 503) return this.writes.turnedAway(key);
+      if (status === 503) return this.writes.rejected(key);
       if (status === undefined || !master) return;
       if (status === 200) this.counts[kind]++;
       this.writes.answered(key, contentsOf(master.state));
@@ -162,12 +167,12 @@ export class MasterOperator {
   }
 }
 
-/** Before an agent's id. */
+/** The key prefix of an agent's deactivation mark, followed by the agent ID. */
 const markPrefix = "deactivated ";
 
 const scheduleKey = "schedule";
 
-/** What the operator's writes change. */
+/** Returns the state that the operator's writes affect. */
 function contentsOf(state: MasterState): Contents {
   const contents = new Map<string, string>();
   for (const [role, quota] of state.quotas) contents.set(`quota ${role}`, JSON.stringify(quota.limits));

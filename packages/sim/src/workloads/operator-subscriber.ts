@@ -5,8 +5,8 @@ import type { EventQueue } from "../platform/event-queue.ts";
 import { guest, isForGuests } from "./guest.ts";
 
 /**
- * Somebody who follows the cluster by the events of the operator API. He leaves now and then, and comes back as soon as he notices that his stream
- * has ended. He draws from a generator of his own.
+ * A client that follows the cluster through the operator API's event stream. It occasionally disconnects, and resubscribes when
+ * it notices that its stream has closed. It has its own random number generator.
  */
 export class OperatorSubscriber {
   readonly #queue: EventQueue;
@@ -15,7 +15,7 @@ export class OperatorSubscriber {
   readonly #principal: string | undefined;
   #leave: (() => void) | undefined;
 
-  /** @param principal `guest`: he may see some frameworks only, where there are rules */
+  /** @param principal `guest` may view only some frameworks, if the world has ACLs */
   constructor(queue: EventQueue, random: Random, leader: () => MasterNode | undefined, principal?: string) {
     this.#principal = principal;
     this.#queue = queue;
@@ -24,12 +24,12 @@ export class OperatorSubscriber {
   }
 
   start(): void {
-    const look = (): void => {
+    const poll = (): void => {
       if (!this.#leave) this.#subscribe();
       else if (this.#random.chance(0.03)) this.#leave();
-      this.#queue.after(500 + this.#random.int(20_000), look);
+      this.#queue.after(500 + this.#random.int(20_000), poll);
     };
-    look();
+    poll();
   }
 
   #subscribe(): void {

@@ -12,8 +12,8 @@ import { MarathonOperator } from "./marathon-operator.ts";
 import { MasterOperator } from "./master-operator.ts";
 import { OperatorSubscriber } from "./operator-subscriber.ts";
 import type { ScriptedFramework } from "./scripted-framework.ts";
-import { SecretKeeper } from "./secret-operator.ts";
-import { Whitelister } from "./whitelist-operator.ts";
+import { SecretOperator } from "./secret-operator.ts";
+import { WhitelistOperator } from "./whitelist-operator.ts";
 
 /** The operators whose acknowledged writes must survive any crash. */
 export interface Operators {
@@ -21,18 +21,18 @@ export interface Operators {
   readonly marathon: MarathonOperator;
 }
 
-/** Those who ask something of a cluster and are no frameworks. In many worlds some of them are missing. */
-export interface People {
+/** The cluster's clients other than frameworks. Most of them exist only in some worlds. */
+export interface Clients {
   readonly operators: Operators;
   readonly machines: MachineOperator | undefined;
   readonly jobs: JobOperator | undefined;
-  readonly secrets: SecretKeeper | undefined;
-  readonly whitelister: Whitelister | undefined;
-  /** Of the operator API's events. */
+  readonly secrets: SecretOperator | undefined;
+  readonly whitelister: WhitelistOperator | undefined;
+  /** Subscribers to the operator API's event stream. */
   readonly subscribers: readonly OperatorSubscriber[];
 }
 
-/** What they come to. */
+/** The cluster that the operators act on. */
 interface Cluster {
   readonly queue: EventQueue;
   readonly random: Random;
@@ -46,26 +46,26 @@ interface Cluster {
 }
 
 interface Chances {
-  /** What --acls and the other rare flags were drawn from. */
+  /** The generator from which the rare master flags were drawn. */
   readonly ofRules: Random;
-  /** --acls is given. */
+  /** Whether --acls is set. */
   readonly hasRules: boolean;
-  /** Absent: nobody runs pods. */
+  /** Undefined if the world has no pods. */
   readonly ofPods: Random | undefined;
 }
 
-/** Each is drawn from a sequence of its own: who comes to a world changes nothing for the others. */
-export function drawPeople(seed: number, cluster: Cluster, { ofRules, hasRules, ofPods }: Chances): People {
+/** Draws a world's operators. Each has its own random sequence, so adding one does not affect the others. */
+export function drawClients(seed: number, cluster: Cluster, { ofRules, hasRules, ofPods }: Chances): Clients {
   const { queue, random, masters, agents, frameworks, marathons, backups } = cluster;
   const leader = (): MarathonNode => cluster.leadingMarathon ?? random.pick(marathons);
-  const whitelister = ofRules.chance(0.2) ? new Whitelister(queue, ofRules, masters, agents) : undefined;
+  const whitelister = ofRules.chance(0.2) ? new WhitelistOperator(queue, ofRules, masters, agents) : undefined;
   const subscribers = drawSubscribers(seed, cluster, hasRules);
   const ofData = new Random(seed ^ 0x0da7a524);
   const ofReleases = new Random(seed ^ 0x0ca4a41e);
   const ofEnds = new Random(seed ^ 0x0f1a1e11);
   const ofCovering = new Random(seed ^ 0x0e7e1a6);
   const ofSecrets = new Random(seed ^ 0x05ec2e7);
-  const secrets = ofSecrets.chance(0.3) ? new SecretKeeper(ofSecrets, leader) : undefined;
+  const secrets = ofSecrets.chance(0.3) ? new SecretOperator(ofSecrets, leader) : undefined;
   const ofHistory = new Random(seed ^ 0x0b4c2b05);
   const ofJobs = new Random(seed ^ 0x109f79);
   const hasJobs = ofJobs.chance(0.4);

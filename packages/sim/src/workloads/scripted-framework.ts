@@ -10,25 +10,29 @@ import { executorSize, type LaunchKind, launchKinds, launchOperation } from "./l
 const cpus = 0.5;
 const memMiB = 64;
 
-/** How a scheduler treats its framework. */
-export interface Manners {
+/** The behavior of a simulated scheduler. */
+export interface FrameworkBehavior {
   readonly isPartitionAware: boolean;
-  /** It takes its time over many an update: then the agent holds back what comes after, and repeats. */
+  /** The scheduler often delays acknowledgements, so the agent retries the update and holds back later ones. */
   readonly isBusy: boolean;
-  /** It kills many a task soon after its launch. */
+  /** The scheduler kills many tasks soon after launching them. */
   readonly isImpatient: boolean;
   /**
-   * `stays`: it survives a broken stream with its id. `leaves`: now and then it is away for a while, sometimes for longer than its
-   * failover timeout. `tearsDown`: now and then it, or an operator, ends the framework for good. In both cases it may have to begin anew.
+   * `stays`: resubscribes with its ID after a broken stream. `leaves`: occasionally disconnects, sometimes for longer than its
+   * failover timeout. `tearsDown`: the scheduler or an operator occasionally tears the framework down. In the last two cases, the
+   * scheduler may have to register a new framework.
    */
   readonly life: "stays" | "leaves" | "tearsDown";
-  /** Who runs its tasks: drawn from these for each launch. */
+  /** The launch kinds to choose from for each launch. */
   readonly launches: readonly LaunchKind[];
-  /** In the end its executors wait for tasks that don't come; else it shuts them down. */
+  /** Whether idle executors keep running at the end. Otherwise the scheduler shuts them down. */
   readonly keepsExecutors: boolean;
 }
 
-/** Of those that don't stay. What a newly elected master hears of from agents alone has ten minutes all the same. */
+/**
+ * The failover timeout of frameworks that leave or tear down. A framework that a new master knows only from its agents still gets
+ * ten minutes.
+ */
 const shortFailoverS = 30;
 
 const repertoires: readonly (readonly LaunchKind[])[] = [
@@ -38,7 +42,7 @@ const repertoires: readonly (readonly LaunchKind[])[] = [
   launchKinds,
 ];
 
-export function drawManners(random: Random): Manners {
+export function drawFrameworkBehavior(random: Random): FrameworkBehavior {
   return {
     isPartitionAware: random.chance(0.6),
     isBusy: random.chance(0.3),
@@ -50,28 +54,28 @@ export function drawManners(random: Random): Manners {
 }
 
 /**
- * A framework that keeps some short tasks running: it takes what offers allow, acknowledges every update, launches again what ended, and
- * reconciles now and then, as a careful scheduler does.
+ * A framework that keeps some short tasks running. Like a well-behaved scheduler, it launches as many as offers allow,
+ * acknowledges every update, replaces terminated tasks, and reconciles periodically.
  */
 export class ScriptedFramework implements SchedulerClient {
   readonly tasks = new Map<string, TaskHistory>();
-  /** Those that are not over. */
+  /** The tasks that are not terminal. */
   readonly #open = new Set<TaskHistory>();
   frameworkId: string | undefined;
-  /** Inverse offers that it has neither answered nor lost. */
+  /** Inverse offers that are still outstanding. */
   readonly inverseOffers = new Set<string>();
   readonly #queue: EventQueue;
   readonly #random: Random;
   readonly #streams: SchedulerService;
   readonly name: string;
-  /** When it was offered something last. */
+  /** The time of the most recent offer. */
   lastOfferMs = -Infinity;
   readonly #wanted: number;
-  readonly #manners: Manners;
+  readonly #behavior: FrameworkBehavior;
   #stopped = false;
-  #isCalm = false;
+  #isSettling = false;
   #isAway = false;
-  /** Counts connections as a process counts its boots: what was on its way when it left does not reach it. */
+  /** The incarnation number. Events that were in flight when the scheduler left do not reach the next incarnation. */
   #life = 1;
 
   constructor(parts: {
@@ -80,39 +84,39 @@ export class ScriptedFramework implements SchedulerClient {
     streams: SchedulerService;
     name: string;
     wanted: number;
-    manners: Manners;
+    behavior: FrameworkBehavior;
   }) {
     this.#queue = parts.queue;
     this.#random = parts.random;
     this.#streams = parts.streams;
     this.name = parts.name;
     this.#wanted = parts.wanted;
-    this.#manners = parts.manners;
+    this.#behavior = parts.behavior;
   }
 
   start(): void {
     this.#subscribe();
     this.#reconcileLater();
-    this.#lookAround();
-    if (this.#manners.life !== "stays") this.#endLater();
+    this.#sendOtherCalls();
+    if (this.#behavior.life !== "stays") this.#endLater();
   }
 
-  /** From now on it stays. */
-  calmDown(): void {
-    this.#isCalm = true;
+  /** Stops leaving and tearing down. */
+  stopDisruptions(): void {
+    this.#isSettling = true;
   }
 
-  /** Launches nothing more: what runs ends by itself, but for executors that wait for tasks. */
+  /** Stops launching tasks. Running tasks finish on their own, but idle executors do not. */
   stop(): void {
     this.#stopped = true;
     if (!this.keepsExecutors) this.#dismissExecutors();
   }
 
   get keepsExecutors(): boolean {
-    return this.#manners.keepsExecutors;
+    return this.#behavior.keepsExecutors;
   }
 
-  /** Asks again: a call may get lost, and who is asked may be dead already. */
+  /** Repeats periodically, because a call may be lost or the recipient may be down. */
   #dismissExecutors(): void {
     const own = [...this.tasks.values()].filter((task) => task.executorId !== undefined && this.#owns(task));
     const places = new Map(own.map(({ agentId, executorId = "" }) => [`${agentId}/${executorId}`, { agentId, executorId }]));
@@ -135,7 +139,7 @@ export class ScriptedFramework implements SchedulerClient {
   }
 
   callFailed(): void {
-    // Reconciliation finds out what became of it.
+    // Reconciliation determines the outcome.
   }
 
   event(event: scheduler.Event): void {
@@ -145,7 +149,8 @@ export class ScriptedFramework implements SchedulerClient {
     this.inverseOffers.delete(event.rescind_inverse_offer?.inverse_offer_id.value ?? "");
     if (event.type === "OFFERS") this.lastOfferMs = this.#queue.nowMs;
     if (event.type === "OFFERS") for (const offer of event.offers?.offers ?? []) this.#consider(offer);
-    // The only refusal that it can meet: "Framework has been removed". It begins anew, and what it had launched is not its own any more.
+    // The only possible error is "Framework has been removed". The scheduler registers a new framework, which does not own the
+    // old tasks.
     if (event.type === "ERROR") this.frameworkId = undefined;
     if (event.type === "UPDATE" && event.update) this.#update(event.update);
   }
@@ -158,34 +163,34 @@ export class ScriptedFramework implements SchedulerClient {
     return {
       user: this.name.endsWith("1") ? guest : "root",
       name: this.name,
-      failover_timeout: this.#manners.life === "stays" ? 3600 : shortFailoverS,
+      failover_timeout: this.#behavior.life === "stays" ? 3600 : shortFailoverS,
       checkpoint: !this.name.endsWith("2"), // About half of the clusters have a third framework.
       roles: [this.name],
       capabilities: [
         { type: "MULTI_ROLE" },
         { type: "RESERVATION_REFINEMENT" },
-        ...(this.#manners.isPartitionAware ? [{ type: "PARTITION_AWARE" } as const] : []),
+        ...(this.#behavior.isPartitionAware ? [{ type: "PARTITION_AWARE" } as const] : []),
       ],
       ...(this.frameworkId === undefined ? {} : { id: { value: this.frameworkId } }),
     };
   }
 
-  /** It leaves, or ends its framework, some minutes after it did so last. */
+  /** Leaves or tears down the framework every few minutes. */
   #endLater(): void {
     this.#queue.after(20_000 + this.#random.int(240_000), () => {
-      if (this.#isCalm) return;
-      if (this.#manners.life === "leaves") this.#leave();
+      if (this.#isSettling) return;
+      if (this.#behavior.life === "leaves") this.#leave();
       else this.#tearDown();
       this.#endLater();
     });
   }
 
-  /** Some don't wait for the answer before they ask once more. */
+  /** Sometimes sends TEARDOWN twice without waiting for the response. */
   #tearDown(): void {
     for (let left = this.#random.chance(0.3) ? 2 : 1; left > 0; left--) this.#streams.call(this, { type: "TEARDOWN" });
   }
 
-  /** As a scheduler that is stopped, and started again around the time when its framework is given up. */
+  /** Simulates a scheduler that is stopped, and restarted around the time when its failover timeout expires. */
   #leave(): void {
     if (this.#isAway) return;
     this.#streams.clientEnded(this);
@@ -199,10 +204,10 @@ export class ScriptedFramework implements SchedulerClient {
     });
   }
 
-  /** Calls that a scheduler makes besides. */
-  #lookAround(): void {
+  /** Periodically sends one of the less common scheduler calls. */
+  #sendOtherCalls(): void {
     this.#queue.after(this.#random.int(60_000), () => {
-      this.#lookAround();
+      this.#sendOtherCalls();
       const running = [...this.tasks].filter(([, task]) => task.states.at(-1) === "TASK_RUNNING" && this.#owns(task));
       const [[taskId, task] = []] = running;
       const draw = this.#random.int(5);
@@ -218,31 +223,31 @@ export class ScriptedFramework implements SchedulerClient {
     });
   }
 
-  /** Whether the task is one of the framework's, and not of an earlier one that was removed. */
+  /** Returns whether the task belongs to the current framework, rather than to an earlier one that was removed. */
   #owns(task: TaskHistory): boolean {
     return task.frameworkId === this.frameworkId;
   }
 
-  /** Some it never answers: these are taken back one day. */
+  /** Handles an inverse offer. Some get no response and are eventually rescinded. */
   #considerInverse(id: OfferID): void {
     this.inverseOffers.add(id.value);
     if (this.#random.chance(0.3)) return;
     this.#queue.after(this.#random.int(5_000), () => {
       if (!this.inverseOffers.delete(id.value)) return;
-      const wishes = { inverse_offer_ids: [id], filters: { refuse_seconds: this.#random.int(60) } };
-      if (this.#random.chance(0.5)) this.#streams.call(this, { type: "ACCEPT_INVERSE_OFFERS", accept_inverse_offers: wishes });
-      else this.#streams.call(this, { type: "DECLINE_INVERSE_OFFERS", decline_inverse_offers: wishes });
+      const body = { inverse_offer_ids: [id], filters: { refuse_seconds: this.#random.int(60) } };
+      if (this.#random.chance(0.5)) this.#streams.call(this, { type: "ACCEPT_INVERSE_OFFERS", accept_inverse_offers: body });
+      else this.#streams.call(this, { type: "DECLINE_INVERSE_OFFERS", decline_inverse_offers: body });
     });
   }
 
-  /** Most are answered at once, some a while later: perhaps after the master took them back. */
+  /** Handles an offer. Most get an immediate response; some get a late one, possibly after the master has rescinded them. */
   #consider(offer: Offer): void {
-    if (!this.#isCalm && this.#random.chance(0.05)) this.#queue.after(this.#random.int(20_000), () => this.#answer(offer));
-    else this.#answer(offer);
+    if (!this.#isSettling && this.#random.chance(0.05)) this.#queue.after(this.#random.int(20_000), () => this.#respondTo(offer));
+    else this.#respondTo(offer);
   }
 
-  #answer(offer: Offer): void {
-    const kind = this.#random.pick(this.#manners.launches);
+  #respondTo(offer: Offer): void {
+    const kind = this.#random.pick(this.#behavior.launches);
     const own = kind === "commands" ? { cpus: 0, memMiB: 0 } : executorSize;
     const launchable = Math.min(
       this.#wanted - this.#live(),
@@ -284,12 +289,15 @@ export class ScriptedFramework implements SchedulerClient {
     });
   }
 
-  /** Most end by themselves; some must be killed, of these some only yield to SIGKILL, and some never even start, or can't. */
+  /**
+   * Draws a task's command. Most exit on their own. Others must be killed, some of them with SIGKILL, and some hang or fail at
+   * launch.
+   */
   #command(taskId: string, agentId: string): string {
     const random = this.#random;
     const draw = random.int(100);
-    // A task that is not over by then was lost on its way to the agent, or does not come to an end.
-    this.#killLater(taskId, agentId, draw < 90 && !this.#manners.isImpatient ? 90_000 : 10_000);
+    // A task that is not terminal by then was lost on its way to the agent, or never exits.
+    this.#killLater(taskId, agentId, draw < 90 && !this.#behavior.isImpatient ? 90_000 : 10_000);
     if (draw < 60) return `finish ${random.int(30_000)}`;
     if (draw < 80) return `fail ${random.int(20_000)} 3`;
     if (draw < 90) return `oom ${random.int(20_000)}`;
@@ -304,13 +312,13 @@ export class ScriptedFramework implements SchedulerClient {
     ]);
   }
 
-  /** Asks again until it hears that the task is over: a call may get lost with its connection. */
+  /** Retries the kill until the task is terminal, because a call may be lost with its connection. */
   #killLater(taskId: string, agentId: string, afterMs: number, attempt = 1): void {
     this.#queue.after(afterMs + this.#random.int(40_000), () => {
       const task = this.tasks.get(taskId);
       if (!task || isOver(task) || !this.#owns(task)) return;
       this.#streams.call(this, { type: "KILL", kill: { task_id: { value: taskId }, agent_id: { value: agentId } } });
-      // An executor may ignore it, but not for ever.
+      // An executor may ignore kills, so shut it down after a few attempts.
       if (task.executorId !== undefined && attempt > 3) this.#shutDown(agentId, task.executorId);
       this.#killLater(taskId, agentId, 10_000, attempt + 1);
     });
@@ -325,19 +333,22 @@ export class ScriptedFramework implements SchedulerClient {
       if (isOver(history)) this.#open.delete(history);
       else this.#open.add(history);
       if (update !== undefined) history.uuids.push(update);
-      // Its agent has come back: only a framework that is partition-aware would have been told that it may.
+      // The task's agent has returned. Only a partition-aware framework would have been warned of this possibility.
       if (wasOver && !isOver(history)) this.#killLater(status.task_id.value, history.agentId, 10_000);
     }
     const { agent_id, task_id, uuid } = status;
     if (!uuid || !agent_id) return;
     const acknowledge = (): void => this.#streams.call(this, { type: "ACKNOWLEDGE", acknowledge: { agent_id, task_id, uuid } });
-    // A few take so long that the task's agent may be given up meanwhile.
-    const mostMs = this.#manners.isBusy && !this.#isCalm && this.#random.chance(0.2) ? 150_000 : 30_000;
-    if (this.#random.chance(this.#manners.isBusy ? 0.4 : 0.1)) this.#queue.after(this.#random.int(mostMs), acknowledge);
+    // A few acknowledgements are so late that the task's agent may be marked unreachable in the meantime.
+    const maxMs = this.#behavior.isBusy && !this.#isSettling && this.#random.chance(0.2) ? 150_000 : 30_000;
+    if (this.#random.chance(this.#behavior.isBusy ? 0.4 : 0.1)) this.#queue.after(this.#random.int(maxMs), acknowledge);
     else acknowledge();
   }
 
-  /** Some need a port, a few a GPU, which no agent of ours can give to a task: those end at once. */
+  /**
+   * Adds a port to some tasks and a GPU to a few. Mesolite agents cannot give a GPU to a task, so those tasks terminate
+   * immediately.
+   */
   #extras({ resources = [] }: Offer, role: string, ports: number[], index: number): Resource[] {
     const extras: Resource[] = [];
     const port = this.#random.chance(0.4) ? ports.pop() : undefined;

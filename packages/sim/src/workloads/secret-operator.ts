@@ -5,10 +5,12 @@ import { Violation } from "../violation.ts";
 
 const path = "/v2/secrets/sim/key";
 
-/** Somebody who sets, changes and removes the secret that some apps name, and watches what their tasks are given. */
-export class SecretKeeper {
+/**
+ * An operator that sets, updates and deletes the secret that some apps refer to, and checks the values that their tasks receive.
+ */
+export class SecretOperator {
   readonly random: Random;
-  /** What an app that wants it has in its definition. */
+  /** The fields that an app definition needs in order to use the secret. */
   readonly named = { env: { WANTS: "KEY", KEY: { secret: "key" } }, secrets: { key: { source: "sim/key" } } };
   readonly #leader: () => MarathonNode;
   readonly #values = new Set<string>();
@@ -23,14 +25,14 @@ export class SecretKeeper {
     else this.#leader().request({ method: "DELETE", path, query: { force: ["true"] } });
   }
 
-  /** What waits for it can start. */
+  /** Sets a new value, which unblocks tasks that are waiting for the secret. */
   set(): void {
     const value = `value-${this.#values.size}`;
     this.#values.add(value);
     this.#leader().request({ method: "PUT", path, body: { value } });
   }
 
-  /** A task that wants it never runs without it, nor with what nobody has set. */
+  /** Checks that every task that uses the secret has a value that was actually set. */
   check(tasks: readonly { readonly taskId: string; readonly environment: Environment }[]): void {
     for (const { taskId, environment } of tasks) {
       if (environment["WANTS"] === undefined) continue;

@@ -16,49 +16,50 @@ const role = "keeper";
 const diskMiB = 64;
 
 /**
- * A framework that keeps data: it reserves disk, creates volumes with names that are never used again, runs tasks on them, and gives them back.
- * It draws from a generator of its own: where there is none, a seed does what it did before.
+ * A stateful framework. It reserves disk, creates volumes with unique IDs, runs tasks on them, and releases them. It has its own
+ * random number generator, so it does not affect seeds that lack it.
  */
-export class VolumeKeeper implements SchedulerClient {
+export class VolumeFramework implements SchedulerClient {
   readonly name = role;
   frameworkId: string | undefined;
-  /** Ids of volumes that it has ever wanted destroyed. */
+  /** The IDs of all volumes that the framework has ever requested to destroy. */
   readonly unwanted = new Set<string>();
-  /** Of operations that it has asked for and heard nothing final of: where. */
+  /** The agent of each requested operation that has no terminal status yet, by operation ID. */
   readonly #open = new Map<string, Offer["agent_id"]>();
   readonly #queue: EventQueue;
   readonly #random: Random;
   readonly #streams: SchedulerService;
   #isStopped = false;
 
-  readonly #told: (status: OperationStatus) => void;
+  readonly #onStatus: (status: OperationStatus) => void;
 
-  constructor(queue: EventQueue, random: Random, streams: SchedulerService, told: (status: OperationStatus) => void) {
+  constructor(queue: EventQueue, random: Random, streams: SchedulerService, received: (status: OperationStatus) => void) {
     this.#queue = queue;
     this.#random = random;
     this.#streams = streams;
-    this.#told = told;
+    this.#onStatus = received;
   }
 
   start(): void {
     this.#subscribe();
-    this.#askLater();
+    this.#reconcileLater();
   }
 
   /**
-   * In calm the master has had an answer for each of its operations.
-   * @param isThere whether there is an agent of this id. Of one that became another while it was out of reach nobody will ever know.
+   * Checks at quiescence that the framework knows the outcome of each of its operations.
+   * @param isThere whether an agent with this ID exists. If an agent changed its ID while unreachable, its operations stay
+   * unknown forever.
    */
   checkAnswered(isThere: (agentId: string) => boolean): void {
     const [id] = [...this.#open].find(([, agentId]) => isThere(agentId.value)) ?? [];
     if (id !== undefined) throw new Violation("operations", `what became of operation ${id} its framework does not know in calm`);
   }
 
-  #askLater(): void {
+  #reconcileLater(): void {
     this.#queue.after(60_000, () => {
       const operations = [...this.#open].map(([id, agent_id]) => ({ operation_id: { value: id }, agent_id }));
       if (operations.length > 0) this.#streams.call(this, { type: "RECONCILE_OPERATIONS", reconcile_operations: { operations } });
-      this.#askLater();
+      this.#reconcileLater();
     });
   }
 
@@ -72,7 +73,7 @@ export class VolumeKeeper implements SchedulerClient {
     );
   }
 
-  /** From now on it gives back all that it is offered of its own. */
+  /** From now on, releases all of its reservations and volumes when they are offered. */
   stop(): void {
     this.#isStopped = true;
   }
@@ -86,35 +87,35 @@ export class VolumeKeeper implements SchedulerClient {
   }
 
   callFailed(): void {
-    // What became of it the next offers show.
+    // Later offers show the outcome.
   }
 
   event({ type, subscribed, offers, update, update_operation_status }: scheduler.Event): void {
     if (type === "SUBSCRIBED") this.frameworkId = subscribed?.framework_id.value;
     if (type === "ERROR") this.frameworkId = undefined;
-    for (const offer of offers?.offers ?? []) this.#answer(offer);
+    for (const offer of offers?.offers ?? []) this.#respondTo(offer);
     const { agent_id, task_id, uuid } = update?.status ?? {};
     if (agent_id && task_id && uuid) this.#streams.call(this, { type: "ACKNOWLEDGE", acknowledge: { agent_id, task_id, uuid } });
     if (update_operation_status) this.#operationEnded(update_operation_status.status);
   }
 
   #operationEnded(status: OperationStatus): void {
-    this.#told(status);
+    this.#onStatus(status);
     const { operation_id, agent_id, uuid, state } = status;
-    // Nobody knows it: its ACCEPT got lost, or its agent.
+    // OPERATION_UNKNOWN means that the ACCEPT call or the agent was lost.
     if (isOperationOver(state) || state === "OPERATION_UNKNOWN") this.#open.delete(operation_id?.value ?? "");
     if (!operation_id || !agent_id || !uuid) return;
     const acknowledge_operation_status = { operation_id, agent_id, uuid: uuid.value };
     this.#streams.call(this, { type: "ACKNOWLEDGE_OPERATION_STATUS", acknowledge_operation_status });
   }
 
-  #answer(offer: Offer): void {
+  #respondTo(offer: Offer): void {
     const own = (offer.resources ?? []).filter(({ reservations }) => reservations?.length);
     const volumes = own.filter(isPersistentVolume);
     const draw = this.#random.int(10);
     const operations =
       this.#isStopped || draw === 0
-        ? this.#giveBack(own)
+        ? this.#release(own)
         : draw < 5
           ? this.#use(offer, volumes[0])
           : volumes[0] && draw < 8
@@ -128,7 +129,7 @@ export class VolumeKeeper implements SchedulerClient {
     }
   }
 
-  /** Of many an operation it wants to know how it ends. */
+  /** Gives most operations an ID, so that the framework receives their status updates. */
   #named(operation: Offer_Operation, { agent_id }: Offer): Offer_Operation {
     if (operation.type === "LAUNCH" || this.#random.chance(0.3)) return operation;
     const id = { value: this.#random.uuid() };
@@ -136,7 +137,7 @@ export class VolumeKeeper implements SchedulerClient {
     return { ...operation, id };
   }
 
-  #giveBack(own: readonly Resource[]): readonly Offer_Operation[] {
+  #release(own: readonly Resource[]): readonly Offer_Operation[] {
     if (own.length === 0) return [];
     const volumes = own.filter(isPersistentVolume);
     for (const { disk } of volumes) this.unwanted.add(disk?.persistence?.id ?? "");
@@ -151,12 +152,12 @@ export class VolumeKeeper implements SchedulerClient {
     const size = volume.scalar?.value ?? 0;
     if (this.#random.chance(0.5) && size > addition.scalar.value)
       return [{ type: "SHRINK_VOLUME", shrink_volume: { volume, subtract: addition.scalar } }];
-    const isRoom = resources.some((one) => one.name === "disk" && !one.reservations && (one.scalar?.value ?? 0) > 16);
+    const hasCapacity = resources.some((one) => one.name === "disk" && !one.reservations && (one.scalar?.value ?? 0) > 16);
     const grow: Offer_Operation = { type: "GROW_VOLUME", grow_volume: { volume, addition } };
-    return isRoom ? [{ type: "RESERVE", reserve: { resources: [addition] } }, grow] : [];
+    return hasCapacity ? [{ type: "RESERVE", reserve: { resources: [addition] } }, grow] : [];
   }
 
-  /** A task on the volume that is there, or on a new one. */
+  /** Launches a task on the existing volume, or on a new one. */
   #use({ agent_id, resources = [] }: Offer, known: Resource | undefined): readonly Offer_Operation[] {
     const has = (name: string, least: number): boolean =>
       resources.some((one) => one.name === name && !one.reservations && (one.scalar?.value ?? 0) >= least);

@@ -3,8 +3,8 @@ import type { AgentNode } from "../nodes/agent-node.ts";
 import type { MasterNode } from "../nodes/master-node.ts";
 import type { EventQueue } from "../platform/event-queue.ts";
 
-/** Somebody who edits the file of --whitelist. He draws from a generator of his own. */
-export class Whitelister {
+/** An operator that edits the --whitelist file. It does not use the world's main random number generator. */
+export class WhitelistOperator {
   readonly #queue: EventQueue;
   readonly #random: Random;
   readonly #masters: readonly MasterNode[];
@@ -27,7 +27,7 @@ export class Whitelister {
     });
   }
 
-  /** All agents are offered again. */
+  /** Allows all agents again. */
   stop(): void {
     this.#isStopped = true;
     for (const master of this.#masters) master.whitelist(undefined);

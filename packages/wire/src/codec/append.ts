@@ -1,6 +1,6 @@
 /**
- * A repeated field's next item. Most lists have one or two, labels and resources for example, and an array that grows takes room for
- * sixteen more: the first steps are arrays of just that length.
+ * Appends an item to a repeated field. Most lists, such as labels and resources, have one or two items, and a growing array
+ * reserves 16 extra slots. Short lists are therefore allocated at their exact length.
  */
 export function append<T>(list: T[] | undefined, item: T): T[] {
   if (list === undefined) return [item];

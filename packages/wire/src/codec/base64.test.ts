@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { decodeBase64, encodeBase64 } from "./base64.ts";
 
-it("is what Node calls base64", () => {
+it("matches Node's base64", () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
       const text = encodeBase64(bytes);
@@ -13,6 +13,6 @@ it("is what Node calls base64", () => {
   );
 });
 
-it.each(["A", "AA*A", "A===", "=AAA", "é000"])("refuses %s", (text) => {
+it.each(["A", "AA*A", "A===", "=AAA", "é000"])("rejects %s", (text) => {
   expect(decodeBase64(text)).toBeUndefined();
 });

@@ -2,7 +2,7 @@ const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789
 const values = new Int16Array(128).fill(-1);
 for (let i = 0; i < 64; i++) values[alphabet.charCodeAt(i)] = i;
 
-/** Standard base64 with padding, as Mesos's JSON has it for bytes fields. */
+/** Encodes standard base64 with padding, which Mesos uses for bytes fields in JSON. */
 export function encodeBase64(bytes: Uint8Array): string {
   let text = "";
   let i = 0;
@@ -25,7 +25,7 @@ function quartet(group: number): string {
   );
 }
 
-/** Bytes of standard base64 (white space skipped, padding optional), or undefined when the text is not base64. */
+/** Decodes standard base64, or returns undefined if the text is invalid. Whitespace is ignored and padding is optional. */
 export function decodeBase64(text: string): Uint8Array | undefined {
   const clean = text.replace(/\s/g, "").replace(/={1,2}$/, "");
   if (clean.length % 4 === 1) return undefined;

@@ -4,7 +4,7 @@ import { Labels, Task } from "../gen/index.ts";
 const labels = { labels: [{ key: "a", value: "1" }, { key: "b" }] };
 const bytes = Labels.encode(labels);
 
-test("equal bytes give the same object, whose bytes and text stay what they were", () => {
+test("equal bytes decode to the same object, which encodes to the same bytes and text", () => {
   const first = Labels.decode(bytes);
   const again = Labels.decode(bytes);
   expect(again).toBe(first);
@@ -16,7 +16,7 @@ test("equal bytes give the same object, whose bytes and text stay what they were
   expect(Labels.decode(Labels.encode({ labels: [{ key: "a", value: "2" }] }))).not.toEqual(first);
 });
 
-test("a second half is merged into a copy, not into what others hold", () => {
+test("a repeated occurrence is merged into a copy, not into the shared object", () => {
   const shared = Labels.decode(bytes);
   const id = { value: "t" };
   const required = { name: "t", task_id: id, framework_id: id, agent_id: id, state: "TASK_RUNNING" as const };
@@ -26,7 +26,7 @@ test("a second half is merged into a copy, not into what others hold", () => {
   expect(shared).toEqual(labels);
 });
 
-test("a message that lacks a required field is refused however often it comes", () => {
+test("a message that lacks a required field is rejected every time", () => {
   const incomplete = Uint8Array.from([10, 2, 18, 0]); // A label without its key.
   for (let i = 0; i < 3; i++) expect(() => Labels.decode(incomplete)).toThrow("Missing required fields: labels[0].key");
 });

@@ -1,9 +1,9 @@
 import type { Reader } from "./reader.ts";
 import type { Writer } from "./writer.ts";
 
-/** A power of two. What falls into the same slot takes the place of what was there. */
+/** The table size, which must be a power of two. A collision evicts the previous entry. */
 const slots = 1024;
-/** Longer messages are seldom the same. */
+/** Longer messages are rarely identical, so they are not interned. */
 const maxBytes = 1024;
 
 interface Entry<M> {
@@ -11,23 +11,24 @@ interface Entry<M> {
   readonly message: M;
 }
 
-/** What has been made of a message that came more than once. */
-interface Made {
+/** The cached encodings of a message that was decoded more than once. */
+interface Encodings {
   bytes?: Uint8Array;
   text?: string;
 }
 
 /**
- * Parts that thousands of messages repeat, such as the labels and resources of an app's tasks: the same bytes give the same object, which
- * nobody may change, and its bytes and text are made once. 100,000 tasks with ten labels each take a third of the memory and of the time.
+ * Interns submessages that thousands of messages repeat, such as the labels and resources of an app's tasks. Equal bytes decode
+ * to the same object, which must not be mutated, and its bytes and JSON text are computed once. For 100,000 tasks with ten labels
+ * each, this reduces memory and time to a third.
  */
 export class Interned<M extends object> {
   readonly #entries: (Entry<M> | undefined)[] = Array.from({ length: slots }, () => undefined);
-  /** Only of objects that came again, so that what never repeats costs nothing here. */
-  readonly #made = new WeakMap<M, Made>();
+  /** Has entries only for objects that were decoded again, so that unique messages cost nothing here. */
+  readonly #encodings = new WeakMap<M, Encodings>();
 
   read(r: Reader, into: M | undefined, readNew: (r: Reader, into?: M) => M): M {
-    // The second half of a message that came in two: the first is not ours to change.
+    // This is a second occurrence of the field. The first may be shared, so merge into a copy.
     if (into !== undefined) return readNew(r, deepCopy(into));
     const { pos: start, end, bytes } = r;
     if (end - start > maxBytes) return readNew(r);
@@ -35,7 +36,7 @@ export class Interned<M extends object> {
     const known = this.#entries[slot];
     if (known !== undefined && isSame(known.bytes, bytes, start, end)) {
       r.pos = end;
-      if (!this.#made.has(known.message)) this.#made.set(known.message, {});
+      if (!this.#encodings.has(known.message)) this.#encodings.set(known.message, {});
       return known.message;
     }
     const message = readNew(r);
@@ -44,16 +45,16 @@ export class Interned<M extends object> {
   }
 
   write(w: Writer, message: M, writeNew: (w: Writer, message: M) => void): void {
-    const made = this.#made.get(message);
-    if (made?.bytes !== undefined) return w.raw(made.bytes);
+    const encodings = this.#encodings.get(message);
+    if (encodings?.bytes !== undefined) return w.raw(encodings.bytes);
     const opened = w.open();
     writeNew(w, message);
-    if (made !== undefined) made.bytes = w.since(opened);
+    if (encodings !== undefined) encodings.bytes = w.since(opened);
   }
 
   text(message: M, textNew: (message: M) => string): string {
-    const made = this.#made.get(message);
-    return made === undefined ? textNew(message) : (made.text ??= textNew(message));
+    const encodings = this.#encodings.get(message);
+    return encodings === undefined ? textNew(message) : (encodings.text ??= textNew(message));
   }
 }
 

@@ -12,12 +12,12 @@ import {
   WireError,
 } from "../index.ts";
 
-describe("JSON in, by Mesos's rules", () => {
-  it("passes over unknown fields and treats null as unset", () => {
+describe("JSON parsing by Mesos's rules", () => {
+  it("ignores unknown fields and treats null as unset", () => {
     expect(scheduler.Call.fromJson({ type: "REVIVE", nobody: { knows: 1 }, revive: null })).toEqual({ type: "REVIVE" });
   });
 
-  it("takes numbers and booleans as text", () => {
+  it("accepts numbers and booleans as strings", () => {
     const json = { port: "80", statuses: ["200", 204], path: "/" };
     expect(HealthCheck.fromJson({ http: json, delay_seconds: "1.5e1" })).toEqual({
       http: { port: 80, statuses: [200, 204], path: "/" },
@@ -26,7 +26,7 @@ describe("JSON in, by Mesos's rules", () => {
     expect(FrameworkInfo.fromJson({ user: "u", name: "n", checkpoint: "true" }).checkpoint).toBe(true);
   });
 
-  it("takes infinity and NaN as text, for doubles only", () => {
+  it("accepts Infinity and NaN as strings, for doubles only", () => {
     expect(Filters.fromJson({ refuse_seconds: "Infinity" }).refuse_seconds).toBe(Infinity);
     expect(Filters.fromJson({ refuse_seconds: "NaN" }).refuse_seconds).toBeNaN();
     expect(() => RLimitInfo.fromJson({ rlimits: [{ hard: "Infinity" }] })).toThrow(
@@ -34,7 +34,7 @@ describe("JSON in, by Mesos's rules", () => {
     );
   });
 
-  it("cuts fractions off whole numbers and refuses what does not fit", () => {
+  it("truncates fractions in integer fields and rejects values out of range", () => {
     expect(HealthCheck.fromJson({ consecutive_failures: 3.9 }).consecutive_failures).toBe(3);
     expect(() => HealthCheck.fromJson({ consecutive_failures: -1 })).toThrow(
       "out of range for uint32 field 'consecutive_failures'",
@@ -47,7 +47,7 @@ describe("JSON in, by Mesos's rules", () => {
     expect(() => TaskStatus.fromJson({ ...status, uuid: "?" })).toThrow("base64 decode bytes field 'uuid'");
   });
 
-  it("drops an unknown enum name where optional, refuses it where required", () => {
+  it("drops an unknown enum name in an optional field, and rejects it in a required one", () => {
     expect(master.Call.fromJson({ type: "FLY" })).toEqual({});
     expect(() => Resource.fromJson({ name: "cpus", type: "FLY" })).toThrow("Failed to find enum for 'FLY'");
     expect(() => Resource.fromJson({ name: "cpus", type: "toString" })).toThrow("Failed to find enum");
@@ -71,7 +71,7 @@ describe("JSON in, by Mesos's rules", () => {
     [{ framework_id: { value: {} } }, "Not expecting a JSON object for field 'value'"],
     [[], "Expecting a JSON object"],
     [null, "Expecting a JSON object"],
-  ])("refuses %j", (json, reason) => {
+  ])("rejects %j", (json, reason) => {
     expect(() => scheduler.Call.fromJson(json)).toThrow(reason);
   });
 
@@ -80,7 +80,7 @@ describe("JSON in, by Mesos's rules", () => {
     expect(Object.keys(FrameworkInfo.fromJson(json).offer_filters ?? {})).toEqual(["__proto__"]);
   });
 
-  it("refuses JSON nested without end", () => {
+  it("rejects JSON that is nested too deeply", () => {
     let id: object = { value: "x" };
     for (let i = 0; i < 200; i++) id = { value: "x", parent: id };
     expect(() => TaskStatus.fromJson({ container_status: { container_id: id } })).toThrow("nested deeper");
@@ -89,8 +89,8 @@ describe("JSON in, by Mesos's rules", () => {
   });
 });
 
-describe("JSON out, in Mesos's form", () => {
-  it("shows explicit defaults that are not deprecated, in declared order, doubles as doubles", () => {
+describe("JSON output in Mesos's format", () => {
+  it("includes non-deprecated explicit defaults, keeps the declared order, and formats doubles as doubles", () => {
     expect(FrameworkInfo.toJsonText({ user: "u", name: "n" })).toBe(
       '{"user":"u","name":"n","failover_timeout":0.0,"checkpoint":false}',
     );
@@ -99,14 +99,14 @@ describe("JSON out, in Mesos's form", () => {
     );
   });
 
-  it("leaves out empty lists, but not those of the operator's large answers", () => {
+  it("omits empty lists, except in the large operator API responses", () => {
     expect(scheduler.Event.toJsonText({ type: "OFFERS", offers: { offers: [] } })).toBe('{"type":"OFFERS","offers":{}}');
     expect(master.Response.toJsonText({ type: "GET_AGENTS", get_agents: {} })).toBe(
       '{"type":"GET_AGENTS","get_agents":{"agents":[],"recovered_agents":[]}}',
     );
   });
 
-  it("of a message without fields is an empty object", () => {
+  it("writes a message without fields as an empty object", () => {
     expect(Resource.toJsonText({ name: "d", type: "TEXT", shared: {} })).toBe('{"name":"d","type":"TEXT","shared":{}}');
   });
 });

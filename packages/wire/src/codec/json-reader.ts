@@ -5,13 +5,13 @@ import { WireError } from "./wire-error.ts";
 
 type Target = Record<string, unknown>;
 
-/** JSON nested deeper than this is refused; far more than any message needs. */
+/** More deeply nested JSON is rejected. No real message comes close to this depth. */
 const maxDepth = 100;
 
 /**
- * A message from a JSON value, by Mesos's rules, which are not proto3's: unknown fields are passed over, null means
- * unset, numbers and booleans may come as text, an unknown enum name counts as unset unless the field is required.
- * @throws WireError in the wording of the v1 APIs
+ * Converts a JSON value to a message by Mesos's rules, which differ from proto3's: unknown fields are ignored, null means unset,
+ * numbers and booleans may be strings, and an unknown enum name counts as unset unless the field is required.
+ * @throws WireError with the wording of the v1 APIs
  */
 export function readJson(schema: MessageSchema, value: unknown): object {
   if (!isObject(value)) throw new WireError("Expecting a JSON object");
@@ -48,7 +48,7 @@ function readField(schema: MessageSchema, field: FieldSchema, value: unknown, in
   into[field.name] = read;
 }
 
-/** A single value where a list is expected counts as a list of one, lists in lists as one list. */
+/** A single value counts as a list with one item, and nested lists are flattened. */
 function readRepeated(field: FieldSchema, value: unknown, into: Target, depth: number): void {
   const items: unknown[] = [];
   readItems(field, value, items, depth);
@@ -149,13 +149,13 @@ const ranges: Readonly<Record<string, readonly [number, number]>> = {
 };
 
 /**
- * A fraction loses what is behind its point, as in the original. A number outside the field's range is refused: the
- * original wraps it round in silence.
+ * Truncates a fraction, as Apache Mesos does. A number outside the field's range is rejected, whereas Apache Mesos silently wraps
+ * it.
  */
 function wholeNumber(field: FieldSchema, number: number): number {
   const whole = Math.trunc(number) + 0;
-  const [least, most] = ranges[field.kind] as readonly [number, number];
-  if (whole >= least && whole <= most) return whole;
+  const [min, max] = ranges[field.kind] as readonly [number, number];
+  if (whole >= min && whole <= max) return whole;
   throw new WireError(`Number ${number} is out of range for ${field.kind} field '${field.name}'`);
 }
 

@@ -19,7 +19,7 @@ describe("numbers in JSON", () => {
     expect(jsonDouble(value)).toBe(text);
   });
 
-  it("every double reads back as itself and looks like a double", () => {
+  it("every double round-trips and is formatted as a double", () => {
     fc.assert(
       fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (value) => {
         expect(JSON.parse(jsonDouble(value))).toBe(value);

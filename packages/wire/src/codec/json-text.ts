@@ -1,8 +1,8 @@
 import { encodeBase64 } from "./base64.ts";
 
 /**
- * A number of a double field as Mesos prints it: the shortest text that reads back as the same number, and always
- * recognisably a double: `4096.0`, `0.5`, `1e21`. What JSON has no number for becomes a text, which Mesos also accepts.
+ * Formats a double as Mesos does: the shortest text that parses back to the same number and is recognizable as a double
+ * (`4096.0`, `0.5`, `1e21`). Infinity and NaN become strings, which Mesos also accepts.
  */
 export function jsonDouble(value: number): string {
   if (Number.isInteger(value)) {
@@ -12,7 +12,7 @@ export function jsonDouble(value: number): string {
   return Number.isFinite(value) ? String(value) : `"${value}"`;
 }
 
-/** Exact digits: `String` would round those beyond 2^53 to what JavaScript needs to tell them apart. */
+/** Prints the exact digits. Above 2^53, `String` prints only enough digits to identify the double. */
 export function jsonInt64(value: number): string {
   if (Number.isSafeInteger(value)) return String(value);
   return value >= 2 ** 63 ? "9223372036854775807" : String(BigInt(Math.trunc(value)));
@@ -27,7 +27,7 @@ export function jsonBytes(bytes: Uint8Array): string {
   return `"${encodeBase64(bytes)}"`;
 }
 
-/** `[…]` of the texts that `one` writes. */
+/** Returns a JSON array of the items, each formatted by `one`. */
 export function jsonArray<T>(items: readonly T[], one: (item: T) => string): string {
   let text = "[";
   for (let i = 0; i < items.length; i++) {

@@ -2,15 +2,15 @@ import { Reader } from "./reader.ts";
 import type { FieldSchema, MessageSchema } from "./schema.ts";
 
 /**
- * The path of the field that holds byte `offset`. Walks the bytes a second time, which is why decoding itself need not
- * remember where it is.
+ * Returns the path of the field that contains byte `offset`. It scans the bytes again, so that decoding does not have to track
+ * its path.
  */
 export function locate(schema: MessageSchema, bytes: Uint8Array, offset: number): string {
   const path: string[] = [];
   try {
     walk(schema, new Reader(bytes), offset, path);
   } catch {
-    // The walk stops at the same fault as the reading that it explains; the path up to there is the answer.
+    // The scan fails at the same error as the decoder did. The path up to that point is the result.
   }
   return path.join(".");
 }

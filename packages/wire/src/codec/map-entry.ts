@@ -8,7 +8,7 @@ interface Entry<V> {
   readonly value: V;
 }
 
-/** One entry of a map of messages. An entry without value holds an empty message, as if its bytes were empty. */
+/** Reads one entry of a map of messages. An entry without a value yields an empty message. */
 export function readEntry<V>(r: Reader, read: (r: Reader, into?: V) => V): Entry<V> {
   const outer = r.open();
   let key = "";
@@ -22,7 +22,7 @@ export function readEntry<V>(r: Reader, read: (r: Reader, into?: V) => V): Entry
       r.close(entryEnd);
     } else r.skip(tag);
   }
-  // Reading at the entry's end reads nothing, and so finds out which required fields nothing lacks.
+  // Reading at the end of the entry yields an empty message, and flags any required fields as missing.
   value ??= read(r);
   r.close(outer);
   return { key, value };

@@ -1,4 +1,4 @@
-// Byte vectors with their meaning: what every protobuf reader must do, also where a random message never goes.
+// Fixed byte vectors for behavior that every protobuf decoder must have, including cases that random messages never reach.
 import { describe, expect, it } from "vitest";
 import {
   AgentID,
@@ -47,7 +47,7 @@ describe("bytes", () => {
     expect(half).toEqual(bytes("0a 04 63707573  10 00  1a 09 09 000000000000e03f  5a 03 0a 01 2a"));
   });
 
-  it("of a text beyond ASCII, with a byte order mark that is kept", () => {
+  it("of a non-ASCII string, whose byte order mark is preserved", () => {
     const id = { value: "\ufeffgrün🙂" };
     expect(TaskID.decode(TaskID.encode(id))).toEqual(id);
   });
@@ -59,7 +59,7 @@ describe("bytes", () => {
     expect(ports).toEqual(bytes("0a 0d 08 98f201 10 ffffffffffffff0f"));
   });
 
-  it("of the largest unsigned number survive, though JavaScript rounds it", () => {
+  it("of the largest unsigned number round-trip, although JavaScript rounds it", () => {
     const unlimited = bytes("0a 0b 10 ffffffffffffffffff01");
     expect(RLimitInfo.encode(RLimitInfo.decode(unlimited))).toEqual(unlimited);
   });
@@ -77,12 +77,12 @@ describe("bytes", () => {
 });
 
 describe("lenient reading", () => {
-  it("passes over unknown fields of every wire type, groups included", () => {
+  it("skips unknown fields of every wire type, including groups", () => {
     const unknown = "f8 07 ff01  f9 07 0102030405060708  fa 07 02 6869  fd 07 01020304  fb 07 08 01 fb 0f fc 0f fc 07";
     expect(TaskID.decode(bytes(`${unknown} 0a 03 776562 ${unknown}`))).toEqual({ value: "web" });
   });
 
-  it("merges a message that comes twice, as concatenated bytes require", () => {
+  it("merges a message field that occurs twice, as concatenation requires", () => {
     const status = bytes("6a 04 22 02 0a 00  6a 02 18 07  0a 03 0a 01 74  10 01");
     expect(TaskStatus.decode(status)).toEqual({
       task_id: { value: "t" },
@@ -91,24 +91,24 @@ describe("lenient reading", () => {
     });
   });
 
-  it("takes required fields from either half of a message that comes twice", () => {
+  it("takes required fields from either occurrence of a message field", () => {
     // Two elements of a list do not merge…
     expect(() => Labels.decode(bytes("0a 03 0a 01 6b 0a 03 12 01 76"))).toThrow("labels[1].key");
-    // …two halves of a single message do.
+    // …but two occurrences of a singular message field do.
     const region = "0a 05 0a 03 0a 01 72";
     const zone = "0a 05 12 03 0a 01 7a";
     const offer = Offer.decode(bytes(`0a030a0161 12030a0162 1a030a0163 220168  5a07${region} 5a07${zone}`));
     expect(offer.domain).toEqual({ fault_domain: { region: { name: "r" }, zone: { name: "z" } } });
   });
 
-  it("takes repeated numbers packed and one by one", () => {
+  it("accepts repeated numbers both packed and unpacked", () => {
     expect(HealthCheck_HTTPCheckInfo.decode(bytes("08 50 20 c801 22 03 cb01 01 20 02"))).toEqual({
       port: 80,
       statuses: [200, 203, 1, 2],
     });
   });
 
-  it("drops an unknown enum number where the field is optional, refuses it where it is required", () => {
+  it("drops an unknown enum number in an optional field, and rejects it in a required one", () => {
     expect(scheduler.Call.decode(bytes("10 e707"))).toEqual({});
     expect(failure(() => TaskStatus.decode(bytes("0a 03 0a 01 74 10 63"))).reason).toBe("Missing required fields: state");
   });
@@ -133,17 +133,17 @@ describe("lenient reading", () => {
   });
 });
 
-describe("refusals say what, where and in which field", () => {
-  it("names every missing field, also inside", () => {
+describe("errors report the reason, offset and field", () => {
+  it("names every missing field, including nested ones", () => {
     const error = failure(() => scheduler.Call.decode(bytes("1a 02 0a 00")));
     expect(error.reason).toBe("Missing required fields: subscribe.framework_info.user, subscribe.framework_info.name");
     expect(error.message).toContain("mesos.v1.scheduler.Call");
   });
 
-  it("names a few of very many missing fields", () => {
+  it("truncates a very long list of missing fields", () => {
     const labels = new Uint8Array(2 * 200_000);
-    for (let i = 0; i < labels.length; i += 2) labels[i] = 0x0a; // A label, with nothing in it.
-    const within = Buffer.concat([Buffer.from([0x22, 0x80, 0xb5, 0x18]), labels]); // The same as field `labels`.
+    for (let i = 0; i < labels.length; i += 2) labels[i] = 0x0a; // An empty label.
+    const within = Buffer.concat([Buffer.from([0x22, 0x80, 0xb5, 0x18]), labels]); // The same bytes, wrapped in the field `labels`.
     const all = Array.from({ length: 20 }, (_, i) => `labels[${i}].key`).join(", ");
     expect(failure(() => Labels.decode(labels)).reason).toBe(`Missing required fields: ${all}, and more`);
     expect(failure(() => NetworkInfo.decode(within)).reason).toMatch(/^Missing required fields: .{0,1000}, and more$/);
@@ -153,7 +153,7 @@ describe("refusals say what, where and in which field", () => {
     expect(failure(() => AgentID.encode({} as AgentID)).reason).toBe("Missing required fields: value");
   });
 
-  it("refuses an enum name that does not exist when encoding", () => {
+  it("rejects an unknown enum name when encoding", () => {
     expect(failure(() => scheduler.Call.encode({ type: "toString" as "ACCEPT" })).message).toContain("toString");
   });
 
@@ -188,7 +188,7 @@ describe("refusals say what, where and in which field", () => {
   });
 
   it("stops at 100 nested messages", () => {
-    /** A container id with so many parents. */
+    /** Returns a container ID with this many ancestors. */
     const nested = (parents: number): Uint8Array => {
       let id = bytes("0a 00");
       for (let i = 0; i < parents; i++) id = Uint8Array.from([0x0a, 0, 0x12, (id.length & 127) | 128, id.length >> 7, ...id]);

@@ -5,24 +5,32 @@ import { type FieldSchema, type MessageSchema, missingFields } from "./schema.ts
 import { WireError } from "./wire-error.ts";
 import { Writer } from "./writer.ts";
 
-/** All that can be done with one message type. Every message `M` of this package has a constant `M` of this type. */
+/**
+ * The operations on one message type. For every message type `M`, this package exports a codec constant that is also named `M`.
+ */
 export interface MessageCodec<M> {
   /** The protobuf name, which is also the message's name on a libprocess connection: `mesos.v1.TaskInfo`. */
   readonly name: string;
   readonly schema: MessageSchema;
-  /** Protobuf bytes. Throws WireError when a required field or enum value is missing: a bug of the caller. */
+  /**
+   * Encodes to protobuf. Throws WireError if a required field is missing or an enum value is unknown, which is a bug in the
+   * caller.
+   */
   encode(message: M): Uint8Array<ArrayBuffer>;
-  /** From protobuf bytes, which may come from anyone. Throws WireError with byte offset and field path. */
+  /** Decodes protobuf bytes, which may be untrusted. Throws WireError with the byte offset and field path. */
   decode(bytes: Uint8Array): M;
-  /** The message as a JSON value in Mesos's form. Costs a parse of `toJsonText`; send the text where text is needed. */
+  /**
+   * Returns the message as a JSON value in Mesos's format. This parses the output of `toJsonText`, so prefer that method if you
+   * need text.
+   */
   toJson(message: M): unknown;
-  /** The message as JSON text in Mesos's form: snake_case, enum names, explicit defaults shown. */
+  /** Returns the message as JSON text in Mesos's format: snake_case, enum names, and explicit defaults included. */
   toJsonText(message: M): string;
-  /** From a parsed JSON value in Mesos's lenient form. Throws WireError, worded as the v1 APIs report it. */
+  /** Converts a parsed JSON value by Mesos's lenient rules. Throws WireError with the wording of the v1 APIs. */
   fromJson(value: unknown): M;
 }
 
-/** `name, id, label, kind, reference, oneof`: a row of generated code; the last two only where they apply. */
+/** A field description in generated code. `reference` and `oneof` are present only where they apply. */
 export type FieldRow = readonly [
   name: string,
   id: number,
@@ -32,7 +40,7 @@ export type FieldRow = readonly [
   oneof?: string | undefined,
 ];
 
-// One writer for all: encoding never waits and never calls itself.
+// All codecs share one writer, which is safe because encoding is synchronous and not reentrant.
 const writer = new Writer();
 
 /** Used by generated code only. */
@@ -83,7 +91,7 @@ function decode<M extends object>(schema: MessageSchema, read: (reader: Reader) 
   }
   if (reader.incomplete) {
     const missing = missingFields(schema, message);
-    // A message that came twice may have been completed by its second half.
+    // The list can be empty, because a later occurrence of a message field may have supplied the missing fields.
     if (missing.length > 0) {
       throw new WireError(`Missing required fields: ${missing.join(", ")}`, { message: schema.name, offset: bytes.length });
     }

@@ -2,7 +2,7 @@ import { keptBytes } from "@mesolite/base";
 import { decodeUtf8 } from "./text-codec.ts";
 import { WireError } from "./wire-error.ts";
 
-/** Messages nested deeper than this are refused, as the reference implementations do. */
+/** More deeply nested messages are rejected, as in the reference implementations. */
 const maxDepth = 100;
 
 const high = 4294967296;
@@ -14,11 +14,11 @@ export class Reader {
   private depth = 0;
   pos = 0;
   end: number;
-  /** Some message lacked a required field. Which ones is found out afterwards, from the value. */
+  /** Set if any message lacked a required field. The missing fields are determined afterwards from the decoded value. */
   incomplete = false;
 
   constructor(bytes: Uint8Array) {
-    // A Buffer is a Uint8Array whose `slice` is a view: payloads would alias the input, and be Buffers.
+    // Unwrap a Buffer: its `slice` returns a view, so payloads would alias the input and would be Buffers themselves.
     this.bytes = bytes.constructor === Uint8Array ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     this.end = bytes.length;
   }
@@ -27,7 +27,7 @@ export class Reader {
     throw new WireError(reason, { offset });
   }
 
-  /** Enter a length-delimited field; gives the end of the message around it, for `close`. */
+  /** Enters a length-delimited field. Returns the end offset of the enclosing message, to be passed to `close`. */
   open(): number {
     const length = this.uint32();
     if (length > this.end - this.pos) this.fail(`Length ${length} goes beyond the end of the message`);
@@ -70,12 +70,12 @@ export class Reader {
   bool(): boolean {
     const start = this.pos;
     if (this.uint32() !== 0) return true;
-    // All low bits may be 0 in a number whose high bits are not.
+    // The low 32 bits are 0, but a higher bit may be set.
     for (let i = start; i < this.pos; i++) if (((this.bytes[i] as number) & 127) !== 0) return true;
     return false;
   }
 
-  /** Beyond 2^53 the nearest number that JavaScript has. */
+  /** Values above 2^53 are rounded to the nearest double. */
   uint64(): number {
     return this.varint64(false);
   }
@@ -133,19 +133,19 @@ export class Reader {
     return decodeUtf8(this.bytes, this.pos - length, this.pos);
   }
 
-  /** A copy: a view would keep the whole input alive. */
+  /** Returns a copy, because a view would keep the whole input alive. */
   payload(): Uint8Array {
     const length = this.length();
     this.pos += length;
     return keptBytes(this.bytes, this.pos - length, this.pos);
   }
 
-  /** Undefined for a number that this version does not know: the field then counts as absent. */
+  /** Returns undefined for an unknown enum number, so that the field counts as absent. */
   enumeration<Name extends string>(names: ReadonlyMap<number, Name>): Name | undefined {
     return names.get(this.int32());
   }
 
-  /** Pass over a field that this version does not know. */
+  /** Skips an unknown field. */
   skip(tag: number): void {
     switch (tag & 7) {
       case 0:
@@ -183,7 +183,7 @@ export class Reader {
   }
 }
 
-/** 28 + 28 + 8 bits, the rest cut off, as one number. */
+/** Combines groups of 28, 28 and 8 bits into one number, and discards any higher bits. */
 function join64(low: number, middle: number, top: number, signed: boolean): number {
   const lowHalf = low + (middle % 16) * 268435456;
   const highHalf = (Math.floor(middle / 16) + (top % 256) * 16777216) % high;

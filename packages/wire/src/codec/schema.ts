@@ -1,5 +1,5 @@
-// What the generated code knows about a message at run time: enough to read JSON, to name missing fields and to say
-// where in the bytes something went wrong. Encoding, decoding and JSON output are generated and do not look here.
+// The run-time description of a message. It is used to parse JSON, to list missing fields, and to locate decoding errors.
+// Encoding, decoding and JSON output are generated code and do not use it.
 
 type ScalarKind = "double" | "float" | "int32" | "int64" | "uint32" | "uint64" | "bool" | "string" | "bytes";
 export type FieldKind = ScalarKind | "enum" | "message";
@@ -9,11 +9,11 @@ export interface FieldSchema {
   readonly name: string;
   readonly id: number;
   readonly label: FieldLabel;
-  /** Kind of the value; for a map that of the map's values (its keys are always text). */
+  /** The kind of the value. For a map, this is the kind of its values; keys are always strings. */
   readonly kind: FieldKind;
-  /** Of an enum: its numbers by name. */
+  /** For an enum field, returns the enum's numbers by name. */
   readonly numbers?: (() => EnumNumbers) | undefined;
-  /** Of a message: its schema. A function, because messages refer to each other in circles. */
+  /** For a message field, returns its schema. This is a function because messages can refer to each other cyclically. */
   readonly message?: (() => MessageSchema) | undefined;
   /** The oneof that this field is a member of: setting it clears the other members. */
   readonly oneof?: string | undefined;
@@ -28,24 +28,30 @@ export interface MessageSchema {
   readonly byName: ReadonlyMap<string, FieldSchema>;
 }
 
-/** Names by number; a number that the enum does not have gives undefined. */
+/** Returns a map from enum number to name. */
 export function enumNames<Name extends string>(numbers: Readonly<Record<Name, number>>): ReadonlyMap<number, Name> {
   const names = new Map<number, Name>();
   for (const name of Object.keys(numbers) as Name[]) names.set(numbers[name], name);
   return names;
 }
 
-/** A message of half a megabyte can lack 200,000 fields; so many names help whoever wrote it by hand. */
+/**
+ * The maximum number of missing fields to list. A 500 KB message can lack 200,000 fields, and a few names are enough for
+ * debugging.
+ */
 const maxNames = 20;
 
-/** Paths of the required fields that a value lacks, also inside its messages, outermost first; "and more" ends what is cut off. */
+/**
+ * Returns the paths of all missing required fields, including nested ones, outermost first. A truncated list ends with "and
+ * more".
+ */
 export function missingFields(schema: MessageSchema, value: object): string[] {
   const missing: string[] = [];
   gather(schema, value, "", missing);
   return missing.length > maxNames ? [...missing.slice(0, maxNames), "and more"] : missing;
 }
 
-/** Stops soon after there are more names than are told. */
+/** Stops soon after it has found more than `maxNames` fields. */
 function gather(schema: MessageSchema, value: object, prefix: string, missing: string[]): void {
   const fields = value as Readonly<Record<string, unknown>>;
   for (const field of schema.fields) {
@@ -61,7 +67,7 @@ function gather(schema: MessageSchema, value: object, prefix: string, missing: s
   }
 }
 
-/** The messages in a field, each with what its path says of its place. */
+/** Yields the messages in a field, each with its path suffix (an index or a key). */
 function* itemsOf(field: FieldSchema, held: unknown): Iterable<readonly [at: string, item: object]> {
   if (field.label === "repeated") {
     let i = 0;

@@ -1,10 +1,11 @@
 /**
- * Makes empty plain objects for one message type. `{}` would do, but an object that has a constructor of its own is given
- * room for as many fields as its predecessors used: a fifth less memory and a quarter less time for an agent's 100 tasks.
+ * Returns a constructor of empty plain objects for one message type. Unlike `{}`, an object with its own constructor gets
+ * in-object slots for as many fields as earlier instances used. For an agent's 100 tasks, this saves a fifth of the memory and a
+ * quarter of the time.
  */
 export function shape(): new () => object {
   function Shape(): void {
-    // The fields come as they are read.
+    // The decoder adds the fields.
   }
   Shape.prototype = Object.prototype;
   return Shape as unknown as new () => object;

@@ -9,7 +9,7 @@ declare class TextDecoder {
 }
 
 const encoder = new TextEncoder();
-// Without ignoreBOM a text that begins with U+FEFF would lose it.
+// Without ignoreBOM, a leading U+FEFF would be stripped.
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /** UTF-8 bytes of a text; a lone surrogate becomes U+FFFD. */
@@ -17,13 +17,19 @@ export function encodeUtf8(text: string): Uint8Array<ArrayBuffer> {
   return encoder.encode(text);
 }
 
-/** @param into as long as the text. @returns false when the text is not all ASCII: then not all of it is there */
+/**
+ * @param into a buffer with the same length as the text
+ * @returns false if the text is not all ASCII, in which case the output is incomplete
+ */
 export function writeAscii(text: string, into: Uint8Array): boolean {
   const { read, written } = encoder.encodeInto(text, into);
   return read === text.length && written === text.length;
 }
 
-/** Each by itself, but in one go: for hundreds of short texts that takes a third of the time. They are views of one buffer, which lives as long as any. */
+/**
+ * Encodes many strings in one call, which takes a third of the time for hundreds of short strings. The results are views of one
+ * buffer, so any one of them keeps it alive.
+ */
 export function encodeAllUtf8(texts: readonly string[]): readonly Uint8Array[] {
   const joined = encodeUtf8(texts.join(""));
   const isAscii = joined.length === texts.reduce((sum, text) => sum + text.length, 0);
@@ -32,17 +38,17 @@ export function encodeAllUtf8(texts: readonly string[]): readonly Uint8Array[] {
   return texts.map((text) => joined.subarray(end, (end += text.length)));
 }
 
-/** Longer texts are seldom repeated, and the runtime's decoder is fast at them. */
+/** Longer strings are rarely repeated, and the built-in decoder is fast for them. */
 const shortText = 48;
-/** Up to here a loop over char codes is faster than a call into the runtime's decoder. */
+/** Up to this length, a loop over char codes is faster than a call to the built-in decoder. */
 const tinyText = 12;
 
-// Messages repeat the same short texts: resource names, roles, ids of agents and frameworks. The last text of each hash
-// is kept and handed out again when the bytes are the same: faster than a new string, and 100,000 tasks share one.
+// Messages repeat the same short strings, such as resource names, roles, and agent and framework IDs. The last string for each
+// hash is cached and reused if the bytes match. This is faster than creating a string, and lets 100,000 tasks share one copy.
 const slots = 2048;
 const recent = Array.from({ length: slots }, () => "");
 
-/** Text of bytes[start, end); a malformed sequence becomes U+FFFD. */
+/** Decodes bytes[start, end). A malformed sequence becomes U+FFFD. */
 export function decodeUtf8(bytes: Uint8Array, start = 0, end = bytes.length): string {
   const length = end - start;
   if (length === 0) return "";

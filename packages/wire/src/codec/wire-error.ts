@@ -1,29 +1,32 @@
-/** Why bytes or JSON could not become a message, or a message could not become bytes. */
+/** An error in decoding a message from bytes or JSON, or in encoding it. */
 export class WireError extends Error {
   override readonly name = "WireError";
-  /** What is wrong, without place. */
+  /** The description of the error, without its location. */
   readonly reason: string;
   /** Offset in the input at which reading stopped; undefined for JSON and for encoding. */
   readonly offset: number | undefined;
   /** The field being read, such as `offers[3].resources[0].scalar`; "" for the message itself. */
   readonly path: string;
 
-  constructor(reason: string, place: { offset?: number | undefined; path?: string | undefined; message?: string } = {}) {
-    super(describe(reason, place));
+  constructor(reason: string, location: { offset?: number | undefined; path?: string | undefined; message?: string } = {}) {
+    super(describe(reason, location));
     this.reason = reason;
-    this.offset = place.offset;
-    this.path = place.path ?? "";
+    this.offset = location.offset;
+    this.path = location.path ?? "";
   }
 }
 
-function describe(reason: string, place: { offset?: number | undefined; path?: string | undefined; message?: string }): string {
-  const field = place.path ? ` in field '${place.path}'` : "";
-  const owner = place.message === undefined ? "" : ` of ${place.message}`;
-  const at = place.offset === undefined ? "" : ` at byte ${place.offset}`;
+function describe(
+  reason: string,
+  location: { offset?: number | undefined; path?: string | undefined; message?: string },
+): string {
+  const field = location.path ? ` in field '${location.path}'` : "";
+  const owner = location.message === undefined ? "" : ` of ${location.message}`;
+  const at = location.offset === undefined ? "" : ` at byte ${location.offset}`;
   return `${reason}${field}${owner}${at}`;
 }
 
-/** Thrown by generated encoders; whoever called them names all fields that are missing. */
+/** Returns the error that generated encoders throw. The codec catches it and lists all missing fields. */
 export function missing(): WireError {
   return new WireError("Missing required fields");
 }

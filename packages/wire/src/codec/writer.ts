@@ -1,9 +1,9 @@
 import { encodeUtf8, writeAscii } from "./text-codec.ts";
 import { WireError } from "./wire-error.ts";
 
-/** What a writer keeps between messages at most; a larger buffer is dropped after use. */
+/** The largest buffer that a writer keeps between messages. */
 const keptBytes = 1 << 20;
-/** Up to here a loop is faster than a call into the runtime's encoder. */
+/** Up to this length, a loop is faster than a call to the built-in encoder. */
 const shortText = 32;
 
 const high = 4294967296;
@@ -18,10 +18,10 @@ const singleBytes = new Uint8Array(single.buffer);
  */
 export class Writer {
   private bytes: Uint8Array<ArrayBuffer> = new Uint8Array(8192);
-  /** First written byte; what is before it is free. */
+  /** The index of the first written byte. Everything before it is free. */
   private at = 8192;
 
-  /** Forget what an encode that threw has left behind. */
+  /** Discards the buffered bytes, including any that a failed encode left behind. */
   reset(): void {
     if (this.bytes.length > keptBytes) this.bytes = new Uint8Array(8192);
     this.at = this.bytes.length;
@@ -31,7 +31,7 @@ export class Writer {
     return this.bytes.slice(this.at);
   }
 
-  /** How many bytes are written: taken before a nested message, handed to `close` after it. */
+  /** Returns the number of bytes written so far. Call it before a nested message, and pass the result to `close` afterwards. */
   open(): number {
     return this.bytes.length - this.at;
   }
@@ -41,12 +41,12 @@ export class Writer {
     this.varint(tag);
   }
 
-  /** A copy of what was written since `open` gave this. */
+  /** Returns a copy of the bytes written since `open` returned `opened`. */
   since(opened: number): Uint8Array {
     return this.bytes.slice(this.at, this.bytes.length - opened);
   }
 
-  /** Encoded fields as they are. */
+  /** Writes fields that are already encoded. */
   raw(fields: Uint8Array): void {
     this.need(fields.length);
     this.at -= fields.length;
@@ -62,7 +62,7 @@ export class Writer {
     this.at = grown.length - used;
   }
 
-  /** An unsigned integer below 2^32. */
+  /** Writes an unsigned integer below 2^32. */
   varint(value: number): void {
     this.need(5);
     const size = value < 128 ? 1 : value < 16384 ? 2 : value < 2097152 ? 3 : value < 268435456 ? 4 : 5;
@@ -76,7 +76,7 @@ export class Writer {
     }
   }
 
-  /** 64 bits as two halves, in as few bytes as they need. */
+  /** Writes a 64-bit varint, given as two 32-bit halves. */
   private varint64(low: number, top: number): void {
     if (top === 0) return this.varint(low);
     this.need(10);
@@ -109,7 +109,7 @@ export class Writer {
     this.varint(tag);
   }
 
-  /** Decoding rounds numbers beyond 2^53, so 2^64 can come back here: it was the largest value. */
+  /** Decoding rounds the largest uint64 up to 2^64, so that value is written as the maximum. */
   uint64(tag: number, value: number): void {
     const whole = Math.max(Math.trunc(value), 0);
     if (whole >= 2 ** 64) this.varint64(0xffffffff, 0xffffffff);
@@ -138,7 +138,7 @@ export class Writer {
     this.varint(tag);
   }
 
-  /** A member of an enum that the table does not have is a bug of the caller. */
+  /** Throws if the name is not in the enum, which is a bug in the caller. */
   enumeration(tag: number, numbers: Readonly<Record<string, number>>, name: string): void {
     const value = Object.hasOwn(numbers, name) ? numbers[name] : undefined;
     if (value === undefined) throw new WireError(`No such enum value: '${name}'`);

@@ -11,12 +11,15 @@ export interface OutgoingMessage {
 
 const tail = encodeUtf8("\r\n0\r\n\r\n");
 
-/** The head of the last message with a body: messages come in runs, as the tasks of one ACCEPT and their acknowledgements do. */
+/**
+ * The cached head of the last message with a body. Messages often come in runs, such as the tasks of one ACCEPT and their
+ * acknowledgements.
+ */
 let last: (Omit<OutgoingMessage, "body"> & { readonly head: Uint8Array }) | undefined;
 
 /**
- * A message as libprocess sends it: an HTTP request of which no answer is awaited. The header lines, their order and
- * their spelling are the original's, because old peers are picky. An empty body has neither length nor chunks.
+ * Encodes a message as libprocess does: as an HTTP request that expects no response. The headers, their order and their spelling
+ * match Apache Mesos, because old peers are strict. An empty body has neither a length nor chunks.
  */
 export function encodeMessage({ from, to, name, body }: OutgoingMessage): Uint8Array<ArrayBuffer> {
   if (body.length === 0) return encodeUtf8(`${startOf(from, to, name)}\r\n`);

@@ -16,7 +16,7 @@ const pong =
   "Connection: Keep-Alive\r\n" +
   "Host: 127.0.0.2:5050\r\n";
 
-/** As third-party drivers send it: an HTTP library's request with a length. */
+/** A request as third-party drivers send it, with an HTTP library and Content-Length. */
 const registration =
   "POST /master/mesos.internal.RegisterFrameworkMessage HTTP/1.1\r\n" +
   "Host: 127.0.0.2:5050\r\nUser-Agent: Go-http-client/1.1\r\nContent-Length: 3\r\n" +
@@ -26,8 +26,8 @@ function parse(text: string, limits?: ConstructorParameters<typeof MessageParser
   return new MessageParser(limits).push(encodeUtf8(text));
 }
 
-describe("a message as bytes", () => {
-  it("with a body is one chunk and the end", () => {
+describe("an encoded message", () => {
+  it("with a body has one chunk and the terminator", () => {
     const bytes = encodeMessage({ from, to, name: "mesos.internal.PongSlaveMessage", body: Uint8Array.of(65, 66) });
     expect(decodeUtf8(bytes)).toBe(`${pong}Transfer-Encoding: chunked\r\n\r\n2\r\nAB\r\n0\r\n\r\n`);
   });
@@ -39,7 +39,7 @@ describe("a message as bytes", () => {
 });
 
 describe("messages from a stream", () => {
-  it("are the same however the stream is cut", () => {
+  it("are the same however the stream is split", () => {
     const message = fc.record({
       name: fc.constantFrom("mesos.internal.PingSlaveMessage", "mesos.scheduler.Call"),
       id: fc.string({ minLength: 1, maxLength: 12 }),
@@ -60,7 +60,7 @@ describe("messages from a stream", () => {
     );
   });
 
-  it("may carry a length instead of chunks, from a sender who waits for the reply", () => {
+  it("may use Content-Length instead of chunks, from a sender that waits for the response", () => {
     const { messages } = parse(registration + registration);
     expect(messages).toHaveLength(2);
     expect(messages[1]).toMatchObject({ to: "master", name: "mesos.internal.RegisterFrameworkMessage", wantsReply: true });
@@ -119,11 +119,11 @@ describe("messages from a stream", () => {
     [`${pong}Transfer-Encoding: chunked\r\nContent-Length: 2\r\n\r\n`, "both"],
     [`${pong}Transfer-Encoding: chunked\r\n\r\nxyz\r\n`, "chunk size"],
     [`${pong}Transfer-Encoding: chunked\r\n\r\n1\r\nABCD`, "longer than its declared size"],
-  ])("refuses %j", (text, reason) => {
+  ])("rejects %j", (text, reason) => {
     expect(parse(text).error?.message).toContain(reason);
   });
 
-  it("hands over what came before an error and stays silent after it", () => {
+  it("returns the messages before an error, and nothing after it", () => {
     const parser = new MessageParser();
     const batch = parser.push(encodeUtf8(`${registration}rubbish\r\n\r\n`));
     expect(batch.messages).toHaveLength(1);
@@ -131,7 +131,7 @@ describe("messages from a stream", () => {
     expect(parser.push(encodeUtf8(registration))).toEqual({ messages: [] });
   });
 
-  it("are bounded: heads, lengths, chunks and trailers", () => {
+  it("are subject to limits on heads, lengths, chunks and trailers", () => {
     const limits = { maxHeadBytes: 400, maxBodyBytes: 10 };
     expect(parse("POST /".padEnd(500, "a"), limits).error?.message).toContain("the headers exceed the limit");
     expect(parse(`${pong}${"X: y\r\n".repeat(60)}`, limits).error?.message).toContain("the headers exceed the limit");
@@ -159,7 +159,7 @@ describe("the first bytes of a connection", () => {
     expect(sniffConnection(encodeUtf8(text))).toBe(kind);
   });
 
-  it("never change their mind: a longer start confirms a decision", () => {
+  it("give a decision that more bytes never change", () => {
     for (const text of [`${pong}\r\n`, registration]) {
       const kinds = Array.from(text, (_, i) => sniffConnection(encodeUtf8(text.slice(0, i))));
       expect(kinds.lastIndexOf("needMore")).toBeLessThan(kinds.indexOf("libprocess"));

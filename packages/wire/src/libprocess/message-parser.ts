@@ -10,12 +10,12 @@ export interface IncomingMessage {
   readonly to: string;
   readonly name: string;
   readonly body: Uint8Array;
-  /** The sender waits for `202 Accepted` (or 404 when nobody is called `to`); replies to all others are dropped. */
+  /** Whether the sender waits for `202 Accepted` (or 404 if there is no actor `to`). All other senders discard responses. */
   readonly wantsReply: boolean;
 }
 
 export interface ParserLimits {
-  /** Request line and headers, also the trailers of a chunked body. */
+  /** The limit for the request line and headers, and also for the trailers of a chunked body. */
   readonly maxHeadBytes: number;
   readonly maxBodyBytes: number;
 }
@@ -23,10 +23,10 @@ export interface ParserLimits {
 /** 64 KiB is far above what libprocess sends; 64 MiB holds the re-registration of an agent with 100,000 tasks. */
 export const defaultParserLimits: ParserLimits = { maxHeadBytes: 64 * 1024, maxBodyBytes: 64 * 1024 * 1024 };
 
-/** There are about thirty message names, and senders of few ids behind one connection. */
+/** The size of the head cache. There are about thirty message names, and few sender IDs per connection. */
 const maxKnownHeads = 64;
 
-/** What came out of one push. After an error the connection is to be closed; the parser stays silent. */
+/** The result of one push. After an error, the caller must close the connection, and the parser returns nothing more. */
 export interface MessageBatch {
   readonly messages: readonly IncomingMessage[];
   readonly error?: WireError | undefined;
@@ -34,28 +34,31 @@ export interface MessageBatch {
 
 interface KnownHead {
   readonly head: RequestHead;
-  /** As a well-behaved peer sends it, with the empty line. */
+  /** The head as a well-behaved peer sends it, including the final empty line. */
   readonly bytes: Uint8Array;
 }
 
-/** A chunked body being received. `left` is what the current chunk lacks; undefined where a size line comes next. */
+/**
+ * A chunked body that is being received. `left` is the number of bytes still needed for the current chunk, or undefined if a size
+ * line comes next.
+ */
 interface ChunkedBody {
-  /** What has come is data[0, bytes); the rest is room for more. */
+  /** data[0, bytes) has been received. The rest is spare capacity. */
   data: Uint8Array;
   bytes: number;
-  /** `data` is not (part of) what was pushed: it may be written to. */
+  /** Whether `data` is the parser's own buffer and may be written to, rather than a view of the pushed bytes. */
   isOwn: boolean;
   left: number | undefined;
   inTrailers: boolean;
 }
 
-/** Finds the messages in a connection's bytes, which come in arbitrary pieces. Bodies may be views into the pieces. */
+/** Parses messages from a connection's bytes, which arrive in arbitrary pieces. Bodies may be views into those pieces. */
 export class MessageParser {
   private readonly queue = new ByteQueue();
   private readonly limits: ParserLimits;
   private lines: string[] = [];
   private headBytes = 0;
-  /** A connection's messages have few different heads, over and over. */
+  /** Caches parsed heads, because a connection repeats the same few. */
   private readonly heads = new Map<string, KnownHead>();
   private lastHead: KnownHead | undefined;
   private head: RequestHead | undefined;
@@ -66,7 +69,7 @@ export class MessageParser {
     this.limits = limits;
   }
 
-  /** True between messages: the only place where a connection may end without a loss. */
+  /** True between messages, which is the only place where a connection can close without losing data. */
   get atBoundary(): boolean {
     return this.head === undefined && this.lines.length === 0 && this.queue.length === 0;
   }
@@ -97,11 +100,11 @@ export class MessageParser {
   }
 
   private readHead(): RequestHead | undefined {
-    // Most messages begin with the same bytes as the one before; to compare them takes a tenth of the time of reading lines.
+    // Most messages have the same head as the previous one. Comparing the bytes takes a tenth of the time of parsing lines.
     if (this.lastHead !== undefined && this.lines.length === 0 && this.queue.takeSame(this.lastHead.bytes))
       return this.lastHead.head;
     for (let line = this.readLine(); line !== undefined; line = this.readLine()) {
-      // An empty line before a request is to be passed over (RFC 9112, section 2.2).
+      // An empty line before a request must be ignored (RFC 9112, section 2.2).
       if (line === "" && this.lines.length === 0) continue;
       if (line === "") return this.endHead();
       this.lines.push(line);
@@ -123,7 +126,7 @@ export class MessageParser {
     return known.head;
   }
 
-  /** A line of head, chunk size or trailer; all of one message count against one limit. */
+  /** Reads a header, chunk size or trailer line, and counts it against the head limit. */
   private readLine(): string | undefined {
     const before = this.queue.length;
     const line = this.queue.takeLine();
@@ -174,7 +177,7 @@ export class MessageParser {
     if (chunk[size] !== 13 || chunk[size + 1] !== 10) throw malformed("a chunk is longer than its declared size");
     append(body, chunk, size);
     body.left = undefined;
-    // Size lines of long bodies must not add up to the head's limit; each alone is bounded.
+    // Reset the count, so that the size lines of a long body do not add up to the head limit. Each line is still limited.
     this.headBytes = 0;
     return true;
   }
@@ -182,7 +185,10 @@ export class MessageParser {
 
 const empty = new Uint8Array(0);
 
-/** The usual only chunk is kept as it came, its CRLF behind it; more are copied into room that doubles. */
+/**
+ * Appends a chunk. The first chunk, usually the only one, is kept without copying, with its trailing CRLF. Further chunks are
+ * copied into a buffer that doubles in size.
+ */
 function append(body: ChunkedBody, chunk: Uint8Array, size: number): void {
   const bytes = body.bytes + size;
   if (body.bytes === 0) {

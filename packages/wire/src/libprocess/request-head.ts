@@ -4,7 +4,7 @@ import { type Upid, decodeActorId, parseUpid } from "./upid.ts";
 /** How the body of a message is delimited. */
 type BodyFraming = { readonly kind: "chunked" } | { readonly kind: "length"; readonly bytes: number };
 
-/** All that the lines before the body say about a message. */
+/** The information in a message's request line and headers. */
 export interface RequestHead {
   readonly from: Upid;
   readonly to: string;
@@ -19,7 +19,7 @@ const agentPrefix = "libprocess/";
 export function parseHead(lines: readonly string[]): RequestHead {
   const { to, name } = parseRequestLine(lines[0] ?? "");
   const headers = parseHeaders(lines.slice(1));
-  // Browsers send it with every POST and pages can't leave it out; no libprocess process does.
+  // Browsers send Origin with every POST, and a web page cannot suppress it. libprocess never sends it.
   if (headers.has("origin")) throw malformed("the 'Origin' header is set: requests from web pages are not allowed");
   const userAgent = headers.get("user-agent") ?? "";
   const isLibprocess = userAgent.startsWith(agentPrefix);
@@ -27,7 +27,7 @@ export function parseHead(lines: readonly string[]): RequestHead {
   if (sender === undefined) throw malformed("neither 'Libprocess-From' nor 'User-Agent: libprocess/…' names a sender");
   const from = parseUpid(sender);
   if (from === undefined) throw malformed(`sender '${sender.slice(0, 80)}' is not of the form id@ip:port`);
-  // A libprocess sender reads and drops replies; anyone else who sends messages waits for one.
+  // A libprocess sender discards responses. Any other sender waits for one.
   return { from, to, name, wantsReply: !isLibprocess, framing: framingOf(headers) };
 }
 

@@ -6,10 +6,10 @@ export type ConnectionKind = "libprocess" | "http" | "needMore";
 const post = "POST /";
 
 /**
- * Who is at the other end of a new connection? The path does not tell (`/master/api/v1/scheduler` is plain HTTP), so
- * this looks for the header that only senders of messages have. "needMore" until a header decides or the head ends;
- * a head over the limit counts as HTTP, whose server knows how to refuse it.
- * @param bytes all that has come so far
+ * Detects the protocol of a new connection. The path is not enough (`/master/api/v1/scheduler` is plain HTTP), so this looks for
+ * the headers that only libprocess senders set. Returns "needMore" until such a header appears or the head ends. A head over the
+ * limit counts as HTTP, so that the HTTP server rejects it.
+ * @param bytes all bytes received so far
  */
 export function sniffConnection(bytes: Uint8Array): ConnectionKind {
   const start = decodeUtf8(bytes, 0, Math.min(bytes.length, post.length));

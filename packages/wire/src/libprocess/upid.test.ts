@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { decodeActorId, encodeActorId, formatUpid, parseUpid } from "./upid.ts";
 
 it.each(["master@127.0.0.1:5050", "slave(1)@10.0.0.7:5051", "@0.0.0.0:0", "scheduler-6f4e@host.example:65535"])(
-  "%s there and back",
+  "round-trips %s",
   (text) => {
     const upid = parseUpid(text);
     expect(upid && formatUpid(upid)).toBe(text);
@@ -20,7 +20,7 @@ it.each([
   "a b@h:1",
   "a@b@h:1",
   "a@h:1\r\nX: y",
-])("%j is none", (text) => {
+])("rejects %j", (text) => {
   expect(parseUpid(text)).toBeUndefined();
 });
 

@@ -5,7 +5,7 @@ export interface Upid {
   readonly port: number;
 }
 
-/** `master@127.0.0.1:5050`; undefined for anything else. The id may be empty: `@0.0.0.0:0` stands for nobody. */
+/** Parses a UPID such as `master@127.0.0.1:5050`, or returns undefined. The ID may be empty: `@0.0.0.0:0` is the null UPID. */
 export function parseUpid(text: string): Upid | undefined {
   const match = /^([^\s@]*)@([^\s@:/]+):(\d{1,5})$/.exec(text);
   if (match === null) return undefined;
@@ -17,14 +17,17 @@ export function formatUpid({ id, host, port }: Upid): string {
   return `${id}@${host}:${port}`;
 }
 
-/** An id as a path segment: libprocess sends `slave(1)` as it is, so only what would break the path is escaped. */
+/**
+ * Encodes an actor ID as a path segment. libprocess sends `slave(1)` unescaped, so only characters that would break the path are
+ * escaped.
+ */
 export function encodeActorId(id: string): string {
   return id.replace(/[^A-Za-z0-9._~!$&'()*+,;=:@-]/gu, (character) =>
     encodeURIComponent(character.replace(/\p{Surrogate}/u, "\ufffd")),
   );
 }
 
-/** Undefined when an escape is broken. */
+/** Returns undefined if the percent-encoding is invalid. */
 export function decodeActorId(segment: string): string | undefined {
   try {
     return decodeURIComponent(segment);

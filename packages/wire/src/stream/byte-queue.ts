@@ -3,7 +3,7 @@ import { decodeUtf8 } from "../codec/text-codec.ts";
 const newline = 10;
 const carriageReturn = 13;
 
-/** Neighbours that are shorter together become one, so that a peer who sends single bytes cannot make the list long. */
+/** Adjacent chunks are merged up to this size, so that a peer that sends single bytes cannot make the list long. */
 const mergedBytes = 4096;
 
 function concat(first: Uint8Array, second: Uint8Array): Uint8Array {
@@ -13,24 +13,30 @@ function concat(first: Uint8Array, second: Uint8Array): Uint8Array {
   return joined;
 }
 
-/** The text of a line at bytes[start, end), which end with its LF. */
+/** Decodes the line at bytes[start, end), without its trailing LF or CRLF. */
 function lineText(bytes: Uint8Array, start: number, end: number): string {
   return decodeUtf8(bytes, start, end - start > 1 && bytes[end - 2] === carriageReturn ? end - 2 : end - 1);
 }
 
-/** Bytes of a stream that have come but are not used yet. Holds larger chunks as they came; joins them only when taken. */
+/**
+ * Buffers the bytes of a stream that have been received but not consumed. Larger chunks are kept as they arrived, and joined only
+ * when taken.
+ */
 export class ByteQueue {
   private chunks: Uint8Array[] = [];
-  /** Bytes of the first chunk that are used already. */
+  /** The number of consumed bytes in the first chunk. */
   private used = 0;
-  /** Unused bytes that are known to hold no newline, so that a slow line is not searched again and again. */
+  /**
+   * The number of unconsumed bytes that are known to contain no newline, so that a slowly arriving line is not searched
+   * repeatedly.
+   */
   private searched = 0;
   length = 0;
 
   push(chunk: Uint8Array): void {
     if (chunk.length === 0) return;
     this.length += chunk.length;
-    // Views of a Buffer are Buffers, which take several times as long to make, and there are some for each message.
+    // Unwrap a Buffer. Its views are Buffers, which are several times slower to create, and each message needs several views.
     const bytes = chunk.constructor === Uint8Array ? chunk : new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length);
     const last = this.chunks.at(-1);
     if (last !== undefined && last.length + bytes.length <= mergedBytes)
@@ -55,7 +61,7 @@ export class ByteQueue {
     return joined;
   }
 
-  /** Takes `expected` if that is what comes next, whole in one chunk. */
+  /** Consumes `expected` if it comes next and lies entirely within one chunk. */
   takeSame(expected: Uint8Array): boolean {
     const first = this.chunks[0];
     const { used } = this;
@@ -85,7 +91,7 @@ export class ByteQueue {
     this.used = 0;
   }
 
-  /** The next line without its LF or CRLF, or undefined while it has not ended. */
+  /** Consumes the next line and returns it without its LF or CRLF, or returns undefined if the line is incomplete. */
   takeLine(): string | undefined {
     const length = this.lineLength();
     if (length === undefined) return undefined;
@@ -97,7 +103,7 @@ export class ByteQueue {
     return line;
   }
 
-  /** Bytes up to and with the next newline. */
+  /** Returns the number of bytes up to and including the next newline. */
   private lineLength(): number | undefined {
     let before = -this.used;
     for (const chunk of this.chunks) {

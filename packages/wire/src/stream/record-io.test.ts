@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { encodeUtf8 } from "../codec/text-codec.ts";
 import { RecordDecoder, encodeRecord } from "./record-io.ts";
 
-/** The same bytes, cut at the given places. */
+/** Splits the bytes at the given offsets. */
 export function cut(bytes: Uint8Array, at: readonly number[]): Uint8Array[] {
   const places = [0, ...at.map((place) => place % (bytes.length + 1)).sort((a, b) => a - b), bytes.length];
   return places.slice(1).map((end, i) => bytes.slice(places[i], end));
@@ -17,7 +17,7 @@ const decodeText = (text: string, max?: number): ReturnType<RecordDecoder["push"
   new RecordDecoder(max).push(encodeUtf8(text));
 
 describe("RecordIO", () => {
-  it("finds the same records however the stream is cut", () => {
+  it("finds the same records however the stream is split", () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 300 })), fc.array(fc.nat(), { maxLength: 20 }), (records, places) => {
         const decoder = new RecordDecoder();
@@ -29,20 +29,20 @@ describe("RecordIO", () => {
     );
   });
 
-  it("knows that a stream ended inside a record", () => {
+  it("detects that a stream ended inside a record", () => {
     const decoder = new RecordDecoder();
     decoder.push(encodeUtf8("5\nab"));
     expect(decoder.atBoundary).toBe(false);
   });
 
   it.each(["x\n", "-1\n", "\n", "1 \n", "0x10\n", "12345678901234567\n", "1234567890123456789"])(
-    "refuses the length %j",
+    "rejects the length %j",
     (text) => {
       expect(decodeText(text).error?.message).toContain("Malformed RecordIO");
     },
   );
 
-  it("hands over what came before an error, says where it is, and stays silent after it", () => {
+  it("returns the records before an error, reports its offset, and returns nothing after it", () => {
     const decoder = new RecordDecoder();
     const batch = decoder.push(encodeUtf8("2\nokbad\n2\nno"));
     expect(batch.records.map((record) => [...record])).toEqual([[111, 107]]);
@@ -50,7 +50,7 @@ describe("RecordIO", () => {
     expect(decoder.push(encodeUtf8("2\nno"))).toEqual({ records: [] });
   });
 
-  it("refuses a record over the limit before it has come", () => {
+  it("rejects a record over the limit before its body arrives", () => {
     expect(decodeText("11\n", 10).error?.message).toContain("over the limit of 10");
     expect(decodeText("10\n", 10).error).toBeUndefined();
   });

@@ -12,15 +12,15 @@ export function encodeRecord(record: Uint8Array): Uint8Array<ArrayBuffer> {
   return framed;
 }
 
-/** What a peer may send as one record unless told otherwise; a state answer of a large cluster fits. */
+/** The default size limit for one record. It is large enough for the state response of a large cluster. */
 export const defaultMaxRecordBytes = 256 * 1024 * 1024;
 
 /** A decimal length has at most this many digits. */
 const maxLengthDigits = 16;
 
 /**
- * What came out of one push: the records that are complete, in order, and the error that ended the stream, if any.
- * After an error the decoder stays silent.
+ * The result of one push: the complete records in order, and the error that ended the stream, if any. After an error, the decoder
+ * returns nothing more.
  */
 export interface RecordBatch {
   readonly records: readonly Uint8Array[];
@@ -31,7 +31,7 @@ export interface RecordBatch {
 export class RecordDecoder {
   private readonly queue = new ByteQueue();
   private readonly maxRecordBytes: number;
-  /** Length of the record being received; undefined while its header is. */
+  /** The length of the record that is being received, or undefined while its header is incomplete. */
   private expected: number | undefined;
   private consumed = 0;
   private failed = false;
