@@ -7,8 +7,8 @@ import * as shapes from "./shapes.ts";
 
 const timestamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/;
 
-describe("answers have Marathon's keys and types", () => {
-  it("App, in every place where one is written", () => {
+describe("responses have Marathon's keys and types", () => {
+  it("App, in every response that contains one", () => {
     const c = cluster();
     const full = sleepApp("/full", 1, {
       env: { A: "b" },
@@ -64,7 +64,7 @@ describe("answers have Marathon's keys and types", () => {
     expect(lines.text).toMatch(/^a\t1\d{4}\thost-\d:31\d{3}\thost-\d:31\d{3}\t\n$/);
   });
 
-  it("a list of endpoints, where ports without a host port answer in the container", () => {
+  it("the endpoint list uses the container port for mappings without a host port", () => {
     const c = cluster(1);
     const portMappings = [
       { containerPort: 80, servicePort: 1 },
@@ -118,7 +118,7 @@ describe("answers have Marathon's keys and types", () => {
     expect(info.marathon_config.master).toBe("zk://xxxxxxxx:xxxxxxxx@z:2181/mesos");
   });
 
-  it("events have a known type, and say it with the time", () => {
+  it("events have a known type and a timestamp", () => {
     const c = cluster();
     c.http("POST", "/v2/apps", sleepApp("/a", 2, { healthChecks: [{ protocol: "HTTP" }] }));
     c.advance(1000);
@@ -153,8 +153,8 @@ describe("answers have Marathon's keys and types", () => {
   });
 });
 
-describe("statuses, headers and refusals", () => {
-  it("every answer carries the leader and is not cached", () => {
+describe("statuses, headers and errors", () => {
+  it("every response names the leader and disables caching", () => {
     const c = cluster();
     for (const answer of [c.http("GET", "/ping"), c.http("POST", "/v2/apps", sleepApp("/a")), c.http("GET", "/nowhere")]) {
       expect(answer.headers).toMatchObject({
@@ -223,7 +223,7 @@ describe("statuses, headers and refusals", () => {
     expect([answer.status, answer.json]).toEqual([status, json]);
   });
 
-  it("answers DELETE /v2/leader before the leader goes", () => {
+  it("responds to DELETE /v2/leader before the leader abdicates", () => {
     const c = cluster();
     const event = {
       kind: "apiRequest" as const,
@@ -236,7 +236,7 @@ describe("statuses, headers and refusals", () => {
     expect(c.marathon.step(event, c.nowMs)).toMatchObject([{ kind: "reply", status: 200 }, { kind: "abdicate" }]);
   });
 
-  it("tells a parser's complaint as a string", () => {
+  it("returns a JSON parse error as a string", () => {
     const answer = cluster().http("POST", "/v2/apps", '{"id":');
     expect(answer.status).toBe(400);
     expect(answer.json).toEqual({ message: "Invalid JSON", details: expect.any(String), code: "invalidJson" });
@@ -252,7 +252,7 @@ describe("statuses, headers and refusals", () => {
     ["PUT", "/v2/groups//g"],
     ["PATCH", "/v2/groups//g"],
     ["POST", "/v2/tasks/delete"],
-  ])("refuses a body of %s %s that is nested too deep to be walked through", (method, path) => {
+  ])("rejects a body of %s %s that is nested too deeply", (method, path) => {
     const c = cluster();
     const details = "nested deeper than 100 levels";
     const tooDeep = (levels: number): unknown => c.http(method, path, `${"[".repeat(levels)}${"]".repeat(levels)}`).json.details;
@@ -286,16 +286,16 @@ describe("statuses, headers and refusals", () => {
       422,
     ],
     ["an app with as many unknown fields as fit", "/v2/apps", JSON.stringify({ id: "/a", cmd: "x", ...many(60_000) }), 422],
-  ])("refuses %s soon", (_, path, body, status) => {
+  ])("rejects %s quickly", (_, path, body, status) => {
     const c = cluster(0);
     const before = process.cpuUsage();
     const answer = c.http("POST", path, body);
     const { user, system } = process.cpuUsage(before);
     expect([answer.status, typeof answer.json.message]).toEqual([status, "string"]);
-    expect((user + system) / 1000).toBeLessThan(1000); // Milliseconds, of which most machines need 50.
+    expect((user + system) / 1000).toBeLessThan(1000); // In milliseconds. Most machines need about 50.
   });
 
-  it("refuses a deployment too many", () => {
+  it("rejects a deployment beyond the limit", () => {
     const c = cluster(0, { maxRunningDeployments: 1 });
     c.http("POST", "/v2/apps", sleepApp("/a"));
     const refused = c.http("POST", "/v2/apps", sleepApp("/b"));
@@ -306,7 +306,7 @@ describe("statuses, headers and refusals", () => {
 });
 
 describe("apps", () => {
-  it("have a schema, as Marathon 0.15 gave it", () => {
+  it("have a schema in the format of Marathon 0.15", () => {
     const { type, properties } = cluster().http("GET", "/v2/schemas/app").json;
     expect([type, properties.cpus, properties.killSelection.enum]).toEqual([
       "object",
@@ -336,7 +336,7 @@ describe("apps", () => {
     ]);
   });
 
-  it("are listed with the fields that are asked for, on every level", () => {
+  it("are listed with only the requested fields, at every level", () => {
     const c = cluster();
     c.http("POST", "/v2/apps", sleepApp("/one", 2, { labels: { env: "prod" } }));
     const list = (query: string): Json[] => c.http("GET", `/v2/apps?${query}`).json.apps;
@@ -348,7 +348,7 @@ describe("apps", () => {
     expect(c.http("GET", `/v2/apps?fields=${Array.from({ length: 201 }, (_, i) => `f${i}`).join()}`).status).toBe(422);
   });
 
-  it("PUT changes only what it names, creates what is not there, and goes back to a version", () => {
+  it("PUT updates only the given fields, creates a missing app, and rolls back to a version", () => {
     const c = cluster(0);
     const created = c.http("PUT", "/v2/apps//a", { cmd: "sleep 1", mem: 64, labels: { a: "b" } });
     expect([created.status, created.headers["Location"]]).toEqual([201, "/v2/apps//a"]);
@@ -368,7 +368,7 @@ describe("apps", () => {
     expect(c.http("GET", "/v2/apps//a").json.app).toMatchObject({ cmd: "sleep 9", mem: 128, labels: {} });
   });
 
-  it("several are created and changed at once, and PATCH creates none", () => {
+  it("can be created and updated in bulk, and PATCH creates none", () => {
     const c = cluster();
     expect(c.http("PUT", "/v2/apps", [sleepApp("/a"), sleepApp("/b")]).status).toBe(200);
     c.advance(10_000);
@@ -390,7 +390,7 @@ describe("apps", () => {
     ]);
   });
 
-  it("a change of scale alone restarts nothing; a restart without change replaces everything", () => {
+  it("scaling restarts nothing, and a restart replaces all instances even without a change", () => {
     const c = cluster();
     c.http("POST", "/v2/apps", sleepApp("/a", 2));
     c.advance(1000);
@@ -407,7 +407,7 @@ describe("apps", () => {
     expect(c.running("/a")).toHaveLength(3);
   });
 
-  it("a change that changes nothing ends at once", () => {
+  it("a no-op change finishes immediately", () => {
     const c = cluster();
     c.http("POST", "/v2/apps", sleepApp("/a", 1));
     c.advance(1000);
@@ -417,7 +417,7 @@ describe("apps", () => {
     expect(c.http("GET", "/v2/apps//a").json.app.version).toBe(version);
   });
 
-  it("tasks are killed singly, by host, with scaling, and with many at once", () => {
+  it("tasks can be killed individually, by host, with scaling, and in bulk", () => {
     const c = cluster(2);
     c.http("POST", "/v2/apps", sleepApp("/a", 4, { constraints: [["hostname", "MAX_PER", "2"]] }));
     c.advance(20_000);
@@ -444,7 +444,7 @@ describe("apps", () => {
     expect(c.http("POST", "/v2/tasks/delete", {}).json.details).toMatchObject([{ path: "/ids" }]);
   });
 
-  it("keep a bounded number of versions", () => {
+  it("keep a limited number of versions", () => {
     const c = cluster(0, { zkMaxVersions: 3 });
     c.http("POST", "/v2/apps", sleepApp("/a"));
     for (let i = 0; i < 6; i++) c.http("PUT", "/v2/apps//a?force=true", { mem: 100 + i });

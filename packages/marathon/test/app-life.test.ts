@@ -13,8 +13,8 @@ const nginx = {
   instances: 1,
 };
 
-describe("an application's life", () => {
-  it("runs the tutorial's nginx as it is written", () => {
+describe("the app lifecycle", () => {
+  it("runs the tutorial's nginx app unmodified", () => {
     const c = cluster();
     const created = c.http("POST", "/v2/apps", nginx);
     expect(created.status).toBe(201);
@@ -38,7 +38,7 @@ describe("an application's life", () => {
     );
   });
 
-  it("gives each task a host port of its own and tells it so", () => {
+  it("assigns each task its own host ports and passes them to the task", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", sleepApp("/web", 3, { ports: [0, 0] }));
     c.advance(1000);
@@ -65,7 +65,7 @@ describe("an application's life", () => {
     expect(c.http("GET", "/v2/deployments").json).toEqual([]);
   });
 
-  it("scales down by what is dead or dying, not by what is healthy", () => {
+  it("scales down by removing dead or dying instances before healthy ones", () => {
     const c = cluster();
     c.http("POST", "/v2/apps", sleepApp("/a", 3, { backoffSeconds: 300 }));
     c.advance(10_000);
@@ -81,7 +81,7 @@ describe("an application's life", () => {
     expect(c.http("GET", "/v2/deployments").json).toEqual([]);
   });
 
-  it("stops and forgets a deleted app", () => {
+  it("stops and removes a deleted app", () => {
     const c = cluster();
     c.http("POST", "/v2/apps", sleepApp("/a", 2));
     c.advance(1000);
@@ -94,7 +94,7 @@ describe("an application's life", () => {
     expect([...c.store.keys()].filter((key) => key.startsWith("instances/") || key.startsWith("apps/"))).toEqual([]);
   });
 
-  it("launches a failed task again, later each time, under the next incarnation", () => {
+  it("relaunches a failed task with increasing backoff and the next incarnation number", () => {
     const c = cluster(1);
     c.outcome = () => ["TASK_RUNNING", "TASK_FAILED"];
     const launchedAtMs: number[] = [];
@@ -116,7 +116,7 @@ describe("an application's life", () => {
     expect(c.http("DELETE", "/v2/queue//b/delay").status).toBe(404);
   });
 
-  it("starts the tasks of a drained agent elsewhere at once, also where others failed before", () => {
+  it("relaunches the tasks of a drained agent elsewhere immediately, even during a backoff", () => {
     const c = cluster(2);
     c.http("POST", "/v2/apps", sleepApp("/a", 2, { backoffSeconds: 300 }));
     c.advance(5_000);
@@ -133,7 +133,7 @@ describe("an application's life", () => {
     expect(c.running("/a")).toHaveLength(2);
   });
 
-  it("does not delay after a kill", () => {
+  it("applies no backoff after a kill", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", sleepApp("/a", 1, { backoffSeconds: 300 }));
     c.advance(1000);
@@ -146,18 +146,18 @@ describe("an application's life", () => {
   });
 });
 
-it("makes very many instances in several steps", () => {
+it("creates very many instances in several steps", () => {
   const c = cluster(0);
-  let most = 0;
+  let max = 0;
   let before = 0;
   c.afterEach = () => {
     const now = [...c.store.keys()].filter((key) => key.startsWith("instances/")).length;
-    most = Math.max(most, now - before);
+    max = Math.max(max, now - before);
     before = now;
   };
   c.http("POST", "/v2/apps", sleepApp("/a", 1700));
   c.advance(10);
-  expect([before, most]).toEqual([1700, 500]);
+  expect([before, max]).toEqual([1700, 500]);
 });
 
 it("fills one large agent quickly", () => {

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { sleepApp } from "./fake-cluster.ts";
 
-it("a list has of each app what it has alone, whatever has changed since the list before", () => {
+it("the app list matches each app's own response, whatever changed since the previous list", () => {
   const c = cluster();
   const apps = [
     sleepApp("/web", 2),
@@ -26,7 +26,7 @@ it("a list has of each app what it has alone, whatever has changed since the lis
   expect(c.http("GET", "/v2/apps//web").json.app).toMatchObject({ tasksRunning: 3, labels: { a: "b" } });
 });
 
-it("says how many instances can't be reached, to who asks for it", () => {
+it("reports the number of unreachable instances with embed=unreachable", () => {
   const c = cluster();
   c.http("POST", "/v2/apps", sleepApp("/web", 2, { unreachableStrategy: "disabled" }));
   c.advance(10_000);

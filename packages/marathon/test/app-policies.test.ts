@@ -72,7 +72,7 @@ describe("apps", () => {
     [{ fetch: [{ uri: "file:///opt/eng/../ops/a" }] }, "/fetch(0)/uri", "local_fetches"],
     [{ fetch: [{ uri: "/etc/http://a" }] }, "/fetch(0)/uri", "local_fetches"],
     [{ fetch: [{ uri: "relative" }] }, "/fetch(0)/uri", "local_fetches"],
-  ])("%j is refused", (more, field, rule) => {
+  ])("%j is rejected", (more, field, rule) => {
     expect(teams(policies).ann("POST", "/v2/apps", app(more))).toMatchObject(refusal(field, rule));
   });
 
@@ -100,7 +100,7 @@ describe("apps", () => {
     expect(teams(policies).ann("POST", "/v2/apps", app(more)).status).toBe(201);
   });
 
-  it("a refusal names the field, the value and the rule", () => {
+  it("the error names the field, the value and the rule", () => {
     expect(teams(policies).ann("POST", "/v2/apps", app({ user: "root" })).json.message).toBe(
       `'/eng/web' is not allowed: /user is "root", but "users" of policy 2 in app_policies allows only: eng, 1001:1001`,
     );
@@ -120,7 +120,7 @@ it.each<[object, string, string]>([
   [pod({}, { artifacts: [{ uri: "/etc/shadow" }] }), "/containers(0)/artifacts(0)/uri", "local_fetches"],
   [pod({}, { linuxInfo: { seccomp: { unconfined: true } } }), "/containers(0)/linuxInfo/seccomp", "privileged"],
   [pod({ linuxInfo: { ipcInfo: { mode: "SHARE_PARENT" } } }), "/linuxInfo/ipcInfo/mode", "privileged"],
-])("the pod %j is refused", (definition, field, rule) => {
+])("the pod %j is rejected", (definition, field, rule) => {
   expect(teams(policies).ann("POST", "/v2/pods", definition)).toMatchObject(refusal(field, rule));
 });
 
@@ -130,7 +130,7 @@ it.each<[object, string, string]>([
   [{ docker: { image: "a", privileged: true } }, "/run/docker/privileged", "privileged"],
   [{ docker: { image: "a", parameters: [{ key: "pid", value: "host" }] } }, "/run/docker/parameters(0)", "docker_parameters"],
   [{ artifacts: [{ uri: "file:///etc/shadow" }] }, "/run/artifacts(0)/uri", "local_fetches"],
-])("a job with %j is refused", (run, field, rule) => {
+])("a job with %j is rejected", (run, field, rule) => {
   expect(teams(policies).ann("POST", "/v1/jobs", job(run))).toMatchObject(refusal(field, rule));
 });
 
@@ -168,7 +168,7 @@ it("the first matching policy decides, and ids without a policy are unrestricted
   for (const id of ["/eng/monitor", "/ops/db"]) expect(olga("POST", "/v2/apps", sleepApp(id, 1, host("/"))).status).toBe(201);
 });
 
-it("a definition from before the policy can be scaled, restarted and fixed, but not changed or restored", () => {
+it("a definition that predates the policy can be scaled, restarted and fixed, but not changed or restored", () => {
   const { c, ann, setAcls } = teams();
   const { version } = ann("POST", "/v2/apps", app({ user: "root" })).json;
   c.advance(20_000);

@@ -75,7 +75,7 @@ describe("POST /v2/apply", () => {
     expect(affected(c)).toEqual([["/a", "/b", "/c"]]);
   });
 
-  it("keeps an app that has its own definition beside that of its group", () => {
+  it("keeps an app that is defined separately from its group", () => {
     const c = cluster(1);
     const definitions = [sleepApp("/g/own"), { id: "/g", apps: [sleepApp("/g/listed")] }];
     c.http("POST", "/v2/apply", definitions);

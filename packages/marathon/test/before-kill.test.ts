@@ -10,7 +10,7 @@ function causes(c: FakeCluster): Json[] {
   return c.http("GET", "/v2/apps//web/explain").json.causes;
 }
 
-/** @returns the task of an app with a command before the kill; what ends it is up to the test */
+/** @returns the task of an app with a beforeKill command; the test decides when it terminates */
 function running(c: FakeCluster): string {
   c.http("POST", "/v2/apps", sleepApp("/web", 1, { beforeKill }));
   c.advance(2_000);
@@ -18,7 +18,7 @@ function running(c: FakeCluster): string {
   return c.running("/web")[0]!.info.task_id.value;
 }
 
-test("a task is told of its command, and other apps' tasks of nothing", () => {
+test("passes the beforeKill command only to the tasks of apps that define one", () => {
   const c = cluster();
   const labels = (id: string) => c.running(id)[0]!.info.labels?.labels;
   running(c);
@@ -32,7 +32,7 @@ test("a task is told of its command, and other apps' tasks of nothing", () => {
   expect(c.http("GET", "/v2/apps//web").json.app).toMatchObject({ beforeKill, labels: {} });
 });
 
-test("explain says that an instance is ending, and later what went wrong, also with the definition before", () => {
+test("explain reports a stopping instance and later its failure, even for the previous definition", () => {
   const c = cluster();
   const old = running(c);
   c.http("PUT", "/v2/apps//web", { cmd: "sleep 2000" });
@@ -62,7 +62,7 @@ test.each([
   [{ beforeKill: { cmd: "x", timeoutSeconds: 86_401 } }, "/beforeKill/timeoutSeconds"],
   [{ beforeKill: { cmd: "a\0b" } }, "/beforeKill/cmd"],
   [{ beforeKill, executor: "/opt/executor" }, "/beforeKill"],
-])("%j is refused", (fields, path) => {
+])("%j is rejected", (fields, path) => {
   const answer = cluster().http("POST", "/v2/apps", sleepApp("/web", 1, fields));
   expect(answer).toMatchObject({ status: 422, json: { details: [{ path }] } });
 });

@@ -6,7 +6,7 @@ import type { Json } from "./http-answer.ts";
 
 const ids = ["/a", "/g/b", "/g/c"];
 const id = fc.constantFrom(...ids);
-const deed = fc.oneof(
+const action = fc.oneof(
   fc.record({
     kind: fc.constant("put" as const),
     id,
@@ -33,35 +33,35 @@ const deed = fc.oneof(
   fc.record({ kind: fc.constant("wait" as const), ms: fc.integer({ min: 1, max: 40_000 }) }),
 );
 
-type Deed = typeof deed extends fc.Arbitrary<infer T> ? T : never;
+type Action = typeof action extends fc.Arbitrary<infer T> ? T : never;
 
-function perform(c: FakeCluster, deed: Deed): void {
-  switch (deed.kind) {
+function perform(c: FakeCluster, action: Action): void {
+  switch (action.kind) {
     case "put":
-      c.http("PUT", `/v2/apps/${deed.id}?force=true`, sleepApp(deed.id, deed.instances, { cmd: `sleep ${deed.cmd}000` }));
+      c.http("PUT", `/v2/apps/${action.id}?force=true`, sleepApp(action.id, action.instances, { cmd: `sleep ${action.cmd}000` }));
       return;
     case "restart":
-      c.http("POST", `/v2/apps/${deed.id}/restart?force=true`);
+      c.http("POST", `/v2/apps/${action.id}/restart?force=true`);
       return;
     case "delete":
-      c.http("DELETE", `/v2/apps/${deed.id}`);
+      c.http("DELETE", `/v2/apps/${action.id}`);
       return;
     case "cancel":
       for (const { id: deployment } of c.http("GET", "/v2/deployments").json)
-        c.http("DELETE", `/v2/deployments/${deployment}?force=${deed.force}`);
+        c.http("DELETE", `/v2/deployments/${deployment}?force=${action.force}`);
       return;
     case "scaleGroup":
-      c.http("PUT", "/v2/groups//g?force=true", { scaleBy: deed.by });
+      c.http("PUT", "/v2/groups//g?force=true", { scaleBy: action.by });
       return;
     case "killTask": {
-      const task = pick(c.running(), deed.pick);
-      if (task) c.http("POST", `/v2/tasks/delete${deed.how}`, { ids: [task.info.task_id.value] });
+      const task = pick(c.running(), action.pick);
+      if (task) c.http("POST", `/v2/tasks/delete${action.how}`, { ids: [task.info.task_id.value] });
       return;
     }
     case "taskUpdate": {
-      const task = pick([...c.tasks.values()], deed.pick);
+      const task = pick([...c.tasks.values()], action.pick);
       const isOver = task && !["TASK_STAGING", "TASK_STARTING", "TASK_RUNNING", "TASK_UNREACHABLE"].includes(task.state);
-      if (task && !isOver) c.update(task.info.task_id.value, deed.state);
+      if (task && !isOver) c.update(task.info.task_id.value, action.state);
       return;
     }
     case "disconnect":
@@ -69,10 +69,10 @@ function perform(c: FakeCluster, deed: Deed): void {
     case "crash":
       return c.restart(c.nowMs % 1000);
     case "disobey":
-      c.obeysKills = deed.obeys;
+      c.obeysKills = action.obeys;
       return;
     case "wait":
-      return c.advance(deed.ms);
+      return c.advance(action.ms);
   }
 }
 
@@ -86,11 +86,11 @@ function known(c: FakeCluster): Json[] {
   return items.sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-it("runs what is wanted, no more and no less, once things have calmed down", () => {
+it("converges to exactly the desired tasks once faults stop", () => {
   fc.assert(
-    fc.property(fc.array(deed, { minLength: 1, maxLength: 25 }), fc.nat(), (deeds, seed) => {
+    fc.property(fc.array(action, { minLength: 1, maxLength: 25 }), fc.nat(), (actions, seed) => {
       const c = new FakeCluster(agents(3, 8)).start(seed);
-      for (const one of deeds) perform(c, one);
+      for (const one of actions) perform(c, one);
       c.obeysKills = true;
       for (const task of c.tasks.values())
         if (task.state === "TASK_UNREACHABLE") c.update(task.info.task_id.value, "TASK_RUNNING");
@@ -100,8 +100,8 @@ it("runs what is wanted, no more and no less, once things have calmed down", () 
       for (const app of apps)
         expect([app.id, c.running(app.id).length, app.tasksRunning]).toEqual([app.id, app.instances, app.instances]);
       expect(c.running()).toHaveLength(apps.reduce((sum: number, app: Json) => sum + app.instances, 0));
-      // Dropping a deployment without rollback leaves an app as far as it had come.
-      const isMixed = deeds.some((one) => one.kind === "cancel" && one.force);
+      // Cancelling a deployment without a rollback leaves an app partly updated.
+      const isMixed = actions.some((one) => one.kind === "cancel" && one.force);
       for (const app of isMixed ? [] : apps) {
         const wanted = String(app.cmd);
         expect(c.running(app.id).every((task) => task.info.command?.value === wanted)).toBe(true);

@@ -1,4 +1,4 @@
-/** Definitions as people write them for Marathon: each runs to the end of its deployment, or is refused with the path that is wrong. */
+/** Realistic Marathon definitions. Each either completes its deployment or is rejected with the path of the invalid field. */
 import { decodeUtf8, type Secret, type TaskInfo } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { checks } from "./definitions/checks.ts";
@@ -6,13 +6,13 @@ import { commands } from "./definitions/commands.ts";
 import { containers } from "./definitions/containers.ts";
 import type { Definition } from "./definitions/definition.ts";
 import { groups } from "./definitions/groups.ts";
-import { keptData } from "./definitions/kept-data.ts";
-import { oldSpellings } from "./definitions/old-spellings.ts";
+import { persistentVolumes } from "./definitions/kept-data.ts";
+import { legacyFormats } from "./definitions/old-spellings.ts";
 import { placement } from "./definitions/placement.ts";
 import { pods } from "./definitions/pods.ts";
 import { type FakeAgent, FakeCluster } from "./fake-cluster.ts";
 
-/** Two racks in two zones; the last agent has graphics cards, and so is left to those who want some. */
+/** Two racks in two zones. The last agent has GPUs, so only apps that request GPUs use it. */
 const agents: readonly FakeAgent[] = [
   { rack: "r1", zone: "east", level: 1 },
   { rack: "r1", zone: "east", level: 2 },
@@ -46,7 +46,7 @@ interface Pairs {
   readonly variables?: readonly { readonly name: string; readonly value?: string; readonly secret?: Secret }[];
 }
 
-/** Variables and labels as objects, by their names. */
+/** Converts lists of variables and labels to objects keyed by name. */
 function plain(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(plain);
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
@@ -69,8 +69,8 @@ describe.each([
   ["containers", containers],
   ["placement", placement],
   ["checks", checks],
-  ["kept data", keptData],
-  ["old spellings", oldSpellings],
+  ["kept data", persistentVolumes],
+  ["old spellings", legacyFormats],
   ["groups", groups],
   ["pods", pods],
 ])("%s", (_, definitions) => {
@@ -102,7 +102,7 @@ describe.each([
       ).toEqual(hosts);
   });
 
-  it.each(titled(definitions.filter(({ refused }) => refused)))("%s: refused", (_about, definition) => {
+  it.each(titled(definitions.filter(({ refused }) => refused)))("%s: is rejected", (_about, definition) => {
     const [path, error] = definition.refused ?? [];
     const c = clusterFor(definition);
     const answer = send(c, definition);

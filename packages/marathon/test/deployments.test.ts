@@ -3,7 +3,7 @@ import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
 
 describe("deployments", () => {
-  it("refuses a second change of the same app, and forces it on demand", () => {
+  it("rejects a second change to the same app unless it is forced", () => {
     const c = cluster(0);
     c.http("POST", "/v2/apps", sleepApp("/a"));
     const refused = c.http("PUT", "/v2/apps//a", { instances: 2 });
@@ -32,7 +32,7 @@ describe("deployments", () => {
     expect(c.http("GET", "/v2/deployments").json).toEqual([]);
   });
 
-  it("keeps the old instances while new ones end at once", () => {
+  it("keeps the old instances while new ones fail immediately", () => {
     const c = cluster(2);
     c.http("POST", "/v2/apps", sleepApp("/a", 3));
     c.advance(1000);
@@ -49,7 +49,7 @@ describe("deployments", () => {
     expect(c.http("GET", "/v2/deployments").json).toEqual([]);
   });
 
-  it("drops a deployment without rollback when forced", () => {
+  it("cancels a deployment without a rollback when forced", () => {
     const c = cluster(0);
     c.http("POST", "/v2/apps", sleepApp("/a"));
     const [deployment] = c.http("GET", "/v2/deployments").json;
@@ -71,7 +71,7 @@ describe("deployments", () => {
       ["/g/b"],
     ],
     ["is taken back", (c: FakeCluster, id: string) => c.http("DELETE", `/v2/deployments/${id}`), [], ["/g/a", "/g/b"]],
-  ] as const)("forgets the apps that a deployment was to remove when it %s, as far as they are gone", (_, end, gone, kept) => {
+  ] as const)("removes the apps that a deployment was deleting when it %s, if their instances are gone", (_, end, gone, kept) => {
     const c = cluster(2);
     c.outcome = () => ["TASK_RUNNING", "TASK_FAILED"];
     c.http("PUT", "/v2/groups//g", { apps: [sleepApp("a"), sleepApp("b")] });
@@ -100,7 +100,7 @@ describe("deployments", () => {
     expect(c.types().filter((type) => type === "deployment_step_success")).toHaveLength(3);
   });
 
-  it("goes on with a deployment after a restart of Marathon, and kills nothing", () => {
+  it("resumes a deployment after a Marathon restart without killing anything", () => {
     const c = cluster(2);
     c.http("POST", "/v2/apps", sleepApp("/a", 2));
     c.advance(1000);
@@ -115,7 +115,7 @@ describe("deployments", () => {
     expect(c.types()).toContain("scheduler_reregistered_event");
   });
 
-  it("finishes a kill that it had decided on before it died", () => {
+  it("completes a kill that was decided before a crash", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", sleepApp("/a", 2));
     c.advance(1000);

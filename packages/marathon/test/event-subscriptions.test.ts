@@ -4,7 +4,7 @@ import { cluster } from "./cluster.ts";
 const url = "http://listener:9000/events";
 const path = `/v2/eventSubscriptions?callbackUrl=${url}`;
 
-test("addresses for events are kept over restarts until they are taken back", () => {
+test("event callback URLs persist across restarts until they are unsubscribed", () => {
   const c = cluster(1, { takesCallbacks: true });
   expect(c.http("POST", path).json).toMatchObject({ callbackUrl: url, eventType: "subscribe_event" });
   expect(c.types()).toContain("subscribe_event");
@@ -14,7 +14,7 @@ test("addresses for events are kept over restarts until they are taken back", ()
   expect(c.http("GET", "/v2/eventSubscriptions").json).toEqual({ callbackUrls: [] });
 });
 
-test("what is no address is refused, and so is everything where nobody asked for callbacks", () => {
+test("rejects invalid URLs, and all requests if callbacks are disabled", () => {
   const c = cluster(1, { takesCallbacks: true });
   for (const strange of ["", "ftp://x/", "http://", "listener:9000", "http://a b/"]) {
     const refused = c.http("POST", `/v2/eventSubscriptions?callbackUrl=${strange}`);

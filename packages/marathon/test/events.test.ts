@@ -1,4 +1,4 @@
-/** Every event that Marathon tells, with the members that its clients know. */
+/** Every event that Marathon publishes, with the fields that its clients expect. */
 import { expect, it } from "vitest";
 import { eventTypes } from "../src/index.ts";
 import { cluster } from "./cluster.ts";
@@ -8,7 +8,7 @@ const ofPlan = ["plan", "currentStep"];
 const ofStream = ["remoteAddress"];
 const ofCallback = ["clientIp", "callbackUrl"];
 
-/** Beside `eventType` and `timestamp`. */
+/** The fields of each event besides `eventType` and `timestamp`. */
 const members: Readonly<Record<string, readonly string[]>> = {
   api_post_event: ["clientIp", "uri", "appDefinition"],
   pod_created_event: ["clientIp", "uri"],
@@ -40,8 +40,8 @@ const members: Readonly<Record<string, readonly string[]>> = {
   framework_message_event: ["executorId", "slaveId", "message"],
 };
 
-/** A day on which everything happens once. */
-function eventfulDay(): FakeCluster {
+/** Runs a scenario that triggers every event type. */
+function triggerAllEvents(): FakeCluster {
   const c = cluster(2, { takesCallbacks: true });
   for (const method of ["POST", "DELETE"]) c.http(method, "/v2/eventSubscriptions?callbackUrl=http://listener/");
   c.dispatch({ kind: "eventStreamAttached", remoteAddress: "::1" });
@@ -53,7 +53,7 @@ function eventfulDay(): FakeCluster {
   c.advance(20_000);
   c.probe = () => ({ kind: "http", status: 500 });
   c.advance(20_000);
-  c.http("PUT", "/v2/apps//a", { instances: 500 }); // There is not that much room.
+  c.http("PUT", "/v2/apps//a", { instances: 500 }); // More than the cluster's capacity.
   c.http("PUT", "/v2/apps//a?force=true", { healthChecks: [], instances: 1 });
   c.http("POST", "/v2/apps", { id: "/UPPER", cmd: "x" });
   c.advance(20_000);
@@ -76,12 +76,12 @@ function eventfulDay(): FakeCluster {
   return c;
 }
 
-it("each type of event is told, with Marathon's members", () => {
-  const told = new Map(eventfulDay().published.map(({ type, data }) => [type, Object.keys(data).toSorted()]));
+it("publishes every event type with Marathon's fields", () => {
+  const published = new Map(triggerAllEvents().published.map(({ type, data }) => [type, Object.keys(data).toSorted()]));
   const expected = Object.entries(members).map(([type, keys]) => [type, [...keys, "eventType", "timestamp"].toSorted()]);
-  expect(Object.fromEntries(told)).toEqual(Object.fromEntries(expected));
+  expect(Object.fromEntries(published)).toEqual(Object.fromEntries(expected));
 });
 
-it("no type is left out but the one that tells nothing of its own", () => {
+it("covers every event type except deployment_step_failure, which adds no information", () => {
   expect(eventTypes.filter((type) => !(type in members))).toEqual(["deployment_step_failure"]);
 });

@@ -49,13 +49,13 @@ const acts: Record<string, Act> = {
   peopleKill: (c) => void c.http("DELETE", "/v2/apps//all/tasks"),
 };
 
-it("whatever happens no agent has two, and in the end each that matches and has room has one", () => {
-  const story = fc.array(fc.tuple(fc.constantFrom(...Object.keys(acts)), fc.nat(), fc.integer({ min: 0, max: 15_000 })), {
+it("no agent ever has two instances, and eventually every matching agent with capacity has one", () => {
+  const scenario = fc.array(fc.tuple(fc.constantFrom(...Object.keys(acts)), fc.nat(), fc.integer({ min: 0, max: 15_000 })), {
     minLength: 1,
     maxLength: 9,
   });
   fc.assert(
-    fc.property(story, (steps) => {
+    fc.property(scenario, (steps) => {
       const c = new FakeCluster([agent("a", "r1", 2), agent("b", "r2", 2)]).start();
       c.afterEach = () => {
         const live = c.running("/all").map((task) => task.agent.id);

@@ -19,7 +19,7 @@ const shown = (c: FakeCluster) => {
 const attribute = (name: string, value: string): Attribute => ({ name, type: "TEXT", text: { value } });
 const agent = (id: string, more: Partial<FakeAgent> = {}): FakeAgent => ({ id, hostname: id, cpus: 4, mem: 4096, ...more });
 
-test("each agent has one, and one that comes later gets its own without a deployment", () => {
+test("every agent gets one instance, and an agent that joins later gets one without a deployment", () => {
   const c = cluster(3);
   expect(c.http("POST", "/v2/apps", shipper()).status).toBe(201);
   c.advance(10_000);
@@ -34,7 +34,7 @@ test("each agent has one, and one that comes later gets its own without a deploy
   expect(c.types().filter((type) => type === "deployment_info")).toHaveLength(before);
 });
 
-test("constraints say which agents match", () => {
+test("constraints select the matching agents", () => {
   const c = new FakeCluster([
     agent("a", { attributes: [attribute("disk", "ssd")] }),
     agent("b", { attributes: [attribute("disk", "hdd")] }),
@@ -51,7 +51,7 @@ test("constraints say which agents match", () => {
   expect([hosts(c), shown(c)]).toEqual([["a", "b", "c"], { instances: 3, tasksRunning: 3, deployments: 0 }]);
 });
 
-test("an agent without room holds nothing up, is told of, and gets its instance when there is room", () => {
+test("an agent without capacity does not block the deployment, is reported, and gets its instance when capacity frees up", () => {
   const c = new FakeCluster([agent("a"), agent("b", { cpus: 1 })]).start();
   c.http("POST", "/v2/apps", sleepApp("/big", 1, { cpus: 0.8, constraints: [["hostname", "LIKE", "b"]] }));
   c.advance(10_000);
@@ -66,7 +66,7 @@ test("an agent without room holds nothing up, is told of, and gets its instance 
   expect([hosts(c), shown(c)]).toEqual([["a", "b"], { instances: 2, tasksRunning: 2, deployments: 0 }]);
 });
 
-test("where a launch was lost on its way another one follows, although the agent's offers were declined meanwhile", () => {
+test("a lost launch is retried even though the agent's offers were declined in the meantime", () => {
   const c = cluster(2);
   c.outcome = () => [];
   c.http("POST", "/v2/apps", shipper());
@@ -80,26 +80,26 @@ test("where a launch was lost on its way another one follows, although the agent
   expect(hosts(c)).toEqual(c.agents.map(({ id }) => id));
 });
 
-test("a change replaces one after the other, each on its agent", () => {
+test("an update replaces the instances one at a time, each on its own agent", () => {
   const c = cluster(4);
   c.http("POST", "/v2/apps", shipper());
   c.advance(10_000);
-  let fewest = 4;
+  let min = 4;
   c.afterEach = () => {
     const live = c.marathon.state.instances.ofApp("/shipper").filter(({ condition }) => condition === "Running");
-    fewest = Math.min(fewest, live.length);
+    min = Math.min(min, live.length);
     expect(new Set(live.map((one) => one.agent?.agentId)).size).toBe(live.length);
   };
   c.http("PUT", "/v2/apps//shipper", { cmd: "sleep 2000" });
   c.advance(60_000);
-  expect([fewest, shown(c)]).toEqual([3, { instances: 4, tasksRunning: 4, deployments: 0 }]);
+  expect([min, shown(c)]).toEqual([3, { instances: 4, tasksRunning: 4, deployments: 0 }]);
   expect(c.running("/shipper").map(({ info }) => info.command?.value)).toEqual(Array(4).fill("sleep 2000"));
   c.http("PUT", "/v2/apps//shipper", { cmd: "sleep 3000", upgradeStrategy: { minimumHealthCapacity: 0.5 } });
   c.advance(60_000);
-  expect([fewest, hosts(c).length]).toEqual([2, 4]);
+  expect([min, hosts(c).length]).toEqual([2, 4]);
 });
 
-test("canaries go first, and the others follow when somebody promotes them", () => {
+test("canaries are replaced first, and the other instances follow after the promotion", () => {
   const c = cluster(4);
   c.http("POST", "/v2/apps", shipper());
   c.advance(10_000);
@@ -113,7 +113,7 @@ test("canaries go first, and the others follow when somebody promotes them", () 
   expect([renewed(), shown(c)]).toEqual([4, { instances: 4, tasksRunning: 4, deployments: 0 }]);
 });
 
-test("what crashes is started again on its agent, after a delay that grows", () => {
+test("a crashed instance is restarted on its agent with increasing backoff", () => {
   const c = cluster(2);
   c.http("POST", "/v2/apps", shipper());
   c.advance(10_000);
@@ -125,7 +125,7 @@ test("what crashes is started again on its agent, after a delay that grows", () 
   expect(hosts(c)).toHaveLength(2);
 });
 
-test("an agent that is cut off keeps its instance; one that is gone is forgotten", () => {
+test("a partitioned agent keeps its instance, and the instance of a gone agent is removed", () => {
   const c = cluster(3);
   c.http("POST", "/v2/apps", shipper());
   c.advance(10_000);
@@ -145,7 +145,7 @@ test("an agent that is cut off keeps its instance; one that is gone is forgotten
   expect(shown(c)).toEqual({ instances: 2, tasksRunning: 2, deployments: 0 });
 });
 
-test("an agent that is back without its instance soon gets another one", () => {
+test("an agent that returns without its instance soon gets a new one", () => {
   const c = cluster(2);
   c.http("POST", "/v2/apps", shipper());
   c.advance(10_000);
@@ -160,7 +160,7 @@ test("an agent that is back without its instance soon gets another one", () => {
   expect([hosts(c).length, shown(c).instances]).toEqual([2, 2]);
 });
 
-test("an agent whose lost instance is given up is asked for offers again", () => {
+test("offers are requested again for an agent whose lost instance is expunged", () => {
   const c = cluster(2);
   c.http("POST", "/v2/apps", shipper());
   c.advance(10_000);
@@ -172,7 +172,8 @@ test("an agent whose lost instance is given up is asked for offers again", () =>
   c.away.clear();
   c.outcome = () => [];
   c.http("POST", "/v2/apps//shipper/restart");
-  // All agents offer what they have, and it declines for an hour what may still have an instance, while the other one starts.
+  // All agents make offers. While the other instance starts, Marathon declines for an hour the offer of the agent that may still
+  // have an instance.
   c.advance(15_000);
   const [next] = [...c.tasks.values()].filter(({ state }) => state === "TASK_STAGING");
   expect(next?.agent).toBe(kept!.agent);
@@ -182,7 +183,7 @@ test("an agent whose lost instance is given up is asked for offers again", () =>
   expect([hosts(c), shown(c)]).toEqual([c.agents.map(({ id }) => id), { instances: 2, tasksRunning: 2, deployments: 0 }]);
 });
 
-test("a drained agent is left alone until it offers something again", () => {
+test("a drained agent is ignored until it makes offers again", () => {
   const c = cluster(2);
   c.http("POST", "/v2/apps", shipper());
   c.advance(10_000);
@@ -196,32 +197,32 @@ test("a drained agent is left alone until it offers something again", () => {
   expect(shown(c).tasksRunning).toBe(2);
 });
 
-test("agents that nothing changes on are seldom asked", () => {
+test("offers are rarely requested for agents on which nothing changes", () => {
   const c = cluster(5);
   c.http("POST", "/v2/apps", shipper());
   c.advance(60_000);
-  const asked = () => c.calls.filter(({ type }) => type !== "RECONCILE").length;
-  const before = asked();
+  const callCount = () => c.calls.filter(({ type }) => type !== "RECONCILE").length;
+  const before = callCount();
   c.advance(900_000);
-  expect(asked() - before).toBe(0);
+  expect(callCount() - before).toBe(0);
 });
 
-test("a new leader goes on with what runs, and with an upgrade", () => {
+test("a new leader keeps the running instances and resumes an upgrade", () => {
   const c = cluster(4);
   c.http("POST", "/v2/apps", shipper());
   c.advance(10_000);
   c.http("PUT", "/v2/apps//shipper", { cmd: "sleep 2000" });
   c.advance(5_000);
-  let fewest = 4;
-  c.afterEach = () => void (fewest = Math.min(fewest, c.running("/shipper").length));
+  let min = 4;
+  c.afterEach = () => void (min = Math.min(min, c.running("/shipper").length));
   c.restart();
   c.advance(60_000);
-  expect(fewest).toBeGreaterThanOrEqual(3);
+  expect(min).toBeGreaterThanOrEqual(3);
   expect(shown(c)).toEqual({ instances: 4, tasksRunning: 4, deployments: 0 });
   expect(new Set(c.running("/shipper").map(({ info }) => info.command?.value))).toEqual(new Set(["sleep 2000"]));
 });
 
-test("the number of instances cannot be chosen, and what was read may be sent back", () => {
+test("the instance count cannot be set, but a fetched definition can be sent back", () => {
   const c = cluster(3);
   const refused = (method: string, path: string, body: unknown) => {
     const { status, json } = c.http(method, path, body);
@@ -244,7 +245,7 @@ test("the number of instances cannot be chosen, and what was read may be sent ba
   expect(shown(c)).toEqual({ instances: 3, tasksRunning: 3, deployments: 0 });
 });
 
-test("an app that ran anywhere can be put on every agent", () => {
+test("an ordinary app can be switched to run on every agent", () => {
   const c = new FakeCluster(agents(3)).start();
   c.http("POST", "/v2/apps", sleepApp("/shipper", 5, { cpus: 0.5 }));
   c.advance(10_000);
@@ -264,7 +265,7 @@ test.each([
     { container: { type: "MESOS", volumes: [{ containerPath: "d", mode: "RW", persistent: { size: 10 } }] } },
     "/container/volumes",
   ],
-])("refuses %j", (more, path) => {
+])("rejects %j", (more, path) => {
   const { status, json } = cluster(1).http("POST", "/v2/apps", shipper(more));
   expect([status, json.details.map((one: { path: string }) => one.path)]).toEqual([422, [path]]);
 });
@@ -297,7 +298,7 @@ test("explain names the agents without an instance, and what would help", () => 
   expect(why()).toMatchObject({ wanted: 3, running: 3, causes: ["no instance is waiting for an offer"] });
 });
 
-test("explain says why no agent matches, after a deployment that had nothing to do", () => {
+test("explain reports why no agent matches, after a deployment that launched nothing", () => {
   const c = new FakeCluster([agent("a", { attributes: [attribute("disk", "sdd")] })]).start();
   c.http("POST", "/v2/apps", shipper({ constraints: [["disk", "IS", "ssd"]] }));
   c.advance(10_000);
@@ -307,7 +308,7 @@ test("explain says why no agent matches, after a deployment that had nothing to 
   expect(misfits[0].mismatches[0].text).toBe("constraint disk IS ssd is not met (disk is sdd)");
 });
 
-test("a plan foretells on which agents it starts, and where there is no room", () => {
+test("a dry run predicts the agents that get an instance and those that lack capacity", () => {
   const c = new FakeCluster([agent("a"), agent("b", { cpus: 0.3 }), agent("c")]).start();
   const plan = (method: string, path: string, body: unknown) => c.http(method, `${path}?dryRun=true`, body).json.apps[0];
   const created = plan("POST", "/v2/apps", shipper());

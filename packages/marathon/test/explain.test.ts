@@ -32,7 +32,7 @@ it("names the shortfall of each agent and the smallest change, the nearest agent
   expect(far.changes.map(({ kind }: Json) => kind)).toEqual(["constraint", "scalar"]);
 });
 
-it("a misspelt field, until the definition is changed without it, also after a restart", () => {
+it("reports a misspelt field until the definition is updated without it, also after a restart", () => {
   const c = cluster();
   c.http("POST", "/v2/apps", sleepApp("/a", 1, { instance: 3 }));
   c.advance(20_000);
@@ -46,7 +46,7 @@ it("a misspelt field, until the definition is changed without it, also after a r
   expect(kinds(c, "/a")).not.toContain("unknownField");
 });
 
-it("a crash loop: the failure itself, then the delay", () => {
+it("reports a crash loop with the failure first, then the backoff", () => {
   const c = cluster();
   c.outcome = () => ["TASK_RUNNING", "TASK_FAILED"];
   c.http("POST", "/v2/apps", sleepApp("/loop"));
@@ -58,7 +58,7 @@ it("a crash loop: the failure itself, then the delay", () => {
   expect(delay.text).toMatch(/the next launch is delayed for another .* s/);
 });
 
-it("a crash loop that goes on: how often it has failed, and what to mend", () => {
+it("reports the failure count and what to fix for a persistent crash loop", () => {
   const c = cluster();
   c.outcome = () => ["TASK_RUNNING", "TASK_FAILED"];
   c.http("POST", "/v2/apps", sleepApp("/loop"));
@@ -72,7 +72,7 @@ it("a crash loop that goes on: how often it has failed, and what to mend", () =>
   ]);
 });
 
-it("a crash loop while its next task runs: the failure of before, until ten minutes were quiet", () => {
+it("reports the previous failure while the next task runs, until ten minutes pass without one", () => {
   const c = cluster();
   c.outcome = () => ["TASK_RUNNING", "TASK_FAILED"];
   c.http("POST", "/v2/apps", sleepApp("/loop"));
@@ -85,7 +85,7 @@ it("a crash loop while its next task runs: the failure of before, until ten minu
   expect(kinds(c, "/loop")).not.toContain("tasksFail");
 });
 
-it("a dependency that does not exist", () => {
+it("reports a dependency that does not exist", () => {
   const c = cluster();
   c.http("POST", "/v2/apps", sleepApp("/a", 1, { dependencies: ["/nothere"] }));
   c.advance(20_000);
@@ -98,7 +98,7 @@ it("a dependency that does not exist", () => {
   });
 });
 
-it("a dependency that does not become healthy", () => {
+it("reports a dependency that does not become healthy", () => {
   const c = cluster();
   c.probe = () => ({ kind: "http", status: 500 });
   const checks = {
@@ -118,7 +118,7 @@ it("a dependency that does not become healthy", () => {
   expect(sick.text).toMatch(/^1 running instance fails health checks: /);
 });
 
-it("health checks without a result yet", () => {
+it("reports health checks that have no result yet", () => {
   const c = cluster();
   c.probe = () => undefined;
   c.http("POST", "/v2/apps", sleepApp("/new", 1, { ports: [0], healthChecks: [{ protocol: "HTTP", path: "/" }] }));
@@ -126,7 +126,7 @@ it("health checks without a result yet", () => {
   expect(kinds(c, "/new")).toEqual(["healthUnknown", "nothingToLaunch"]);
 });
 
-it("health checks that fail within the grace period, and when that begins to count", () => {
+it("reports health checks that fail within the grace period, and when failures start to count", () => {
   const c = cluster();
   c.probe = () => ({ kind: "http", status: 503 });
   c.http("POST", "/v2/apps", sleepApp("/slow", 1, { ports: [0], healthChecks: [{ protocol: "HTTP", path: "/" }] }));
@@ -141,7 +141,7 @@ it("health checks that fail within the grace period, and when that begins to cou
   expect(kinds(c, "/slow")).toEqual(["nothingToLaunch"]);
 });
 
-it("where waiting is the answer it says how long", () => {
+it("reports how long to wait when waiting is the remedy", () => {
   const c = cluster();
   c.outcome = () => ["TASK_STAGING"];
   c.http("POST", "/v2/apps", sleepApp("/fetches"));
@@ -149,7 +149,7 @@ it("where waiting is the answer it says how long", () => {
   expect(explained(c, "/fetches").causes[0].text).toMatch(/An instance that is not running in 4 min is launched again$/);
 });
 
-it("what the master knows of whole agents: no agent is large enough, and nobody is told to free what is not there", () => {
+it("uses the master's agent totals to report that no agent is large enough, and does not suggest freeing more than an agent has", () => {
   const c = cluster(2);
   c.http("POST", "/v2/apps", sleepApp("/big", 1, { cpus: 64 }));
   c.advance(1000);
@@ -161,7 +161,7 @@ it("what the master knows of whole agents: no agent is large enough, and nobody 
     "no agent is large enough: a task needs 64 cpus, and the closest match, node-a, has 4 cpus in total",
   );
   expect(exact.agents[0].changes[0].text).toBe("lower cpus from 64 to 4");
-  expect(exact.agents).toHaveLength(1); // The master does not know the other any more.
+  expect(exact.agents).toHaveLength(1); // The master no longer knows the other agent.
   const large = c.explainWith(answer.appId, {
     largeEnough: 1,
     agents: [{ ...small, agentId: near.agentId, total: { cpus: 128 } }],
@@ -170,7 +170,7 @@ it("what the master knows of whole agents: no agent is large enough, and nobody 
   expect(large.agents[0].changes[0].text).toContain("or free 60 cpus on the agent");
 });
 
-it("no offers, no tokens, no master", () => {
+it("reports missing offers, exhausted launch tokens and a disconnected master", () => {
   const none = cluster(0);
   none.http("POST", "/v2/apps", sleepApp("/a"));
   expect(kinds(none, "/a")).toEqual(["noOffers"]);
@@ -181,7 +181,7 @@ it("no offers, no tokens, no master", () => {
   expect(kinds(few, "/b")).toEqual(["starting", "noLaunchTokens"]);
 });
 
-it("an app that is as it is wanted, and one that is not there", () => {
+it("reports nothing to launch for a healthy app, and 404 for an unknown one", () => {
   const c = cluster();
   c.http("POST", "/v2/apps", sleepApp("/fine"));
   c.advance(1000);
@@ -189,7 +189,7 @@ it("an app that is as it is wanted, and one that is not there", () => {
   expect(c.http("GET", "/v2/apps//none/explain").status).toBe(404);
 });
 
-it("a running task that its agent holds back, until it has ended", () => {
+it("reports a running task that its agent throttles, until the task terminates", () => {
   const c = cluster();
   c.http("POST", "/v2/apps", sleepApp("/bomb"));
   c.advance(1000);
@@ -207,7 +207,7 @@ it("a running task that its agent holds back, until it has ended", () => {
   expect(kinds(c, "/bomb")).not.toContain("heldBack");
 });
 
-it("names tasks that do not end, and a master that cannot be told to end them", () => {
+it("reports tasks that do not terminate, and that the kills cannot be sent to the master", () => {
   const texts = (): string[] => explained(c, "/web").causes.map(({ text }: Json) => text);
   const c = cluster(1);
   c.http("POST", "/v2/apps", sleepApp("/web", 3));
@@ -221,7 +221,7 @@ it("names tasks that do not end, and a master that cannot be told to end them", 
   expect(texts()).toContain("Marathon is not connected to a Mesos master");
 });
 
-it("says when Marathon asks for offers again, which it does seldom", () => {
+it("reports when Marathon will next revive offers, which is rate limited", () => {
   const c = cluster(1);
   c.http("POST", "/v2/apps", sleepApp("/first"));
   c.advance(1_000);

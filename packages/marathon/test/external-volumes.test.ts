@@ -14,7 +14,7 @@ const holding = (id: string, external: object = {}, type = "DOCKER"): Record<str
 };
 const post = (c: FakeCluster, app: object) => c.http("POST", "/v2/apps", app);
 
-test("a volume has one holder in the cluster, unless all of them share it", () => {
+test("only one app in the cluster may use a volume, unless all its users declare it shared", () => {
   const c = cluster();
   expect(post(c, holding("/a")).status).toBe(201);
   const refused = post(c, holding("/b"));
@@ -32,7 +32,7 @@ test("a volume has one holder in the cluster, unless all of them share it", () =
   expect(post(c, holding("/d", { name: "both", shared: true })).status).toBe(201);
   c.advance(60_000);
   expect(c.http("PUT", "/v2/apps//a", { cpus: 0.2 }).status).toBe(200);
-  // Two at once: both are named.
+  // If two apps in one request conflict, both are named.
   const group = c.http("POST", "/v2/groups", { id: "/g", apps: [holding("x", { name: "new" }), holding("y", { name: "new" })] });
   expect(group.json.details.map(({ path }: { path: string }) => path)).toEqual([
     "/apps(0)/container/volumes(0)/external/name",
@@ -40,7 +40,7 @@ test("a volume has one holder in the cluster, unless all of them share it", () =
   ]);
 });
 
-test("apps that have had the same volume since before may change otherwise", () => {
+test("apps that already use the same volume can still be changed in other ways", () => {
   const c = cluster();
   post(c, holding("/a"));
   const app = c.marathon.state.root.apps.get("/a")!;
@@ -49,18 +49,18 @@ test("apps that have had the same volume since before may change otherwise", () 
   expect(heldByOthers(app, undefined, holders, () => true)).toHaveLength(1);
 });
 
-test("the old instance ends before the new one has its volume", () => {
+test("the old instance stops before the new one mounts its volume", () => {
   const c = cluster();
   post(c, holding("/a"));
   c.advance(5_000);
-  let most = 0;
-  c.afterEach = () => void (most = Math.max(most, c.running("/a").length));
+  let max = 0;
+  c.afterEach = () => void (max = Math.max(max, c.running("/a").length));
   c.http("PUT", "/v2/apps//a", { cpus: 0.2 });
   c.advance(60_000);
-  expect([most, c.running("/a").length]).toEqual([1, 1]);
+  expect([max, c.running("/a").length]).toEqual([1, 1]);
 });
 
-test("agents of Apache Mesos bring one to a process, with all options of its driver", () => {
+test("passes a volume with all driver options to the Mesos containerizer of Apache Mesos agents", () => {
   const c = cluster(1, { enableFeatures: ["external_volumes"] });
   expect(post(c, holding("/a", { size: 5, options: { "dvdi/driver": "rexray", "dvdi/iops": "100" } }, "MESOS")).status).toBe(201);
   c.advance(5_000);

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
 
-it("is no news that an acknowledgement got lost, which its agent will ask for again", () => {
+it("does not log a lost acknowledgement, because the agent resends the update", () => {
   const c = cluster(1);
   const lines = c.logs.length;
   for (const type of ["ACKNOWLEDGE", "REVIVE"] as const)
@@ -12,7 +12,7 @@ it("is no news that an acknowledgement got lost, which its agent will ask for ag
 });
 
 describe("an ACCEPT that failed", () => {
-  /** An app whose launch was sent, and of whose task nothing was heard. */
+  /** Creates an app whose launch was sent, but whose task has no status update yet. */
   function launched(c: FakeCluster): { readonly taskId: string; readonly call: scheduler.Call } {
     c.outcome = () => [];
     c.http("POST", "/v2/apps", sleepApp("/a"));
@@ -25,24 +25,24 @@ describe("an ACCEPT that failed", () => {
   }
 
   const running = (c: FakeCluster): string[] => c.running("/a").map((task) => task.info.task_id.value);
-  const asked = (c: FakeCluster): string[] =>
+  const reconciledIds = (c: FakeCluster): string[] =>
     c.calls.flatMap(({ reconcile }) => (reconcile?.tasks ?? []).map((task) => task.task_id.value));
 
-  it("is sent again for its instances when the master refused it", () => {
+  it("is retried for its instances if the master rejected it", () => {
     const c = cluster(1);
     const { call } = launched(c);
     c.tasks.clear();
     c.dispatch({ kind: "schedulerCallFailed", call, outcome: "refused", message: "400 Bad Request" });
     c.advance(5_000);
     expect(running(c)).toEqual([expect.stringMatching(/\._app\.2$/)]);
-    expect(asked(c)).toEqual([]);
+    expect(reconciledIds(c)).toEqual([]);
   });
 
-  it("may have arrived all the same: the master is asked, and the task it knows is kept", () => {
+  it("may still have arrived: Marathon reconciles and keeps a task that the master knows", () => {
     const c = cluster(1);
     const { taskId, call } = launched(c);
     c.dispatch({ kind: "schedulerCallFailed", call, outcome: "failed", message: "other side closed" });
-    expect(asked(c)).toEqual([taskId]);
+    expect(reconciledIds(c)).toEqual([taskId]);
     c.advance(5_000);
     c.update(taskId, "TASK_RUNNING");
     c.advance(30_000);
@@ -59,7 +59,7 @@ describe("an ACCEPT that failed", () => {
     expect(running(c)).toEqual([expect.stringMatching(/\._app\.2$/)]);
   });
 
-  it("is asked about on the next connection too, where the question was lost with this one", () => {
+  it("is reconciled again on the next connection if the first request was lost with the connection", () => {
     const c = cluster(1, { reconciliationInitialDelayMs: 3_600_000 });
     launched(c);
     c.tasks.clear();
@@ -68,7 +68,7 @@ describe("an ACCEPT that failed", () => {
     expect(running(c)).toEqual([expect.stringMatching(/\._app\.2$/)]);
   });
 
-  it("does not leave a task running that was given up too early", () => {
+  it("kills a task that turns up after its launch was considered failed", () => {
     const c = cluster(1);
     const { taskId, call } = launched(c);
     c.dispatch({ kind: "schedulerCallFailed", call, outcome: "refused", message: "503 Service Unavailable" });
@@ -78,7 +78,7 @@ describe("an ACCEPT that failed", () => {
     expect(running(c)).toEqual([expect.stringMatching(/\._app\.2$/)]);
   });
 
-  it("does not hold an instance that was given up meanwhile", () => {
+  it("does not retain an instance that was decommissioned in the meantime", () => {
     const c = cluster(1);
     c.obeysKills = false;
     const { call } = launched(c);

@@ -16,7 +16,7 @@ const withVolumes = (...paths: string[]) => ({
   container: { type: "MESOS", volumes: paths.map((containerPath) => ({ containerPath, persistent: { size: 10 } })) },
 });
 
-/** /shop/db runs, and a group update has then removed it. */
+/** Starts /shop/db, then removes it with a group update. */
 function dropped(more: Record<string, unknown> = {}, instances = 1): { c: FakeCluster; before: string[] } {
   const c = cluster(3);
   putGroup(c, resident("/shop/db", instances, more));
@@ -112,7 +112,7 @@ describe("a group update that removes a resident app", () => {
   it.each([
     ["no volume", sleepApp("/shop/db")],
     ["a volume at another path", resident("/shop/db", 1, withVolumes("other"))],
-  ])("keeps the volume through the life of an app with the same id and %s", (_, app) => {
+  ])("keeps the volume throughout the lifetime of an app with the same id and %s", (_, app) => {
     const { c } = dropped();
     const before = onAgents(c);
     expect(c.http("POST", "/v2/apps?dryRun=true", app).json.apps[0].volumes).toMatchObject([{ action: "skip" }]);
@@ -125,7 +125,7 @@ describe("a group update that removes a resident app", () => {
   });
 
   it.each(["TASK_RUNNING", "TASK_DROPPED"] as const)(
-    "gives the data back to an app with other volumes beside it, after %s",
+    "gives the data back to an app that has additional volumes, after %s",
     (state) => {
       const { c } = dropped(withVolumes("data", "old"));
       const [data, old] = volumes(c);
@@ -197,7 +197,7 @@ describe.each([
   ["a restored backup", (c: FakeCluster, copy: Map<string, Uint8Array>) => restoredStore(c.store, copy, c.nowMs)],
   ["an older copy of the store", (_: FakeCluster, copy: Map<string, Uint8Array>) => copy],
 ])("%s", (_, restored) => {
-  it("retains volumes that were created since, also in a role that it does not know", () => {
+  it("retains volumes that were created after the backup, even in an unknown role", () => {
     const c = cluster(3);
     c.http("POST", "/v2/apps", resident("/shop/db"));
     c.advance(30_000);
@@ -226,7 +226,7 @@ describe.each([
     expect([numbered(), onAgents(c).sort()]).toEqual([before, all]);
   });
 
-  it("reports a volume that was deleted since as missing, and starts the app again when that is deleted", () => {
+  it("reports a volume that was deleted after the backup as missing, and restarts the app when the missing volume is deleted", () => {
     const c = cluster(3);
     c.http("POST", "/v2/apps", resident("/db"));
     c.advance(30_000);
@@ -259,7 +259,7 @@ describe.each([
     expect(states(c)).toEqual([`/db ${state}`]);
   });
 
-  it("does not create a second volume for an instance that had none yet in the copy", () => {
+  it("does not create a second volume for an instance that had none yet in the backup", () => {
     const c = cluster(3);
     c.agents.forEach(({ id }) => c.away.add(id));
     c.http("POST", "/v2/apps", resident("/db"));
@@ -342,14 +342,14 @@ describe("deleted resident apps", () => {
     return c;
   }
 
-  it("stop asking for offers when their volumes are destroyed, also after a failover", () => {
+  it("stop requesting offers when their volumes are destroyed, also after a failover", () => {
     const c = deleted();
     expect([onAgents(c), c.askingRoles]).toEqual([[], []]);
     c.restart();
     expect(c.askingRoles).toEqual([]);
   });
 
-  it("do not ask for offers while their agent is away", () => {
+  it("do not request offers while their agent is unreachable", () => {
     const c = deleted(({ away }) => away.add("agent-0"));
     expect([states(c), c.askingRoles]).toEqual([["/a deleting", "/b deleting"], []]);
     c.advance(3600_000);
@@ -358,7 +358,7 @@ describe("deleted resident apps", () => {
     expect([onAgents(c), reserved(c), volumes(c)]).toEqual([[], [], []]);
   });
 
-  it("ask again from time to time if the master does not list reservations", () => {
+  it("request offers periodically if the master does not list reservations", () => {
     const c = deleted((one) => {
       one.listsReservations = false;
       one.away.add("agent-0");
@@ -415,7 +415,7 @@ describe("a dry run", () => {
     expect(c.http("PUT", "/v2/apps/shop/db?dryRun=true", app).json.apps[0]).toMatchObject(expected);
   });
 
-  it("reports instances that share an agent and are to be on distinct ones", () => {
+  it("reports instances that share an agent but are constrained to distinct agents", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", resident("/db", 2));
     c.advance(30_000);

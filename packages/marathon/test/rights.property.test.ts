@@ -1,4 +1,7 @@
-/** Whatever Ann, who has what is below /eng, sends among the requests of Olga, who has everything: the rest stays as it is. */
+/**
+ * Ann has permissions below /eng and Olga has all permissions. However their requests interleave, Ann's change nothing outside
+ * /eng.
+ */
 import { parseAcls } from "@mesolite/http-api";
 import { expect, it } from "vitest";
 import { affectedApps } from "../src/model/deployment.ts";
@@ -71,7 +74,7 @@ function send(c: FakeCluster, asked: Request): HttpAnswer {
 
 const isOthers = (id: string): boolean => !id.startsWith("/eng/");
 
-/** All that is none of Ann's business. /eng itself comes and goes with what is in it. */
+/** Returns all state outside Ann's permissions. /eng itself is excluded, because it is created and removed with its contents. */
 function others(c: FakeCluster): unknown {
   const { root, deployments } = c.marathon.state;
   return {
@@ -84,7 +87,7 @@ function others(c: FakeCluster): unknown {
   };
 }
 
-it("who has rights for a group changes nothing beside it, by whichever request", () => {
+it("no request by a user with permissions for one group changes anything outside that group", () => {
   if (!acls.ok) throw new Error(acls.error);
   const config = { acls: acls.value };
   const turn = fc.record({ who: fc.constantFrom("ann", "olga"), request, waits: fc.boolean() });

@@ -1,4 +1,4 @@
-/** Who may do what, by the rules of `--acls`: Ann has what is below /eng, Olga operates everything, nobody else has anything. */
+/** Authorization by `--acls`: Ann has permissions below /eng, Olga has all permissions, and other users have none. */
 import { parseAcls } from "@mesolite/http-api";
 import { describe, expect, it } from "vitest";
 import { routes } from "../src/api/routes.ts";
@@ -22,7 +22,7 @@ const rules = {
 
 const nightly = { id: "ops.nightly", run: { cmd: "true", cpus: 0.1, mem: 32, disk: 0 }, labels: { marker: "hidden" } };
 
-function ruled(changed: object = {}): FakeCluster {
+function clusterWithAcls(changed: object = {}): FakeCluster {
   const acls = parseAcls(JSON.stringify({ ...rules, ...changed }));
   if (!acls.ok) throw new Error(acls.error);
   const c = cluster(3, { acls: acls.value });
@@ -45,12 +45,12 @@ function as(c: FakeCluster, principal: string | undefined, method: string, path:
   return c.http(method, path, body);
 }
 
-const message = (right: string) => ({ message: `Principal 'ann' is not authorized for ${right}`, code: "forbidden" });
+const message = (denied: string) => ({ message: `Principal 'ann' is not authorized for ${denied}`, code: "forbidden" });
 const ofHidden = (action: string): string => `${action} of an app, pod or group that it may not view`;
 
-describe("who may see some apps", () => {
-  it("finds them alone in every list", () => {
-    const c = ruled();
+describe("a user who may view some apps", () => {
+  it("sees only those apps in every list", () => {
+    const c = clusterWithAcls();
     const asAnn = (path: string): Json => as(c, "ann", "GET", path).json;
     const ids = (apps: Json[]) => apps.map(({ id, appId }) => id ?? appId);
     expect(ids(asAnn("/v2/apps").apps)).toEqual(["/eng/web"]);
@@ -64,8 +64,8 @@ describe("who may see some apps", () => {
     expect(c.http("GET", "/v2/tasks", undefined, { accept: "text/plain" }).text).toMatch(/^eng_web\t[^\n]*\n$/);
   });
 
-  it("reads which right is missing for any other one, whether it is there or not", () => {
-    const c = ruled();
+  it("gets an error that names the missing permission for any other app, whether or not it exists", () => {
+    const c = clusterWithAcls();
     for (const path of ["/v2/apps//ops/db", "/v2/apps//ops/db/tasks", "/v2/apps//ops/db/explain", "/v2/apps//ops/db/versions"])
       expect(as(c, "ann", "GET", path)).toMatchObject({ status: 403, json: message("view_apps of '/ops/db'") });
     expect(as(c, "ann", "GET", "/v2/apps//ops/no").status).toBe(403);
@@ -77,8 +77,8 @@ describe("who may see some apps", () => {
     expect(as(c, undefined, "GET", "/v2/apps").json).toEqual({ apps: [] });
   });
 
-  it("sees of a deployment, the queue and the events what is about them", () => {
-    const c = ruled();
+  it("sees only the parts of deployments, the queue and events that concern those apps", () => {
+    const c = clusterWithAcls();
     const apps = ["/eng/web", "/ops/db"].map((id) => ({ id, cpus: 100 }));
     as(c, "olga", "PATCH", "/v2/apps", apps);
     const [deployment] = as(c, "ann", "GET", "/v2/deployments?embed=waitsFor").json;
@@ -98,9 +98,9 @@ describe("who may see some apps", () => {
   });
 });
 
-describe("who may change some apps", () => {
-  it("creates, changes and deletes them, with the groups around them, and no others", () => {
-    const c = ruled();
+describe("a user who may change some apps", () => {
+  it("can create, update and delete those apps and their parent groups, but no others", () => {
+    const c = clusterWithAcls();
     const change = (method: string, path: string, body?: unknown) => as(c, "ann", method, path, body);
     expect(change("POST", "/v2/apps", sleepApp("/eng/new/api")).status).toBe(201);
     expect(change("PUT", "/v2/apps//eng/web?force=true", { instances: 2 }).status).toBe(200);
@@ -135,36 +135,36 @@ describe("who may change some apps", () => {
       ["PUT", "/v2/groups//eng", { dependencies: ["/ops"], apps: [sleepApp("web")] }, "update_apps of '/eng'"],
       ["DELETE", "/v2/leader", undefined, "update_marathon of 'leader'"],
     ];
-    for (const [method, path, body, right] of refused) {
+    for (const [method, path, body, denied] of refused) {
       const force = path.includes("?") ? "" : "?force=true";
-      expect([path, change(method, path + force, body)]).toMatchObject([path, { status: 403, json: message(right) }]);
+      expect([path, change(method, path + force, body)]).toMatchObject([path, { status: 403, json: message(denied) }]);
     }
     expect(change("PUT", "/v2/apps//ops/db?dryRun=true", { instances: 9 }).status).toBe(403);
     expect(change("PUT", "/v2/groups//ops?dryRun=true", { scaleBy: 3 }).status).toBe(403);
   });
 
-  it("sends back the tree that was shown, without what was hidden: that would delete it, and is refused", () => {
-    const c = ruled();
+  it("cannot send back the visible group tree, because that would delete the hidden apps", () => {
+    const c = clusterWithAcls();
     const shown = { apps: [], groups: [{ id: "/eng", apps: [sleepApp("web")] }] };
     expect(as(c, "ann", "PUT", "/v2/groups", shown).json).toEqual(message(ofHidden("delete_apps")));
   });
 
-  it("ends no deployment that also changes others: not by force, nor by going back", () => {
-    const c = ruled();
+  it("cannot cancel or roll back a deployment that also changes other apps", () => {
+    const c = clusterWithAcls();
     const { version } = as(c, "olga", "GET", "/v2/groups").json;
     const apps = ["/eng/web", "/ops/db"].map((id) => ({ id, cpus: 100 }));
     const { deploymentId } = as(c, "olga", "PUT", "/v2/apps", apps).json;
-    const right = message(ofHidden("update_apps"));
-    expect(as(c, "ann", "PUT", "/v2/apps//eng/web?force=true", { cpus: 0.1 })).toMatchObject({ status: 403, json: right });
-    expect(as(c, "ann", "DELETE", `/v2/deployments/${deploymentId}?force=true`)).toMatchObject({ status: 403, json: right });
-    expect(as(c, "ann", "DELETE", `/v2/deployments/${deploymentId}`)).toMatchObject({ status: 403, json: right });
-    expect(as(c, "ann", "PUT", "/v2/groups?force=true", { version })).toMatchObject({ status: 403, json: right });
+    const denied = message(ofHidden("update_apps"));
+    expect(as(c, "ann", "PUT", "/v2/apps//eng/web?force=true", { cpus: 0.1 })).toMatchObject({ status: 403, json: denied });
+    expect(as(c, "ann", "DELETE", `/v2/deployments/${deploymentId}?force=true`)).toMatchObject({ status: 403, json: denied });
+    expect(as(c, "ann", "DELETE", `/v2/deployments/${deploymentId}`)).toMatchObject({ status: 403, json: denied });
+    expect(as(c, "ann", "PUT", "/v2/groups?force=true", { version })).toMatchObject({ status: 403, json: denied });
     expect(as(c, "olga", "DELETE", `/v2/deployments/${deploymentId}`).status).toBe(200);
   });
 });
 
-it("jobs obey the rules for apps: prod.report those for /prod/report", () => {
-  const c = ruled();
+it("jobs follow the ACLs for apps: prod.report is authorized as /prod/report", () => {
+  const c = clusterWithAcls();
   expect(as(c, "ann", "POST", "/v1/jobs", { ...nightly, id: "eng.report" }).status).toBe(201);
   expect(as(c, "ann", "GET", "/v1/jobs").json.map(({ id }: Json) => id)).toEqual(["eng.report"]);
   expect(as(c, "ann", "POST", "/v1/jobs/eng.report/runs").status).toBe(201);
@@ -177,13 +177,13 @@ it("jobs obey the rules for apps: prod.report those for /prod/report", () => {
     ["DELETE", "/v1/jobs/ops.nightly", undefined, "delete_apps of '/ops/nightly'"],
     ["GET", "/v1/jobs/ops.nightly", undefined, "view_apps of '/ops/nightly'"],
   ];
-  for (const [method, path, body, right] of refused)
-    expect([path, as(c, "ann", method, path, body)]).toMatchObject([path, { status: 403, json: message(right) }]);
+  for (const [method, path, body, denied] of refused)
+    expect([path, as(c, "ann", method, path, body)]).toMatchObject([path, { status: 403, json: message(denied) }]);
   expect(c.published.find(({ type }) => type === "job_created")?.about).toEqual(["/ops/nightly"]);
 });
 
-it("no request of somebody without rights shows or changes anything", () => {
-  const c = ruled();
+it("no request by a user without permissions reveals or changes anything", () => {
+  const c = clusterWithAcls();
   const task = c.running("/ops/db")[0]?.info.task_id.value ?? "";
   const seen = () => JSON.stringify([c.marathon.state.root.version, [...c.tasks.keys()], [...c.marathon.state.jobs.jobs]]);
   const before = seen();
@@ -211,17 +211,17 @@ it("no request of somebody without rights shows or changes anything", () => {
   expect(seen()).toBe(before);
 });
 
-it("of agents, files and use of tasks are shown to who may see their apps", () => {
-  const { state } = ruled().marathon;
+it("the files and usage of tasks on agents are visible only to users who may view their apps", () => {
+  const { state } = clusterWithAcls().marathon;
   const id = state.frameworkId ?? "";
   const dir = (task: string, framework = id) => `/var/lib/mesos/slaves/S/frameworks/${framework}/executors/${task}/runs/latest`;
   const mine = dir("eng_web.instance-1._app.1");
-  const look = (...paths: string[]) => forbiddenFile(state, { principal: "ann" }, paths)?.message;
-  expect([look(mine), look(`${mine}/logs/stdout`)]).toEqual([undefined, undefined]);
-  expect(look(dir("ops_db.instance-1._app.1"))).toBe(message("view_apps of '/ops/db'").message);
-  expect(look(`${dir("ops_db.instance-1._app.1")}${mine}`)).toBe(message("view_apps of '/ops/db'").message);
+  const denial = (...paths: string[]) => forbiddenFile(state, { principal: "ann" }, paths)?.message;
+  expect([denial(mine), denial(`${mine}/logs/stdout`)]).toEqual([undefined, undefined]);
+  expect(denial(dir("ops_db.instance-1._app.1"))).toBe(message("view_apps of '/ops/db'").message);
+  expect(denial(`${dir("ops_db.instance-1._app.1")}${mine}`)).toBe(message("view_apps of '/ops/db'").message);
   for (const paths of [[], [mine, mine], ["/slave/log"], [dir("eng_web.instance-1._app.1", "other")], [`${mine}/../../../x`]])
-    expect(look(...paths)).toMatch(/^With --acls, Marathon gives access only/);
+    expect(denial(...paths)).toMatch(/^With --acls, Marathon gives access only/);
   const sees = canViewStatistics(state, { principal: "ann" });
   expect([
     sees(id, "eng_web.instance-1._app.1"),
@@ -231,7 +231,7 @@ it("of agents, files and use of tasks are shown to who may see their apps", () =
 });
 
 it("the sandbox of an imported pod instance is authorized as that pod", () => {
-  const c = ruled();
+  const c = clusterWithAcls();
   const containers = [{ name: "a", exec: { command: { shell: "true" } }, resources: { cpus: 0.1, mem: 32 } }];
   c.http("POST", "/v2/pods", { id: "/eng/pod", containers });
   c.advance(10_000);
@@ -243,7 +243,7 @@ it("the sandbox of an imported pod instance is authorized as that pod", () => {
 });
 
 it("Metronome's /info, /leader and /v1/metrics need the same permissions as Marathon's routes", () => {
-  const c = ruled();
+  const c = clusterWithAcls();
   expect(as(c, "ann", "GET", "/leader")).toMatchObject({ status: 403, json: message("view_marathon of 'leader'") });
   expect(as(c, "ann", "GET", "/v1/metrics")).toMatchObject({ status: 403, json: message("view_marathon of 'metrics'") });
   expect(as(c, "ann", "GET", "/info").json).toEqual({ version: "0.6.48", libVersion: "1.11.24", config: {} });

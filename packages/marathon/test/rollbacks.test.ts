@@ -7,7 +7,7 @@ import { places, resident } from "./resident-app.ts";
 const deadline = { upgradeStrategy: { deadlineSeconds: 60 } };
 const canary = (more: object = {}) => ({ upgradeStrategy: { canary: { instances: 1, ...more } } });
 
-/** Commands that begin with "bad" fail at once. */
+/** Commands that begin with "bad" fail immediately. */
 function newCluster(config = {}): FakeCluster {
   const c = cluster(3, config);
   c.outcome = ({ command }) => (command?.value?.startsWith("bad") ? ["TASK_FAILED"] : ["TASK_RUNNING"]);
@@ -104,14 +104,14 @@ describe("a rollback without a deployment in progress", () => {
     expect(defined(c)).toBe("v1");
   });
 
-  it("returns to a version that ran well although the cluster had no room for all of its instances", () => {
+  it("returns to a healthy version even though the cluster lacked capacity for all of its instances", () => {
     const c = newCluster();
     deploy(c, "v1", { instances: 4, constraints: [["hostname", "UNIQUE"]] });
     deploy(c, "bad", { ...deadline, instances: 4 }, 100_000);
     expect(commands(c)).toEqual(["v1", "v1", "v1"]);
   });
 
-  it("uses the previous version if the store is older than the records of health", () => {
+  it("uses the previous version if the store predates health records", () => {
     const c = newCluster();
     deploy(c, "v1");
     deploy(c, "v2");
@@ -145,7 +145,7 @@ describe("a deadline after a second change", () => {
     expect([defined(c), commands(c), deployments(c)]).toEqual(["good", Array(instances).fill("good"), []]);
   });
 
-  it("returns to a version that runs well although its own deployment was replaced before it finished", () => {
+  it("returns to a healthy version even though its deployment was superseded before it finished", () => {
     const c = newCluster();
     deploy(c, "good", deadline, 3_000);
     deploy(c, "bad", deadline, 100_000);
@@ -169,7 +169,7 @@ describe("a deadline after a second change", () => {
 });
 
 describe("a rollback of one app of a deployment", () => {
-  it("leaves a new neighbour and its data alone", () => {
+  it("does not affect another new app or its data", () => {
     const c = newCluster();
     c.http("PUT", "/v2/apps", [resident("/v/db"), sleepApp("/v/typo", 1, { cpus: 9999 })]);
     c.advance(30_000);
@@ -372,7 +372,7 @@ describe("a pod", () => {
       .map(({ info }) => info.command?.value ?? "")
       .sort();
 
-  it("has a deadline, canaries and rollbacks as an app has", () => {
+  it("supports deadlines, canaries and rollbacks like an app", () => {
     const c = newCluster();
     c.http("POST", "/v2/pods", pod("v1"));
     c.advance(30_000);
@@ -451,7 +451,7 @@ describe("a dry run warns", () => {
     expect(warnings(c, { cmd: "v2", upgradeStrategy, dependencies: ["/group", "/group/b"] })).toBeUndefined();
   });
 
-  it("about a retained volume that is smaller than the definition says", () => {
+  it("about a retained volume that is smaller than the definition specifies", () => {
     const c = cluster(1, { mesosRole: "apps" });
     c.http("PUT", "/v2/groups/g", { apps: [resident("/g/db", 1)] });
     c.advance(30_000);

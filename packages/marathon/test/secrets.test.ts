@@ -1,4 +1,7 @@
-/** Secrets: set over REST, named by definitions, and in tasks only when these are sent to the master. */
+/**
+ * Secrets are set over REST and referenced by definitions. Their values are only added to tasks when the tasks are sent to the
+ * master.
+ */
 import { parseAcls } from "@mesolite/http-api";
 import { decodeUtf8, type Secret, withTaskSecrets } from "@mesolite/wire";
 import { expect, it } from "vitest";
@@ -20,7 +23,7 @@ function causes(c: FakeCluster, path: string): Json[] {
   return c.http("GET", `${path}/explain`).json.causes;
 }
 
-it("are given to tasks, and nobody else learns a value", () => {
+it("are passed to tasks, and their values are not exposed anywhere else", () => {
   const c = cluster();
   expect(c.http("PUT", "/v2/secrets/shop/db", { value })).toMatchObject({ status: 201, json: { name: "shop/db", apps: [] } });
   const volumes = [{ containerPath: "pw.txt", secret: "pw" }];
@@ -36,7 +39,7 @@ it("are given to tasks, and nobody else learns a value", () => {
   expect(c.http("GET", "/v2/secrets").json.secrets).toMatchObject([{ name: "shop/db", apps: ["/web"], jobs: [] }]);
 });
 
-it("that nobody has set are waited for, by apps, pods and jobs", () => {
+it("that are not set make apps, pods and jobs wait", () => {
   const c = cluster();
   const container = { name: "c", exec: { command: { shell: "x" } }, resources: { cpus: 0.1, mem: 32 }, environment: web.env };
   c.http("POST", "/v2/apps", { ...sleepApp("web"), ...web });
@@ -57,7 +60,7 @@ it("that nobody has set are waited for, by apps, pods and jobs", () => {
   expect(c.http("GET", "/v2/secrets").json.secrets).toMatchObject([{ apps: ["/web", "/pod"], jobs: ["job"] }]);
 });
 
-it("outlive a restart, and wait where they were sealed with another key", () => {
+it("survive a restart, and make tasks wait if they were encrypted with another key", () => {
   const c = cluster();
   c.http("PUT", "/v2/secrets/shop/db", { value });
   c.restart();
@@ -65,7 +68,7 @@ it("outlive a restart, and wait where they were sealed with another key", () => 
   c.advance(20_000);
   expect(secretsGiven(c)).toHaveLength(1);
   const other = cluster(1, { secretKeyId: "k2" });
-  other.http("PUT", "/v2/secrets/shop/db", { value }); // Its seal is still of k1.
+  other.http("PUT", "/v2/secrets/shop/db", { value }); // Still encrypted with k1.
   other.http("POST", "/v2/apps", { ...sleepApp("web"), ...web });
   other.advance(20_000);
   expect(causes(other, "/v2/apps/web")).toMatchObject([{ text: expect.stringContaining("--secret_key_file") }]);
@@ -74,7 +77,7 @@ it("outlive a restart, and wait where they were sealed with another key", () => 
   expect(other.logs).toContainEqual(expect.stringContaining("shop/db"));
 });
 
-it("that are used are removed only with force", () => {
+it("that are in use can only be removed with force", () => {
   const c = cluster();
   c.http("PUT", "/v2/secrets/shop/db", { value });
   c.http("POST", "/v2/apps", { ...sleepApp("web"), ...web });
@@ -98,27 +101,27 @@ it.each([
   ["an empty value", "a", { value: "" }, /must not be empty/],
   ["a number", "a", { value: 12_345 }, /TEXT/],
   ["no base64", "a", { base64: "#correct" }, /not valid Base64/],
-])("with %s are refused, without a word of the value", (_, name, body, message) => {
+])("with %s are rejected without revealing the value", (_, name, body, message) => {
   const { status, json } = cluster().http("PUT", `/v2/secrets/${name}`, body);
   expect(status).toBe(422);
   expect(JSON.stringify(json)).toMatch(message);
   expect(JSON.stringify(json)).not.toMatch(/12345|correct/);
 });
 
-it("may be bytes", () => {
+it("may be binary", () => {
   const c = cluster();
   c.seal = { keyId: "k1", close: (bytes) => bytes };
   expect(c.http("PUT", "/v2/secrets/a", { base64: "AP/+" }).status).toBe(201);
   expect(c.marathon.state.secrets.get("a")?.sealed).toBe("AP/+");
 });
 
-it("need a key", () => {
+it("require an encryption key", () => {
   const c = cluster();
   c.seal = undefined;
   expect(c.http("PUT", "/v2/secrets/a", { value }).json.message).toContain("--secret_key_file");
 });
 
-it("obey the rules for apps", () => {
+it("follow the ACLs for apps", () => {
   const ann = [{ principals: { values: ["ann"] }, apps: { values: ["/eng/%"] } }];
   const olga = [{ principals: { values: ["olga"] }, apps: { type: "ANY" } }];
   const both = [...olga, ...ann];

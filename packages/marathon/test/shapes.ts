@@ -1,6 +1,6 @@
 /**
- * Keys and types of Marathon 1.11's JSON objects, from its published RAML types. `?` = may be absent. Strict clients refuse any other key,
- * so a test with these tables fails for an extra key, a missing one, and a `null`.
+ * Keys and types of Marathon 1.11's JSON objects, from its published RAML types. `?` marks an optional key. Strict clients reject
+ * any other key, so a test that uses these tables fails on an extra key, a missing key or a `null`.
  */
 export type Shape = Readonly<Record<string, string>>;
 
@@ -149,7 +149,7 @@ export const healthResultShape: Shape = {
   "lastFailureCause?": "string",
 };
 
-/** What is wrong with a value, in words; empty = it has this shape. */
+/** Describes how a value differs from the shape. Returns an empty list if it matches. */
 export function mismatches(value: Record<string, unknown>, shape: Shape): string[] {
   const known = new Map(
     Object.entries(shape).map(([key, type]) => [key.replace("?", ""), { type, optional: key.endsWith("?") }]),

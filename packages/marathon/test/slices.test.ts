@@ -1,4 +1,4 @@
-// Changes of very many apps, and what else is done for all apps: in slices, between which others have their turn.
+// Changes to very many apps, and other work on all apps, run in slices so that other events can be handled in between.
 import { describe, expect, it } from "vitest";
 import { agents, FakeCluster, sleepApp, type FakeAgent } from "./fake-cluster.ts";
 import type { ApiRequestEvent } from "../src/index.ts";
@@ -13,7 +13,7 @@ function request(requestId: string, method: string, path: string, body?: unknown
   return { kind: "apiRequest", requestId, method, path, query: {}, body, remoteAddress: "127.0.0.1" };
 }
 
-/** Keys that each step wrote or removed, by the first part of their names. */
+/** Counts the keys that each step writes or removes, by the first segment of the key. */
 function watchSteps(c: FakeCluster): Record<string, number>[] {
   const steps: Record<string, number>[] = [];
   let before = new Set<string>();
@@ -34,8 +34,8 @@ function largest(steps: readonly Record<string, number>[], name: string): number
   return Math.max(0, ...steps.map((step) => step[name] ?? 0));
 }
 
-describe("a change of very many apps", () => {
-  it("is prepared in slices, made as a whole, and carried out in slices", () => {
+describe("a change to very many apps", () => {
+  it("is prepared in slices, committed atomically, and executed in slices", () => {
     const c = new FakeCluster(agents(0)).start();
     const steps = watchSteps(c);
     c.dispatch(request("r", "PUT", "/v2/groups/g", group(many)));
@@ -51,7 +51,7 @@ describe("a change of very many apps", () => {
     expect(c.marathon.state.unsettledApps.size).toBe(0);
   });
 
-  it("leaves nothing behind when Marathon ends in the middle", () => {
+  it("leaves nothing behind when Marathon crashes partway through", () => {
     const c = new FakeCluster(agents(0)).start();
     c.dispatch(request("r", "PUT", "/v2/groups/g", group(many)));
     for (let i = 0; i < 10; i++) c.fireDue();
@@ -61,7 +61,7 @@ describe("a change of very many apps", () => {
     expect(keys.filter((key) => key.startsWith("apps"))).toEqual([]);
   });
 
-  it("that comes after a long one waits for it, and sees what it did", () => {
+  it("that follows a long one waits for it and sees its result", () => {
     const c = new FakeCluster(agents(0)).start();
     c.dispatch(request("first", "PUT", "/v2/groups/g", group(many)));
     c.dispatch(request("second", "DELETE", "/v2/apps/g/a7"));
@@ -72,7 +72,7 @@ describe("a change of very many apps", () => {
     expect(c.answered.map((id) => c.replyTo(id).status)).toEqual([201, 200, 404]);
   });
 
-  it("may keep a thousand others waiting; more are told to try again", () => {
+  it("queues up to 1,000 other changes, and returns 503 for more", () => {
     const c = new FakeCluster(agents(0)).start();
     c.dispatch(request("long", "PUT", "/v2/groups/g", group(many)));
     for (let i = 0; i < 1_001; i++) c.dispatch(request(`r${i}`, "DELETE", "/v2/apps/none"));
@@ -81,7 +81,7 @@ describe("a change of very many apps", () => {
     expect(c.answered).toHaveLength(1_002);
   });
 
-  it("that is refused changes nothing and starts nothing", () => {
+  it("that is rejected changes nothing and starts nothing", () => {
     const c = new FakeCluster(agents(0)).start();
     const apps = [...(group(many)["apps"] as unknown[]), sleepApp("last", 1, { upgradeStrategy: { minimumHealthCapacity: 2 } })];
     const refused = c.http("PUT", "/v2/groups//g", { id: "/g", apps });
@@ -94,14 +94,14 @@ describe("a change of very many apps", () => {
     expect(c.marathon.state.deployments.size).toBe(0);
   });
 
-  it("works for every kind of change: new definitions, another scale, the way back, removal", () => {
+  it("works for updates, scaling, rollbacks and removal", () => {
     const c = new FakeCluster(agents(0)).start();
     const { version } = c.http("PUT", "/v2/groups//g", group(many)).json;
     const steps = watchSteps(c);
     const change = (method: string, path: string, body?: unknown): number => {
       const { status } = c.http(method, `${path}?force=true`, body);
       while (c.fireDue());
-      expect(largest(steps, "instances")).toBeLessThanOrEqual(500); // That many of few apps; 50 apps at a time.
+      expect(largest(steps, "instances")).toBeLessThanOrEqual(500); // A step handles at most 500 instances and 50 apps.
       return status;
     };
     expect(change("PUT", "/v2/groups//g", group(many, { cmd: "sleep 2" }))).toBe(200);
@@ -121,9 +121,9 @@ describe("a change of very many apps", () => {
   });
 });
 
-describe("an app of very many instances", () => {
+describe("an app with very many instances", () => {
   const instances = 1_100;
-  /** All of them run: placed by hand, for to launch so many takes a while. */
+  /** Marks all instances as running directly, because launching this many would be slow. */
   function running(): FakeCluster {
     const c = new FakeCluster(agents(0)).start();
     c.http("POST", "/v2/apps", sleepApp("/a", instances));
@@ -142,8 +142,8 @@ describe("an app of very many instances", () => {
     return c;
   }
 
-  /** Numbers of instances that steps gave up, and of tasks that are asked to end. */
-  function givenUp(c: FakeCluster): number[] {
+  /** Records how many instances each step decommissions. */
+  function watchDecommissions(c: FakeCluster): number[] {
     const given: number[] = [];
     let before = wanted(c);
     c.afterEach = () => {
@@ -157,10 +157,10 @@ describe("an app of very many instances", () => {
     return state.instances.ofApp("/a").filter(({ goal }) => goal === "Running").length;
   }
 
-  it("is stopped in slices, between which others have their turn", () => {
+  it("is stopped in slices, with other requests handled in between", () => {
     const c = running();
     c.obeysKills = false;
-    const given = givenUp(c);
+    const given = watchDecommissions(c);
     c.dispatch(request("stop", "DELETE", "/v2/apps/a"));
     c.fireDue();
     c.http("POST", "/v2/apps", sleepApp("/other"));
@@ -172,14 +172,14 @@ describe("an app of very many instances", () => {
     expect([c.marathon.state.instances.size, c.marathon.state.deployments.size]).toEqual([1, 1]);
   });
 
-  it("shrinks in slices; its deployment does not end before", () => {
+  it("scales down in slices, and its deployment finishes only after the last one", () => {
     const c = running();
     c.obeysKills = false;
-    const given = givenUp(c);
+    const given = watchDecommissions(c);
     c.dispatch(request("scale", "PUT", "/v2/apps/a", { instances: 40 }));
     c.fireDue();
     expect([given, c.marathon.state.deployments.size]).toEqual([[500], 1]);
-    c.update(c.running("/a")[0]?.info.task_id.value ?? "", "TASK_FAILED"); // What others bring about meanwhile is taken into account.
+    c.update(c.running("/a")[0]?.info.task_id.value ?? "", "TASK_FAILED"); // Concurrent changes are taken into account.
     while (c.fireDue());
     c.obeysKills = true;
     for (const id of c.marathon.state.kills.inFlight.keys()) c.update(`${id}._app.1`, "TASK_KILLED");
@@ -187,9 +187,9 @@ describe("an app of very many instances", () => {
     expect([c.running("/a").length, c.marathon.state.instances.size, c.marathon.state.deployments.size]).toEqual([40, 40, 0]);
   });
 
-  it("is restarted in slices where all old instances may go at once", () => {
+  it("is restarted in slices even if all old instances may stop simultaneously", () => {
     const c = running();
-    const given = givenUp(c);
+    const given = watchDecommissions(c);
     c.http("PUT", "/v2/apps//a", { cmd: "sleep 2", upgradeStrategy: { minimumHealthCapacity: 0, maximumOverCapacity: 0 } });
     while (c.fireDue());
     expect(Math.max(...given)).toBe(500);
@@ -198,7 +198,7 @@ describe("an app of very many instances", () => {
     expect([...all.all()].every(({ configVersion }) => configVersion === root.apps.get("/a")?.version)).toBe(true);
   });
 
-  it("is compared once for all the updates that have come", () => {
+  it("is evaluated only once for a batch of status updates", () => {
     const c = running();
     c.obeysKills = false;
     c.http("PUT", "/v2/apps//a", { cmd: "sleep 2", upgradeStrategy: { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 } });
@@ -211,7 +211,7 @@ describe("an app of very many instances", () => {
     expect(scheduled()).toBe(50);
   });
 
-  it("that cannot be reached for too long is forgotten in slices", () => {
+  it("that are unreachable for too long is expunged in slices", () => {
     const c = running();
     const lost = { expungeAfterSeconds: 60, inactiveAfterSeconds: 30 };
     for (const instance of c.marathon.state.instances.ofApp("/a"))
@@ -225,7 +225,7 @@ describe("an app of very many instances", () => {
   });
 });
 
-it("the check of all apps looks at some in each step", () => {
+it("the periodic check of all apps handles a limited number per step", () => {
   const c = new FakeCluster(agents(0)).start();
   c.http("PUT", "/v2/groups//g", group(many));
   while (c.fireDue());

@@ -112,7 +112,7 @@ function fits({ app: one, offer }: Case, placed: readonly Instance[]): boolean {
   return matchOffer(one, offer, new OfferPool(offer), placed, { ...context, random: new Random(1) }).ok;
 }
 
-/** Everything that is a little less than a change. */
+/** Returns all variants of a change that are slightly smaller. */
 function lesser(change: FitChange): FitChange[] {
   switch (change.kind) {
     case "scalar":
@@ -131,7 +131,7 @@ function lesser(change: FitChange): FitChange[] {
   }
 }
 
-it("the named changes let a task fit; with one left out, or a little smaller, it does not", () => {
+it("the suggested changes make a task fit, but not if one is omitted or slightly reduced", () => {
   const seen = new Set<string>();
   fc.assert(
     fc.property(apps, offers, others, (one, offer, placed) => {
@@ -150,12 +150,12 @@ it("the named changes let a task fit; with one left out, or a little smaller, it
   expect([...seen].sort()).toEqual(["acceptRoles", "constraint", "label", "maintenance", "ports", "role", "scalar"]);
 });
 
-it("an app that asks for so much less fits, too", () => {
+it("an app that reduces its requests by the suggested amounts also fits", () => {
   fc.assert(
     fc.property(apps, offers, others, (one, offer, placed) => {
       const changes = smallestFit(one, offer, placed, context);
       const { app: rest, offer: changed } = changes.filter(({ kind }) => kind !== "scalar").reduce(applyFit, { app: one, offer });
-      // An app without GPUs is one that agents with GPUs are kept from.
+      // GPUs are excluded, because an app without GPUs is not placed on agents that have them.
       const isPossible = (change: FitChange): boolean =>
         change.kind === "scalar" && change.resource !== "gpus" && amountOf(one, change.resource) >= change.by;
       const scalars = changes.filter(isPossible);

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it, test } from "vitest";
 import { FakeCluster, sleepApp, type FakeAgent } from "./fake-cluster.ts";
 
-/** Agents in zones a, b and c: as many in each as `sizes` says. */
+/** Creates agents in zones a, b and c, with the counts given by `sizes`. */
 function zones(sizes: readonly number[], cpus = 4): FakeAgent[] {
   return sizes.flatMap((size, zone) =>
     Array.from({ length: size }, (_, i) => ({
@@ -28,7 +28,7 @@ test("instances are spread over zones, and over the hosts of each", () => {
   expect(new Set(c.running("/a").map(({ agent }) => agent.hostname)).size).toBe(3 + 2 + 1);
 });
 
-test("a full zone keeps nothing waiting, and what is scaled down stays even", () => {
+test("a full zone does not block launches, and scaling down keeps the spread even", () => {
   const c = new FakeCluster(zones([2, 2, 1], 0.4)).start();
   c.http("POST", "/v2/apps", sleepApp("/a", 14, { cpus: 0.1, spread: ["zone"] }));
   c.advance(20_000);
@@ -38,14 +38,14 @@ test("a full zone keeps nothing waiting, and what is scaled down stays even", ()
   expect(byZone(c)).toEqual([2, 2, 2]);
 });
 
-test("agents without the attribute are as good as any", () => {
+test("agents without the attribute are also used", () => {
   const c = new FakeCluster([{ id: "x", hostname: "x", cpus: 4, mem: 4096 }]).start();
   c.http("POST", "/v2/apps", sleepApp("/a", 3, { spread: ["zone"] }));
   c.advance(20_000);
   expect(c.running("/a")).toHaveLength(3);
 });
 
-test("a plan foretells where the instances come to be", () => {
+test("a dry run predicts where the instances are placed", () => {
   const c = new FakeCluster(zones([3, 2, 1])).start();
   const { json } = c.http("POST", "/v2/apps?dryRun=true", sleepApp("/a", 6, { spread: ["zone"] }));
   const placement = json.apps[0].placement as { host: string; instances: number }[];
@@ -54,7 +54,7 @@ test("a plan foretells where the instances come to be", () => {
   expect([0, 1, 2].map(sum)).toEqual([2, 2, 2]);
 });
 
-it("never waits longer than an app without it, whatever the agents are", () => {
+it("never waits longer than an app without spread, for any set of agents", () => {
   const size = fc.integer({ min: 0, max: 3 });
   fc.assert(
     fc.property(fc.tuple(size, size, size), fc.integer({ min: 1, max: 12 }), fc.nat(), (sizes, instances, seed) => {

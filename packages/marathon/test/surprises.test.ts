@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { sleepApp } from "./fake-cluster.ts";
 
-describe("Mesos's surprises", () => {
-  it("kills a task that no instance has, and reports one that has ended", () => {
+describe("unexpected events from Mesos", () => {
+  it("kills a task that belongs to no instance, and reports it when it terminates", () => {
     const c = cluster(1);
     c.update("gone.instance-11111111-1111-4111-a111-111111111111._app.1", "TASK_RUNNING");
     expect(c.calls.at(-2)).toMatchObject({ type: "KILL", kill: { task_id: { value: expect.stringMatching(/^gone\./) } } });
@@ -16,7 +16,7 @@ describe("Mesos's surprises", () => {
     });
   });
 
-  it("replaces an unreachable task at once, and kills it when it comes back", () => {
+  it("replaces an unreachable task immediately, and kills it when it comes back", () => {
     const c = cluster(2);
     c.http("POST", "/v2/apps", sleepApp("/a"));
     c.advance(1000);
@@ -29,7 +29,7 @@ describe("Mesos's surprises", () => {
     expect(c.running("/a")).toHaveLength(1);
   });
 
-  it("waits as long as unreachableStrategy says, and keeps the one that comes back in time", () => {
+  it("waits as long as unreachableStrategy specifies, and keeps a task that comes back in time", () => {
     const c = cluster(2, { taskLostExpungeInitialDelayMs: 1000, taskLostExpungeIntervalMs: 1000 });
     c.http(
       "POST",
@@ -68,7 +68,7 @@ describe("Mesos's surprises", () => {
     expect(c.running("/a").map(({ info }) => info.command?.value)).toEqual(["sleep 2000"]);
   });
 
-  it("does not wait for a task that became unreachable while it was being killed, whatever its strategy says", () => {
+  it("does not wait for a task that became unreachable while it was being killed, regardless of its strategy", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", sleepApp("/a", 1, { unreachableStrategy: "disabled" }));
     c.advance(1000);
@@ -87,7 +87,7 @@ describe("Mesos's surprises", () => {
     expect(c.tasks.get(lost)?.state).toBe("TASK_KILLED");
   });
 
-  it("launches again what a master that failed over does not know", () => {
+  it("relaunches tasks that the master does not know after a failover", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", sleepApp("/a"));
     c.advance(1000);
@@ -97,7 +97,7 @@ describe("Mesos's surprises", () => {
     expect(c.running("/a")).toHaveLength(1);
   });
 
-  it("asks for a kill again until it is obeyed", () => {
+  it("retries a kill until it takes effect", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", sleepApp("/a"));
     c.advance(30_000);
@@ -112,7 +112,7 @@ describe("Mesos's surprises", () => {
     expect(c.http("GET", "/v2/deployments").json).toEqual([]);
   });
 
-  it("says once that it kills a launch that does not get going", () => {
+  it("logs only once that it kills a task that is stuck in staging", () => {
     const c = cluster(1, { taskLaunchTimeoutMs: 60_000 });
     c.outcome = () => ["TASK_STAGING"];
     c.obeysKills = false;
@@ -121,7 +121,7 @@ describe("Mesos's surprises", () => {
     expect(c.logs.filter((line) => line.includes("is still Staging"))).toHaveLength(1);
   });
 
-  it("repeats the kills in flight when the master changes: at once, and soon again for agents that are back later than we", () => {
+  it("resends pending kills immediately after a master failover, and again soon for agents that reregister later", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", sleepApp("/a"));
     c.advance(60_000);
@@ -132,7 +132,7 @@ describe("Mesos's surprises", () => {
     c.disconnect();
     expect(kills()).toBe(2);
     c.advance(5_000);
-    expect(kills()).toBe(5); // When the subscription was 1, 2 and 4 s old.
+    expect(kills()).toBe(5); // Sent 1, 2 and 4 s after subscribing.
     c.obeysKills = true;
     c.advance(5_000);
     expect(c.running()).toEqual([]);
@@ -153,7 +153,7 @@ describe("Mesos's surprises", () => {
     expect(first).toHaveLength(3);
   });
 
-  it("kills a launch that nobody confirms and tries again", () => {
+  it("kills an unconfirmed launch and retries", () => {
     const c = cluster(1, { taskLaunchConfirmTimeoutMs: 60_000, taskLaunchTimeoutMs: 60_000 });
     c.outcome = () => [];
     c.http("POST", "/v2/apps", sleepApp("/a"));
@@ -166,8 +166,8 @@ describe("Mesos's surprises", () => {
   });
 });
 
-describe("the framework's identity", () => {
-  it("is not given up while tasks run under it", () => {
+describe("the framework id", () => {
+  it("is not abandoned while tasks run under it", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", sleepApp("/a"));
     c.advance(1000);
@@ -177,7 +177,7 @@ describe("the framework's identity", () => {
     expect(c.running("/a")).toHaveLength(1);
   });
 
-  it("is given up when the master has removed it, and everything is launched again", () => {
+  it("is discarded when the master has removed the framework, and all tasks are relaunched", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", sleepApp("/a"));
     c.advance(1000);
@@ -191,7 +191,7 @@ describe("the framework's identity", () => {
   });
 });
 
-it("forgets at its start what was given up and has nothing left to kill", () => {
+it("expunges decommissioned instances with no task left to kill at startup", () => {
   const c = cluster(1);
   c.http("POST", "/v2/apps", sleepApp("/a"));
   c.advance(1000);
@@ -204,7 +204,7 @@ it("forgets at its start what was given up and has nothing left to kill", () => 
   expect(c.running("/a")).toHaveLength(1);
 });
 
-it("says to which master it is connected, each time", () => {
+it("logs the master's address on every connection", () => {
   const c = cluster(1);
   c.disconnect();
   const master_info = { id: "m", ip: 0, port: 5050, address: { ip: "10.0.0.2", port: 5050 } };

@@ -4,10 +4,10 @@ import { agents, FakeCluster } from "./fake-cluster.ts";
 import { appFields, type Field, type OldMarathon } from "./old-marathon.ts";
 
 export const defaults = { role: "*", mesosBridgeName: "mesos-bridge" };
-/** Times of versions, an hour apart. */
+/** Version timestamps, one hour apart. */
 export const [t0, t1, t2] = [0, 1, 2].map((hour) => Date.UTC(2020, 0, 1, hour)) as [number, number, number];
 
-export function taken(old: OldNodes): Takeover {
+export function importState(old: OldNodes): Takeover {
   const result = takeOver(old, defaults);
   if (!result.ok) throw new Error(result.error);
   return result.value;
@@ -21,7 +21,7 @@ export const port = (number: number): Field => [
     [3, "tcp"],
   ],
 ];
-/** What the original stores of an app with host networking. */
+/** An app with host networking, as the original Marathon stores it. */
 export const app = (id: string, versionMs: number, instances: number, ...more: Field[]) => ({
   id,
   versionMs,
@@ -29,17 +29,17 @@ export const app = (id: string, versionMs: number, instances: number, ...more: F
 });
 
 /**
- * Our Marathon beside tasks that the original has launched.
- * @param prepare makes what is kept for a task on its agent, and tells what the task has of it
+ * Starts Mesolite's Marathon on the imported state, with the tasks that the original Marathon launched still running.
+ * @param prepare creates a task's reservations on its agent, and returns the resources that the task uses
  */
-export function goOn(
+export function startImported(
   old: OldMarathon,
   taskIds: readonly string[],
   prepare: (cluster: FakeCluster, taskId: string) => Resource[] = () => [],
 ): FakeCluster {
   const cluster = new FakeCluster(agents(2));
   cluster.nowMs = t2 + 3_600_000;
-  for (const { key, value } of storeOfTakeover(taken(old.nodes))) if (value) cluster.store.set(key, value);
+  for (const { key, value } of storeOfTakeover(importState(old.nodes))) if (value) cluster.store.set(key, value);
   if (taskIds.length === 0) prepare(cluster, "");
   for (const id of taskIds) {
     const name =
@@ -54,7 +54,7 @@ export function goOn(
     cluster.tasks.set(id, { info, agent, state: "TASK_RUNNING" });
   }
   cluster.start();
-  cluster.advance(20 * 60_000); // Scale checks and reconciliations, more than once.
+  cluster.advance(20 * 60_000); // Long enough for several scale checks and reconciliations.
   return cluster;
 }
 

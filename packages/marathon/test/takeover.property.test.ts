@@ -1,15 +1,15 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { type Field, OldMarathon, type Release } from "./old-marathon.ts";
-import { app, goOn, running, t0 } from "./taken-over.ts";
+import { app, startImported, running, t0 } from "./taken-over.ts";
 
 const releases: readonly Release[] = ["1.4", "1.5", "1.6", "1.7", "1.8", "1.9", "1.11"];
 const instances = fc.integer({ min: 0, max: 4 });
 
-/** An app over time: each of its versions changes what it runs, or only its scale. */
+/** The history of an app. Each version changes either its command or only its scale. */
 const history = fc.array(fc.record({ isScaling: fc.boolean(), instances }), { minLength: 1, maxLength: 4 });
 
-it("whatever the original has done before, each task that its apps want runs on, and no other one is started", () => {
+it("for any history of the original Marathon, every desired task keeps running and no other task is launched", () => {
   fc.assert(
     fc.property(fc.constantFrom(...releases), fc.array(history, { maxLength: 4 }), fc.nat(), (release, apps, pick) => {
       const old = new OldMarathon(release);
@@ -30,11 +30,11 @@ it("whatever the original has done before, each task that its apps want runs on,
         );
       const tasks = apps.flatMap((versions, i) =>
         Array.from({ length: versions.at(-1)?.instances ?? 0 }, (_, k) =>
-          // Of any version: a deployment may have been given up half way.
+          // Tasks may have any version, because a deployment may have been cancelled halfway.
           old.task({ appId: `/g${i % 2}/app-${i}`, versionMs: t0 + ((pick + k) % versions.length) * 1000 }),
         ),
       );
-      const cluster = goOn(old, tasks);
+      const cluster = startImported(old, tasks);
       expect(running(cluster).sort()).toEqual([...tasks].sort());
       expect(cluster.calls.filter(({ type }) => type === "KILL" || type === "ACCEPT")).toEqual([]);
     }),

@@ -3,13 +3,13 @@ import { describe, expect, it } from "vitest";
 import { isInUse, takeOver } from "../src/index.ts";
 import { agents, FakeCluster } from "./fake-cluster.ts";
 import { appFields, type Field, message, nodeTime, OldMarathon, type Release } from "./old-marathon.ts";
-import { app, defaults, goOn, port, running, t0, t1, taken } from "./taken-over.ts";
+import { app, defaults, startImported, port, running, t0, t1, importState } from "./taken-over.ts";
 
 describe.each<Release>(["1.4", "1.5", "1.6", "1.7", "1.8", "1.9", "1.11"])("the state of Marathon %s", (release) => {
   function before(): { readonly old: OldMarathon; readonly tasks: string[] } {
     const old = new OldMarathon(release);
     old.root(t0, [app("/web", t0, 1, port(10_000))]);
-    // Scaled since, and another app was added: the first task is of the first version.
+    // The app is then scaled and another app is added. The first task still has the first version.
     old.root(t1, [app("/web", t1, 2, port(10_000), [24, t0]), app("/shop/api", t1, 1)]);
     const tasks = [
       old.task({ appId: "/web", versionMs: t0, hostPorts: [31_005] }),
@@ -19,9 +19,9 @@ describe.each<Release>(["1.4", "1.5", "1.6", "1.7", "1.8", "1.9", "1.11"])("the 
     return { old, tasks };
   }
 
-  it("goes on: no task is killed and none launched, and each shows its ports, host and version", () => {
+  it("is resumed without killing or launching a task, and each task shows its ports, host and version", () => {
     const { old, tasks } = before();
-    const cluster = goOn(old, tasks);
+    const cluster = startImported(old, tasks);
     expect(running(cluster).sort()).toEqual([...tasks].sort());
     expect(cluster.calls.filter(({ type }) => type === "KILL" || type === "ACCEPT")).toEqual([]);
     const shown = cluster.http("GET", "/v2/apps//web/tasks").json.tasks;
@@ -46,7 +46,7 @@ describe.each<Release>(["1.4", "1.5", "1.6", "1.7", "1.8", "1.9", "1.11"])("the 
 
   it("can be scaled, changed and deleted", () => {
     const { old, tasks } = before();
-    const cluster = goOn(old, tasks);
+    const cluster = startImported(old, tasks);
     cluster.http("PUT", "/v2/apps//web", { instances: 3 });
     cluster.advance(60_000);
     expect(running(cluster)).toHaveLength(4);
@@ -63,7 +63,7 @@ describe.each<Release>(["1.4", "1.5", "1.6", "1.7", "1.8", "1.9", "1.11"])("the 
 
   it("relaunches a task that fails, in the same instance", () => {
     const { old, tasks } = before();
-    const cluster = goOn(old, tasks);
+    const cluster = startImported(old, tasks);
     cluster.update(tasks[2] ?? "", "TASK_FAILED");
     cluster.advance(60_000);
     expect(running(cluster)).toHaveLength(3);
@@ -72,13 +72,13 @@ describe.each<Release>(["1.4", "1.5", "1.6", "1.7", "1.8", "1.9", "1.11"])("the 
     expect(task.id).toBe(`${instance}._app.2`);
   });
 
-  it("finishes a deployment that was under way", () => {
+  it("finishes a deployment that was in progress", () => {
     const old = new OldMarathon(release);
     old.root(t0, [app("/web", t0, 2)]);
     old.root(t1, [app("/web", t1, 2, [2, [[3, "sleep 2000"]]])]);
     old.deployment("4f3c2b1a-0000-4000-8000-000000000000", t0, t1);
     const tasks = [old.task({ appId: "/web", versionMs: t0 }), old.task({ appId: "/web", versionMs: t1 })];
-    const cluster = goOn(old, tasks);
+    const cluster = startImported(old, tasks);
     expect(running(cluster)).toHaveLength(2);
     expect(running(cluster)).toContain(tasks[1]);
     expect(running(cluster)).not.toContain(tasks[0]);
@@ -104,7 +104,7 @@ describe.each<Release>(["1.4", "1.7", "1.8", "1.11"])("a pod of Marathon %s", (r
     },
   });
 
-  it("goes on with all of its containers, is scaled without a restart, and changed with one", () => {
+  it("keeps all of its containers running, scales without a restart, and restarts on a change", () => {
     const old = new OldMarathon(release);
     old.root(t0, [pod(t0, 1)]);
     old.root(t1, [pod(t1, 2)]);
@@ -112,7 +112,7 @@ describe.each<Release>(["1.4", "1.7", "1.8", "1.11"])("a pod of Marathon %s", (r
     const tasks = [t0, t1].flatMap((versionMs, i) =>
       old.tasks({ appId: "/shop/pod", versionMs, containers, hostPorts: [31_005 + i] }),
     );
-    const cluster = goOn(old, tasks);
+    const cluster = startImported(old, tasks);
     expect(running(cluster).sort()).toEqual([...tasks].sort());
     const { instances, status } = cluster.http("GET", "/v2/pods/shop/pod::status").json;
     expect(status).toBe("STABLE");
@@ -131,16 +131,16 @@ describe.each<Release>(["1.4", "1.7", "1.8", "1.11"])("a pod of Marathon %s", (r
     expect(running(cluster).filter((id) => tasks.includes(id))).toEqual([]);
   });
 
-  it("keeps containers that its present definition has no more, until it is replaced", () => {
+  it("keeps containers that are no longer in its current definition until it is replaced", () => {
     const old = new OldMarathon(release);
     old.root(t0, [pod(t0, 1)]);
     old.root(t1, [pod(t1, 1, { containers: [container("log")] })]);
     const tasks = old.tasks({ appId: "/shop/pod", versionMs: t0, containers: ["web", "log"] });
-    expect(running(goOn(old, tasks)).sort()).toEqual([...tasks].sort());
+    expect(running(startImported(old, tasks)).sort()).toEqual([...tasks].sort());
   });
 });
 
-describe.each<Release>(["1.4", "1.6", "1.7", "1.8", "1.11"])("an app with data of Marathon %s", (release) => {
+describe.each<Release>(["1.4", "1.6", "1.7", "1.8", "1.11"])("a resident app of Marathon %s", (release) => {
   const volume = ["data", "0a1b2c3d-7714-11e7-a55c-5ecf1c4671f6"] as const;
   const resident: Field[] = [
     [
@@ -168,7 +168,7 @@ describe.each<Release>(["1.4", "1.6", "1.7", "1.8", "1.11"])("an app with data o
     [38, "db"],
   ];
 
-  /** What an agent keeps for the task, labelled as its Marathon has done it. */
+  /** Creates the task's reservations on an agent, labelled as the old Marathon version did. */
   function reserve(cluster: FakeCluster, taskId: string): Resource[] {
     const label = taskId.replace(/\._app\.\d+$/, "").replace(/\.\d+$/, "");
     const labels = {
@@ -191,7 +191,7 @@ describe.each<Release>(["1.4", "1.6", "1.7", "1.8", "1.11"])("an app with data o
     const old = new OldMarathon(release);
     old.root(t0, [app("/db/pg", t0, 1, ...resident)]);
     const task = old.task({ appId: "/db/pg", versionMs: t0, volume, incarnation: 3 });
-    const cluster = goOn(old, [task], reserve);
+    const cluster = startImported(old, [task], reserve);
     expect(running(cluster)).toEqual([task]);
     expect(cluster.http("GET", "/v2/apps//db/pg/tasks").json.tasks[0].localVolumes).toMatchObject([
       { containerPath: "data", persistenceId: `db_pg#${volume.join("#")}` },
@@ -210,8 +210,8 @@ describe.each<Release>(["1.4", "1.6", "1.7", "1.8", "1.11"])("an app with data o
     old.root(t0, [app("/db/pg", t0, 1, ...resident)]);
     old.put("apps", "db_pg", Uint8Array.of(255, 255, 255), nodeTime(t0));
     const task = old.task({ appId: "/db/pg", versionMs: t0, volume, condition: "Failed", reservationState: "suspended" });
-    expect(taken(old.nodes).remarks).toContainEqual(expect.objectContaining({ kind: "orphans", about: "/db/pg" }));
-    const cluster = goOn(old, [], (c) => reserve(c, task));
+    expect(importState(old.nodes).remarks).toContainEqual(expect.objectContaining({ kind: "orphans", about: "/db/pg" }));
+    const cluster = startImported(old, [], (c) => reserve(c, task));
     expect(cluster.http("GET", "/v2/volumes").json.volumes).toMatchObject([{ appId: "/db/pg", state: "retained", sizeMiB: 100 }]);
     expect(cluster.reservations.of("agent-0").map(({ disk }) => disk?.persistence?.id)).toEqual([`db_pg#${volume.join("#")}`]);
   });
@@ -221,40 +221,40 @@ describe.each<Release>(["1.4", "1.6", "1.7", "1.8", "1.11"])("an app with data o
     old.root(t0, [app("/db/pg", t0, 1, ...resident)]);
     const task = old.task({ appId: "/db/pg", versionMs: t0, volume });
     old.put("framework-id", "id", new Uint8Array(0));
-    const cluster = goOn(old, [], (c) => reserve(c, task));
+    const cluster = startImported(old, [], (c) => reserve(c, task));
     const volumes = cluster
       .running("/db/pg")
       .flatMap(({ info }) => info.resources?.flatMap(({ disk }) => disk?.persistence?.id ?? []));
     expect(volumes).toEqual([`db_pg#${volume.join("#")}`]);
   });
 
-  it("takes up an instance again whose task had ended", () => {
+  it("relaunches an instance whose task had terminated", () => {
     const old = new OldMarathon(release);
     old.root(t0, [app("/db/pg", t0, 1, ...resident)]);
     const condition = release < "1.8" && release !== "1.11" ? "Reserved" : "Failed";
     const task = old.task({ appId: "/db/pg", versionMs: t0, volume, condition, reservationState: "suspended" });
-    const cluster = goOn(old, [], (c) => reserve(c, task));
+    const cluster = startImported(old, [], (c) => reserve(c, task));
     const [next, ...others] = cluster.running("/db/pg");
     expect(others).toEqual([]);
     expect(next?.info.resources?.flatMap(({ disk }) => disk?.persistence?.id ?? [])).toEqual([`db_pg#${volume.join("#")}`]);
   });
 });
 
-describe("what can't be taken over", () => {
-  const remarksOf = (old: OldMarathon): string[] =>
-    taken(old.nodes).remarks.map(({ kind, about, text }) => `${kind} ${about}: ${text}`);
+describe("import warnings", () => {
+  const warningsOf = (old: OldMarathon): string[] =>
+    importState(old.nodes).remarks.map(({ kind, about, text }) => `${kind} ${about}: ${text}`);
 
-  it("is nothing in an ordinary state", () => {
+  it("are empty for an ordinary state", () => {
     const old = new OldMarathon("1.11");
     old.root(t0, [app("/web", t0, 1)]);
     old.task({ appId: "/web", versionMs: t0 });
-    expect(remarksOf(old)).toEqual([]);
+    expect(warningsOf(old)).toEqual([]);
   });
 
-  it("may be the role of apps, and the name of a network: both were once only flags", () => {
+  it("cover the role of apps and the name of a network, which used to be set only by flags", () => {
     const old = new OldMarathon("1.4");
     old.root(t0, [{ ...app("/web", t0, 1), fields: appFields("/web", t0, [[25, []]]) }]);
-    expect(remarksOf(old)).toEqual([
+    expect(warningsOf(old)).toEqual([
       expect.stringMatching(/^differs apps: their role is set to "\*"/),
       expect.stringMatching(/^lacks \/web: \/networks/),
     ]);
@@ -262,16 +262,16 @@ describe("what can't be taken over", () => {
     expect(named.ok && named.value.root.apps.get("/web")).toMatchObject({ role: "web", networks: [{ name: "net" }] });
   });
 
-  it("is no task, where there is no framework any more: its apps start anew", () => {
+  it("report that apps launch new tasks if the framework no longer exists", () => {
     const old = new OldMarathon("1.11");
     old.root(t0, [app("/web", t0, 2)]);
     old.task({ appId: "/web", versionMs: t0 });
     old.put("framework-id", "id", new Uint8Array(0));
-    expect(remarksOf(old)).toEqual([expect.stringMatching(/^differs framework: .* will launch new tasks/)]);
-    expect(running(goOn(old, []))).toHaveLength(2);
+    expect(warningsOf(old)).toEqual([expect.stringMatching(/^differs framework: .* will launch new tasks/)]);
+    expect(running(startImported(old, []))).toHaveLength(2);
   });
 
-  it("is told, with the tasks that would end", () => {
+  it("list what cannot be imported, with the tasks that would be killed", () => {
     const old = new OldMarathon("1.11");
     old.root(
       t0,
@@ -312,7 +312,7 @@ describe("what can't be taken over", () => {
     old.put("instance", "web.instance-x", Buffer.from("{"));
     old.put("deployment", "d", message([1, "d"], [6, "2019-01-01T00:00:00Z"], [7, "2020-01-01T00:00:00Z"]));
     old.put("plans", "x", message([1, "x"]));
-    const remarks = remarksOf(old);
+    const remarks = warningsOf(old);
     expect(remarks).toHaveLength(6);
     expect(remarks).toEqual(
       expect.arrayContaining([
@@ -335,10 +335,10 @@ describe("what can't be taken over", () => {
     ["an earlier form", (old) => setVersion(old, [1, 3, 5, 1]), /older than 1\.4/],
     ["a form before 1.4, of 1.4", (old) => setVersion(old, [1, 4, 0, 0]), /older than 1\.4/],
     ["something else", (old) => old.nodes.set("internal:storage:version", message([9, "x"])), /another program/],
-  ])("%s is refused as a whole", (_, spoil, sentence) => {
+  ])("%s fails the whole import", (_, corrupt, sentence) => {
     const old = new OldMarathon("1.11");
     old.root(t0, [app("/web", t0, 1)]);
-    spoil(old);
+    corrupt(old);
     const result = takeOver(old.nodes, defaults);
     expect(result.ok ? "taken" : result.error).toMatch(sentence);
   });
@@ -349,20 +349,20 @@ describe("what can't be taken over", () => {
   }
 });
 
-it("only a store in which nothing would be lost may be overwritten", () => {
+it("a store may only be overwritten if no data would be lost", () => {
   const cluster = new FakeCluster(agents(1)).start();
   expect(isInUse(cluster.store.keys())).toBe(false);
   cluster.http("POST", "/v1/jobs", { id: "job", run: { cmd: "true", cpus: 0.1, mem: 32, disk: 0 } });
   expect(isInUse(cluster.store.keys())).toBe(true);
 });
 
-it.each(["app", "pod"])("takes over the %s that has the id of a deleted one of the other kind", (kind) => {
+it.each(["app", "pod"])("imports the %s that reuses the id of a deleted definition of the other kind", (kind) => {
   const containers = [{ name: "c", exec: { command: { shell: "sleep 9" } }, resources: { cpus: 0.1, mem: 32 } }];
   const define = (isPod: boolean, versionMs: number) =>
     isPod ? { id: "/shop", versionMs, json: { containers } } : app("/shop", versionMs, 1);
   const old = new OldMarathon("1.11");
   old.root(t0, [define(kind !== "pod", t0)]);
   old.root(t1, [define(kind === "pod", t1)]);
-  const { root, versions, remarks } = taken(old.nodes);
+  const { root, versions, remarks } = importState(old.nodes);
   expect([root.apps.get("/shop")?.pod !== undefined, versions.length, remarks]).toEqual([kind === "pod", 1, []]);
 });

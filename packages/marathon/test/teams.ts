@@ -18,7 +18,7 @@ export interface Teams extends Readonly<Record<"ann" | "otto" | "olga", Send>> {
   setAcls(members: object): void;
 }
 
-/** @param members of the ACL file; they replace the defaults */
+/** @param members keys of the ACL file that override the defaults */
 export function teams(members: object = {}): Teams {
   const aclsOf = (more: object) => {
     const actions = { view_apps: teamRules, create_apps: teamRules, update_apps: teamRules, delete_apps: teamRules };

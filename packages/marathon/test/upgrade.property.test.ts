@@ -5,8 +5,8 @@ import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
 
 const capacity = fc.constantFrom(0, 0.1, 0.25, 0.5, 0.75, 1);
 
-it("keeps a rolling restart within the bounds of its upgrade strategy, from beginning to end", () => {
-  const story = fc.record({
+it("keeps a rolling restart within the limits of its upgrade strategy throughout", () => {
+  const scenario = fc.record({
     instances: fc.integer({ min: 1, max: 8 }),
     minimumHealthCapacity: capacity,
     maximumOverCapacity: capacity,
@@ -14,7 +14,7 @@ it("keeps a rolling restart within the bounds of its upgrade strategy, from begi
     slowKills: fc.boolean(),
   });
   fc.assert(
-    fc.property(story, ({ instances, minimumHealthCapacity, maximumOverCapacity, seed, slowKills }) => {
+    fc.property(scenario, ({ instances, minimumHealthCapacity, maximumOverCapacity, seed, slowKills }) => {
       const c = new FakeCluster(agents(4)).start(seed);
       const upgradeStrategy = { minimumHealthCapacity, maximumOverCapacity };
       c.http("POST", "/v2/apps", sleepApp("/a", instances, { upgradeStrategy }));
@@ -44,7 +44,7 @@ it("keeps a rolling restart within the bounds of its upgrade strategy, from begi
   );
 });
 
-it("never plans a move that crosses a bound, whatever the counts are", () => {
+it("never plans a move that exceeds a limit, for any instance counts", () => {
   const count = fc.integer({ min: 0, max: 12 });
   const counts = fc
     .record({
@@ -77,7 +77,7 @@ it.each([
   ["while another is being replaced", { oldUnhealthy: 1, newTotal: 1, newReady: 0 }, 0],
   ["when that one runs", { oldUnhealthy: 1, newTotal: 1, newReady: 1 }, 1],
   ["when all are sick, one after the other", { oldUnhealthy: 2, newTotal: 0, newReady: 0 }, 1],
-])("an old instance that is sick gives way %s", (_, counts, killUnhealthy) => {
+])("an unhealthy old instance is killed %s", (_, counts, killUnhealthy) => {
   const strategy = { minimumHealthCapacity: 1, maximumOverCapacity: 0, isResident: true };
   const moves = replaceMoves({ wanted: 2, oldHealthy: 0, oldDying: 0, ...counts }, strategy);
   expect(moves).toMatchObject({ killUnhealthy, start: 0 });

@@ -9,7 +9,7 @@ const directory = mkdtempSync(join(tmpdir(), "mesolite-page-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 writeFileSync(join(directory, "marathon.html"), "<page>");
 for (const language of ["en", "zh"]) {
-  const drawing = `export const asksFor = () => ["/v2/apps", "/v2/queue"];
+  const drawing = `export const preloadPaths = () => ["/v2/apps", "/v2/queue"];
 export const withFirstScreen = (html, answers, scheme) => ["${language}", html, ...answers, scheme].join(" ");`;
   writeFileSync(join(directory, `first-page.${language}.mjs`), drawing);
 }

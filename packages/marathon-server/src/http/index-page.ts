@@ -18,7 +18,7 @@ export interface IndexPageParts {
 
 /** The web UI's components, built for server-side rendering from packages/ui/src/marathon/first-page.ts. */
 interface Renderer {
-  asksFor(html: string): readonly string[];
+  preloadPaths(html: string): readonly string[];
   withFirstScreen(html: string, responses: readonly string[], scheme: "light" | "dark"): string;
 }
 
@@ -47,7 +47,7 @@ export function indexPage({ directory, plain, ask, log }: IndexPageParts): Handl
       readFile(join(directory, "marathon.html"), "utf8"),
     ]);
     const responses: string[] = [];
-    for (const path of renderer.asksFor(html)) {
+    for (const path of renderer.preloadPaths(html)) {
       const text = await textOf(await ask(request, path));
       if (text === undefined) return undefined;
       responses.push(text);

@@ -3,7 +3,7 @@ import type { Definition } from "./definition.ts";
 
 const web = { id: "/web", cmd: "serve", portDefinitions: [{ port: 0, name: "http" }] };
 
-/** How an app tells that it is well. */
+/** Health checks, readiness checks and general checks. */
 export const checks: readonly Definition[] = [
   {
     about: "a page that Marathon asks for",

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import type { Definition } from "./definition.ts";
 
-/** What runs, with which files, variables, limits and ports, on the machine itself. */
+/** Commands that run directly on the host, with their files, variables, limits and ports. */
 export const commands: readonly Definition[] = [
   {
     about: "a command with variables, as a user",

@@ -1,19 +1,19 @@
 import type { MarathonConfig } from "../../src/index.ts";
 
-/** A definition as people write it, and what has to come of it: it runs, or is refused as Marathon refuses it. */
+/** A realistic definition and its expected outcome: it either runs or is rejected with the same error as in Marathon. */
 export interface Definition {
   readonly about: string;
-  /** With `containers` a pod, with `apps` or `groups` a group, else an app. */
+  /** A pod if it has `containers`, a group if it has `apps` or `groups`, and otherwise an app. */
   readonly json: Readonly<Record<string, unknown>>;
   readonly flags?: Partial<MarathonConfig>;
-  /** Tasks that run in the end; 1 unless it says so. */
+  /** The number of tasks that eventually run. Defaults to 1. */
   readonly runs?: number;
-  /** A part of the message that launches the first task, as `plainTask` shows it. */
+  /** A subset of the first task's launch message, with variables and labels converted to objects. */
   readonly task?: object;
-  /** Names of tasks in the order of their launches. */
+  /** The task names in launch order. */
   readonly order?: readonly string[];
-  /** Hosts of all tasks. */
+  /** The hosts of all tasks. */
   readonly hosts?: readonly string[];
-  /** Of a 422: a path, and what is said of it. */
+  /** The path and error message of the expected 422 response. */
   readonly refused?: readonly [string, string | RegExp];
 }

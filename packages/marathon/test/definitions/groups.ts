@@ -2,7 +2,7 @@ import type { Definition } from "./definition.ts";
 
 const app = (id: string, more = {}) => ({ id, cmd: `run ${id}`, cpus: 0.1, mem: 32, ...more });
 
-/** Several apps at once, and who waits for whom. */
+/** Groups of apps and their dependencies. */
 export const groups: readonly Definition[] = [
   {
     about: "two apps of which one needs the other",

@@ -1,13 +1,13 @@
 import { expect } from "vitest";
 import type { Definition } from "./definition.ts";
 
-const kept = (persistent: object, more = {}) => ({ containerPath: "data", mode: "RW", persistent, ...more });
+const volume = (persistent: object, more = {}) => ({ containerPath: "data", mode: "RW", persistent, ...more });
 
-/** Apps whose data outlives their tasks. */
-export const keptData: readonly Definition[] = [
+/** Apps with persistent volumes. */
+export const persistentVolumes: readonly Definition[] = [
   {
     about: "a database with a folder of its own",
-    json: { id: "/db", cmd: "db --data data", container: { type: "MESOS", volumes: [kept({ size: 500 })] } },
+    json: { id: "/db", cmd: "db --data data", container: { type: "MESOS", volumes: [volume({ size: 500 })] } },
     task: {
       resources: expect.arrayContaining([
         expect.objectContaining({ disk: expect.objectContaining({ volume: { container_path: "data", mode: "RW" } }) }),
@@ -21,7 +21,7 @@ export const keptData: readonly Definition[] = [
       container: {
         type: "DOCKER",
         docker: { image: "db:9" },
-        volumes: [kept({ size: 64 }), { containerPath: "/var/lib/db", hostPath: "data", mode: "RW" }],
+        volumes: [volume({ size: 64 }), { containerPath: "/var/lib/db", hostPath: "data", mode: "RW" }],
       },
     },
     task: { container: { volumes: [{ container_path: "/var/lib/db", host_path: "data" }] } },
@@ -33,7 +33,7 @@ export const keptData: readonly Definition[] = [
       cmd: "member",
       instances: 3,
       constraints: [["hostname", "UNIQUE"]],
-      container: { type: "MESOS", volumes: [kept({ type: "root", size: 10 })] },
+      container: { type: "MESOS", volumes: [volume({ type: "root", size: 10 })] },
       residency: { taskLostBehavior: "WAIT_FOREVER", relaunchEscalationTimeoutSeconds: 100 },
       upgradeStrategy: { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 },
       acceptedResourceRoles: ["*"],
@@ -42,17 +42,17 @@ export const keptData: readonly Definition[] = [
   },
   {
     about: "a folder that is none",
-    json: { id: "/db", cmd: "db", container: { type: "MESOS", volumes: [kept({ size: 10 }, { containerPath: "a/b" })] } },
+    json: { id: "/db", cmd: "db", container: { type: "MESOS", volumes: [volume({ size: 10 }, { containerPath: "a/b" })] } },
     refused: ["/container/volumes(0)/containerPath", /must not contain "\/"/],
   },
   {
     about: "data that can't be written",
-    json: { id: "/db", cmd: "db", container: { type: "MESOS", volumes: [kept({ size: 10 }, { mode: "RO" })] } },
+    json: { id: "/db", cmd: "db", container: { type: "MESOS", volumes: [volume({ size: 10 }, { mode: "RO" })] } },
     refused: ["/container/volumes(0)/mode", /must be RW/],
   },
   {
     about: "a largest size where the disk is shared",
-    json: { id: "/db", cmd: "db", container: { type: "MESOS", volumes: [kept({ size: 10, maxSize: 20 })] } },
+    json: { id: "/db", cmd: "db", container: { type: "MESOS", volumes: [volume({ size: 10, maxSize: 20 })] } },
     refused: ["/container/volumes(0)/persistent/maxSize", "Only mount volumes can have maxSize"],
   },
   {
@@ -60,7 +60,7 @@ export const keptData: readonly Definition[] = [
     json: {
       id: "/db",
       cmd: "db",
-      container: { type: "MESOS", volumes: [kept({ size: 10 })] },
+      container: { type: "MESOS", volumes: [volume({ size: 10 })] },
       upgradeStrategy: { minimumHealthCapacity: 1, maximumOverCapacity: 1 },
     },
     refused: ["/upgradeStrategy/maximumOverCapacity", /^got 1, expected 0/],

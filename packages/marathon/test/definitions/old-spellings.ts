@@ -3,8 +3,8 @@ import type { Definition } from "./definition.ts";
 
 const nothing = { cmd: null, args: null, user: null, container: null, acceptedResourceRoles: null, ipAddress: null };
 
-/** As people wrote them for Marathon 0.15 to 1.4, and as it showed them. */
-export const oldSpellings: readonly Definition[] = [
+/** Definitions in the formats that Marathon 0.15 to 1.4 accepted and returned. */
+export const legacyFormats: readonly Definition[] = [
   { about: "fields that are null", json: { ...nothing, id: "/old", cmd: "serve" }, task: { command: { value: "serve" } } },
   {
     about: "addresses of files, of which archives are unpacked",

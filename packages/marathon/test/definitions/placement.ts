@@ -2,7 +2,7 @@ import type { Definition } from "./definition.ts";
 
 const app = { cmd: "serve", cpus: 0.1, mem: 32 };
 
-/** Where instances go, and how many at a time. The agents: `definitions.test.ts`. */
+/** Placement and instance counts. The agents are defined in `definitions.test.ts`. */
 export const placement: readonly Definition[] = [
   {
     about: "one for each host",

@@ -4,7 +4,7 @@ const resources = { cpus: 0.1, mem: 32 };
 const run = (shell: string) => ({ exec: { command: { shell } }, resources });
 const isolated = { enableFeatures: ["pod_isolation"] };
 
-/** Containers that run beside each other. */
+/** Pod definitions. */
 export const pods: readonly Definition[] = [
   {
     about: "a program and its helper",

@@ -1,7 +1,7 @@
 import type { Definition } from "./app.ts";
 import type { ChangeAdvice } from "./explanation.ts";
 
-/** One field of an app that somebody is advised to change. */
+/** One field of an app that Marathon suggests changing. */
 export type AdvisedChange =
   | { readonly kind: "amount"; readonly field: Amount; readonly from: number; readonly to: number }
   | { readonly kind: "instances"; readonly from: number; readonly to: number }
@@ -12,7 +12,7 @@ export type AdvisedChange =
 const amounts = ["cpus", "mem", "disk", "gpus", "networkBandwidth"] as const;
 type Amount = (typeof amounts)[number];
 
-/** What is different with Marathon's advice. */
+/** Lists the differences between an app and Marathon's suggested patch. */
 export function changesOf(app: Definition, { patch }: ChangeAdvice): readonly AdvisedChange[] {
   const { instances, constraints, role, acceptedResourceRoles, labels = {} } = patch;
   return [

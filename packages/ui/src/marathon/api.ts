@@ -18,9 +18,9 @@ export interface QueueItem extends Pick<api.QueueItem, "count" | "since" | "dela
 type AppWithCounts = api.App &
   Required<Pick<api.App, "tasksStaged" | "tasksRunning" | "tasksHealthy" | "tasksUnhealthy" | "deployments">>;
 
-/** How often is asked while the event stream is broken; else an event asks. */
+/** The poll interval while the event stream is disconnected. Otherwise events trigger the refetches. */
 const pollMs = 5000;
-const whileBroken = (): number | false => (isLive() ? false : pollMs);
+const pollWhileDisconnected = (): number | false => (isLive() ? false : pollMs);
 
 export const apps = queryOptions({
   queryKey: ["apps"],
@@ -30,50 +30,50 @@ export const apps = queryOptions({
       marathon.pods.statuses({ signal }),
     ]);
     if (pods.length === 0) return own;
-    const underWay = await fetchDeployments(signal);
-    return [...own, ...pods.map((pod) => podAsApp(pod, underWay))];
+    const inProgress = await fetchDeployments(signal);
+    return [...own, ...pods.map((pod) => podAsApp(pod, inProgress))];
   },
-  refetchInterval: whileBroken,
+  refetchInterval: pollWhileDisconnected,
 });
 
 export const queue = queryOptions({
   queryKey: ["queue"],
   queryFn: async ({ signal }) =>
     (await marathon.queue.list({ signal })).map((item): QueueItem => ({ ...item, app: item.app ?? item.pod })),
-  // The end of a delay is no event: who waits for one is asked about again then.
-  refetchInterval: ({ state }) => whileBroken() || nextDelayEndMs(state.data),
+  // No event reports the end of a launch backoff, so refetch when the next one expires.
+  refetchInterval: ({ state }) => pollWhileDisconnected() || nextDelayEndMs(state.data),
 });
 
-/** false, thus never, when nothing is delayed. */
+/** Returns false, which disables polling, if no app is delayed. */
 function nextDelayEndMs(items: readonly QueueItem[] = []): number | false {
   const left = items.map(({ delay }) => delay.timeLeftSeconds).filter((seconds) => seconds > 0);
   return left.length === 0 ? false : Math.max(1, Math.min(...left)) * 1000;
 }
 
-/** Every running instance: for a search by host, which the apps themselves don't know. */
+/** All running instances. The search by host needs them, because the app list has no hosts. */
 export const tasks = queryOptions({
   queryKey: ["tasks"],
   queryFn: ({ signal }) => marathon.tasks.list({ signal }),
-  refetchInterval: whileBroken,
+  refetchInterval: pollWhileDisconnected,
 });
 
 export const appQuery = (id: string) =>
   queryOptions({
     queryKey: ["apps", id],
     queryFn: ({ signal }): Promise<App> => marathon.apps.get(id, { signal }) as Promise<AppWithCounts>,
-    refetchInterval: ({ state }) => (isGone(state.error) ? false : whileBroken()),
+    refetchInterval: ({ state }) => (isGone(state.error) ? false : pollWhileDisconnected()),
   });
 
 export const podQuery = (id: string) =>
   queryOptions({
     queryKey: ["apps", id, "pod"],
     queryFn: ({ signal }) => marathon.pods.status(id, { signal }),
-    refetchInterval: () => whileBroken(),
+    refetchInterval: () => pollWhileDisconnected(),
   });
 
 type Named = Pick<App, "id" | "pod">;
 
-/** Where it stands below /v2. */
+/** Returns the API path of an app or pod, relative to /v2. */
 export function pathOf({ id, pod }: Named): string {
   return `${pod ? "pods" : "apps"}/${id}`;
 }
@@ -83,33 +83,33 @@ export type VersionHealth = StoredVersion["health"];
 export type StoredVersion = Pick<api.VersionRecord, "version" | "health">;
 
 /** The stored versions, newest first. */
-export async function askVersions(app: Named, signal?: AbortSignal): Promise<readonly StoredVersion[]> {
+export async function fetchVersions(app: Named, signal?: AbortSignal): Promise<readonly StoredVersion[]> {
   const client = app.pod ? marathon.pods : marathon.apps;
   const { versions: all, history } = await client.versions(app.id, { embed: ["history"], signal });
   // A leader of an older release returns no history.
   return history ?? all.map((version) => ({ version, health: "unknown" }));
 }
 
-export function askVersion(app: Named, version: string, signal?: AbortSignal): Promise<Draft> {
+export function fetchVersion(app: Named, version: string, signal?: AbortSignal): Promise<Draft> {
   return (app.pod ? marathon.pods : marathon.apps).version(app.id, version, { signal });
 }
 
 export const versions = (app: Named) =>
   queryOptions({
     queryKey: ["apps", app.id, "versions"],
-    queryFn: ({ signal }) => askVersions(app, signal),
-    refetchInterval: whileBroken,
+    queryFn: ({ signal }) => fetchVersions(app, signal),
+    refetchInterval: pollWhileDisconnected,
   });
 
-/** What a version was never changes. */
+/** A stored version is immutable, so it is never refetched. */
 export const versionOf = (app: Named, version: string) =>
   queryOptions({
     queryKey: ["apps", app.id, "versions", version],
-    queryFn: ({ signal }) => askVersion(app, version, signal),
+    queryFn: ({ signal }) => fetchVersion(app, version, signal),
     staleTime: "static",
   });
 
-/** There is no such app (any more): nothing to poll for; an event asks again. */
+/** Whether the app does not exist. Polling then stops, and only an event triggers a refetch. */
 export function isGone(error: Error | null): boolean {
   return statusOf(error) === 404;
 }
@@ -117,5 +117,5 @@ export function isGone(error: Error | null): boolean {
 export const info = queryOptions({
   queryKey: ["info"],
   queryFn: ({ signal }) => marathon.info({ signal }),
-  refetchInterval: whileBroken,
+  refetchInterval: pollWhileDisconnected,
 });

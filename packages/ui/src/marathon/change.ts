@@ -1,6 +1,6 @@
 import type { Plan, PodDefinition } from "@mesolite/api";
 import { queryOptions } from "@tanstack/react-query";
-import { askVersion, askVersions, pathOf } from "./api.ts";
+import { fetchVersion, fetchVersions, pathOf } from "./api.ts";
 import type { App, Definition, Instance } from "./app.ts";
 import { marathon } from "./client.ts";
 
@@ -91,8 +91,8 @@ const maxVersions = 10;
 
 /** Returns the last non-zero instance count of a suspended app, or 1 if its recent versions have none. */
 export async function previousInstanceCount(app: App): Promise<number> {
-  for (const { version } of (await askVersions(app)).slice(0, maxVersions)) {
-    const { instances, scaling: scale } = (await askVersion(app, version)) as Partial<Definition & PodDefinition>;
+  for (const { version } of (await fetchVersions(app)).slice(0, maxVersions)) {
+    const { instances, scaling: scale } = (await fetchVersion(app, version)) as Partial<Definition & PodDefinition>;
     const count = scale?.instances ?? instances ?? 0;
     if (count > 0) return count;
   }

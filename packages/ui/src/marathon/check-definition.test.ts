@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { checkDefinition } from "./check-definition.ts";
 
-const nothing = { details: [], problems: [], remarks: [] };
+const nothing = { details: [], problems: [], warnings: [] };
 const misspelt = "unknown field /memory is ignored: did you mean mem?";
 
 test.each([
-  ["a misspelt field is remarked", "{}", { headers: { Warning: `299 - "${misspelt}"` } }, { remarks: [misspelt] }],
+  ["warns about a misspelt field", "{}", { headers: { Warning: `299 - "${misspelt}"` } }, { warnings: [misspelt] }],
   [
     "a wrong value is told by field, in words",
     '{"message": "Invalid JSON", "details": [{"path": "/cpus", "errors": ["error.min"]}]}',

@@ -11,7 +11,7 @@ export interface Check {
   /** Errors that are not tied to a field. */
   readonly problems: readonly string[];
   /** Warnings about input that Marathon accepts but that may not work as intended. */
-  readonly remarks: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -22,13 +22,13 @@ export async function checkDefinition({ method, path, body, isWhole }: Change): 
   const query = { dryRun: true, partialUpdate: isWhole ? false : undefined };
   try {
     const { warnings } = await marathon.write(method === "POST" ? "POST" : "PUT", `/v2/${path}`, { force: true, query, body });
-    return { details: [], problems: [], remarks: warnings };
+    return { details: [], problems: [], warnings };
   } catch (error) {
     if (!(error instanceof ClientError) || error.status < 400 || error.status >= 500) throw error;
     const details = error.violations.map(({ path: at, errors }) => ({
       path: at,
       errors: errors.map((reason) => messages.schemaErrors[reason] ?? reason),
     }));
-    return { details, problems: details.length > 0 ? [] : [errorText(error)], remarks: [] };
+    return { details, problems: details.length > 0 ? [] : [errorText(error)], warnings: [] };
   }
 }

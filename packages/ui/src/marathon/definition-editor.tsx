@@ -102,7 +102,7 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
           />
           <ValidationMessages
             errors={parsed.ok ? [...errors.others, ...check.problems] : [parsed.error]}
-            remarks={now === base ? check.remarks : [messages.changedMeanwhile, ...check.remarks]}
+            warnings={now === base ? check.warnings : [messages.changedMeanwhile, ...check.warnings]}
           />
         </div>
       </div>
@@ -110,7 +110,7 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
   );
 }
 
-function ValidationMessages({ errors, remarks }: { errors: readonly string[]; remarks: readonly string[] }): ReactNode {
+function ValidationMessages({ errors, warnings }: { errors: readonly string[]; warnings: readonly string[] }): ReactNode {
   return (
     <div role="status">
       {errors.map((error) => (
@@ -118,7 +118,7 @@ function ValidationMessages({ errors, remarks }: { errors: readonly string[]; re
           {error}
         </p>
       ))}
-      {remarks.map((warning) => (
+      {warnings.map((warning) => (
         <p key={warning} className="wait">
           {warning}
         </p>

@@ -10,7 +10,7 @@ const link = /\s*<link\b[^>]*\bas="fetch"[^>]*>/g;
 const rootElement = '<div id="root"></div>';
 
 /** Returns the API paths that the page preloads. */
-export function asksFor(html: string): readonly string[] {
+export function preloadPaths(html: string): readonly string[] {
   return Array.from(html.matchAll(link), ([text]) => /href="\.\.([^"]+)"/.exec(text)?.[1] ?? "");
 }
 

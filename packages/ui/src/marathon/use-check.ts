@@ -17,5 +17,5 @@ export function useCheck(change: Change | undefined): Check {
     gcTime: 0,
     placeholderData: (before) => before,
   });
-  return (settled === "" ? undefined : data) ?? { details: [], problems: [], remarks: [] };
+  return (settled === "" ? undefined : data) ?? { details: [], problems: [], warnings: [] };
 }

@@ -10,7 +10,7 @@ export function CauseDetails({ appId, cause }: { appId: string; cause: Cause }):
   return (
     <div className="cause">
       <p>{causeText(cause)}</p>
-      {lines.length > 0 && <pre className="last-words">{lines.join("\n")}</pre>}
+      {lines.length > 0 && <pre className="stderr-tail">{lines.join("\n")}</pre>}
       {cause.kind === "waitsForSecrets" && <SetLinks {...cause} />}
       <MissingVolumeLink appId={appId} cause={cause} />
     </div>
