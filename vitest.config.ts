@@ -44,7 +44,7 @@ const tags = [{ name: "slow", description: "Run by `npm run test:slow` instead o
 
 const realServers = {
   tags,
-  globalSetup: ["tests/support/leave-nothing.ts"],
+  globalSetup: ["tests/support/cgroup-cleanup.ts"],
   // The machine may be shared, so a failed test is retried once. The summary lists every test that needed the retry.
   retry: 1,
   testTimeout: 120_000,
@@ -81,7 +81,7 @@ export default defineConfig({
           testTimeout: 60_000,
           hookTimeout: 60_000,
           expect: { poll: { timeout: 20_000 } },
-          setupFiles: ["tests/support/patience.ts", "tests/support/seed.ts"],
+          setupFiles: ["tests/support/wait-timeout.ts", "tests/support/seed.ts"],
         },
       },
       {

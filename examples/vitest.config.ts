@@ -5,7 +5,7 @@ export default defineConfig({
   ssr: { resolve: { conditions: ["source"], externalConditions: ["source"] } },
   test: {
     root: import.meta.dirname,
-    globalSetup: ["../tests/support/leave-nothing.ts"],
+    globalSetup: ["../tests/support/cgroup-cleanup.ts"],
     // Each example's cluster needs the whole machine.
     fileParallelism: false,
     testTimeout: 1_800_000,

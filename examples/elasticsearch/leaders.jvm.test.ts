@@ -6,10 +6,10 @@ import { eventually } from "../../tests/support/eventually.ts";
 import { json } from "../../tests/support/http.ts";
 import { need } from "../../tests/support/needs.ts";
 import { type Program, repository, runProgram, start } from "../../tests/support/program.ts";
-import { freePorts, scratchFolder } from "../../tests/support/scratch.ts";
+import { freePorts, scratchDir } from "../../tests/support/scratch.ts";
 import { type Ensemble, startEnsemble } from "../../tests/zookeeper/ensemble.ts";
 
-const scratch = scratchFolder("elasticsearch-leaders");
+const scratch = scratchDir("elasticsearch-leaders");
 const folder = scratch.path;
 let ensemble: Ensemble | undefined;
 const agents: { readonly program: Program; readonly flags: readonly string[] }[] = [];

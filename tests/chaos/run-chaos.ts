@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { eventually } from "../support/eventually.ts";
 import { repository } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 import { addCluster, type ChaosCluster, sessionMs } from "./cluster.ts";
 import { type ChaosEvent, eventsOf, type Status, steadyApps } from "./history.ts";
 import { injectFaults } from "./injector.ts";
@@ -33,7 +33,7 @@ export interface ChaosRun {
 }
 
 export async function runChaos(options: ChaosOptions): Promise<ChaosRun> {
-  const scratch = scratchFolder("chaos");
+  const scratch = scratchDir("chaos");
   const run = `chaos-${randomBytes(6).toString("hex")}`;
   let cluster: ChaosCluster | undefined;
   let load: ChildProcess | undefined;

@@ -3,9 +3,9 @@ import { existsSync, readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { type Program, runProgram, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
-const scratch = scratchFolder("artifacts");
+const scratch = scratchDir("artifacts");
 const dir = `${scratch.path}/var`;
 let up: Program;
 let marathon = "";

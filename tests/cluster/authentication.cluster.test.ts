@@ -7,11 +7,11 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { startCluster, type TestCluster } from "../support/cluster.ts";
 import { TestFramework } from "../support/framework.ts";
 import { json } from "../support/http.ts";
-import { type Manner, OldDriver } from "../support/old-driver.ts";
+import { type DriverProtocol, OldDriver } from "../support/old-driver.ts";
 import { type Program, runProgram, start } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 
-const secrets = scratchFolder("secrets");
+const secrets = scratchDir("secrets");
 const records = `${secrets.path}/records`;
 const drivers: OldDriver[] = [];
 let cluster: TestCluster;
@@ -35,8 +35,8 @@ afterAll(async () => {
   secrets.remove();
 });
 
-async function newDriver(manner: Manner): Promise<OldDriver> {
-  const driver = await OldDriver.start(cluster.masterAddress, manner);
+async function newDriver(protocol: DriverProtocol): Promise<OldDriver> {
+  const driver = await OldDriver.start(cluster.masterAddress, protocol);
   drivers.push(driver);
   return driver;
 }
@@ -59,7 +59,7 @@ test.each([
   ["a wrong secret", "agent s3cred", "refused authentication: wrong principal or secret (--credential)"],
   ["no secret", undefined, "is not authenticated. Start the agent with --credential=FILE"],
 ])("an agent with %s is rejected and logs the reason once", async (name, credential, expected) => {
-  const scratch = scratchFolder("stranger");
+  const scratch = scratchDir("stranger");
   const agent: Program = start("mesos-agent", [
     `--work_dir=${scratch.path}/agent`,
     `--runtime_dir=${scratch.path}/run`,
@@ -84,19 +84,19 @@ test.each([
   }
 });
 
-describe.each<Manner>(["calls", "messages"])("a driver that sends %s", (manner) => {
+describe.each<DriverProtocol>(["calls", "messages"])("a driver that sends %s", (protocol) => {
   test("is rejected without the correct secret, and launches a task with it", async () => {
-    const driver = await newDriver(manner);
+    const driver = await newDriver(protocol);
     await expect(driver.register("locked", "spark")).rejects.toThrow(`Framework at ${driver.pid} is not authenticated`);
     expect(await driver.authenticate("spark", "wrong")).toBe("AuthenticationFailed");
     expect(await driver.authenticate("spark", "p4ssword")).toBe("AuthenticationCompleted");
     await driver.register("locked", "spark");
-    const { offers: [offer] = [] } = await driver.hears<internal.ResourceOffersMessage>("ResourceOffers");
+    const { offers: [offer] = [] } = await driver.waitForMessage<internal.ResourceOffersMessage>("ResourceOffers");
     if (!offer) throw new Error("an offer message without an offer");
     const wanted = { ...task({ name: "short", command: "exit 0" }), agent_id: offer.agent_id };
     await driver.launch(offer, wanted);
     for (const state of ["TASK_STARTING", "TASK_RUNNING", "TASK_FINISHED"]) await driver.reaches(wanted.task_id.value, state);
-    await driver.say("mesos.internal.UnregisterFrameworkMessage", { framework_id: { value: driver.id } });
+    await driver.send("mesos.internal.UnregisterFrameworkMessage", { framework_id: { value: driver.id } });
   });
 });
 

@@ -7,10 +7,10 @@ import { eventually } from "../support/eventually.ts";
 import { TestFramework } from "../support/framework.ts";
 import { json } from "../support/http.ts";
 import { runProgram, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
 describe("a program that cannot start prints a one-line error and cleans up", () => {
-  const scratch = scratchFolder("refused");
+  const scratch = scratchDir("refused");
   const work = `--work_dir=${scratch.path}/work`;
   const master = ["--ip=127.0.0.1", "--port=0", work];
   const agent = [
@@ -297,7 +297,7 @@ describe("invalid requests get the documented 4xx status and break nothing", () 
 });
 
 test("Marathon stays responsive when peers send too much, read nothing or never respond", async () => {
-  const scratch = scratchFolder("marathon-input");
+  const scratch = scratchDir("marathon-input");
   const silent = createServer((socket) => void socket.on("error", () => {})).listen(0, "127.0.0.1");
   await once(silent, "listening");
   const [port = 0] = await freePorts(1);

@@ -2,7 +2,7 @@
 import { afterEach, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { type Program, repository, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
 let cleanups: (() => unknown)[] = [];
 afterEach(async () => {
@@ -38,7 +38,7 @@ test.each([
 });
 
 test("mesolite up with unwritable output serves requests and exits cleanly", async () => {
-  const scratch = scratchFolder("broken-output");
+  const scratch = scratchDir("broken-output");
   cleanups.push(() => scratch.remove());
   const [master, agent, marathon] = await freePorts(3);
   const ports = `--master-port ${master} --agent-port ${agent} --marathon-port ${marathon}`;

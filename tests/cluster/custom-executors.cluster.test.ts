@@ -9,12 +9,12 @@ import { eventually } from "../support/eventually.ts";
 import { TestFramework } from "../support/framework.ts";
 import { json } from "../support/http.ts";
 import { repository, runProgram } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 
 let cluster: TestCluster;
 let framework: TestFramework;
 
-const scratch = scratchFolder("executor-key");
+const scratch = scratchDir("executor-key");
 const key = `${scratch.path}/key`;
 
 beforeAll(async () => {

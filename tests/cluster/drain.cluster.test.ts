@@ -2,7 +2,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
 import { type Program, runProgram, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
 interface AppAnswer {
   readonly app: { readonly tasks: readonly { readonly slaveId: string; readonly state: string }[] };
@@ -13,7 +13,7 @@ interface Slaves {
 }
 
 describe("mesolite drain", () => {
-  const scratch = scratchFolder("drain");
+  const scratch = scratchDir("drain");
   const dir = `${scratch.path}/var`;
   let running: Program | undefined;
 

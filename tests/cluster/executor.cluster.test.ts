@@ -5,9 +5,9 @@ import { task } from "@mesolite/sdk";
 import { startFakeAgent } from "@mesolite/sdk/testing";
 import { afterAll, expect, test } from "vitest";
 import { repository, runProgram, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
-const scratch = scratchFolder("executor");
+const scratch = scratchDir("executor");
 afterAll(() => scratch.remove());
 
 /** Writes the example to a file, with its SDK import resolved to the built package. */

@@ -12,7 +12,7 @@ import { TestFramework } from "../support/framework.ts";
 import { json } from "../support/http.ts";
 import { onMachineWith } from "../support/needs.ts";
 import { type Program, runProgram, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
 onMachineWith("root");
 
@@ -35,7 +35,7 @@ function mountSmall(path: string): () => void {
 }
 
 function smallDisk(name: string): string {
-  const scratch = scratchFolder(name);
+  const scratch = scratchDir(name);
   cleanups.push(() => scratch.remove(), mountSmall(`${scratch.path}/disk`));
   return `${scratch.path}/disk`;
 }

@@ -4,9 +4,9 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
 import { type Program, runProgram, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
-const scratch = scratchFolder("jobs");
+const scratch = scratchDir("jobs");
 const dir = `${scratch.path}/var`;
 let up: Program;
 let jobs = "";

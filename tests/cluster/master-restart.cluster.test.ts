@@ -3,7 +3,7 @@ import { afterEach, test } from "vitest";
 import { addHosts } from "../tutorial/hosts.ts";
 import { need } from "../support/needs.ts";
 import { type Program, repository, start } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 
 const address = "10.211.7.1";
 const cleanups: (() => unknown)[] = [];
@@ -14,7 +14,7 @@ afterEach(async () => {
 
 test("an agent that is given the master's host name reconnects after a master restart", { timeout: 60_000 }, async (context) => {
   need(context, "netns");
-  const scratch = scratchFolder("master-restart");
+  const scratch = scratchDir("master-restart");
   cleanups.push(() => scratch.remove());
   const hosts = addHosts([address]);
   cleanups.push(() => hosts.remove());

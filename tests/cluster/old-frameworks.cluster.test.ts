@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { startCluster, type TestCluster } from "../support/cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
-import { type Manner, OldDriver } from "../support/old-driver.ts";
+import { type DriverProtocol, OldDriver } from "../support/old-driver.ts";
 import { repository } from "../support/program.ts";
 
 let cluster: TestCluster;
@@ -21,8 +21,8 @@ afterAll(async () => {
   await cluster?.stop();
 });
 
-async function newDriver(manner: Manner): Promise<OldDriver> {
-  const driver = await OldDriver.start(cluster.masterAddress, manner);
+async function newDriver(protocol: DriverProtocol): Promise<OldDriver> {
+  const driver = await OldDriver.start(cluster.masterAddress, protocol);
   drivers.push(driver);
   return driver;
 }
@@ -35,7 +35,7 @@ interface Launched {
 
 async function launchOne(driver: OldDriver, options: Parameters<typeof task>[0]): Promise<Launched> {
   const { offers: [offer] = [], pids: [agentPid = ""] = [] } =
-    await driver.hears<internal.ResourceOffersMessage>("ResourceOffers");
+    await driver.waitForMessage<internal.ResourceOffersMessage>("ResourceOffers");
   if (!offer) throw new Error("an offer message without an offer");
   const wanted = { ...task(options), agent_id: offer.agent_id };
   await driver.launch(offer, wanted);
@@ -53,10 +53,10 @@ async function frameworkState({ id }: OldDriver): Promise<FrameworkState | undef
   return frameworks.find((framework) => framework.id === id);
 }
 
-describe.each<Manner>(["calls", "messages"])("a driver that sends %s", (manner) => {
+describe.each<DriverProtocol>(["calls", "messages"])("a driver that sends %s", (protocol) => {
   test("runs a custom executor and sends it messages directly through the agent", async () => {
-    const driver = await newDriver(manner);
-    await driver.register(`old-${manner}`);
+    const driver = await newDriver(protocol);
+    await driver.register(`old-${protocol}`);
     const command = `${process.execPath} ${repository}/tests/support/old-executor.mjs`;
     const options = { name: "own", data: `${cluster.folder}/never`, executor: { id: "own", command } };
     const { task: launched, agentPid } = await launchOne(driver, options);
@@ -65,12 +65,12 @@ describe.each<Manner>(["calls", "messages"])("a driver that sends %s", (manner) 
     expect(await frameworkState(driver)).toMatchObject({ pid: driver.pid, active: true });
     const words = { agent_id: launched.agent_id, framework_id: { value: driver.id }, executor_id: { value: "own" } };
     const data = new TextEncoder().encode("hello");
-    await driver.say("mesos.internal.FrameworkToExecutorMessage", { ...words, data }, agentPid);
-    const answer = await driver.hears<internal.ExecutorToFrameworkMessage>("ExecutorToFramework");
+    await driver.send("mesos.internal.FrameworkToExecutorMessage", { ...words, data }, agentPid);
+    const answer = await driver.waitForMessage<internal.ExecutorToFrameworkMessage>("ExecutorToFramework");
     expect(new TextDecoder().decode(answer.data)).toBe("hello");
-    await driver.say("mesos.internal.KillTaskMessage", { framework_id: { value: driver.id }, task_id: launched.task_id });
+    await driver.send("mesos.internal.KillTaskMessage", { framework_id: { value: driver.id }, task_id: launched.task_id });
     await driver.reaches(id, "TASK_KILLED");
-    await driver.say("mesos.internal.UnregisterFrameworkMessage", { framework_id: { value: driver.id } });
+    await driver.send("mesos.internal.UnregisterFrameworkMessage", { framework_id: { value: driver.id } });
     await eventually("the framework is gone", async () => (await frameworkState(driver)) === undefined);
   });
 });
@@ -89,16 +89,16 @@ test("messages that impersonate a framework have no effect and do not flood the 
   const framework_id = { value: driver.id };
   const before = cluster.master.output().length;
   for (let i = 0; i < 5_000; i++) {
-    await impostor.say("mesos.internal.UnregisterFrameworkMessage", { framework_id });
-    await impostor.say("mesos.scheduler.Call", { type: "TEARDOWN", framework_id });
-    await impostor.say("mesos.internal.DeactivateFrameworkMessage", { framework_id });
+    await impostor.send("mesos.internal.UnregisterFrameworkMessage", { framework_id });
+    await impostor.send("mesos.scheduler.Call", { type: "TEARDOWN", framework_id });
+    await impostor.send("mesos.internal.DeactivateFrameworkMessage", { framework_id });
   }
-  await impostor.say("mesos.scheduler.Call", {
+  await impostor.send("mesos.scheduler.Call", {
     type: "SUBSCRIBE",
     framework_id,
     subscribe: { framework_info: { user: "root", name: "x", id: framework_id } },
   });
-  const refusal = await impostor.hears<internal.FrameworkErrorMessage>("FrameworkError");
+  const refusal = await impostor.waitForMessage<internal.FrameworkErrorMessage>("FrameworkError");
   expect(refusal.message).toBe("Framework failed over");
   const [host = "", port] = cluster.masterAddress.split(":");
   const half = connect(Number(port), host, () => {

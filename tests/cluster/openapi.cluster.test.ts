@@ -9,9 +9,9 @@ import * as start from "../../packages/cluster/test/start.ts";
 import { checkEvent, checkResponse } from "../../packages/marathon/test/openapi-contract.ts";
 import type { Daemon } from "../../packages/service/src/index.ts";
 import { repository } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 
-const scratch = scratchFolder("openapi");
+const scratch = scratchDir("openapi");
 const daemons: Daemon[] = [];
 const authorization = `Basic ${btoa("ann:right")}`;
 let url = "";

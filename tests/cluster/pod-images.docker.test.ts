@@ -7,9 +7,9 @@ import { type PrivateDockerd, startPrivateDockerd } from "../docker/private-dock
 import { eventually } from "../support/eventually.ts";
 import { onMachineWith } from "../support/needs.ts";
 import { type Program, repository, runProgram, start } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 
-const scratch = scratchFolder("pod-images");
+const scratch = scratchDir("pod-images");
 let netns: Netns | undefined;
 let engine: PrivateDockerd | undefined;
 let cluster: Program | undefined;

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
 import { type Program, runProgram, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
 interface Status {
   readonly status: string;
@@ -17,7 +17,7 @@ interface Status {
   }[];
 }
 
-const scratch = scratchFolder("pods");
+const scratch = scratchDir("pods");
 const dir = `${scratch.path}/var`;
 let running: Program | undefined;
 let url = "";

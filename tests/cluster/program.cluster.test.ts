@@ -3,11 +3,11 @@ import { readFileSync } from "node:fs";
 import { afterEach, expect, test } from "vitest";
 import { need } from "../support/needs.ts";
 import { type Program, runProgram, start } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 
 // Tests a daemon as a process: its name, its signals and how it reports a crash.
 
-const scratch = scratchFolder("program");
+const scratch = scratchDir("program");
 const running: Program[] = [];
 afterEach(async () => {
   for (const program of running.splice(0)) await program.stop("SIGKILL");
@@ -33,10 +33,10 @@ const planted = `data:text/javascript,${encodeURIComponent(`
 
 test.each(daemons)(
   "$name has its own process name and logs an uncaught exception as its last line",
-  async ({ name, flags, says, status }) => {
+  async ({ name, flags, says: readyMessage, status }) => {
     const program = start(name, flags, { env: { NODE_OPTIONS: `--import=${planted}` } });
     running.push(program);
-    await program.says(says);
+    await program.says(readyMessage);
     expect(readFileSync(`/proc/${program.pid}/comm`, "utf8")).toBe(`${name}\n`);
     expect(readFileSync(`/proc/${program.pid}/cmdline`, "utf8")).toContain(`/${name} ${flags[0]}`);
     program.child.kill(name === "mesos-slave" ? "SIGHUP" : "SIGUSR2");

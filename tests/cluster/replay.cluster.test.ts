@@ -5,7 +5,7 @@ import { startCluster, type TestCluster } from "../support/cluster.ts";
 import { TestFramework } from "../support/framework.ts";
 import { json } from "../support/http.ts";
 import { runProgram } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 
 describe("a recorded master", () => {
   const cleanups: (() => Promise<unknown> | void)[] = [];
@@ -20,7 +20,7 @@ describe("a recorded master", () => {
     taskId: string;
     atMs: number;
   }> {
-    const records = scratchFolder("records");
+    const records = scratchDir("records");
     cleanups.push(() => records.remove());
     const cluster = await startCluster("replay", [], undefined, undefined, [`--record=${records.path}`]);
     cleanups.push(() => cluster.stop());
@@ -61,7 +61,7 @@ describe("a recorded master", () => {
   });
 
   test("replays from a snapshot once the recording has rotated", async () => {
-    const records = scratchFolder("records");
+    const records = scratchDir("records");
     cleanups.push(() => records.remove());
     const flags = [`--record=${records.path}`, "--record_max_size=4MB"];
     const cluster = await startCluster("rotation", [], undefined, undefined, flags);

@@ -5,10 +5,10 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
 import { type Program, runProgram, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
 const value = "unmistakable-7fa1c3";
-const scratch = scratchFolder("secrets");
+const scratch = scratchDir("secrets");
 const dir = `${scratch.path}/var`;
 
 let up: Program;

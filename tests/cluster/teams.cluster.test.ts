@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { need, onMachineWith } from "../support/needs.ts";
 import { type Program, repository, runProgram, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
 const { beforeAll, afterAll } = onMachineWith("root");
 /** Every machine has these Unix users. They replace those of the manual. */
@@ -12,7 +12,7 @@ const users = { eng: "daemon", ops: "bin" };
 const realms = ["--authenticate_http_readonly", "--authenticate_http_readwrite"];
 const urls = { master: "", agent: "", marathon: "" };
 const daemons: Program[] = [];
-let scratch: ReturnType<typeof scratchFolder>;
+let scratch: ReturnType<typeof scratchDir>;
 let agentFlags: readonly string[] = [];
 
 function codeBlocks(page: string, language: string): string[] {
@@ -50,7 +50,7 @@ async function deploy(team: keyof typeof users, app: { id: string; cmd: string; 
 }
 
 beforeAll(async () => {
-  scratch = scratchFolder("teams");
+  scratch = scratchDir("teams");
   const dir = scratch.path;
   chmodSync(dir, 0o755);
   const manual = codeBlocks("operations/authorization.md", "json").find((code) => code.includes('"eng-app"')) ?? "";

@@ -4,10 +4,10 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { TestFramework } from "../support/framework.ts";
 import { repository, runProgram } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 import { type Owner, startableCluster, variablesOf } from "../support/tls-cluster.ts";
 
-const scratch = scratchFolder("tls");
+const scratch = scratchDir("tls");
 const certificates = `${scratch.path}/certs`;
 const ca = `${certificates}/ca.pem`;
 const variables = (owner: Owner, more?: Record<string, string>) => variablesOf(certificates, owner, more);

@@ -5,7 +5,7 @@ import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
 import { need } from "../support/needs.ts";
 import { type Program, runProgram, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
 interface AppAnswer {
   readonly app: {
@@ -16,7 +16,7 @@ interface AppAnswer {
 }
 
 describe("mesolite up", () => {
-  const scratch = scratchFolder("up");
+  const scratch = scratchDir("up");
   const dir = `${scratch.path}/var`;
   let ports: number[] = [];
   let running: Program | undefined;
@@ -158,7 +158,7 @@ describe("mesolite up", () => {
 });
 
 test("agents with running tasks are restarted even if fewer agents are requested", async () => {
-  const scratch = scratchFolder("fewer");
+  const scratch = scratchDir("fewer");
   const [master, agent, marathon] = await freePorts(3);
   const ports = ["--master-port", `${master}`, "--agent-port", `${agent}`, "--marathon-port", `${marathon}`];
   const up = (...more: readonly string[]) => start("mesolite", ["up", "--dir", `${scratch.path}/var`, ...ports, ...more]);
@@ -190,7 +190,7 @@ test("agents with running tasks are restarted even if fewer agents are requested
 
 test("up warns when tasks have no resource limits, and gives the reason", async () => {
   const [master, agent, marathon] = await freePorts(3);
-  const scratch = scratchFolder("unlimited");
+  const scratch = scratchDir("unlimited");
   const ports = ["--master-port", `${master}`, "--agent-port", `${agent}`, "--marathon-port", `${marathon}`];
   const up = start("mesolite", ["up", "--dir", scratch.path, ...ports, `--cgroups_hierarchy=${scratch.path}`]);
   try {

@@ -11,10 +11,10 @@ import { type PrivateDockerd, startPrivateDockerd } from "../docker/private-dock
 import { eventually } from "../support/eventually.ts";
 import { onMachineWith } from "../support/needs.ts";
 import { type Program, repository, runProgram, start } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 import { readPage } from "./markdown.ts";
 
-const scratch = scratchFolder("manual");
+const scratch = scratchDir("manual");
 const marathon = "http://127.0.0.1:8080";
 let network: Netns | undefined;
 let engine: PrivateDockerd | undefined;

@@ -1,6 +1,6 @@
 import { addNetns } from "../docker/netns.ts";
 import { type Program, repository, runProgram, start } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 
 /** The cluster from examples/README.md in its own network namespace, where the commands in the example READMEs run unchanged. */
 export interface Playground {
@@ -19,7 +19,7 @@ const up = ["--agents", "3", "--resources", "cpus:4"];
 
 /** Needs root and iproute2. */
 export async function openPlayground(name: string): Promise<Playground> {
-  const scratch = scratchFolder(`example-${name}`);
+  const scratch = scratchDir(`example-${name}`);
   const network = addNetns();
   const nsenter = "/usr/bin/nsenter";
   const into = network.prefix.slice(1);

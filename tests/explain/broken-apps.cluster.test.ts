@@ -1,5 +1,5 @@
-// Apps and frameworks that are broken on purpose: each has to be told its true cause, by Marathon with the master's help, or by the
-// master alone. The image that cannot be pulled needs Docker: unpullable-image.docker.test.ts.
+// Tests deliberately broken apps and frameworks. Marathon with the master's help, or the master alone, must report the real cause
+// for each. The case of an image that cannot be pulled needs Docker and is in unpullable-image.docker.test.ts.
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { Scheduler } from "@mesolite/sdk";
@@ -8,7 +8,7 @@ import { eventually } from "../support/eventually.ts";
 import { TestFramework } from "../support/framework.ts";
 import { json } from "../support/http.ts";
 import { runProgram } from "../support/program.ts";
-import { type ExplainedCluster, type RoleAnswer, startExplained } from "./explained-cluster.ts";
+import { type ExplainedCluster, type RoleExplanation, startExplained } from "./explained-cluster.ts";
 
 let it: ExplainedCluster;
 
@@ -20,7 +20,7 @@ afterAll(async () => {
   await it.stop();
 });
 
-/** mesolite explain, as an operator types it. */
+/** Returns the output of `mesolite explain`. */
 async function printed(name: string): Promise<string> {
   const { status, output } = await runProgram("mesolite", [
     "explain",
@@ -43,9 +43,9 @@ async function agentId(): Promise<string> {
   return slaves[0]?.id ?? "";
 }
 
-test("too big for every agent", async () => {
+test("an app that is too big for every agent", async () => {
   await it.deploy({ id: "/too-big", cpus: 64 });
-  const { agents } = await it.because("/too-big", ["offersDoNotFit"]);
+  const { agents } = await it.waitForCauses("/too-big", ["offersDoNotFit"]);
   expect(agents[0]?.mismatches).toMatchObject([{ reason: "InsufficientCpus", wanted: 64, available: 8 }]);
   expect(agents[0]?.changes).toMatchObject([{ kind: "scalar", resource: "cpus", by: 56 }]);
   const text = await printed("/too-big");
@@ -56,9 +56,9 @@ test("too big for every agent", async () => {
   await it.destroy("/too-big");
 });
 
-test("accepts only resources of a role that has none", async () => {
+test("an app that accepts only resources of a role that has none", async () => {
   await it.deploy({ id: "/dev/wrong-role", role: "dev", acceptedResourceRoles: ["dev"] });
-  const { agents } = await it.because("/dev/wrong-role", ["offersDoNotFit"]);
+  const { agents } = await it.waitForCauses("/dev/wrong-role", ["offersDoNotFit"]);
   expect(agents[0]?.mismatches).toMatchObject([{ reason: "UnfulfilledRole", accepted: ["dev"], held: ["*"] }]);
   expect(agents[0]?.changes).toMatchObject([{ kind: "acceptRoles", add: ["*"] }]);
   expect(await printed("/dev/wrong-role")).toContain(
@@ -69,7 +69,7 @@ test("accepts only resources of a role that has none", async () => {
 
 test("a constraint that no agent meets", async () => {
   await it.deploy({ id: "/constrained", constraints: [["rack", "LIKE", "r[5-9]"]] });
-  const { agents } = await it.because("/constrained", ["offersDoNotFit"]);
+  const { agents } = await it.waitForCauses("/constrained", ["offersDoNotFit"]);
   expect(agents[0]?.mismatches).toMatchObject([
     { reason: "UnfulfilledConstraint", constraint: ["rack", "LIKE", "r[5-9]"], found: "r1" },
   ]);
@@ -87,7 +87,7 @@ test("a port that another app has taken", async () => {
     return app.tasksRunning === 1;
   });
   await it.deploy({ id: "/second", ...port, portDefinitions: [{ port: 31_005 }] });
-  const { agents } = await it.because("/second", ["offersDoNotFit"]);
+  const { agents } = await it.waitForCauses("/second", ["offersDoNotFit"]);
   expect(agents[0]?.mismatches).toMatchObject([{ reason: "InsufficientPorts", missing: [31_005] }]);
   expect(agents[0]?.changes).toMatchObject([{ kind: "ports", missing: [31_005], more: 0 }]);
   await it.destroy("/second");
@@ -103,10 +103,10 @@ test("offers that another framework hoards", async () => {
     return frameworks.find(({ id }) => id === hoarder.id)?.offered_resources.cpus === 8;
   });
   await it.deploy({ id: "/starved" });
-  const { master } = await it.because(
+  const { master } = await it.waitForCauses(
     "/starved",
     ["noOffers"],
-    (answer) => answer.master?.agents[0]?.reason.kind === "nothingFree",
+    (explanation) => explanation.master?.agents[0]?.reason.kind === "nothingFree",
   );
   const [agent] = master?.agents ?? [];
   expect(agent?.reason).toMatchObject({ holders: [{ frameworkId: hoarder.id, frameworkName: "hoarder", offered: { cpus: 8 } }] });
@@ -127,30 +127,32 @@ test("a framework that has declined for ten minutes", async () => {
     onOffers: (offers) => void scheduler.decline(offers, { refuseMs: 600_000 }),
   });
   const id = await scheduler.start();
-  const answer = await eventually("its refusal is told", async () => {
-    const { frameworks } = await json<{ frameworks: { roles: RoleAnswer[] }[] }>(`${it.masterUrl}/explain?framework_id=${id}`);
+  const explanation = await eventually("its refusal is told", async () => {
+    const { frameworks } = await json<{ frameworks: { roles: RoleExplanation[] }[] }>(
+      `${it.masterUrl}/explain?framework_id=${id}`,
+    );
     const [agent] = frameworks[0]?.roles[0]?.agents ?? [];
     return agent?.reason.kind === "filtered" && agent;
   });
-  const { sinceMs, untilMs } = answer.reason as unknown as { sinceMs: number; untilMs: number };
+  const { sinceMs, untilMs } = explanation.reason as unknown as { sinceMs: number; untilMs: number };
   expect(untilMs - sinceMs).toBe(600_000);
-  expect(answer.changes).toMatchObject([{ kind: "wait", untilMs }]);
+  expect(explanation.changes).toMatchObject([{ kind: "wait", untilMs }]);
   expect(await printed("picky")).toMatch(
     /the framework declined an offer .* ago\n +To receive an offer: wait 1?\d min, or make the framework revive/,
   );
   await scheduler.teardown();
 });
 
-test("a role whose quota is used up", async () => {
+test("a role whose quota is exhausted", async () => {
   const limits = (cpus: number): object => ({ cpus: { value: cpus }, mem: { value: 0 } });
   const quota = (values: object): Promise<unknown> =>
     operator({ type: "UPDATE_QUOTA", update_quota: { force: true, quota_configs: [{ role: "dev", limits: values }] } });
   await quota(limits(0));
   await it.deploy({ id: "/dev/limited", role: "dev" });
-  const { master } = await it.because(
+  const { master } = await it.waitForCauses(
     "/dev/limited",
     ["noOffers"],
-    (answer) => answer.master?.agents[0]?.reason.kind === "quotaLimit",
+    (explanation) => explanation.master?.agents[0]?.reason.kind === "quotaLimit",
   );
   expect(master?.agents[0]?.reason).toMatchObject({ role: "dev" });
   expect(master?.agents[0]?.changes).toMatchObject([{ kind: "raiseLimit", role: "dev" }]);
@@ -162,10 +164,10 @@ test("an agent that an operator deactivated", async () => {
   const agent_id = { value: await agentId() };
   await operator({ type: "DEACTIVATE_AGENT", deactivate_agent: { agent_id } });
   await it.deploy({ id: "/nowhere" });
-  const { master } = await it.because(
+  const { master } = await it.waitForCauses(
     "/nowhere",
     ["noOffers"],
-    (answer) => answer.master?.agents[0]?.reason.kind === "agentInactive",
+    (explanation) => explanation.master?.agents[0]?.reason.kind === "agentInactive",
   );
   expect(master?.agents[0]).toMatchObject({ reason: { why: "deactivated" }, text: "an operator deactivated the agent" });
   expect(master?.agents[0]?.changes[0]).toEqual({ kind: "activateAgent" });
@@ -173,9 +175,9 @@ test("an agent that an operator deactivated", async () => {
   await it.destroy("/nowhere");
 });
 
-test("a task that crashes again and again", async () => {
+test("a task in a crash loop", async () => {
   await it.deploy({ id: "/crashes", cmd: "echo no database >&2; exit 3", backoffSeconds: 30 });
-  const { causes } = await it.because("/crashes", ["tasksFail", "backingOff"]);
+  const { causes } = await it.waitForCauses("/crashes", ["tasksFail", "backingOff"]);
   const [failure, delay] = causes;
   expect(failure).toMatchObject({ kind: "tasksFail", state: "TASK_FAILED" });
   expect(failure?.text).toContain("exited with status 3");
@@ -184,7 +186,7 @@ test("a task that crashes again and again", async () => {
   await it.destroy("/crashes");
 });
 
-test("a task that runs and is not healthy", async () => {
+test("a task that is running but unhealthy", async () => {
   const check = {
     protocol: "COMMAND",
     command: { value: "exit 7" },
@@ -194,7 +196,7 @@ test("a task that runs and is not healthy", async () => {
     delaySeconds: 0,
   };
   await it.deploy({ id: "/sick", healthChecks: [check] });
-  const { causes } = await it.because("/sick", ["unhealthy"]);
+  const { causes } = await it.waitForCauses("/sick", ["unhealthy"]);
   expect(causes[0]).toMatchObject({ kind: "unhealthy", instances: 1 });
   await it.destroy("/sick");
 });
@@ -203,11 +205,11 @@ test.each([
   ["MESOS_HTTP", { path: "/health" }, /GET http:\/\/127\.0\.0\.1:\d+\/health: connection refused/],
   ["MESOS_TCP", {}, /TCP connection to 127\.0\.0\.1:\d+: connection refused/],
   ["COMMAND", { command: { value: "echo no database >&2; exit 3" } }, /exit status 3, last line of its output: no database/],
-])("%s checks that fail: the reason is in the sandbox, with the app and in what explains it", async (protocol, more, reason) => {
+])("failing %s checks report the reason in the sandbox, in the app and in explain", async (protocol, more, reason) => {
   const id = `/sick-${protocol.toLowerCase().replace("_", "-")}`;
   const check = { protocol, gracePeriodSeconds: 0, delaySeconds: 0, intervalSeconds: 1, maxConsecutiveFailures: 3, ...more };
   await it.deploy({ id, healthChecks: [check] });
-  await it.because(id, ["unhealthy"]);
+  await it.waitForCauses(id, ["unhealthy"]);
   expect(await printed(id)).toMatch(reason);
   const killed = await eventually("the task is killed for it", async () => {
     const { app } = await json<{ app: { lastTaskFailure?: { message: string; taskId: string } } }>(
@@ -223,14 +225,14 @@ test.each([
   await it.destroy(id);
 });
 
-test("an app whose dependency does not come up", async () => {
+test("an app whose dependency does not start", async () => {
   const common = { cmd: "sleep 1000", mem: 32, instances: 1 };
   const apps = [
     { ...common, id: "/shop/db", cpus: 99 },
     { ...common, id: "/shop/web", cpus: 0.1, dependencies: ["/shop/db"] },
   ];
   await json(`${it.marathonUrl}/v2/groups`, { method: "POST", body: { id: "/shop", apps } });
-  const { causes } = await it.because("/shop/web", ["waitsForDeployment"]);
+  const { causes } = await it.waitForCauses("/shop/web", ["waitsForDeployment"]);
   expect(causes[0]).toMatchObject({
     kind: "waitsForDeployment",
     blockers: [{ appId: "/shop/db", isDependency: true, wanted: 1, running: 0 }],

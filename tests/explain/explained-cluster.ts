@@ -4,28 +4,28 @@ import { json } from "../support/http.ts";
 import { type Program, start } from "../support/program.ts";
 import { freePorts } from "../support/scratch.ts";
 
-/** A cluster with a Marathon, and the questions that an operator asks it. */
+/** A cluster with Marathon, plus helpers to deploy apps and fetch their explanations. */
 export interface ExplainedCluster {
   readonly cluster: TestCluster;
   readonly marathonUrl: string;
   readonly masterUrl: string;
   deploy(app: Record<string, unknown>): Promise<unknown>;
   destroy(id: string): Promise<void>;
-  /** The app's explanation, once its causes are of these kinds and, where given, it has what `also` looks for. */
-  because(id: string, kinds: readonly string[], also?: (answer: AppAnswer) => boolean): Promise<AppAnswer>;
+  /** Waits until the app's explanation has causes of these kinds and satisfies `also`, and returns it. */
+  waitForCauses(id: string, kinds: readonly string[], also?: (explanation: AppExplanation) => boolean): Promise<AppExplanation>;
   stop(): Promise<void>;
 }
 
-export interface AppAnswer {
+export interface AppExplanation {
   readonly causes: readonly ({ readonly kind: string; readonly text: string } & Record<string, unknown>)[];
   readonly agents: readonly {
     readonly mismatches: readonly ({ readonly reason: string } & Record<string, unknown>)[];
     readonly changes: readonly ({ readonly kind: string; readonly text: string } & Record<string, unknown>)[];
   }[];
-  readonly master?: RoleAnswer;
+  readonly master?: RoleExplanation;
 }
 
-export interface RoleAnswer {
+export interface RoleExplanation {
   readonly reason?: { readonly kind: string };
   readonly text: string;
   readonly agents: readonly {
@@ -60,12 +60,12 @@ export async function startExplained(name: string, agentFlags: readonly string[]
       await json(`${marathonUrl}/v2/apps/${id}?force=true`, { method: "DELETE" });
       await eventually(`${id} is gone`, async () => (await fetch(`${marathonUrl}/v2/apps/${id}`)).status === 404);
     },
-    because: (id, kinds, also = () => true) =>
+    waitForCauses: (id, kinds, also = () => true) =>
       eventually(`${id} waits because of ${kinds.join(" and ")}`, async () => {
-        const answer = await json<AppAnswer>(`${marathonUrl}/v2/apps/${id}/explain`);
-        const found = answer.causes.map(({ kind }) => kind);
-        if (kinds.every((kind) => found.includes(kind)) && also(answer)) return answer;
-        throw new Error(JSON.stringify(answer, null, 1));
+        const explanation = await json<AppExplanation>(`${marathonUrl}/v2/apps/${id}/explain`);
+        const found = explanation.causes.map(({ kind }) => kind);
+        if (kinds.every((kind) => found.includes(kind)) && also(explanation)) return explanation;
+        throw new Error(JSON.stringify(explanation, null, 1));
       }),
     stop: async () => {
       await marathon.stop();

@@ -22,10 +22,10 @@ afterAll(async () => {
 });
 
 test("an image that cannot be pulled", async () => {
-  // Nobody listens there: refused at once, without leaving the machine.
+  // Nothing listens on this port, so the pull fails immediately without leaving the machine.
   const image = "127.0.0.1:1/nobody/nothing:1";
   await cluster?.deploy({ id: "/unpullable", container: { type: "DOCKER", docker: { image } }, backoffSeconds: 5 });
-  const answer = await cluster?.because("/unpullable", ["tasksFail"]);
+  const answer = await cluster?.waitForCauses("/unpullable", ["tasksFail"]);
   const [failure] = answer?.causes ?? [];
   expect(failure?.["state"]).toBe("TASK_FAILED");
   expect(failure?.text).toContain(image);

@@ -1,4 +1,4 @@
-/** `mesolite up` by somebody who is not root: what works for them, and what they are told about the rest. */
+/** Runs `mesolite up` as a non-root user, and checks what works and what it warns about. */
 import { spawnSync } from "node:child_process";
 import { chmodSync, chownSync, cpSync, mkdirSync } from "node:fs";
 import { createServer } from "node:http";
@@ -9,9 +9,9 @@ import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
 import { need } from "../support/needs.ts";
 import { repository, runProgram, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
-const scratch = scratchFolder("ordinary");
+const scratch = scratchDir("ordinary");
 const files = createServer((_, response) => response.end("fetched\n"));
 afterAll(() => {
   files.close();
@@ -19,15 +19,15 @@ afterAll(() => {
 });
 
 const setpriv = "/usr/bin/setpriv";
-/** An id that no user has, as containers like to give. */
+/** A UID without a passwd entry, as is common in containers. */
 const uid = 54_321;
 const asUser = ["--reuid", `${uid}`, "--regid", `${uid}`, "--clear-groups", process.execPath];
 
-test("an ordinary user runs tasks, is told what is missing, and ends them", async (context) => {
+test("a non-root user can run and stop tasks, and is warned about missing features", async (context) => {
   need(context, "root");
   if (spawnSync(setpriv, [...asUser, "--version"]).status !== 0)
     context.skip("needs setpriv, and a Node that every user can run");
-  // The checkout may lie where others can't read.
+  // Copy the programs, because other users may be unable to read the checkout.
   chmodSync(scratch.path, 0o755);
   for (const folder of ["bin", "dist"]) cpSync(join(repository, folder), join(scratch.path, folder), { recursive: true });
   const cwd = join(scratch.path, "home");

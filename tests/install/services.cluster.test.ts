@@ -1,14 +1,14 @@
-/** A cluster started as the services of the packages start it: every flag comes from a file. */
+/** Starts a cluster as the packaged services do, with every flag read from a file. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
 import { type Program, runProgram, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
-test("mesos-init-wrapper and marathon find their flags below /etc, and run a task", async () => {
-  const scratch = scratchFolder("services");
+test("mesos-init-wrapper and marathon read their flags from /etc and run a task", async () => {
+  const scratch = scratchDir("services");
   const [master = 0, agent = 0, marathon = 0] = await freePorts(3);
   const files = {
     "default/mesos": `LOGS=${scratch.path}/log\nULIMIT="-n 4096"\nIP=127.0.0.1\n`,
@@ -65,8 +65,8 @@ test("mesos-init-wrapper and marathon find their flags below /etc, and run a tas
   }
 });
 
-test("a wrong value is told with the file that has it", async () => {
-  const scratch = scratchFolder("services");
+test("the error for an invalid value names its file", async () => {
+  const scratch = scratchDir("services");
   try {
     mkdirSync(join(scratch.path, "mesos-master"));
     writeFileSync(join(scratch.path, "mesos-master/quorum"), "two\n");
@@ -78,8 +78,8 @@ test("a wrong value is told with the file that has it", async () => {
   }
 });
 
-test("why a daemon did not start is in its log: its output may have gone to /dev/null", async () => {
-  const scratch = scratchFolder("services");
+test("a startup error is also written to the log, because the output may go to /dev/null", async () => {
+  const scratch = scratchDir("services");
   try {
     const args = [`--log_dir=${scratch.path}`, `--work_dir=${scratch.path}`, "--zk=127.0.0.1:5050"];
     const { status, output } = await runProgram("mesos-master", args);
@@ -92,7 +92,7 @@ test("why a daemon did not start is in its log: its output may have gone to /dev
   }
 });
 
-test("`start mesos-master`, as upstart had it, is told what starts a service", async () => {
+test("the upstart command `start mesos-master` prints how to start the service", async () => {
   const { status, output } = await runProgram("start", ["mesos-master"]);
   expect(status).toBe(112);
   expect(output).toBe(

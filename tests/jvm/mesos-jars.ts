@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs
 import { homedir } from "node:os";
 import { basename, dirname, join } from "node:path";
 
-/** What frameworks bring, by its path in Maven Central; with the SHA-256 that each file must have. */
+/** The jars that frameworks depend on, as a map from Maven Central path to expected SHA-256. */
 const hashes = {
   "org/apache/mesos/mesos/1.11.0/mesos-1.11.0-shaded-protobuf.jar":
     "45af5970faac15eadb5a8e672ae8ba18e763fb0b72871811a5502a04ddfa56f9",
@@ -18,7 +18,10 @@ const hashes = {
 
 type Jar = keyof typeof hashes;
 
-/** Mesos's Java API as Spark has it, with protobuf under another name; as most others have it; and as it was before 1.0. */
+/**
+ * Three variants of the Mesos Java API: with shaded protobuf as Spark uses it, with plain protobuf as most frameworks use it, and
+ * from before 1.0.
+ */
 export const mesosJars = {
   "1.11.0 with a protobuf of its own": ["org/apache/mesos/mesos/1.11.0/mesos-1.11.0-shaded-protobuf.jar"],
   "1.11.0 with protobuf 3.5": [
@@ -31,7 +34,10 @@ export const mesosJars = {
   ],
 } as const satisfies Record<string, readonly Jar[]>;
 
-/** @returns where the file lies; it is downloaded once, and kept for all examples and tests */
+/**
+ * Downloads a jar once and caches it for all examples and tests.
+ * @returns the path of the file
+ */
 export function downloadJar(jar: Jar): string {
   const file = join(homedir(), ".cache/mesolite-examples/jars", basename(jar));
   if (existsSync(file)) return file;

@@ -7,7 +7,10 @@ import { downloadJar, mesosJars } from "./mesos-jars.ts";
 
 export type Jars = keyof typeof mesosJars;
 
-/** Compiles the framework and the executor of `java/` against a Mesos jar, as authors do. @returns the class path to run them with */
+/**
+ * Compiles the framework and the executor in `java/` against a Mesos jar, as a framework author would.
+ * @returns the class path to run them with
+ */
 export function compilePuppet(jars: Jars, folder: string): string {
   const classes = join(folder, jars.replaceAll(" ", "-"));
   mkdirSync(classes, { recursive: true });
@@ -20,7 +23,7 @@ export function compilePuppet(jars: Jars, folder: string): string {
   return [join(repository, "dist/mesolite-driver.jar"), mesos, classes].join(":");
 }
 
-/** A framework in Java that does what it is told. */
+/** A Java framework that the test controls through commands on stdin. */
 export class Puppet {
   readonly #child;
   #output = "";
@@ -50,15 +53,18 @@ export class Puppet {
     return this.#output;
   }
 
-  tell(...words: readonly string[]): void {
+  send(...words: readonly string[]): void {
     this.#child.stdin.write(`${words.join(" ")}\n`);
   }
 
-  /** Waits for a line that begins so, after `times - 1` others like it. @returns the line */
-  says(beginning: string, times = 1): Promise<string> {
-    const lines = (): readonly string[] => this.#output.split("\n").filter((line) => line.startsWith(beginning));
+  /**
+   * Waits until `times` output lines start with the prefix.
+   * @returns the last of those lines
+   */
+  says(prefix: string, times = 1): Promise<string> {
+    const lines = (): readonly string[] => this.#output.split("\n").filter((line) => line.startsWith(prefix));
     return eventually(
-      () => `the framework says "${beginning}"; it said:\n${this.#output.slice(-5_000)}`,
+      () => `the framework says "${prefix}"; it said:\n${this.#output.slice(-5_000)}`,
       () => lines()[times - 1],
     );
   }

@@ -4,8 +4,9 @@ import { buffer } from "node:stream/consumers";
 import { scheduler } from "@mesolite/wire";
 
 /**
- * Stands between a scheduler and its master, and breaks the connection of the first ACCEPT: before the master has had it, or after. As some
- * proxies do, it takes one request a connection. Or it lets a TEARDOWN's answer come when its master has ended the stream of events long before.
+ * A proxy between a scheduler and its master. It breaks the connection of the first ACCEPT, either before or after the master
+ * receives it. Alternatively, it delays the TEARDOWN response until well after the master has closed the event stream. Like some
+ * real proxies, it handles one request per connection.
  */
 export async function startRelay(
   master: string,
@@ -19,12 +20,12 @@ export async function startRelay(
     if (isBroken) isFirst = false;
     if (isBroken && fate === "lost") return void incoming.socket.destroy();
     const { method, headers, url } = incoming;
-    const forwarded = request(`http://${master}${url}`, { method, headers }, (answer) => {
+    const forwarded = request(`http://${master}${url}`, { method, headers }, (response) => {
       if (isBroken) return void incoming.socket.destroy();
       const passOn = (): void => {
-        outgoing.writeHead(answer.statusCode ?? 502, { ...answer.headers, connection: "close" });
+        outgoing.writeHead(response.statusCode ?? 502, { ...response.headers, connection: "close" });
         outgoing.flushHeaders();
-        answer.pipe(outgoing);
+        response.pipe(outgoing);
       };
       if (fate === "answered late" && type === "TEARDOWN") setTimeout(passOn, 500);
       else passOn();

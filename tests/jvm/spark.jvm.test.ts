@@ -1,4 +1,4 @@
-/** One job of Spark. `npm run examples` has more: examples/spark. */
+/** Runs one Spark job. `npm run examples` runs more, from examples/spark. */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { startCluster, type TestCluster } from "../support/cluster.ts";

@@ -1,4 +1,4 @@
-// Spark as people have it from PyPI, and jobs on it.
+// Installs Spark from PyPI and submits jobs to it.
 import { spawnSync } from "node:child_process";
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
@@ -21,13 +21,13 @@ export function installSpark(): void {
   renameSync(part, installed);
 }
 
-/** Everything that Spark opens is on 127.0.0.1, and its Python is the one that tasks find too. */
+/** Binds Spark to 127.0.0.1 and selects a Python that tasks can also find. */
 export const sparkEnv = { SPARK_LOCAL_IP: "127.0.0.1", PYSPARK_PYTHON: "/usr/bin/python3" };
 
-/** A short job is over before the JVM's optimisations pay. */
+/** A short job finishes before the JVM's optimizations pay off. */
 const quickJvm = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
-/** Small enough for a test's agent. */
+/** These settings are small enough for a test agent. */
 const usualSettings = {
   "spark.driver.extraJavaOptions": quickJvm,
   "spark.executor.extraJavaOptions": quickJvm,
@@ -38,7 +38,11 @@ const usualSettings = {
   "spark.driver.extraClassPath": driverJar,
 };
 
-/** @param master `HOST:PORT` @param settings Spark's, beside the usual ones @param app the program and its arguments */
+/**
+ * @param master `HOST:PORT`
+ * @param settings Spark settings that add to or override the defaults
+ * @param app the program and its arguments
+ */
 export function submit(master: string, settings: Readonly<Record<string, string>>, app: readonly string[]): Program {
   const conf = Object.entries({ ...usualSettings, ...settings }).flatMap(([name, value]) => ["--conf", `${name}=${value}`]);
   return start(join(sparkHome, "bin/spark-submit"), ["--master", `mesos://${master}`, ...conf, ...app], { env: sparkEnv });

@@ -1,15 +1,15 @@
-/** What frameworks in Java keep in ZooKeeper by `org.apache.mesos.state`. */
+/** Tests `org.apache.mesos.state`, which Java frameworks use to store state in ZooKeeper. */
 import { writeFileSync } from "node:fs";
 import { ZooKeeper } from "@mesolite/zookeeper";
 import { afterAll, expect, test } from "vitest";
 import { need } from "../support/needs.ts";
 import { runProgram } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 import { type Ensemble, startEnsemble } from "../zookeeper/ensemble.ts";
 import { sasl, startSecureEnsemble } from "../zookeeper/secure-ensemble.ts";
 import { compilePuppet } from "./puppet.ts";
 
-const scratch = scratchFolder("jvm-state");
+const scratch = scratchDir("jvm-state");
 const ensembles: Ensemble[] = [];
 
 afterAll(async () => {
@@ -17,13 +17,13 @@ afterAll(async () => {
   scratch.remove();
 });
 
-/** As libmesos writes a variable: its name, a uuid, its value. */
+/** Encodes a variable as libmesos does: name, UUID and value. */
 function entryOf(name: string, value: string): Uint8Array {
   const field = (number: number, bytes: Buffer): Buffer => Buffer.concat([Buffer.from([(number << 3) | 2, bytes.length]), bytes]);
   return Buffer.concat([field(1, Buffer.from(name)), field(2, Buffer.alloc(16, 7)), field(3, Buffer.from(value))]);
 }
 
-test("variables outlive their framework, only the first of two changes counts, and what libmesos stored is read", async (context) => {
+test("variables persist across runs, the second of two conflicting writes fails, and libmesos data is readable", async (context) => {
   need(context, "jdk", "zookeeper");
   const ensemble = await startEnsemble(1);
   ensembles.push(ensemble);
@@ -47,11 +47,11 @@ test("variables outlive their framework, only the first of two changes counts, a
   );
 });
 
-test("they speak to a ZooKeeper that asks for TLS, a certificate and SASL, and only who stored a variable changes it", async (context) => {
+test("works with a ZooKeeper that requires TLS, a client certificate and SASL, and only a variable's owner can change it", async (context) => {
   need(context, "jdk", "zookeeper");
   const ensemble = await startSecureEnsemble(scratch.path);
   ensembles.push(ensemble);
-  const { securePort, ca, own, another, stranger } = ensemble;
+  const { securePort, ca, own, another, untrusted } = ensemble;
   const classPath = compilePuppet("0.28.3 with protobuf 2.6", scratch.path);
   const password = (secret: string): string => {
     const file = `${scratch.path}/login-${secret.length}`;
@@ -79,5 +79,5 @@ test("they speak to a ZooKeeper that asks for TLS, a certificate and SASL, and o
   expect(await keep({ MESOS_ZK_SASL_CREDENTIAL: password("wrong") }, "task")).toMatch(
     /ZooKeeper at 127\.0\.0\.1:\d+ refuses the SASL login: the user or the password is wrong/,
   );
-  expect(await keep({ MESOS_ZK_SSL_CA_FILE: stranger.cert }, "task")).toMatch(/ZooKeeper at 127\.0\.0\.1:\d+: .*cert/);
+  expect(await keep({ MESOS_ZK_SSL_CA_FILE: untrusted.cert }, "task")).toMatch(/ZooKeeper at 127\.0\.0\.1:\d+: .*cert/);
 });

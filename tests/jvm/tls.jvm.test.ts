@@ -1,16 +1,16 @@
-/** A framework in Java, and its executor, where master and agent speak nothing but TLS. */
+/** Tests a Java framework and its executor against a TLS-only master and agent. */
 import { afterAll, expect, test, vi } from "vitest";
 import { need } from "../support/needs.ts";
 import { runProgram } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 import { startableCluster, variablesOf } from "../support/tls-cluster.ts";
 import { compilePuppet, Puppet } from "./puppet.ts";
 
-const scratch = scratchFolder("jvm-tls");
+const scratch = scratchDir("jvm-tls");
 const certificates = `${scratch.path}/certs`;
 afterAll(() => scratch.remove());
 
-test("the driver for the JVM finds masters and agents over TLS, and knows them by their certificates", async (context) => {
+test("the JVM driver connects to masters and agents over TLS and verifies their certificates", async (context) => {
   need(context, "jdk");
   await runProgram("mesolite", ["certs", certificates]);
   const cluster = await startableCluster(scratch.path);
@@ -23,11 +23,11 @@ test("the driver for the JVM finds masters and agents over TLS, and knows them b
   const puppet = new Puppet(classPath, [master]);
   try {
     await puppet.says("registered ");
-    puppet.tell("execute", "first", `java -Xmx64m -XX:+UseSerialGC -cp ${classPath} EchoExecutor`);
+    puppet.send("execute", "first", `java -Xmx64m -XX:+UseSerialGC -cp ${classPath} EchoExecutor`);
     await puppet.says("first TASK_RUNNING");
-    puppet.tell("message", "first");
+    puppet.send("message", "first");
     await puppet.says("first TASK_FINISHED");
-    puppet.tell("stop");
+    puppet.send("stop");
     expect(await puppet.exited()).toBe(0);
   } finally {
     puppet.kill();

@@ -1,4 +1,4 @@
-/** `--isolation=network/bandwidth` of an agent that has a link of its own, with processes that press on it. */
+/** Tests `--isolation=network/bandwidth` on an agent with a dedicated link that its tasks saturate. */
 import { existsSync, mkdirSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -6,7 +6,7 @@ import { eventually } from "../support/eventually.ts";
 import { need } from "../support/needs.ts";
 import { start } from "../support/program.ts";
 import { unmountNetCls } from "./net-cls.ts";
-import { makeSharedLink, type SharedLink, walls } from "./shared-link.ts";
+import { makeSharedLink, type SharedLink, bandwidthFlags } from "./shared-link.ts";
 
 let link: SharedLink;
 beforeEach(async (context) => {
@@ -27,11 +27,11 @@ const queue = () =>
 const classes = () =>
   [...link.inside("tc", "class", "show", "dev", "e0").matchAll(/class htb 4d65:(\S+) parent/g)].map((one) => one[1]);
 
-const ask = 'fetch("http://127.0.0.1:5051/monitor/statistics").then((answer) => answer.text()).then(console.log)';
+const fetchStatistics = 'fetch("http://127.0.0.1:5051/monitor/statistics").then((answer) => answer.text()).then(console.log)';
 
-/** By the name of its task. */
+/** Returns a container's statistics by task name. */
 async function statisticsOf(name: string): Promise<Readonly<Record<string, number>>> {
-  const all = JSON.parse(link.inside(process.execPath, "-e", ask)) as readonly {
+  const all = JSON.parse(link.inside(process.execPath, "-e", fetchStatistics)) as readonly {
     readonly executor_id: string;
     readonly statistics: Readonly<Record<string, number>>;
   }[];
@@ -40,9 +40,9 @@ async function statisticsOf(name: string): Promise<Readonly<Record<string, numbe
   return found.statistics;
 }
 
-// With nothing done, the greedy one gets more than ten times as much as the modest one.
+// Without the isolator, the greedy task gets more than ten times the bandwidth of the modest one.
 test.each(["sending", "receiving"] as const)("%s: a greedy task leaves a modest neighbour its share", async (direction) => {
-  await link.agent(...walls).says("egistered ");
+  await link.agent(...bandwidthFlags).says("egistered ");
   const greedy = link.run("greedy", 1, direction, 16);
   link.run("modest", 4, direction, 1);
   const measured = () => [link.speedOf("greedy", 3), link.speedOf("modest", 3)] as const;
@@ -55,37 +55,40 @@ test.each(["sending", "receiving"] as const)("%s: a greedy task leaves a modest 
     expect(promised).toEqual([2_450_000, 9_800_000]);
     return;
   }
-  // How much is decided each second anew.
-  const isHeld = (limit = Infinity, dropped = 0) => limit < 12_500_000 / 3 && dropped > 0;
+  // The limit is recomputed every second.
+  const isThrottled = (limit = Infinity, dropped = 0) => limit < 12_500_000 / 3 && dropped > 0;
   await eventually("the statistics tell to what the greedy one is held back", async () => {
     const { net_rx_rate_limit: limit, net_rx_dropped: dropped } = await statisticsOf("greedy");
-    return isHeld(limit, dropped);
+    return isThrottled(limit, dropped);
   });
   await greedy.says("throttled: it tries to receive more than its share of 20 of 100 Mbit/s on e0 while the link is congested");
 });
 
-test.each(["sending", "receiving"] as const)("%s, told apart by cgroup v2: the same", async (direction) => {
-  const hierarchy = ["/sys/fs/cgroup", "/sys/fs/cgroup/unified"].find((path) => existsSync(`${path}/cgroup.controllers`)) ?? "";
-  const root = `mesolite-link-${process.pid}`;
-  const groups = ["greedy", "modest"].map((name) => `${hierarchy}/${root}/${name}`);
-  for (const group of groups) mkdirSync(group, { recursive: true });
-  const program = join(import.meta.dirname, "share-groups.mjs");
-  const sharing = link.start(process.execPath, program, hierarchy, root, link.folder, "greedy=1", "modest=4");
-  await sharing.says("shares the link");
-  const tasks = [link.runIn(groups[0] ?? "", "greedy", direction, 16), link.runIn(groups[1] ?? "", "modest", direction, 1)];
-  const measured = () => [link.speedOf("greedy", 3), link.speedOf("modest", 3)] as const;
-  await eventually(
-    () => `the modest one has more; Mbit/s: ${measured().join(", ")}`,
-    () => measured()[1] > measured()[0] * 2,
-  );
-  for (const task of tasks) await task.stop("SIGKILL");
-  await sharing.stop();
-  expect(queue()).toEqual(["noqueue"]);
-  for (const group of [...groups, `${hierarchy}/${root}`]) rmdirSync(group);
-});
+test.each(["sending", "receiving"] as const)(
+  "%s: shares are also enforced when traffic is classified by cgroup v2",
+  async (direction) => {
+    const hierarchy = ["/sys/fs/cgroup", "/sys/fs/cgroup/unified"].find((path) => existsSync(`${path}/cgroup.controllers`)) ?? "";
+    const root = `mesolite-link-${process.pid}`;
+    const groups = ["greedy", "modest"].map((name) => `${hierarchy}/${root}/${name}`);
+    for (const group of groups) mkdirSync(group, { recursive: true });
+    const program = join(import.meta.dirname, "share-groups.mjs");
+    const sharing = link.start(process.execPath, program, hierarchy, root, link.folder, "greedy=1", "modest=4");
+    await sharing.says("shares the link");
+    const tasks = [link.runIn(groups[0] ?? "", "greedy", direction, 16), link.runIn(groups[1] ?? "", "modest", direction, 1)];
+    const measured = () => [link.speedOf("greedy", 3), link.speedOf("modest", 3)] as const;
+    await eventually(
+      () => `the modest one has more; Mbit/s: ${measured().join(", ")}`,
+      () => measured()[1] > measured()[0] * 2,
+    );
+    for (const task of tasks) await task.stop("SIGKILL");
+    await sharing.stop();
+    expect(queue()).toEqual(["noqueue"]);
+    for (const group of [...groups, `${hierarchy}/${root}`]) rmdirSync(group);
+  },
+);
 
-test("shares outlive kill -9 of the agent; what ended meanwhile is swept; without the isolator the link is as it was", async () => {
-  const first = link.agent(...walls);
+test("shares survive an agent crash, exited tasks are cleaned up, and disabling the isolator restores the link", async () => {
+  const first = link.agent(...bandwidthFlags);
   await first.says("egistered ");
   link.run("modest", 4, "sending", 1);
   const short = link.run("short", 1, "sending", 1);
@@ -93,14 +96,14 @@ test("shares outlive kill -9 of the agent; what ended meanwhile is swept; withou
   const before = await statisticsOf("modest");
   await first.stop("SIGKILL");
   expect(queue()).toEqual(["htb"]);
-  await short.stop("SIGKILL"); // Its task is killed as soon as the agent is back.
+  await short.stop("SIGKILL"); // Its task is killed as soon as the agent restarts.
 
-  const second = link.agent(...walls);
+  const second = link.agent(...bandwidthFlags);
   await second.says("egistered ");
   const after = await statisticsOf("modest");
   expect(after["net_tx_bytes"]).toBeGreaterThan(before["net_tx_bytes"] ?? Infinity);
   await second.stop("SIGKILL");
-  const third = link.agent(...walls);
+  const third = link.agent(...bandwidthFlags);
   await third.says("egistered ");
   await eventually("the ended one's class is gone", () => classes().length === 2);
   await third.stop();
@@ -115,8 +118,8 @@ test("shares outlive kill -9 of the agent; what ended meanwhile is swept; withou
   await eventually("the task runs on", () => link.bytesOf("modest") > moved);
 });
 
-test("a firewall that starts anew takes the rules away, and they are made again", async () => {
-  await link.agent(...walls).says("egistered ");
+test("recreates the rules after a firewall restart flushes them", async () => {
+  await link.agent(...bandwidthFlags).says("egistered ");
   link.run("modest", 4, "sending", 1);
   await eventually("it has a class", () => classes().length === 2);
   link.inside("nft", "flush", "ruleset");
@@ -169,7 +172,7 @@ test.each<[string, readonly string[], string, string]>([
     "mount --bind $FAKE/nft /usr/sbin/nft",
     "this kernel cannot classify packets by cgroup; it needs nf_tables",
   ],
-])("%s: the start ends with one sentence", async (_name, flags, prepare, sentence) => {
+])("%s: the agent fails to start with a one-line error", async (_name, flags, prepare, expectedError) => {
   const [empty, fake] = [`${link.folder}/empty`, `${link.folder}/fake`];
   for (const directory of [empty, fake]) mkdirSync(directory);
   const tc = `case "$*" in *-batch*) echo "Error: Specified qdisc kind is unknown." >&2; exit 1;; *qdisc*) echo "[]";; esac`;
@@ -187,6 +190,6 @@ test.each<[string, readonly string[], string, string]>([
   expect(await program.exited()).toBe(1);
   const said = program.output().trim().split("\n");
   expect(said.at(-1)).toMatch(/^agent: --isolation=network\/bandwidth: /);
-  expect(said.at(-1)).toContain(sentence);
+  expect(said.at(-1)).toContain(expectedError);
   expect(said).toHaveLength(1);
 });

@@ -1,4 +1,4 @@
-/** `--isolation=network/bandwidth` for Docker's containers, on the machine's network and on a bridge. */
+/** Tests `--isolation=network/bandwidth` for Docker containers on the host network and on a bridge. */
 import { execFileSync } from "node:child_process";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { importImage } from "../docker/image.ts";
@@ -6,7 +6,7 @@ import { type PrivateDockerd, startPrivateDockerd } from "../docker/private-dock
 import { eventually } from "../support/eventually.ts";
 import { need } from "../support/needs.ts";
 import { unmountNetCls } from "./net-cls.ts";
-import { makeSharedLink, type SharedLink, walls } from "./shared-link.ts";
+import { makeSharedLink, type SharedLink, bandwidthFlags } from "./shared-link.ts";
 
 let link: SharedLink;
 let engine: PrivateDockerd;
@@ -27,7 +27,7 @@ test.each([
   ["BRIDGE", "sending"],
   ["BRIDGE", "receiving"],
 ] as const)("network %s, %s: a greedy container leaves a modest task its share", async (network, direction) => {
-  await link.agent(...walls, `--docker_socket=${engine.socket}`, "--containerizers=docker,mesos").says("egistered ");
+  await link.agent(...bandwidthFlags, `--docker_socket=${engine.socket}`, "--containerizers=docker,mesos").says("egistered ");
   await link.run("greedy", 1, direction, 16, { image: "traffic", network }).says("TASK_RUNNING");
   link.run("modest", 4, direction, 1);
   const measured = () => [link.speedOf("greedy", 3), link.speedOf("modest", 3)] as const;

@@ -3,14 +3,15 @@ import { existsSync, readdirSync, readFileSync, rmdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
 const directory = "/sys/fs/cgroup/net_cls";
-const isTheMachines = existsSync(directory);
+const wasMounted = existsSync(directory);
 
 /**
- * Takes away what an agent under test has mounted, with all groups in it. The kernel lets a hierarchy go some time after its last group, and
- * Docker fails on one that is there and mounted nowhere: until it is gone it is mounted again.
+ * Unmounts the net_cls hierarchy that an agent under test mounted, and removes its groups. The kernel frees a hierarchy some time
+ * after its last group is removed, and Docker fails if a hierarchy exists but is not mounted. So this remounts and retries until
+ * the hierarchy is gone.
  */
 export async function unmountNetCls(): Promise<void> {
-  if (isTheMachines || !existsSync(`${directory}/cgroup.procs`)) return;
+  if (wasMounted || !existsSync(`${directory}/cgroup.procs`)) return;
   for (let tries = 0; tries < 20; tries++) {
     for (const group of readdirSync(directory, { withFileTypes: true }))
       if (group.isDirectory()) removeGroup(`${directory}/${group.name}`);
@@ -27,6 +28,6 @@ function removeGroup(group: string): void {
   try {
     rmdirSync(group);
   } catch {
-    // A process in it is just ending.
+    // A process in the group is still exiting.
   }
 }

@@ -1,4 +1,4 @@
-// Shares the link e0 by cgroup v2 alone: `share-groups.mjs HIERARCHY ROOT RUNTIME_DIR NAME=CPUS ...`, until it is ended.
+// Shares the link e0 using only cgroup v2, until SIGTERM. Usage: `share-groups.mjs HIERARCHY ROOT RUNTIME_DIR NAME=CPUS ...`
 import { once } from "node:events";
 import { releaseLink, LinkShares, acquireLink } from "../../packages/containers/dist/index.js";
 

@@ -1,10 +1,10 @@
-/** An agent on a link of 100 Mbit/s of its own: two network namespaces with a pair of interfaces between them. */
+/** An agent on a dedicated 100 Mbit/s link: two network namespaces joined by a veth pair. */
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { addNetns, type Netns } from "../docker/netns.ts";
 import { type Program, repository, start } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 
 const traffic = join(repository, "tests/network/traffic.mjs");
 const nsenter = "/usr/bin/nsenter";
@@ -15,7 +15,10 @@ export type Direction = "sending" | "receiving";
 export interface SharedLink {
   readonly near: Netns;
   readonly folder: string;
-  /** Starts an agent there; it is registered when it says so. @param flags beside those of every agent */
+  /**
+   * Starts an agent in the near namespace, without waiting for it to register.
+   * @param flags added to the default agent flags
+   */
   agent(...flags: readonly string[]): Program;
   /** Runs a task that sends to the other side, or receives from it, until it is killed. */
   run(
@@ -25,27 +28,27 @@ export interface SharedLink {
     connections: number,
     docker?: { readonly image: string; readonly network: string },
   ): Program;
-  /** As a process of a cgroup, without any agent. */
+  /** Runs the traffic generator directly in a cgroup, without an agent. */
   runIn(group: string, name: string, direction: Direction, connections: number): Program;
   start(program: string, ...args: readonly string[]): Program;
-  /** Mbit/s that a task moved in the last seconds; 0 until it runs for so long. */
+  /** Returns a task's throughput in Mbit/s over the last `seconds`, or 0 if it has not run that long. */
   speedOf(name: string, seconds: number): number;
   bytesOf(name: string): number;
-  /** The output of a command there. */
+  /** Runs a command in the near namespace and returns its output. */
   inside(...command: readonly string[]): string;
-  /** @param flags without which the agent could not end its tasks */
+  /** @param flags the flags that the agent needs in order to kill its tasks */
   close(...flags: readonly string[]): Promise<void>;
 }
 
-/** An agent with these shares out the link. */
-export const walls = [
+/** Agent flags that enable bandwidth isolation on the link. */
+export const bandwidthFlags = [
   "--isolation=cgroups/cpu,cgroups/mem,network/bandwidth",
   "--eth0_name=e0",
   "--network_link_speed=12500000B",
 ];
 
 export async function makeSharedLink(): Promise<SharedLink> {
-  const scratch = scratchFolder("link");
+  const scratch = scratchDir("link");
   const folder = scratch.path;
   const [near, other] = [addNetns(), addNetns()];
   const ip = (...args: readonly string[]) => execFileSync("ip", args);
@@ -86,7 +89,7 @@ export async function makeSharedLink(): Promise<SharedLink> {
     const port = direction === "sending" ? 9000 : 9001;
     return [process.execPath, traffic, far, String(port), String(connections), `${folder}/${name}`];
   };
-  /** Milliseconds and bytes. */
+  /** Returns the samples as pairs of milliseconds and bytes. */
   const rowsOf = (name: string): readonly (readonly number[])[] => {
     const file = `${folder}/${name}`;
     const lines = existsSync(file) ? readFileSync(file, "utf8").trim().split("\n") : [];
@@ -133,7 +136,7 @@ export async function makeSharedLink(): Promise<SharedLink> {
     inside: (...command) => execFileSync(nsenter, [...near.prefix.slice(1), ...command], { encoding: "utf8" }),
     async close(...flags) {
       for (const program of running) await program.stop("SIGKILL");
-      await agent("--recover=cleanup", ...flags).exited(20_000); // It ends their tasks.
+      await agent("--recover=cleanup", ...flags).exited(20_000); // The cleanup run kills the agents' tasks.
       for (const program of [master, server]) await program.stop();
       for (const netns of [near, other]) netns.remove();
       scratch.remove();

@@ -1,5 +1,6 @@
-// One end of a link under test: `traffic.mjs serve ADDRESS`, which takes all that comes at port 9000 and sends all it can at port 9001, or
-// `traffic.mjs ADDRESS PORT CONNECTIONS FILE`, which writes twice a second how many bytes it has moved so far.
+// The traffic generator for a link under test. `traffic.mjs serve ADDRESS` discards everything it receives on port 9000 and sends
+// as fast as it can on port 9001. `traffic.mjs ADDRESS PORT CONNECTIONS FILE` is the client, and appends its total byte count to
+// FILE twice a second.
 import { appendFileSync } from "node:fs";
 import net from "node:net";
 

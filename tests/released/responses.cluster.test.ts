@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { repository } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 import { startScenario } from "./responses.mjs";
 
-const scratch = scratchFolder("released");
+const scratch = scratchDir("released");
 let scenario;
 
 beforeAll(async () => {

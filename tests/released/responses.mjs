@@ -11,7 +11,7 @@ const check = { protocol: "COMMAND", command: { value: "true" }, intervalSeconds
 const volume = { containerPath: "data", mode: "RW", persistent: { size: 8 } };
 const container = { name: "main", resources: small, exec: { command: { shell: "sleep 600" } } };
 
-/** Each request is `[daemon, method, path, body, name]`. The name tells requests to the same path apart. */
+/** Each request is `[daemon, method, path, body, name]`. The name distinguishes requests to the same path. */
 const changes = [
   ["marathon", "POST", "/v2/apps", { id: "/shop/web", ...sleeper, env: { A: "1" }, labels: { a: "1" }, healthChecks: [check] }],
   ["marathon", "POST", "/v2/apps", { id: "/crash", ...small, cmd: "echo no >&2; exit 3", backoffSeconds: 300 }, "failing"],

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { repository } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 
 interface BuildStamp {
   writeBuildStamp(stamp: string, startedMs: number): void;
@@ -15,12 +15,12 @@ const { isBuilt, writeBuildStamp } = (await import(
 )) as BuildStamp;
 
 const startedMs = Date.UTC(2026, 0, 1);
-const scratch = scratchFolder("build-stamp");
+const scratch = scratchDir("build-stamp");
 const stamp = join(scratch.path, "stamp");
 const packages = join(scratch.path, "packages");
 const source = join(packages, "base/src/index.ts");
 
-/** The file, or folder, was changed so long before or after the build began. */
+/** Sets the modification time of a file or directory relative to the start of the build. */
 function changed(path: string, afterMs: number): void {
   const atSeconds = (startedMs + afterMs) / 1000;
   utimesSync(path, atSeconds, atSeconds);
@@ -34,23 +34,23 @@ beforeEach(() => {
 
 afterEach(scratch.remove);
 
-test("sources older than the build's start are built", () => {
+test("the build is up to date if all sources are older than its start", () => {
   writeBuildStamp(stamp, startedMs);
   expect(isBuilt(packages, stamp)).toBe(true);
 });
 
-test("without a stamp nothing is built", () => {
+test("the build is out of date without a stamp", () => {
   expect(isBuilt(packages, stamp)).toBe(false);
 });
 
-test("a source saved while the build ran is built next time", () => {
+test("the build is out of date if a source was saved while it ran", () => {
   writeBuildStamp(stamp, startedMs);
   changed(stamp, 30_000);
   changed(source, 10_000);
   expect(isBuilt(packages, stamp)).toBe(false);
 });
 
-test("a deleted and a renamed source are noticed", () => {
+test("detects deleted and renamed sources", () => {
   writeBuildStamp(stamp, startedMs);
   renameSync(source, join(packages, "base/src/renamed.ts"));
   expect(isBuilt(packages, stamp)).toBe(false);
@@ -60,7 +60,7 @@ test("a deleted and a renamed source are noticed", () => {
   expect(isBuilt(packages, stamp)).toBe(false);
 });
 
-test("what a build makes is no source", () => {
+test("build output does not count as source", () => {
   writeBuildStamp(stamp, startedMs);
   mkdirSync(join(packages, "base/dist"));
   writeFileSync(join(packages, "base/dist/index.js"), "");

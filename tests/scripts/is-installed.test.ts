@@ -1,16 +1,16 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { afterAll, expect, test } from "vitest";
 import { isInstalled } from "../../scripts/is-installed.mjs";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 
-const scratch = scratchFolder("installed");
+const scratch = scratchDir("installed");
 afterAll(() => scratch.remove());
 
 const write = (path: string, packages: Record<string, object>) =>
   writeFileSync(`${scratch.path}/${path}`, JSON.stringify({ packages }));
 const zod = { "node_modules/zod": { version: "4.0.0" } };
 
-test("what somebody installed by npm itself is not installed again, unless it is another version", () => {
+test("an existing npm install is reused unless a version differs", () => {
   write("package-lock.json", { "": {}, ...zod, "node_modules/for-windows": { version: "1.0.0", optional: true } });
   expect(isInstalled(scratch.path)).toBe(false);
   mkdirSync(`${scratch.path}/node_modules`);

@@ -1,5 +1,5 @@
-// Which files `mesolite` loads before it answers. It runs the built program: `npm test` builds before it tests. Files are counted, as
-// times depend on what else the machine does.
+// Checks which files `mesolite` loads before it prints its output. It runs the built program, which `npm test` builds first. The
+// test counts files because timings depend on machine load.
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { runProgram } from "../support/program.ts";
 const folder = mkdtempSync(join(tmpdir(), "mesolite-start-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** What Node's coverage lists is every file that ran, however it was imported. */
+/** Uses Node's coverage output, which lists every file that ran, however it was imported. */
 async function loadedBy(
   program: string,
   args: readonly string[],
@@ -29,11 +29,11 @@ test.each([
   ["explain", ["explain", "/web", ...nobody], 26, /^No response from/],
   ["logs", ["logs", "/web", ...nobody], 26, /^No response from/],
   ["ps", ["ps", ...nobody], 26, /^No response from/],
-])("mesolite %s loads few files, and none of a daemon", async (_, args, most, says) => {
+])("mesolite %s loads few files and no daemon code", async (_, args, maxFiles, expected) => {
   const { output, files } = await loadedBy("mesolite", args);
-  expect(output).toMatch(says);
+  expect(output).toMatch(expected);
   expect(files.length).toBeGreaterThan(0);
-  expect(files.length, files.join("\n")).toBeLessThanOrEqual(most);
+  expect(files.length, files.join("\n")).toBeLessThanOrEqual(maxFiles);
   expect(
     files.filter((file) =>
       /undici|daemon|(?:service|server|cluster)\d*\.js|packages\/(?:net|master|agent|marathon)\//.test(file),
@@ -42,15 +42,15 @@ test.each([
 });
 
 test.each(["mesos-master", "mesos-agent", "marathon", "mesos-local"])(
-  "%s loads its daemon only to start one",
+  "%s loads daemon code only to start the daemon",
   async (program) => {
-    for (const [flag, says] of [
+    for (const [flag, expected] of [
       ["--version", /^(mesos )?\d/],
       ["--help", /Usage: /],
       ["--no-such-flag", /no-such-flag/],
     ] as const) {
       const { output, files } = await loadedBy(program, [flag]);
-      expect(output).toMatch(says);
+      expect(output).toMatch(expected);
       expect(files.length).toBeGreaterThan(0);
       expect(files.length, files.join("\n")).toBeLessThanOrEqual(25);
       expect(files.filter((file) => /undici|wire|zookeeper|containers/.test(file))).toEqual([]);
@@ -61,9 +61,9 @@ test.each(["mesos-master", "mesos-agent", "marathon", "mesos-local"])(
 test.each([
   ["mesos-resolve", ["127.0.0.1:1"], /^127\.0\.0\.1:1$/m],
   ["mesos-ps", ["--master=127.0.0.1:1"], /^No response from/],
-])("%s loads none of a daemon, and no ZooKeeper client for a master's own address", async (program, args, says) => {
+])("%s loads no daemon code, and no ZooKeeper client for a direct master address", async (program, args, expected) => {
   const { output, files } = await loadedBy(program, args);
-  expect(output).toMatch(says);
+  expect(output).toMatch(expected);
   expect(files.length).toBeGreaterThan(0);
   expect(
     files.filter((file) =>

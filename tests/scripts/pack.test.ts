@@ -3,12 +3,12 @@ import { copyFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { repository } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 
 const read = (name: string) => JSON.parse(readFileSync(join(repository, name), "utf8"));
 
 test("npm pack builds what it packs", () => {
-  const { path, remove } = scratchFolder("pack");
+  const { path, remove } = scratchDir("pack");
   onTestFinished(remove);
   copyFileSync(join(repository, ".npmrc"), join(path, ".npmrc"));
   const { name, version, scripts } = read("package.json");
@@ -20,7 +20,7 @@ test("npm pack builds what it packs", () => {
   expect(existsSync(join(path, "built"))).toBe(true);
 });
 
-test("no package that is installed runs a program then", () => {
+test("no dependency has an install script", () => {
   const packages = Object.entries<{ hasInstallScript?: boolean }>(read("package-lock.json").packages);
   expect(packages.length).toBeGreaterThan(50);
   expect(packages.filter(([, { hasInstallScript }]) => hasInstallScript).map(([path]) => path)).toEqual([]);

@@ -1,4 +1,4 @@
-// Loaded into every process of a run by NODE_OPTIONS: the first of the planted bugs, which the first seeds find.
+// NODE_OPTIONS loads this module into every process of a run. It applies the first planted bug, which the first seeds detect.
 import { readFileSync } from "node:fs";
 import { register } from "node:module";
 

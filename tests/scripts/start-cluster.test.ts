@@ -1,4 +1,4 @@
-// mesos-start-cluster.sh and its other names. A program of the test stands in for ssh, so that no machine is asked.
+// Tests mesos-start-cluster.sh and its aliases. A stub replaces ssh, so no machine is contacted.
 import { chmodSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -15,7 +15,10 @@ writeFileSync(join(folder, "masters"), "m1\r\n#m2\r\n");
 writeFileSync(join(folder, "slaves"), "a1\r\ra2\n");
 writeFileSync(join(folder, "mesos-deploy-env.sh"), 'SSH_OPTS="-o ConnectTimeout=2"\n');
 
-/** Calls it by one of its names, as npm links them. @returns what ssh was asked, in the order of the alphabet */
+/**
+ * Runs the script through a symlink with this name, as npm installs it.
+ * @returns the output and the sorted ssh invocations
+ */
 async function call(name: string, args: readonly string[] = []): Promise<{ readonly output: string; readonly asked: string[] }> {
   writeFileSync(join(folder, "asked"), "");
   symlinkSync(join(repository, "bin/mesos-start-cluster.sh"), join(folder, name));
@@ -27,18 +30,18 @@ async function call(name: string, args: readonly string[] = []): Promise<{ reado
 const start = (machine: string, program: string): string =>
   `-o ConnectTimeout=2 ${machine} mesos-daemon.sh ${program} </dev/null >/dev/null`;
 
-test("the whole cluster starts, but for machines that are commented out", async () => {
+test("starts the whole cluster except for machines that are commented out", async () => {
   const { output, asked } = await call("mesos-start-cluster.sh");
   expect(asked).toEqual([start("a1", "mesos-slave"), start("a2", "mesos-slave"), start("m1", "mesos-master")]);
   expect(output).toMatch(/^Starting mesos-master on m1\n[^]*Everything's started!\n$/);
 });
 
-test("a part of it, by the name that is called", async () => {
+test("starts or stops part of the cluster, depending on the script name", async () => {
   expect((await call("mesos-start-agents.sh")).asked).toEqual([start("a1", "mesos-agent"), start("a2", "mesos-agent")]);
   expect((await call("mesos-stop-masters.sh", ["-s"])).asked).toEqual(["-o ConnectTimeout=2 m1 sudo pkill -x mesos-master"]);
 });
 
-test("without a list of machines it says where to write one", async () => {
+test("names the file to create if the machine list is missing", async () => {
   const none = join(folder, "none");
   const { status, output } = await runProgram("mesos-start-cluster.sh", [], { env: { ...env, MESOS_DEPLOY_DIR: none } });
   expect([status, output]).toEqual([1, expect.stringContaining(`${none}/masters`)]);

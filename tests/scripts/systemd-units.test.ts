@@ -4,15 +4,15 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { need } from "../support/needs.ts";
 import { repository } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 
 const folder = join(repository, "systemd");
 
-test("systemd has nothing to say about the units, and their programs are the package's", (context) => {
+test("systemd-analyze accepts the units, and they run the package's programs", (context) => {
   need(context, "systemdAnalyze");
-  const scratch = scratchFolder("units");
+  const scratch = scratchDir("units");
   try {
-    // What is not installed is no program to systemd: the checkout's has to do.
+    // systemd-analyze rejects programs that are not installed, so point the units at the checkout.
     const files = readdirSync(folder).map((name) => {
       const file = join(scratch.path, name);
       writeFileSync(file, readFileSync(join(folder, name), "utf8").replace(/^ExecStart=/m, `$&${repository}/bin/`));
@@ -26,11 +26,11 @@ test("systemd has nothing to say about the units, and their programs are the pac
   }
 });
 
-test("to stop or restart the agent's unit ends no task", () => {
+test("stopping or restarting the agent unit kills no tasks", () => {
   expect(readFileSync(join(folder, "mesos-slave.service"), "utf8")).toMatch(/^KillMode=process$/m);
 });
 
-test("the units come with the package", () => {
+test("the package includes the units", () => {
   const { files } = JSON.parse(readFileSync(join(repository, "package.json"), "utf8")) as { files: string[] };
   expect(files).toContain("systemd");
 });

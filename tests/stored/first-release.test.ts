@@ -1,4 +1,7 @@
-/** What the first release left on disk opens for ever, and means what it meant: Marathon's snapshot and log, a master's recording. */
+/**
+ * Data that the first release stored must remain readable and keep its meaning: Marathon's snapshot and log, and a master's
+ * recording.
+ */
 import { cp, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -31,7 +34,7 @@ async function open(): Promise<FakeCluster> {
   return cluster.start();
 }
 
-test("apps, groups, versions and tasks are there", async () => {
+test("apps, groups, versions and tasks are loaded", async () => {
   const cluster = await open();
   const { apps } = cluster.http("GET", "/v2/apps").json;
   expect(apps.map(({ id, instances, tasksRunning }) => `${id} ${tasksRunning}/${instances}`)).toEqual([
@@ -53,7 +56,7 @@ test("apps, groups, versions and tasks are there", async () => {
   expect(cluster.http("GET", "/v2/deployments").json).toMatchObject([{ affectedApps: ["/waiting"] }]);
 });
 
-test("every app can be scaled, which restarts no task", async () => {
+test("every app can be scaled without restarting tasks", async () => {
   const cluster = await open();
   const scaled = cluster.http("GET", "/v2/apps").json.apps.map(({ id, instances, versionInfo }) => {
     const { status } = cluster.http("PUT", `/v2/apps/${id}?force=true`, { instances: instances === 0 ? 1 : 0 });
@@ -63,11 +66,12 @@ test("every app can be scaled, which restarts no task", async () => {
   expect(scaled.filter((line) => !line.endsWith(" 200 scaled"))).toEqual([]);
 });
 
-// With six of its seven events for the next slice of long work; the snapshot was taken while a framework was being removed.
+// The recording has six of the master's seven events that continue time-sliced work. The snapshot was taken while a framework was
+// being removed.
 test.each([
   ["its first event", undefined, "552 events"],
   ["its snapshot", "+1hrs", "after a snapshot that covers 335"],
-])("a master's recording leads to the recorded states, from %s on", (_, until, beginning) => {
+])("a master's recording replays to the recorded states, starting from %s", (_, until, beginning) => {
   const { text, exitStatus } = replay(fileURLToPath(new URL("first-release/master", import.meta.url)), { until });
   expect(text).toContain(beginning);
   expect(text).toMatch(/The state matches the recording at all \d checkpoints/);

@@ -2,25 +2,28 @@ import { readFileSync } from "node:fs";
 import { eventually } from "./eventually.ts";
 import { json } from "./http.ts";
 import { type Program, start } from "./program.ts";
-import { freePorts, scratchFolder } from "./scratch.ts";
+import { freePorts, scratchDir } from "./scratch.ts";
 
-/** A master and an agent as their own processes, on ports and in folders of the test's own. */
+/** A master and an agent as separate processes, with ports and directories that are private to the test. */
 export interface TestCluster {
   readonly folder: string;
   readonly masterAddress: string;
   readonly agentAddress: string;
   agent: Program;
   master: Program;
-  /** kill -9 of the master; another one takes its place, with what it stored. */
+  /** Kills the master with SIGKILL and starts a new one on the same stored state. */
   replaceMaster(): Promise<void>;
-  /** Starts the agent again, as it was started first, and waits until it has registered. */
+  /** Restarts the agent with its original flags, and waits until it has registered. */
   startAgent(): Promise<void>;
-  /** kill -9 of the agent and of everything that helps it; tasks are no help. */
+  /** Kills the agent and its helper processes with SIGKILL. Tasks keep running. */
   killAgent(): void;
   stop(): Promise<void>;
 }
 
-/** @param prepare called with the cluster's folder before anything starts; what it returns is called when everything has ended */
+/**
+ * @param prepare is called with the cluster's directory before anything starts. The function that it returns is called after
+ * everything has stopped.
+ */
 export async function startCluster(
   name: string,
   agentFlags: readonly string[] = [],
@@ -28,7 +31,7 @@ export async function startCluster(
   resources = "--resources=cpus:8;mem:2048;disk:4096;ports:[31000-32000]",
   masterFlags: readonly string[] = [],
 ): Promise<TestCluster> {
-  const scratch = scratchFolder(name);
+  const scratch = scratchDir(name);
   const folder = scratch.path;
   const undo = prepare(folder);
   const [masterPort = 0, agentPort = 0] = await freePorts(2);
@@ -51,7 +54,7 @@ export async function startCluster(
     `--port=${agentPort}`,
     "--no-hostname_lookup",
     resources,
-    // Soon, but not so often that a busy master answers several attempts: launches in between are dropped.
+    // Retry quickly, but not so often that a busy master responds to several attempts, because launches between them are dropped.
     "--registration_backoff_factor=100ms",
     ...agentFlags,
   ];
@@ -69,20 +72,20 @@ export async function startCluster(
     },
     startAgent: async () => {
       cluster.agent = launch();
-      // By its own word: a busy master may not know yet that the one before is gone.
+      // Check the agent's own metrics, because a busy master may not have noticed yet that the previous agent is gone.
       await eventually("the new agent is registered", async () => {
         const metrics = await json<Record<string, number>>(`http://${agentAddress}/metrics/snapshot`);
         return metrics["slave/registered"] === 1;
       });
     },
     killAgent: () => {
-      // The helper first: it must not notice that its agent is gone.
+      // Kill the helper first, so that it cannot react to the agent's exit.
       for (const pid of children(cluster.agent.pid)) process.kill(pid, "SIGKILL");
       process.kill(cluster.agent.pid, "SIGKILL");
     },
     stop: async () => {
       await cluster.agent.stop("SIGKILL");
-      await endTasks(flags);
+      await killTasks(flags);
       await cluster.master.stop();
       undo();
       scratch.remove();
@@ -93,7 +96,7 @@ export async function startCluster(
   return cluster;
 }
 
-/** Waits until the master has the agent active. */
+/** Waits until the master has `count` active agents. */
 export async function registered(masterAddress: string, count = 1): Promise<void> {
   await eventually(`${count} agents are active`, async () => {
     const state = await json<{ activated_slaves: number }>(`http://${masterAddress}/state`);
@@ -101,13 +104,13 @@ export async function registered(masterAddress: string, count = 1): Promise<void
   });
 }
 
-/** `--recover=cleanup` ends what is left of a test's tasks, and the agent with it. */
-async function endTasks(flags: readonly string[]): Promise<void> {
+/** `--recover=cleanup` kills the test's remaining tasks, and then the agent exits. */
+async function killTasks(flags: readonly string[]): Promise<void> {
   const cleaner = start("mesos-agent", [...flags, "--recover=cleanup"]);
   await cleaner.exited(20_000);
 }
 
-/** Direct children of a process. */
+/** Returns the direct children of a process. */
 export function children(pid: number): number[] {
   const text = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8");
   return text

@@ -1,20 +1,20 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 /**
- * Calls `look` until it gives something other than undefined or false.
- * @param what is awaited; a function, when its end says more than its beginning
+ * Calls `poll` until it returns something other than undefined or false.
+ * @param what describes the condition. Pass a function to compute the description at the time of failure.
  * @throws after `timeoutMs`, with `what` and the last error or value
  */
 export async function eventually<T>(
   what: string | (() => string),
-  look: () => Promise<T | undefined | false> | T | undefined | false,
+  poll: () => Promise<T | undefined | false> | T | undefined | false,
   timeoutMs = 30_000,
 ): Promise<T> {
   const deadline = performance.now() + timeoutMs;
   let last: unknown;
   for (;;) {
     try {
-      const found = await look();
+      const found = await poll();
       if (found !== undefined && found !== false) return found;
       last = found;
     } catch (error) {

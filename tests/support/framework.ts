@@ -2,10 +2,10 @@ import { placeTasks, Scheduler, task, type TaskOptions, type UnplacedTask } from
 import type { AgentID, ExecutorInfo, Offer, Offer_Operation, TaskStatus } from "@mesolite/wire";
 import { eventually } from "./eventually.ts";
 
-/** A framework of a test: launches single tasks and keeps every update it was sent. */
+/** A test framework that launches individual tasks and records every status update. */
 export class TestFramework {
   readonly updates: TaskStatus[] = [];
-  /** What executors sent, as text. */
+  /** The messages from executors, as text. */
   readonly messages: string[] = [];
   readonly #scheduler: Scheduler;
   #offers: Offer[] = [];
@@ -39,7 +39,11 @@ export class TestFramework {
     return this.#scheduler;
   }
 
-  /** Launches on what one agent has offered. @param more for which there is no option. @returns the task's id */
+  /**
+   * Launches a task on the offers of one agent.
+   * @param more task fields that `options` does not cover
+   * @returns the task ID
+   */
   async launch(options: TaskOptions, more: Partial<UnplacedTask> = {}): Promise<string> {
     const wanted = { ...task(options), ...more };
     await this.#accept([wanted], (agent_id) => ({ type: "LAUNCH", launch: { task_infos: [{ ...wanted, agent_id }] } }));
@@ -62,7 +66,10 @@ export class TestFramework {
     if (outcome.kind !== "accepted") throw new Error(`ACCEPT: ${outcome.message}`);
   }
 
-  /** All offers of one agent that together have room: what the last task left may be offered later than what an ended one gave back. */
+  /**
+   * Returns all offers of one agent, if the tasks fit into them combined. An agent's free resources can arrive in several offers,
+   * such as the remainder of the last launch and the resources of a finished task.
+   */
   #offersFor(tasks: readonly UnplacedTask[]): readonly [Offer, ...Offer[]] | undefined {
     for (const { agent_id } of this.#offers) {
       const [first, ...more] = this.#offers.filter((offer) => offer.agent_id.value === agent_id.value);
@@ -75,7 +82,7 @@ export class TestFramework {
     return this.#scheduler.kill({ value: taskId }, graceMs === undefined ? {} : { graceMs });
   }
 
-  /** The states a task was reported in, in order, each once in a row. */
+  /** Returns the reported states of a task in order, without consecutive duplicates. */
   states(taskId: string): string[] {
     const states = this.updates.filter((status) => status.task_id.value === taskId).map((status) => status.state);
     return states.filter((state, i) => state !== states[i - 1]);
@@ -83,18 +90,18 @@ export class TestFramework {
 
   async reaches(taskId: string, state: string, timeoutMs?: number): Promise<TaskStatus> {
     return eventually(
-      () => `task ${taskId} reaches ${state}; it was told: ${this.#toldOf(taskId)}`,
+      () => `task ${taskId} reaches ${state}; it was told: ${this.#describeUpdates(taskId)}`,
       () => this.updates.find((status) => status.task_id.value === taskId && status.state === state),
       timeoutMs,
     );
   }
 
-  #toldOf(taskId: string): string {
-    const told = this.updates.filter((status) => status.task_id.value === taskId);
-    return told.map(({ state, message = "" }) => `${state} ${message}`).join("; ") || "nothing";
+  #describeUpdates(taskId: string): string {
+    const updates = this.updates.filter((status) => status.task_id.value === taskId);
+    return updates.map(({ state, message = "" }) => `${state} ${message}`).join("; ") || "nothing";
   }
 
-  /** Tears the framework down: its tasks end. */
+  /** Tears the framework down, which kills its tasks. */
   async end(): Promise<void> {
     await this.#scheduler.teardown();
   }

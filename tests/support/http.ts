@@ -1,4 +1,4 @@
-/** GET or other, as JSON; throws on an error status with the body's beginning. */
+/** Sends a JSON request (GET by default) and parses the response. On an error status it throws with the start of the body. */
 export async function json<T = unknown>(url: string, init: { method?: string; body?: unknown } = {}): Promise<T> {
   const response = await fetch(url, {
     method: init.method ?? "GET",

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { compare, merge, placesOf, shapeOf } from "./json-shape.ts";
+import { compare, merge, pathsOf, shapeOf } from "./json-shape.ts";
 
 const noMaps = (): boolean => false;
 const shape = { a: "int", "b?": ["double"], c: { "*": "string" } };
 
 describe("shapes", () => {
-  it("tell integers from doubles and lists from objects", () => {
+  it("distinguish integers from doubles and lists from objects", () => {
     expect(shapeOf('{"a":1,"b":[1.0,2e3],"c":{"x y":"\\"z"},"d":null,"e":true,"f":[]}', noMaps)).toEqual({
       a: "int",
       b: ["double"],
@@ -16,7 +16,7 @@ describe("shapes", () => {
     });
   });
 
-  it("merge to what both are examples of", () => {
+  it("merge into a shape that matches both", () => {
     expect(merge({ a: "int", b: ["int"] }, { a: "double", b: [], "c?": "bool" })).toEqual({
       a: "double|int",
       b: ["int"],
@@ -36,8 +36,8 @@ describe("shapes", () => {
     expect(compare(text, shape).problems).toEqual(problems);
   });
 
-  it("know which of their places a text filled", () => {
+  it("report which of their paths a text covers", () => {
     const { seen } = compare('{"a":1,"c":{}}', shape);
-    expect(placesOf(shape).filter((place) => !seen.has(place))).toEqual([".b", ".b[]", ".c.*"]);
+    expect(pathsOf(shape).filter((place) => !seen.has(place))).toEqual([".b", ".b[]", ".c.*"]);
   });
 });

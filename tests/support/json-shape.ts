@@ -1,18 +1,21 @@
 /**
- * The shape of JSON: which members, of which types, recursively. Fixtures of recorded answers are kept as shapes, so that an answer
- * can be compared although every id and time in it differs. Integers and doubles are told apart by how they are written.
+ * The shape of a JSON value: its members and their types, recursively. Recorded responses are stored as shapes, so that a
+ * response can be compared even though all its IDs and timestamps differ. Integers and doubles are distinguished by their
+ * notation.
  *
- * `{ a: S, "b?": S }` an object, `b` not in every one; `{ "*": S }` an object whose names are data; `[S]` a list, `[]` a list that was
- * never seen with items; text names of types, alternatives joined by `|`; `never` for the values of an object always seen empty.
+ * - `{ a: S, "b?": S }` is an object in which `b` is optional.
+ * - `{ "*": S }` is an object whose keys are data.
+ * - `[S]` is a list, and `[]` is a list that was always empty.
+ * - A string is a type name, or alternatives joined by `|`. `never` is the value type of an object that was always empty.
  */
 export type Shape = string | readonly Shape[] | { readonly [member: string]: Shape };
 
 type Json = { type: string } | { items: Json[] } | { members: [string, Json][] };
 
-/** Members whose object's names are data, not structure. */
+/** Whether the keys of the object at this path are data rather than structure. */
 export type IsMap = (path: string) => boolean;
 
-/** The shape of a JSON text. */
+/** Returns the shape of a JSON text. */
 export function shapeOf(text: string, isMap: IsMap): Shape {
   return shape(readJson(text), "", isMap);
 }
@@ -30,7 +33,7 @@ function shape(json: Json, path: string, isMap: IsMap): Shape {
   return Object.fromEntries(json.members.map(([name, value]) => [name, shape(value, `${path}.${name}`, isMap)]));
 }
 
-/** The shape of which both are examples. */
+/** Returns a shape that covers both inputs. */
 export function merge(left: Shape, right: Shape): Shape {
   if (typeof left === "string" && typeof right === "string") {
     if (left === "never") return right;
@@ -72,13 +75,13 @@ const isList = (shape: Shape): shape is readonly Shape[] => Array.isArray(shape)
 const isObject = (shape: Shape): shape is ObjectShape => typeof shape === "object" && !Array.isArray(shape);
 
 export interface Comparison {
-  /** One sentence for each difference. */
+  /** One message per difference. */
   readonly problems: string[];
-  /** Places of the shape that the text had something for. */
+  /** The paths of the shape that occurred in the text. */
   readonly seen: Set<string>;
 }
 
-/** Compares a JSON text with a shape: every member must be there with its type, and no other. */
+/** Compares a JSON text with a shape. Every required member must be present with its type, and unknown members are reported. */
 export function compare(text: string, expected: Shape): Comparison {
   const comparison: Comparison = { problems: [], seen: new Set() };
   check(readJson(text), expected, "", comparison);
@@ -110,14 +113,14 @@ function checkMembers(members: [string, Json][], expected: ObjectShape, path: st
   for (const name of left) result.problems.push(`${path}.${name}: missing`);
 }
 
-/** All places of a shape, as `compare` names them. */
-export function placesOf(expected: Shape, path = ""): string[] {
+/** Returns all paths of a shape, as `compare` names them. */
+export function pathsOf(expected: Shape, path = ""): string[] {
   if (typeof expected === "string") return expected === "never" ? [] : [path];
-  if (isList(expected)) return [path, ...expected.flatMap((item) => placesOf(item, `${path}[]`))];
-  return [path, ...Object.entries(expected).flatMap(([name, inner]) => placesOf(inner, `${path}.${bare(name)}`))];
+  if (isList(expected)) return [path, ...expected.flatMap((item) => pathsOf(item, `${path}[]`))];
+  return [path, ...Object.entries(expected).flatMap(([name, inner]) => pathsOf(inner, `${path}.${bare(name)}`))];
 }
 
-/** JSON that remembers how numbers were written. For well-formed text only: everything else throws. */
+/** Parses JSON and keeps the notation of numbers. Throws if the text is malformed. */
 function readJson(text: string): Json {
   JSON.parse(text);
   const tokens = text.match(/"(?:[^"\\]|\\.)*"|[-+.\deE]+|true|false|null|[[\]{},:]/g) ?? [];

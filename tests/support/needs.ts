@@ -2,18 +2,18 @@ import { spawnSync } from "node:child_process";
 import { accessSync, constants, existsSync } from "node:fs";
 import { afterAll, beforeAll, beforeEach, type TestContext } from "vitest";
 
-/** Where the machine's own Docker Engine listens. Tests that must stop one, or fill its network, start one of their own. */
+/** The socket of the host's Docker Engine. Tests that need to stop an engine or saturate its network start a private one. */
 export const engineSocket = "/var/run/docker.sock";
 
 const needRoot = (): string | undefined => (process.getuid?.() === 0 ? undefined : "needs root");
 const needDocker = (): string | undefined =>
   existsSync("/usr/bin/dockerd") || existsSync("/usr/sbin/dockerd") ? needRoot() : "needs Docker Engine (package docker.io)";
 
-/** What a test needs of the machine; the reason why it is missing, or undefined when it is there. */
+/** The checks for test prerequisites. Each returns the reason why the prerequisite is missing, or undefined if it is met. */
 const missing = {
   root: needRoot,
   docker: needDocker,
-  /** The file of a socket is no proof that somebody answers. */
+  /** A socket file does not prove that an engine is listening. */
   engine: () =>
     needDocker() ??
     (spawnSync("/usr/bin/docker", ["-H", `unix://${engineSocket}`, "version"]).status === 0
@@ -56,13 +56,13 @@ export type Need = keyof typeof missing;
 
 const reasons = new Map<Need, string | undefined>();
 
-/** Why the machine lacks it, found out once. */
+/** Returns the cached reason why a prerequisite is missing. */
 function whyMissing(name: Need): string | undefined {
   if (!reasons.has(name)) reasons.set(name, missing[name]());
   return reasons.get(name);
 }
 
-/** Skips the running test, with the reason, when the machine lacks something. First line of a test that needs a real server. */
+/** Skips the running test, with the reason, if a prerequisite is missing. Call it first in any test that needs a real server. */
 export function need(context: TestContext, ...needs: readonly Need[]): void {
   for (const name of needs) {
     const reason = whyMissing(name);
@@ -70,7 +70,7 @@ export function need(context: TestContext, ...needs: readonly Need[]): void {
   }
 }
 
-/** For what some tests of a file share: without it the others still run. */
+/** Whether the prerequisites are met. Use it for setup that only some tests of a file need, so that the others still run. */
 export function has(...needs: readonly Need[]): boolean {
   return needs.every((name) => whyMissing(name) === undefined);
 }
@@ -78,8 +78,8 @@ export function has(...needs: readonly Need[]): boolean {
 type Hook = (run: () => unknown, timeoutMs?: number) => void;
 
 /**
- * For a file all of whose tests need the same: where it is missing they are skipped, with the reason, and the hooks that this returns do
- * nothing. Those of vitest run before anything is skipped, and would fail.
+ * Declares prerequisites for a whole file. If one is missing, the tests are skipped with the reason and the returned hooks do
+ * nothing. Vitest's own hooks run before any test is skipped, and would fail.
  */
 export function onMachineWith(...needs: readonly Need[]): { readonly beforeAll: Hook; readonly afterAll: Hook } {
   beforeEach((context) => need(context, ...needs));

@@ -1,4 +1,5 @@
-// An executor as programs on libmesos are: it talks to its agent in libprocess messages. Each of its tasks runs until the file named by its data exists.
+// A libmesos-style executor that exchanges libprocess messages with its agent. Each task runs until the file named in its data
+// exists.
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { openLibprocessNode } from "@mesolite/net";
@@ -18,7 +19,7 @@ const node = await openLibprocessNode({
   onLinkBroken: () => {},
 });
 
-const say = (name, body) => node.send("executor(1)", MESOS_SLAVE_PID, `mesos.internal.${name}`, internal[name].encode(body));
+const send = (name, body) => node.send("executor(1)", MESOS_SLAVE_PID, `mesos.internal.${name}`, internal[name].encode(body));
 
 function update(task_id, state) {
   const uuid = Buffer.from(randomUUID().replaceAll("-", ""), "hex");
@@ -26,7 +27,7 @@ function update(task_id, state) {
   const status = { task_id, state, uuid, timestamp, source: "SOURCE_EXECUTOR" };
   const body = { update: { framework_id, executor_id, status, timestamp, uuid }, pid: node.pid("executor(1)") };
   updates.set(uuid.toString("hex"), body.update);
-  say("StatusUpdateMessage", body);
+  send("StatusUpdateMessage", body);
 }
 
 const handlers = {
@@ -43,11 +44,11 @@ const handlers = {
     updates.delete(Buffer.from(internal.StatusUpdateAcknowledgementMessage.decode(body).uuid).toString("hex"));
   },
   ReconnectExecutorMessage() {
-    say("ReregisterExecutorMessage", { executor_id, framework_id, tasks: [...tasks.values()], updates: [...updates.values()] });
+    send("ReregisterExecutorMessage", { executor_id, framework_id, tasks: [...tasks.values()], updates: [...updates.values()] });
   },
   FrameworkToExecutorMessage(body) {
     const { agent_id, data } = internal.FrameworkToExecutorMessage.decode(body);
-    say("ExecutorToFrameworkMessage", { agent_id, framework_id, executor_id, data });
+    send("ExecutorToFrameworkMessage", { agent_id, framework_id, executor_id, data });
   },
   ShutdownExecutorMessage: () => process.exit(0),
 };
@@ -59,4 +60,4 @@ setInterval(() => {
     update(task.task_id, "TASK_FINISHED");
   }
 }, 50);
-say("RegisterExecutorMessage", { framework_id, executor_id });
+send("RegisterExecutorMessage", { framework_id, executor_id });

@@ -5,16 +5,16 @@ import { eventually } from "./eventually.ts";
 
 export const repository = join(import.meta.dirname, "../..");
 
-/** A program that a test started: what it printed so far, and how to end it. */
+/** A process that a test started, with its output so far. */
 export interface Program {
   readonly child: ChildProcess;
   readonly pid: number;
   output(): string;
   /** Resolves when the output contains the text. */
   says(text: string, timeoutMs?: number): Promise<void>;
-  /** Ends it and waits: SIGTERM by default; SIGKILL after 10 s. */
+  /** Sends the signal (SIGTERM by default) and waits for the exit. Escalates to SIGKILL after 10 s. */
   stop(signal?: NodeJS.Signals): Promise<number | null>;
-  /** Resolves with the exit status (null: ended by a signal). */
+  /** Resolves with the exit status, or null if a signal killed the process. */
   exited(timeoutMs?: number): Promise<number | null>;
 }
 
@@ -23,7 +23,7 @@ interface Options {
   readonly cwd?: string;
 }
 
-/** Starts a program of the repository's `bin/` (or any other, by absolute path). */
+/** Starts a program from the repository's `bin/`, or any program by absolute path. */
 export function start(program: string, args: readonly string[], options: Options = {}): Program {
   const file = program.startsWith("/") ? program : join(repository, "bin", program);
   const child = spawn(file, args, {
@@ -70,7 +70,7 @@ export function start(program: string, args: readonly string[], options: Options
   };
 }
 
-/** Runs a program to its end. */
+/** Runs a program to completion. */
 export async function runProgram(
   program: string,
   args: readonly string[],

@@ -3,22 +3,22 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** A folder of the test's own, and the function that removes it. */
-export function scratchFolder(name: string): { path: string; remove: () => void } {
+/** Creates a temporary directory, and returns it with a function that removes it. */
+export function scratchDir(name: string): { path: string; remove: () => void } {
   const path = mkdtempSync(join(tmpdir(), `mesolite-${name}-`));
   return { path, remove: () => rmSync(path, { recursive: true, force: true }) };
 }
 
 /**
- * The system gives ports from 32768 on to connections, and to servers that name none: one that was free a moment ago may be another test's by the time that
- * a daemon listens. Below, each worker of a run has a hundred for itself, and of another run that goes on beside it mostly others.
+ * The kernel assigns ephemeral ports from 32768 up, so another test could take such a port before a daemon listens on it.
+ * Instead, each worker has its own range of 100 lower ports. Concurrent test runs usually get different ranges.
  */
 const firstPort = 20_000;
 const portsEach = 100;
 const worker = (process.ppid % 11) * 10 + (Number(process.env["VITEST_POOL_ID"] ?? 0) % 10);
 let taken = 0;
 
-/** Ports of 127.0.0.1 that nobody listens on, all different. */
+/** Returns distinct ports that are free on 127.0.0.1. */
 export async function freePorts(count: number): Promise<number[]> {
   const found: number[] = [];
   for (let tries = 0; found.length < count; tries++) {

@@ -1,4 +1,5 @@
-// Random histories are the same in every run, so that a change is judged by what it changes. MESOLITE_SEED=2 draws others.
+// Fixes the seed so that random tests are reproducible and a failure points to a code change. Set MESOLITE_SEED to use another
+// seed.
 import fc from "fast-check";
 
 fc.configureGlobal({ seed: Number(process.env["MESOLITE_SEED"] ?? 1) });

@@ -3,21 +3,23 @@ import { onTestFinished } from "vitest";
 import { type Program, start } from "./program.ts";
 import { freePorts } from "./scratch.ts";
 
-/** Who has a certificate of `mesolite certs`. */
+/** The identities that `mesolite certs` issues certificates for. */
 export type Owner = "master" | "agent" | "marathon" | "you";
 
-/** The variables that a program is started with. */
+/** Returns the TLS environment variables for an identity. */
 export function variablesOf(certificates: string, owner: Owner, more: Record<string, string> = {}): Record<string, string> {
   const lines = readFileSync(`${certificates}/${owner}.env`, "utf8").trim().split("\n");
   return { ...Object.fromEntries(lines.map((line) => line.replaceAll("'", "").split("=") as [string, string])), ...more };
 }
 
-/** How each daemon of a cluster is started, with other variables each time; all end with the test. */
+/**
+ * Returns functions that start each daemon of a cluster with a given environment. All daemons are killed when the test finishes.
+ */
 export async function startableCluster(under: string) {
   const [master = 0, agent = 0, marathon = 0, https = 0] = await freePorts(4);
   const folder = `${under}/${master}`;
   const here = ["--ip=127.0.0.1", "--no-hostname_lookup"];
-  const ofAgent = [
+  const agentFlags = [
     ...here,
     `--port=${agent}`,
     `--master=127.0.0.1:${master}`,
@@ -30,9 +32,9 @@ export async function startableCluster(under: string) {
   const running: Program[] = [];
   onTestFinished(async () => {
     for (const program of running) await program.stop("SIGKILL");
-    await start("mesos-agent", [...ofAgent, "--recover=cleanup"]).exited(20_000);
+    await start("mesos-agent", [...agentFlags, "--recover=cleanup"]).exited(20_000);
   });
-  const ofMarathon = [`--master=127.0.0.1:${master}`, "--hostname=127.0.0.1", `--data_dir=${folder}/marathon`];
+  const marathonFlags = [`--master=127.0.0.1:${master}`, "--hostname=127.0.0.1", `--data_dir=${folder}/marathon`];
   const daemon = (program: string, flags: readonly string[], env: Record<string, string>): Program => {
     const started = start(program, flags, { env });
     running.push(started);
@@ -42,12 +44,12 @@ export async function startableCluster(under: string) {
     ports: { master, agent, marathon, https },
     master: (env: Record<string, string>) =>
       daemon("mesos-master", [...here, `--port=${master}`, `--work_dir=${folder}/master`], env),
-    agent: (env: Record<string, string>) => daemon("mesos-agent", ofAgent, env),
+    agent: (env: Record<string, string>) => daemon("mesos-agent", agentFlags, env),
     marathon: (env: Record<string, string>, ...flags: string[]) =>
       daemon(
         "marathon",
         [
-          ...ofMarathon,
+          ...marathonFlags,
           "--http_address=127.0.0.1",
           `--http_port=${marathon}`,
           "--https_address=127.0.0.1",

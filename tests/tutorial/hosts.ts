@@ -1,4 +1,5 @@
-// A network of hosts on this machine: a namespace each, with an address of its own, joined by a bridge in one more namespace.
+// Simulates a network of hosts. Each host is a network namespace with its own address, and a bridge in another namespace connects
+// them.
 import { execFile, execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { promisify } from "node:util";
@@ -7,10 +8,10 @@ import { netnsPrefix } from "../docker/netns.ts";
 export interface Host {
   readonly ip: string;
   readonly netns: string;
-  /** What puts a command onto this host: `[...prefix, program, ...args]`. */
+  /** The prefix that runs a command on this host: `[...prefix, program, ...args]`. */
   readonly prefix: readonly string[];
   curl(...args: readonly string[]): Promise<string>;
-  /** Pulls the host's cable, or plugs it in again. */
+  /** Disconnects or reconnects the host's network link. */
   setLink(up: boolean): void;
 }
 
@@ -19,7 +20,7 @@ export interface Hosts {
   remove(): void;
 }
 
-/** Needs root and iproute2. All addresses are of one /24 network, which exists nowhere else. */
+/** Needs root and iproute2. All addresses must be in one /24 network, which exists only inside the namespaces. */
 export function addHosts(ips: readonly string[]): Hosts {
   const id = randomBytes(3).toString("hex");
   const bridge = `mlt-${id}-net`;
@@ -39,7 +40,7 @@ export function addHosts(ips: readonly string[]): Hosts {
     const all = ips.map((address, index) => {
       const netns = `mlt-${id}-${index}`;
       addNamespace(netns);
-      // Both ends are made inside the namespaces: nothing of them is ever seen on the machine itself.
+      // Both ends of the veth pair are created inside the namespaces, so they never appear on the host.
       ip("-n", netns, "link", "add", "eth0", "type", "veth", "peer", "name", `h${index}`, "netns", bridge);
       ip("-n", bridge, "link", "set", `h${index}`, "master", "br0", "up");
       ip("-n", netns, "addr", "add", `${address}/24`, "dev", "eth0");

@@ -1,5 +1,5 @@
-// The tutorial's first half, typed as it is there: a master, a slave with Docker, Marathon, nginx. In a network namespace with an
-// address of its own, because everything listens on 0.0.0.0 and nginx on port 80.
+// Runs the first half of the tutorial verbatim: a master, an agent with Docker, Marathon and nginx. It uses a network namespace
+// with its own address, because everything listens on 0.0.0.0 and nginx uses port 80.
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { afterAll, expect, test } from "vitest";
 import { docker, importNginxImage } from "../docker/image.ts";
@@ -7,12 +7,12 @@ import { type PrivateDockerd, startPrivateDockerd } from "../docker/private-dock
 import { eventually } from "../support/eventually.ts";
 import { onMachineWith } from "../support/needs.ts";
 import { type Program, repository, start } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 import { addHosts, type Hosts } from "./hosts.ts";
 
 const host = "192.168.144.114";
 const nginxJson = `{"id":"/nginx","container":{"type":"DOCKER","docker":{"image":"nginx","network":"HOST","parameters":[],"privileged":false,"forcePullImage":false}},"cpus":0.1,"mem":32.0,"instances":1}`;
-const scratch = scratchFolder("tutorial");
+const scratch = scratchDir("tutorial");
 const programs: Program[] = [];
 let hosts: Hosts | undefined;
 let engine: PrivateDockerd | undefined;
@@ -22,7 +22,7 @@ beforeAll(async () => {
   hosts = addHosts([host]);
   engine = await startPrivateDockerd({ netns: hosts.all[0]?.netns ?? "" });
   importNginxImage(engine.socket, "nginx");
-  // The tutorial links the programs into /usr/sbin; this is the test's /usr/sbin.
+  // The tutorial links the programs into /usr/sbin. This directory stands in for it.
   mkdirSync(`${scratch.path}/sbin`);
   for (const name of ["mesos-master", "mesos-slave"]) symlinkSync(`${repository}/bin/${name}`, `${scratch.path}/sbin/${name}`);
 }, 120_000);
@@ -34,11 +34,12 @@ afterAll(async () => {
   scratch.remove();
 }, 60_000);
 
-/** Types a line in a shell on that host, from another directory than the repository's. */
+/** Runs a shell line on the host, from a directory outside the repository. */
 function type(line: string): Program {
   const [program = "", ...words] = hosts?.all[0]?.prefix ?? [];
   const path = `${scratch.path}/sbin:${process.env["PATH"]}`;
-  // What would touch the machine's own engine and runtime directory is redirected by the environment; the line stays as it is.
+  // The environment redirects the Docker socket and runtime directories away from the host's, so the command line stays
+  // unchanged.
   const env = {
     PATH: path,
     MESOS_DOCKER_SOCKET: engine?.socket ?? "",
@@ -74,12 +75,12 @@ test("the tutorial's single master and slave, Marathon and nginx", async () => {
     `mesos-slave --containerizers="mesos,docker" --work_dir=${dir}/q/slave/data --log_dir=${dir}/q/slave/logs --master=${host}:5050 --no-hostname_lookup --ip=0.0.0.0`,
   );
   await slave.says("agent listens at");
-  // Never 0.0.0.0: the address of the route to the master.
+  // The agent must advertise the address of its route to the master, never 0.0.0.0.
   const state = await eventually("the slave is registered", async () => {
-    const answer = await curlJson<{ pid: string; activated_slaves: number; slaves: { pid: string; hostname: string }[] }>(
+    const response = await curlJson<{ pid: string; activated_slaves: number; slaves: { pid: string; hostname: string }[] }>(
       `http://${host}:5050/state`,
     );
-    return answer.activated_slaves === 1 && answer;
+    return response.activated_slaves === 1 && response;
   });
   expect(state.pid).toBe(`master@${host}:5050`);
   expect(state.slaves[0]?.pid).toBe(`slave(1)@${host}:5051`);
@@ -108,8 +109,8 @@ test("the tutorial's single master and slave, Marathon and nginx", async () => {
   );
   expect(created).toBe("201");
   const { app } = await eventually("the deployment finishes", async () => {
-    const answer = await curlJson<AppAnswer>(`http://${host}:8080/v2/apps//nginx`);
-    return answer.app.tasksRunning === 1 && answer.app.deployments.length === 0 && answer;
+    const response = await curlJson<AppAnswer>(`http://${host}:8080/v2/apps//nginx`);
+    return response.app.tasksRunning === 1 && response.app.deployments.length === 0 && response;
   });
   expect(app.tasks[0]?.host).toBe(host);
   const names = docker(engine?.socket ?? "", "ps", "--format", "{{.Names}} {{.Image}}");

@@ -1,5 +1,5 @@
-// The tutorial's second half, typed as it is there: ZooKeeper on three hosts, three masters, two slaves with Docker, three Marathons, nginx. Then the same
-// with everything locked: who asks has a name and a password, and all connections between daemons and with people are encrypted.
+// Runs the second half of the tutorial verbatim: ZooKeeper on three hosts, three masters, two agents with Docker, three Marathons
+// and nginx. It then repeats the run with password authentication and with TLS for connections between daemons and from clients.
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, mkdirSync, openSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
@@ -8,7 +8,7 @@ import { type PrivateDockerd, startPrivateDockerd } from "../docker/private-dock
 import { eventually } from "../support/eventually.ts";
 import { need } from "../support/needs.ts";
 import { type Program, repository, runProgram, start } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 import { addHosts, type Host, type Hosts } from "./hosts.ts";
 
 const masterIps = ["192.168.144.114", "192.168.144.117", "192.168.144.118"];
@@ -16,7 +16,7 @@ const slaveIps = ["192.168.144.119", "192.168.144.120"];
 const zk = masterIps.map((ip) => `${ip}:2181`).join(",");
 const nginxJson = `{"id":"/nginx","container":{"type":"DOCKER","docker":{"image":"nginx","network":"HOST","parameters":[],"privileged":false,"forcePullImage":false}},"cpus":0.1,"mem":32.0,"instances":1}`;
 
-const scratch = scratchFolder("three-masters");
+const scratch = scratchDir("three-masters");
 const programs: Program[] = [];
 const zookeepers: ChildProcess[] = [];
 const engines: PrivateDockerd[] = [];
@@ -52,7 +52,7 @@ function hostOf(ip: string): Host {
   return host;
 }
 
-/** Types a line in a shell of a host. */
+/** Runs a shell line on a host. */
 function type(ip: string, line: string, env: Record<string, string> = {}): Program {
   const [program = "", ...words] = hostOf(ip).prefix;
   const path = `${scratch.path}/sbin:${process.env["PATH"]}`;
@@ -64,7 +64,7 @@ function type(ip: string, line: string, env: Record<string, string> = {}): Progr
   return started;
 }
 
-/** The tutorial's zoo.cfg, data folders and myid. */
+/** Starts ZooKeeper with the tutorial's zoo.cfg, data directories and myid. */
 function startZooKeeper(ip: string, index: number): void {
   const folder = `${scratch.path}/zookeeper-${index + 1}`;
   mkdirSync(`${folder}/data`, { recursive: true });
@@ -92,11 +92,11 @@ function startZooKeeper(ip: string, index: number): void {
   closeSync(log);
 }
 
-/** How a cluster is typed that is open, or locked. */
-interface Manner {
+/** The settings that differ between the open and the secured cluster. */
+interface SecurityMode {
   readonly scheme: "http" | "https";
   readonly marathonPort: number;
-  /** Of its state in ZooKeeper. */
+  /** The ZooKeeper path of the cluster's state. */
   readonly path: string;
   readonly login: readonly string[];
   readonly flags: { readonly master: string; readonly slave: string; readonly marathon: string };
@@ -105,7 +105,7 @@ interface Manner {
 
 type Environment = Readonly<Record<string, string>>;
 
-const open: Manner = {
+const open: SecurityMode = {
   scheme: "http",
   marathonPort: 8080,
   path: "",
@@ -114,8 +114,8 @@ const open: Manner = {
   env: { master: {}, slave: {}, marathon: {} },
 };
 
-/** By the pages on security: certificates from `mesolite certs`, and one file with a line for each principal. */
-async function locked(): Promise<Manner> {
+/** Follows the security docs: certificates from `mesolite certs`, and a credentials file with one line per principal. */
+async function locked(): Promise<SecurityMode> {
   const [tls, secrets] = [`${scratch.path}/tls`, `${scratch.path}/secrets`];
   const made = await runProgram("mesolite", ["certs", tls, "--host", ...masterIps, ...slaveIps]);
   expect(made.status).toBe(0);
@@ -169,19 +169,19 @@ test.for([
   { name: "open", make: () => open },
   { name: "locked", make: locked },
 ])(
-  "the tutorial's three masters, two slaves, three Marathons and nginx, $name; then the leaders die and nothing is lost",
+  "the tutorial's three masters, two slaves, three Marathons and nginx, $name; nothing is lost when the leaders are killed",
   async ({ name, make }, context) => {
     need(context, "root", "docker", "netns", "zookeeper");
     context.onTestFailed(() => {
       for (const program of programs) console.log(`--- ${program.child.spawnargs.at(-1)}\n${program.output().slice(-2000)}`);
     });
     const dir = `${scratch.path}/${name}`;
-    mkdirSync(dir, { recursive: true }); // Of the first try, where this is the second.
+    mkdirSync(dir, { recursive: true }); // On a retry, the directory already exists.
     if (zookeepers.length === 0) masterIps.forEach(startZooKeeper);
     const { scheme, marathonPort, path, login, flags, env } = await make();
     const curl = (ip: string, ...args: string[]): Promise<string> => hostOf(ip).curl(...login, ...args);
     const curlJson = async <T>(ip: string, ...args: string[]): Promise<T> => JSON.parse(await curl(ip, ...args)) as T;
-    /** The leading master, as one of the masters tells it (a follower redirects). */
+    /** Returns the leading master's state through any master. A follower redirects to the leader. */
     const leaderSeenFrom = (ip: string): Promise<State> =>
       curlJson<State>(ip, "-L", "--location-trusted", `${scheme}://${ip}:5050/state`);
     const marathonAt = (ip: string): string => `${scheme}://${ip}:${marathonPort}`;
@@ -222,7 +222,7 @@ test.for([
       60_000,
     );
     expect(masterIps.map((ip) => `master@${ip}:5050`)).toContain(states[0]?.pid);
-    // Where nothing else is said it keeps its state beside that of the masters.
+    // By default, Marathon stores its state next to that of the masters.
     if (name === "open") for (const marathon of marathons) await marathon.says(`zk://${zk}/marathon`);
 
     writeFileSync(`${dir}/nginx.json`, nginxJson);
@@ -240,17 +240,17 @@ test.for([
         `${marathonAt(ip)}/v2/apps`,
         `-d@${dir}/nginx.json`,
       );
-    // Any Marathon may be asked: a standby passes the request on.
-    const asked = masterIps[2] ?? "";
+    // Any Marathon instance works, because a standby proxies the request to the leader.
+    const marathonIp = masterIps[2] ?? "";
     await eventually(
       "a Marathon leads and is registered",
-      async () => (await curlJson<{ frameworkId?: string }>(asked, `${marathonAt(asked)}/v2/info`)).frameworkId,
+      async () => (await curlJson<{ frameworkId?: string }>(marathonIp, `${marathonAt(marathonIp)}/v2/info`)).frameworkId,
       60_000,
     );
     const asNobody = [...login.slice(2), "-o", "/dev/null", "-w", "%{http_code}"];
-    for (const url of [`${scheme}://${asked}:5050/state`, `${marathonAt(asked)}/v2/apps`])
-      expect(await hostOf(asked).curl(...asNobody, "-L", url)).toBe(name === "locked" ? "401" : "200");
-    expect(await post(asked)).toBe("201");
+    for (const url of [`${scheme}://${marathonIp}:5050/state`, `${marathonAt(marathonIp)}/v2/apps`])
+      expect(await hostOf(marathonIp).curl(...asNobody, "-L", url)).toBe(name === "locked" ? "401" : "200");
+    expect(await post(marathonIp)).toBe("201");
     const running = (ip: string): Promise<AppAnswer["app"]> =>
       eventually(
         `nginx runs, as ${ip} sees it`,
@@ -260,15 +260,15 @@ test.for([
         },
         60_000,
       );
-    const first = await running(asked);
+    const first = await running(marathonIp);
     const slave = first.tasks[0]?.host ?? "";
     expect(slaveIps).toContain(slave);
     expect(await hostOf(slave).curl(`http://${slave}`)).toContain("nginx");
 
-    // The leading master and the leading Marathon die. Nobody restarts them.
+    // Kill the leading master and the leading Marathon, and do not restart them.
     const leader = masterIps.findIndex((ip) => states[0]?.pid === `master@${ip}:5050`);
     await masters[leader]?.stop("SIGKILL");
-    const { leader: leadingMarathon } = await curlJson<{ leader: string }>(asked, `${marathonAt(asked)}/v2/leader`);
+    const { leader: leadingMarathon } = await curlJson<{ leader: string }>(marathonIp, `${marathonAt(marathonIp)}/v2/leader`);
     const deadMarathon = masterIps.findIndex((ip) => leadingMarathon === `${ip}:${marathonPort}`);
     await marathons[deadMarathon]?.stop("SIGKILL");
     const aliveMaster = masterIps.find((_, i) => i !== leader) ?? "";

@@ -1,4 +1,4 @@
-/** The master's pages in a real browser against a real cluster. */
+/** Tests the master's web UI in a real browser against a real cluster. */
 import type { Locator, Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { FakeZooKeeper } from "@mesolite/zookeeper/testing";
@@ -7,11 +7,11 @@ import { need } from "../support/needs.ts";
 import { runProgram, start } from "../support/program.ts";
 import { freePorts } from "../support/scratch.ts";
 import { startApps, startCluster } from "./cluster.ts";
-import { inEveryLook } from "./looks.ts";
+import { checkAppearance } from "./appearance.ts";
 import { openBrowser } from "./pages.ts";
 import { startPrefixProxy } from "./prefix-proxy.ts";
 
-/** A cluster that looks like one: several apps, and one that fails. */
+/** A realistic set of apps, one of which fails. */
 const apps = [
   { id: "/shop/web", cmd: "echo 'the shop is open'; exec sleep 1000", cpus: 1, mem: 512, instances: 6 },
   { id: "/shop/cart", cmd: "sleep 1000", cpus: 0.5, mem: 1024, instances: 4 },
@@ -24,11 +24,11 @@ const apps = [
 const row = (page: Page, table: string, text: string) =>
   page.getByRole("table", { name: table }).getByRole("row").filter({ hasText: text });
 
-/** Pages of a cluster with all these, and what was wrong on them. */
+/** Opens the web UI of a cluster that runs these apps, and collects the problems found on its pages. */
 async function openPages() {
   const cluster = await startCluster(["--agents", "8", "--resources=cpus:8;mem:16384;disk:65536", "--attributes=rack:r1"]);
   const browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   const problems: string[] = [];
   const open = (path: string) => page.goto(`${cluster.masterUrl}/#${path}`);
   const close = async (): Promise<void> => {
@@ -43,69 +43,69 @@ async function openPages() {
     await open("/tasks");
     await page.getByRole("button", { name: /^Running (1[7-9]|2\d)/ }).waitFor();
   } catch (error) {
-    await close(); // Nobody has them yet who would.
+    await close(); // The caller never receives the pages, so it cannot dispose of them.
     throw error;
   }
   return {
     page,
     open,
-    wrong: () => [...problems, ...troubles],
-    look: async (name: string, ready: Locator) => void problems.push(...(await inEveryLook(page, name, ready))),
+    wrong: () => [...problems, ...errors],
+    capture: async (name: string, ready: Locator) => void problems.push(...(await checkAppearance(page, name, ready))),
     [Symbol.asyncDispose]: close,
   };
 }
 
-test("the overview tells what needs attention, in every look", { tags: ["slow"] }, async (context) => {
+test("the overview shows what needs attention, in every theme and size", { tags: ["slow"] }, async (context) => {
   need(context, "chromium");
   await using pages = await openPages();
-  const { page, open, look, wrong } = pages;
+  const { page, open, capture, wrong } = pages;
   await open("/");
   await page.getByText(/^crash\.ops failed \d+ times in 10 min$/).waitFor();
-  await look("cluster", page.getByText("marathon", { exact: true }).first());
+  await capture("cluster", page.getByText("marathon", { exact: true }).first());
   expect(wrong()).toEqual([]);
 });
 
 test.for([
   ["agents", "frameworks", "tasks", "roles"],
   ["offers", "events", "maintenance"],
-])("the lists of %s and others, in every look", { tags: ["slow"] }, async (paths, context) => {
+])("the lists of %s and others render in every theme and size", { tags: ["slow"] }, async (paths, context) => {
   need(context, "chromium");
   await using pages = await openPages();
-  const { page, open, look, wrong } = pages;
+  const { page, open, capture, wrong } = pages;
   for (const path of paths) {
     await open(`/${path}`);
-    await look(path, page.getByRole("heading", { level: 1 }));
+    await capture(path, page.getByRole("heading", { level: 1 }));
   }
   expect(wrong()).toEqual([]);
 });
 
 test(
-  "a task's files, log and terminal, an agent, quota and maintenance, in every look, and what can be done there",
+  "the pages for task files, logs, terminals, agents, quota and maintenance work in every theme and size",
   { tags: ["slow"] },
   async (context) => {
     need(context, "chromium");
     await using pages = await openPages();
-    const { page, open, look, wrong } = pages;
+    const { page, open, capture, wrong } = pages;
     await open("/tasks?q=web.shop");
     await row(page, "Tasks", "web.shop").first().getByRole("link", { name: "web.shop" }).click();
     await page.getByRole("button", { name: "stdout" }).waitFor();
-    await look("files", page.getByRole("button", { name: "stdout" }));
+    await capture("files", page.getByRole("button", { name: "stdout" }));
     await page.getByRole("button", { name: "stdout" }).click();
     await page.getByRole("region", { name: "file contents" }).getByText("the shop is open").waitFor();
-    await look("log", page.getByRole("region", { name: "file contents" }));
+    await capture("log", page.getByRole("region", { name: "file contents" }));
     await page.getByRole("link", { name: "Terminal" }).click();
     await page.locator(".xterm-screen").click();
     await page.keyboard.type("echo $((6 * 7)) from inside\n");
     await page.locator(".xterm-rows").getByText("42 from inside").waitFor();
-    await look("terminal", page.locator(".xterm-screen"));
+    await capture("terminal", page.locator(".xterm-screen"));
 
     await open("/agents");
     await page.getByRole("table", { name: "Agents" }).getByRole("link").first().click();
     await page.getByRole("heading", { name: "Resource usage" }).waitFor();
-    await look("agent", page.getByRole("button", { name: "Drain" }));
+    await capture("agent", page.getByRole("button", { name: "Drain" }));
     await page.getByRole("button", { name: "Deactivate" }).click();
     await page.getByRole("dialog").getByText("The agent accepts no new tasks until you reactivate it.").waitFor();
-    await look("deactivate", page.getByRole("dialog"));
+    await capture("deactivate", page.getByRole("dialog"));
     await page.getByRole("dialog").getByRole("button", { name: "Deactivate" }).click();
     await page.getByText("Deactivated", { exact: true }).waitFor();
     await page.getByRole("button", { name: "Reactivate" }).click();
@@ -116,7 +116,7 @@ test(
     await page.getByRole("button", { name: "Change: *" }).click();
     await page.getByLabel("CPU, Limit").fill("100");
     await page.getByLabel("Weight").fill("2");
-    await look("role", page.getByRole("dialog"));
+    await capture("role", page.getByRole("dialog"));
     await page.getByRole("button", { name: "Save" }).click();
     await row(page, "Roles & quota", "100 CPU").waitFor();
 
@@ -130,7 +130,7 @@ test(
   },
 );
 
-test("addresses of the original's pages lead to the right ones, also behind a path prefix", async (context) => {
+test("Apache Mesos UI URLs lead to the matching pages, also behind a path prefix", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   await startApps(cluster.marathonUrl, apps);
@@ -139,7 +139,7 @@ test("addresses of the original's pages lead to the right ones, also behind a pa
   const task = (await state()).frameworks[0]!.tasks.find(isOpenShop)!;
   await using proxy = await startPrefixProxy("/dcos/mesos", cluster.masterUrl);
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   const disk = `/var/lib/mesos/slaves/${task.slave_id}/frameworks/${task.framework_id}/executors/${task.id}/runs/latest`;
   await page.goto(`${proxy.url}/dcos/mesos/#/agents/${task.slave_id}/browse?path=${encodeURIComponent(`${disk}/stdout`)}`);
   await page.getByRole("region", { name: "file contents" }).getByText("the shop is open").waitFor();
@@ -147,16 +147,16 @@ test("addresses of the original's pages lead to the right ones, also behind a pa
   await page.getByRole("heading", { name: "web.shop" }).waitFor();
   await page.goto(`${proxy.url}/dcos/mesos/#/frameworks/${task.framework_id}`);
   await page.getByRole("heading", { name: "marathon" }).waitFor();
-  // A change goes through the proxy as well, whose Host is another one.
+  // Writes also work through the proxy, which rewrites the Host header.
   await page.goto(`${proxy.url}/dcos/mesos/#/roles`);
   await page.getByRole("button", { name: "Change: *" }).click();
   await page.getByLabel("Weight").fill("3");
   await page.getByRole("button", { name: "Save" }).click();
   await page.getByRole("dialog").waitFor({ state: "hidden" });
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 });
 
-test("what tasks call themselves, and what they print, is text, whatever it looks like", async (context) => {
+test("task names and output are rendered as text, even if they contain markup", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   const evil = '<img src=x onerror="document.title=1">';
@@ -168,7 +168,7 @@ test("what tasks call themselves, and what they print, is text, whatever it look
   ]);
   expect(status, output).toBe(0);
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   for (const path of ["events", "tasks?state=ended"]) {
     await page.goto(`${cluster.masterUrl}/#/${path}`);
     await page.getByRole("main").getByText(evil).first().waitFor();
@@ -177,7 +177,7 @@ test("what tasks call themselves, and what they print, is text, whatever it look
   await page.getByRole("button", { name: "stdout" }).click();
   await page.getByRole("region", { name: "file contents" }).getByText(evil).waitFor();
   expect(await page.title()).toBe("Mesolite: cluster");
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 });
 
 interface State {
@@ -195,7 +195,7 @@ function isOpenShop({ name, state }: TaskOfState): boolean {
   return name === "web.shop" && state === "TASK_RUNNING";
 }
 
-test("the page goes on with the next leader when its own is killed", async (context) => {
+test("the page switches to the new leader when its master is killed", async (context) => {
   need(context, "chromium");
   const zookeeper = await FakeZooKeeper.start();
   const [first, second] = await freePorts(2);
@@ -218,7 +218,7 @@ test("the page goes on with the next leader when its own is killed", async (cont
     zookeeper.expireSession(session);
     await foot.getByText(`127.0.0.1:${second}`).waitFor({ timeout: 60_000 });
     await page.getByText("The master is not responding").waitFor({ state: "hidden" });
-    // One that has nobody to follow it says so, and keeps what it knew.
+    // If there is no new leader, the page reports that and keeps the last known state.
     await standby.stop("SIGKILL");
     await page.getByText("The master is not responding").waitFor();
     await page.getByRole("heading", { name: "ours" }).waitFor();

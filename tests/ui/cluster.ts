@@ -1,14 +1,17 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { runProgram, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
 export interface Cluster {
   readonly masterUrl: string;
   readonly marathonUrl: string;
-  /** Where it writes. */
+  /** The cluster's data directory. */
   readonly dir: string;
-  /** Stops it and ends its tasks. @returns how many tasks still ran, and the pids that outlived even that */
+  /**
+   * Stops the cluster and its tasks.
+   * @returns the number of tasks that were still running, and the PIDs that survived
+   */
   end(): Promise<Ended>;
   [Symbol.asyncDispose](): Promise<void>;
 }
@@ -18,9 +21,12 @@ export interface Ended {
   readonly processes: readonly string[];
 }
 
-/** `mesolite up` on free ports, with a folder of its own, and `flags` besides. Disposing of it leaves neither tasks nor files. */
+/**
+ * Starts `mesolite up` with `flags`, on free ports and in a temporary directory. Disposing of the cluster removes its tasks and
+ * files.
+ */
 export async function startCluster(flags: readonly string[] = []): Promise<Cluster> {
-  const folder = scratchFolder("pages");
+  const folder = scratchDir("pages");
   const dir = join(folder.path, "cluster");
   const [master, agent, marathon] = await freePorts(3);
   const up = start("mesolite", [
@@ -63,14 +69,14 @@ async function endCluster(stop: () => Promise<unknown>, dir: string): Promise<En
   return { endedByDown: Number(count), processes: processesOf(dir) };
 }
 
-/** Processes that got the folder into their environment, as every task gets its sandbox's path. */
+/** Returns the processes whose environment contains the directory. Every task gets its sandbox path that way. */
 function processesOf(dir: string): string[] {
   return readdirSync("/proc").filter((name) => {
     if (!/^\d+$/.test(name) || Number(name) === process.pid) return false;
     try {
       return readFileSync(`/proc/${name}/environ`, "utf8").includes(dir);
     } catch {
-      return false; // It ended meanwhile, or is another user's.
+      return false; // The process has exited or belongs to another user.
     }
   });
 }
@@ -78,7 +84,7 @@ function processesOf(dir: string): string[] {
 export async function startApps(marathonUrl: string, apps: readonly object[]): Promise<void> {
   for (const app of apps) {
     const headers = { "Content-Type": "application/json" };
-    const answer = await fetch(`${marathonUrl}/v2/apps`, { method: "POST", headers, body: JSON.stringify(app) });
-    if (answer.status !== 201) throw new Error(`Marathon does not take ${JSON.stringify(app)}: ${await answer.text()}`);
+    const response = await fetch(`${marathonUrl}/v2/apps`, { method: "POST", headers, body: JSON.stringify(app) });
+    if (response.status !== 201) throw new Error(`Marathon does not take ${JSON.stringify(app)}: ${await response.text()}`);
   }
 }

@@ -1,4 +1,7 @@
-/** The list of applications is drawn before React has been loaded (packages/ui/src/shared/first-screen.ts): what that must not change. */
+/**
+ * The app list is rendered before React has loaded (packages/ui/src/shared/first-screen.ts). These tests check that this changes
+ * nothing for the user.
+ */
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { need } from "../support/needs.ts";
@@ -11,11 +14,11 @@ const apps = [
   { id: "/rest", cmd: "exec sleep 1000", instances: 0 },
 ];
 
-test("the first screen is what React draws then, in both languages; what is typed and pressed there is not lost", async (context) => {
+test("the first screen matches what React renders in both languages, and early input is not lost", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   const { release } = await holdReact(page);
   await page.goto(`${cluster.marathonUrl}/ui/`);
   await page.getByText("There are no applications yet").waitFor();
@@ -30,7 +33,7 @@ test("the first screen is what React draws then, in both languages; what is type
   }
   await page.getByText("2/2").waitFor();
   await page.getByText("Waiting", { exact: true }).waitFor();
-  // Marathon draws it, and the browser by itself where Marathon has too many apps for that.
+  // Marathon renders the first screen. The browser renders it instead if Marathon has too many apps.
   for (const [language, path] of [
     ["zh", "/ui/"],
     ["zh", "/ui/marathon.html"],
@@ -57,7 +60,7 @@ test("the first screen is what React draws then, in both languages; what is type
   }
   await page.setViewportSize({ width: 1280, height: 800 });
 
-  // What stands behind the `#` only the browser knows: the list is not to be seen then.
+  // Only the browser knows the URL fragment. The list must not be shown if the fragment points to another page.
   const elsewhere = await holdReact(page);
   await page.goto(`${cluster.marathonUrl}/ui/#/deployments`);
   await page.reload();
@@ -77,10 +80,10 @@ test("the first screen is what React draws then, in both languages; what is type
   expect(await page.getByRole("table").getByRole("link").allTextContents()).toEqual(["web"]);
   expect(await page.getByLabel("Search id, label, image, host").evaluate((box) => box === document.activeElement)).toBe(true);
   await page.waitForURL(/q=web/);
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 });
 
-test("a link that is followed while the rest of the page is being made ready leads where it says", async (context) => {
+test("a link that is clicked while the page is still loading leads to its target", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   const headers = { "Content-Type": "application/json" };
@@ -93,16 +96,16 @@ test("a link that is followed while the rest of the page is being made ready lea
     await released;
     await route.continue();
   });
-  const asked = page.waitForRequest(/\/v2\/info$/); // By the main script: the first screen does without.
+  const asked = page.waitForRequest(/\/v2\/info$/); // The main script sends this request. The first screen does not need it.
   await page.goto(`${cluster.marathonUrl}/ui/`);
   await asked;
-  await page.waitForTimeout(500); // By then it has made the list ready.
+  await page.waitForTimeout(500); // By then the main script has prepared the list.
   await page.getByRole("link", { name: "/rest" }).click();
   release();
   await page.getByRole("heading", { name: "rest", exact: true }).waitFor();
 });
 
-/** React comes with the page's main script, which waits until `release`. */
+/** Delays the page's main script, which contains React, until `release` is called. */
 async function holdReact(page: Page): Promise<{ release: () => void }> {
   let release = (): void => undefined;
   const released = new Promise<void>((resolve) => (release = resolve));
@@ -122,7 +125,10 @@ async function untilReact(page: Page): Promise<void> {
   await page.waitForFunction(() => Object.keys(document.querySelector(".shell") ?? {}).some((key) => key.startsWith("__react")));
 }
 
-/** Every element beside the rail with its attributes and texts; the rail says more as more is known. */
+/**
+ * Returns every element of the main area with its attributes and text. The navigation rail is excluded because it changes as data
+ * loads.
+ */
 function contentOf(page: Page): Promise<readonly string[]> {
   return page.evaluate(() =>
     [...document.querySelectorAll<HTMLElement>("main *")].map((element) => {

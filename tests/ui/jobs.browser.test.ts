@@ -1,15 +1,15 @@
-/** The pages of jobs in a real browser against a real cluster. */
+/** Tests the job pages in a real browser against a real cluster. */
 import { expect, test } from "vitest";
 import { need } from "../support/needs.ts";
 import { startCluster } from "./cluster.ts";
-import { inEveryLook } from "./looks.ts";
+import { checkAppearance } from "./appearance.ts";
 import { openBrowser } from "./pages.ts";
 
-test("a job: create it by form, run it, read what it printed, change when it runs, delete it", async (context) => {
+test("creates a job with the form, runs it, shows its output, changes its schedule and deletes it", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   await page.goto(`${cluster.marathonUrl}/ui/#/jobs`);
   await page.getByText("There are no jobs yet").waitFor();
   await page.getByRole("link", { name: "Create a job" }).click();
@@ -26,7 +26,7 @@ test("a job: create it by form, run it, read what it printed, change when it run
   await page.getByRole("button", { name: "Run now" }).click();
   const runs = page.getByRole("table", { name: "Runs" });
   await runs.getByText("Succeeded").waitFor();
-  const barriers = [...(await inEveryLook(page, "job", runs))];
+  const barriers = [...(await checkAppearance(page, "job", runs))];
   await runs.getByRole("link", { name: /^Log and files of / }).click();
   await page.getByRole("region", { name: "file contents" }).getByText("all is well").waitFor();
   await page.goBack();
@@ -40,12 +40,12 @@ test("a job: create it by form, run it, read what it printed, change when it run
   await page.getByRole("link", { name: "Jobs", exact: true }).first().click();
   const row = page.getByRole("table", { name: "Jobs" }).getByRole("row").filter({ hasText: "prod.report" });
   await row.getByText("Succeeded").waitFor();
-  barriers.push(...(await inEveryLook(page, "jobs", row)));
+  barriers.push(...(await checkAppearance(page, "jobs", row)));
   await row.getByRole("link", { name: "prod.report" }).click();
   await page.getByRole("button", { name: "Delete" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Delete" }).click();
   await page.getByText("There are no jobs yet").waitFor();
   expect(barriers).toEqual([]);
-  // 422 is what Marathon says of the 30th of February.
-  expect(troubles.filter((trouble) => !trouble.includes("422"))).toEqual([]);
+  // Marathon rejects February 30 with a 422.
+  expect(errors.filter((trouble) => !trouble.includes("422"))).toEqual([]);
 });

@@ -1,11 +1,11 @@
-/** Plans in a real browser, while the cluster that they are about changes. */
+/** Tests deployment plans in a real browser while the cluster changes. */
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { need } from "../support/needs.ts";
 import { startApps, startCluster } from "./cluster.ts";
 import { openBrowser } from "./pages.ts";
 
-test("what somebody else changes between a plan and its button is not lost unseen", async (context) => {
+test("a concurrent change between planning and deploying is not silently overwritten", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   await startApps(cluster.marathonUrl, [{ id: "/web", cmd: "sleep 100", cpus: 0.1, mem: 32 }]);
@@ -21,7 +21,7 @@ test("what somebody else changes between a plan and its button is not lost unsee
   const put = (body: object) =>
     fetch(app, { method: "PUT", body: JSON.stringify(body), headers: { "Content-Type": "application/json" } });
   expect((await put({ labels: { team: "shop" } })).status).toBe(200);
-  await page.getByText("labels.team").waitFor(); // It would go.
+  await page.getByText("labels.team").waitFor(); // The plan would remove this label.
   await page.getByRole("button", { name: "Deploy" }).click();
   await page.getByText("The definition was changed after you opened this plan").waitFor();
   expect(((await (await fetch(app)).json()) as { app: object }).app).toMatchObject({
@@ -33,8 +33,8 @@ test("what somebody else changes between a plan and its button is not lost unsee
   expect(((await (await fetch(app)).json()) as { app: object }).app).toMatchObject({ cmd: "sleep 200", labels: {} });
 });
 
-/** The page hears of a change by its events long before it gets the answer to that change. */
-async function answerChangesLate(page: Page): Promise<void> {
+/** Delays the responses to writes, so that the page receives a change's event long before its response. */
+async function delayWriteResponses(page: Page): Promise<void> {
   await page.route(/\/v2\/apps/, async (route) => {
     const request = route.request();
     if (request.method() === "GET" || request.url().includes("dryRun")) return route.continue();
@@ -44,12 +44,12 @@ async function answerChangesLate(page: Page): Promise<void> {
   });
 }
 
-test("a change that is being made is not planned again: Marathon would refuse it by now", async (context) => {
+test("a change in progress is not planned again, which Marathon would reject", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
-  await answerChangesLate(page);
+  const { page, errors } = browser;
+  await delayWriteResponses(page);
   const replanned: string[] = [];
   let isBeingMade = false;
   page.on("request", (request) => {
@@ -70,5 +70,5 @@ test("a change that is being made is not planned again: Marathon would refuse it
   await page.getByRole("button", { name: "Scale to 2" }).click();
   await page.getByRole("dialog").waitFor({ state: "hidden" });
   expect(replanned).toEqual([]);
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 });

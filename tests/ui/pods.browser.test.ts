@@ -1,11 +1,11 @@
-/** The pages of pods in a real browser against a real cluster. */
+/** Tests the pod pages in a real browser against a real cluster. */
 import type { Locator, Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
 import { need } from "../support/needs.ts";
 import { startCluster } from "./cluster.ts";
-import { inEveryLook } from "./looks.ts";
+import { checkAppearance } from "./appearance.ts";
 import { openBrowser } from "./pages.ts";
 
 const containersOf = (page: Page): Locator => page.getByRole("table", { name: "Containers" });
@@ -16,11 +16,11 @@ async function run(page: Page, count: number): Promise<void> {
   await eventually(`${count} containers run`, async () => (await running(page).count()) === count);
 }
 
-test("a pod: create it by a form for each container, in step with its JSON", async (context) => {
+test("creates a pod with one form per container, kept in sync with its JSON", async (context) => {
   need(context, "chromium", "python3");
   await using cluster = await startCluster();
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   await page.goto(`${cluster.marathonUrl}/ui/#/create`);
   await page.getByRole("link", { name: "Pod", exact: true }).click();
   await page.getByLabel("ID", { exact: true }).fill("/shop/clock");
@@ -47,7 +47,7 @@ test("a pod: create it by a form for each container, in step with its JSON", asy
   for (const container of definition.containers) Object.assign(container.healthCheck ?? {}, timing);
   await definitionText.fill(JSON.stringify({ ...definition, scaling: { kind: "fixed", instances: 2 } }, undefined, 2));
   await eventually("the form has what the JSON has", async () => (await page.getByLabel("Instances").inputValue()) === "2");
-  const barriers = [...(await inEveryLook(page, "pod-create", seePlan(page)))];
+  const barriers = [...(await checkAppearance(page, "pod-create", seePlan(page)))];
   await seePlan(page).click();
   await page.getByText("2 instances start").waitFor();
   await page.getByRole("button", { name: "Deploy" }).click();
@@ -55,14 +55,14 @@ test("a pod: create it by a form for each container, in step with its JSON", asy
   const healthy = containersOf(page).getByText("healthy", { exact: true });
   await eventually("two are healthy", async () => (await healthy.count()) === 2);
   expect(barriers).toEqual([]);
-  // 422 is what Marathon says of a name with an exclamation mark.
-  expect(troubles.filter((trouble) => !trouble.includes("422"))).toEqual([]);
+  // Marathon rejects a name that contains an exclamation mark with a 422.
+  expect(errors.filter((trouble) => !trouble.includes("422"))).toEqual([]);
 });
 
 const resources = { cpus: 0.1, mem: 32 };
 const exec = { command: { shell: "echo it begins; exec sleep 1000" } };
 
-test("a pod: what its containers print, its scale, and the end of one instance", async (context) => {
+test("shows a pod's container output, scales the pod and kills one instance", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   const healthCheck = { exec: { command: { shell: "true" } }, intervalSeconds: 1, delaySeconds: 0 };
@@ -73,12 +73,12 @@ test("a pod: what its containers print, its scale, and the end of one instance",
   const body = { id: "/shop/clock", containers, scaling: { kind: "fixed", instances: 2 } };
   await json(`${cluster.marathonUrl}/v2/pods`, { method: "POST", body });
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   await page.goto(`${cluster.marathonUrl}/ui/`);
   await page.getByRole("link", { name: /clock/ }).click();
   await run(page, 4);
   await page.getByRole("region", { name: "Log of /shop/clock" }).getByText("it begins").first().waitFor();
-  const barriers = [...(await inEveryLook(page, "pod", running(page).first()))];
+  const barriers = [...(await checkAppearance(page, "pod", running(page).first()))];
 
   await page.getByRole("button", { name: "Scale" }).click();
   await page.getByRole("dialog").getByLabel("Instances").fill("1");
@@ -96,22 +96,22 @@ test("a pod: what its containers print, its scale, and the end of one instance",
   await containersOf(page).getByRole("link", { name }).waitFor({ state: "hidden" });
   await run(page, 2);
   expect(barriers).toEqual([]);
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 });
 
-test("a pod: a bad release is rolled back by its versions; restart and destroy show their plan", async (context) => {
+test("rolls back a bad pod release from its versions, and shows plans for restart and destroy", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   const containers = ["one", "two"].map((name) => ({ name, exec, resources }));
   await json(`${cluster.marathonUrl}/v2/pods`, { method: "POST", body: { id: "/pair", containers } });
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   await page.goto(`${cluster.marathonUrl}/ui/`);
   await page.getByRole("link", { name: /pair/ }).click();
   await run(page, 2);
   await page.getByRole("link", { name: "Edit" }).click();
   await page.getByRole("region", { name: "Container one" }).getByLabel("Command").fill("echo it is over >&2; exit 3");
-  const barriers = [...(await inEveryLook(page, "pod-edit", seePlan(page)))];
+  const barriers = [...(await checkAppearance(page, "pod-edit", seePlan(page)))];
   await seePlan(page).click();
   await page.getByText("containers(0).exec.command.shell").first().waitFor();
   await page.getByRole("button", { name: "Deploy" }).click();
@@ -119,7 +119,7 @@ test("a pod: a bad release is rolled back by its versions; restart and destroy s
 
   await page.getByRole("link", { name: /^Versions/ }).click();
   await page.getByText("echo it begins").first().waitFor();
-  barriers.push(...(await inEveryLook(page, "pod-versions", page.getByRole("button", { name: "Plan the rollback" }))));
+  barriers.push(...(await checkAppearance(page, "pod-versions", page.getByRole("button", { name: "Plan the rollback" }))));
   await page.getByRole("button", { name: "Plan the rollback" }).click();
   await page.getByRole("button", { name: "Deploy" }).click();
   await run(page, 2);
@@ -137,6 +137,6 @@ test("a pod: a bad release is rolled back by its versions; restart and destroy s
   await page.getByRole("dialog").getByRole("button", { name: "Destroy" }).click();
   await page.getByText("There are no applications yet").waitFor();
   expect(barriers).toEqual([]);
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
   expect(await cluster.end()).toEqual({ endedByDown: 0, processes: [] });
 });

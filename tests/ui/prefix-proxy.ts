@@ -4,12 +4,14 @@ import type { AddressInfo } from "node:net";
 
 export interface PrefixProxy {
   readonly url: string;
-  /** As when the network is gone: connections end, and new ones do too. */
+  /** Simulates a network outage by closing existing and new connections. */
   cut(isCut: boolean): void;
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** A reverse proxy that shows a server below a path, and asks it under the server's own name, as nginx does by itself. */
+/**
+ * A reverse proxy that serves a target under a path prefix. It sets the Host header to the target's, as nginx does by default.
+ */
 export async function startPrefixProxy(prefix: string, target: string): Promise<PrefixProxy> {
   const { host, hostname, port } = new URL(target);
   let isCut = false;
@@ -18,9 +20,9 @@ export async function startPrefixProxy(prefix: string, target: string): Promise<
     if (!incoming.url?.startsWith(`${prefix}/`)) return void response.writeHead(404).end();
     const path = incoming.url.slice(prefix.length);
     const headers = { ...incoming.headers, host };
-    const passed = request({ hostname, port, path, method: incoming.method, headers }, (answer) => {
-      response.writeHead(answer.statusCode ?? 502, answer.headers);
-      answer.pipe(response);
+    const passed = request({ hostname, port, path, method: incoming.method, headers }, (upstream) => {
+      response.writeHead(upstream.statusCode ?? 502, upstream.headers);
+      upstream.pipe(response);
     });
     passed.on("error", () => response.destroy());
     response.on("close", () => passed.destroy());

@@ -4,7 +4,7 @@ import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
 import { need } from "../support/needs.ts";
 import { startApps, startCluster } from "./cluster.ts";
-import { inEveryLook } from "./looks.ts";
+import { checkAppearance } from "./appearance.ts";
 import { openBrowser } from "./pages.ts";
 import { residentApp, volumeIn } from "./resident-app.ts";
 
@@ -45,7 +45,7 @@ test("apps of one deployment are promoted and rolled back separately; its rollba
   }));
   await json(`${api}/groups/shop`, { method: "PUT", body: { apps: [...updated, residentApp("/shop/db")] } });
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   const dialog = page.getByRole("dialog");
 
   await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fshop%2Fapi`);
@@ -55,7 +55,7 @@ test("apps of one deployment are promoted and rolled back separately; its rollba
 
   await page.getByRole("link", { name: "Deployments" }).click();
   const promoteCart = page.getByRole("button", { name: "Promote /shop/cart" });
-  const barriers = [...(await inEveryLook(page, "deployment-paused", promoteCart))];
+  const barriers = [...(await checkAppearance(page, "deployment-paused", promoteCart))];
   await promoteCart.click();
   await pausedAre("/shop/web");
 
@@ -76,13 +76,13 @@ test("apps of one deployment are promoted and rolled back separately; its rollba
   await dialog.getByText("/shop/api returns to an earlier version").waitFor();
   expect(await dialog.innerText()).not.toContain("/shop/web");
   // Checked before the rollback, because the page may request /shop/db once more after it is removed.
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
   await dialog.getByRole("button", { name: "Roll back" }).click();
   await volumeIn(cluster, "/shop/db", "retained");
   expect(barriers).toEqual([]);
 });
 
-test("a pod keeps its canaries when it is edited, and its versions lead back to the last healthy one", async (context) => {
+test("a pod keeps its canaries when it is edited, and can be rolled back to the last healthy version", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   const url = `${cluster.marathonUrl}/v2/pods`;
@@ -97,7 +97,7 @@ test("a pod keeps its canaries when it is edited, and its versions lead back to 
   const body = pod("exit 1", { scheduling: { upgrade } });
   await eventually("the first deployment is over", () => json(`${url}/pair`, { method: "PUT", body }));
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   await page.goto(`${cluster.marathonUrl}/ui/`);
   await page.getByRole("link", { name: /pair/ }).click();
   await page.getByRole("link", { name: "Edit" }).click();
@@ -120,5 +120,5 @@ test("a pod keeps its canaries when it is edited, and its versions lead back to 
   await page.getByRole("button", { name: "Deploy" }).click();
   await page.getByRole("table", { name: "Containers" }).waitFor();
   expect(await json(`${url}/pair`)).toMatchObject(pod(oldCmd));
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 });

@@ -1,15 +1,15 @@
-/** The sandbox view in a real browser: long folders, names of any characters, agents that can't be asked. */
+/** Tests the sandbox view in a real browser, with large directories, unusual file names and unreachable agents. */
 import { writeFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { need } from "../support/needs.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 import { startCluster } from "./cluster.ts";
 import { openBrowser } from "./pages.ts";
 
 const entries = 20_000;
-/** Fills a folder with files, and another with names that pages, addresses and shells stumble over. */
+/** Fills one directory with many files, and another with names that are awkward in HTML, URLs and shells. */
 const command = [
   `mkdir many odd && cd many && seq -f file-%06g 1 ${entries} | xargs touch && cd ../odd`,
   `echo latin > "$(printf 'caf\\351')"`,
@@ -35,12 +35,12 @@ async function openSandbox(page: Page, marathonUrl: string): Promise<void> {
   await page.getByText("All files").click();
 }
 
-test("a folder of 20,000 files: how many, any of them at once, found by name; a hidden tab asks nothing", async (context) => {
+test("a directory of 20,000 files can be counted, scrolled and searched; a hidden tab sends no requests", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   await startTask(cluster.marathonUrl);
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   await page.clock.install();
   await openSandbox(page, cluster.marathonUrl);
   const table = page.getByRole("table", { name: "sandbox files" });
@@ -67,15 +67,15 @@ test("a folder of 20,000 files: how many, any of them at once, found by name; a 
   await page.getByText("10 found").waitFor();
   await row("file-012345").getByRole("button").click();
   await page.getByText("(empty so far)").waitFor();
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 });
 
-test("names of any characters are shown for what they are, and open", async (context) => {
+test("files with unusual names are displayed correctly and can be opened", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   await startTask(cluster.marathonUrl);
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   await openSandbox(page, cluster.marathonUrl);
   const table = page.getByRole("table", { name: "sandbox files" });
   await table.getByRole("button", { name: "odd/" }).click();
@@ -88,16 +88,16 @@ test("names of any characters are shown for what they are, and open", async (con
   ] as const) {
     await table.getByRole("button", { name: shown, exact: true }).click();
     await page.getByRole("region", { name: "file contents" }).getByText(content).waitFor();
-    await page.reload(); // The address alone leads there too.
+    await page.reload(); // The URL alone must also open the file.
     await page.getByRole("region", { name: "file contents" }).getByText(content).waitFor();
     const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name: "Download" }).click()]);
     expect(await download.failure()).toBeNull();
     await page.getByRole("button", { name: "odd" }).click();
   }
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 });
 
-test("an agent that can't be asked, and a sandbox that is gone, are told in words; what was known stays", async (context) => {
+test("reports an unreachable agent and a deleted sandbox, and keeps the last known content", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   await startTask(cluster.marathonUrl);
@@ -123,7 +123,7 @@ test("an agent that can't be asked, and a sandbox that is gone, are told in word
   await alert.getByText("There is no sandbox").waitFor();
 });
 
-test("what is in view stays in view when files before it come and go", async (context) => {
+test("keeps the scroll position when files above it are added or removed", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   await startTask(cluster.marathonUrl, "sleep 1000");
@@ -169,7 +169,7 @@ test("what is in view stays in view when files before it come and go", async (co
 test("the log view follows rotations without losing or repeating lines, and marks output that was deleted", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
-  const scratch = scratchFolder("log-view");
+  const scratch = scratchDir("log-view");
   onTestFinished(() => scratch.remove());
   const waitFor = (name: string): string => `until [ -e ${scratch.path}/${name} ]; do sleep 0.05; done`;
   const print = (first: number, last: number): string => `seq -f '%0200g' ${first} ${last}`;
@@ -191,7 +191,7 @@ test("the log view follows rotations without losing or repeating lines, and mark
   await log.getByText("not shown: the log was rotated").first().waitFor();
 });
 
-/** As a browser tells a page that its tab is shown or hidden. */
+/** Simulates the browser showing or hiding the tab. */
 async function showTab(page: Page, isShown: boolean): Promise<void> {
   await page.evaluate(`
     Object.defineProperty(document, "visibilityState", { configurable: true, value: "${isShown ? "visible" : "hidden"}" });

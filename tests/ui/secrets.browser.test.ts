@@ -1,18 +1,18 @@
-/** The page of secrets in a real browser against a real cluster. */
+/** Tests the secrets page in a real browser against a real cluster. */
 import { expect, test } from "vitest";
 import { need } from "../support/needs.ts";
 import { startApps, startCluster } from "./cluster.ts";
-import { inEveryLook } from "./looks.ts";
+import { checkAppearance } from "./appearance.ts";
 import { openBrowser } from "./pages.ts";
 
-test("an app waits for a password: set it from its page, see what uses it, replace and delete it", async (context) => {
+test("sets a missing secret from the app's page, lists its users, and replaces and deletes it", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   const env = { DB_PASSWORD: { secret: "db" } };
   const app = { id: "/web", cmd: 'echo "it has ${#DB_PASSWORD} letters"; sleep 100', cpus: 0.1, mem: 32 };
   await startApps(cluster.marathonUrl, [{ ...app, env, secrets: { db: { source: "shop/db" } } }]);
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fweb`);
   await page.getByRole("link", { name: "Set shop/db" }).click();
   const dialog = page.getByRole("dialog");
@@ -20,7 +20,7 @@ test("an app waits for a password: set it from its page, see what uses it, repla
   await value.fill("hunter2\n");
   await dialog.getByRole("button", { name: "Set", exact: true }).click();
   const row = page.getByRole("table", { name: "Secrets" }).getByRole("row").filter({ hasText: "shop/db" });
-  const barriers = await inEveryLook(page, "secrets", row);
+  const barriers = await checkAppearance(page, "secrets", row);
   await row.getByRole("link", { name: "/web" }).click();
   await page.getByRole("region", { name: "Log of /web" }).getByText("it has 7 letters").waitFor();
 
@@ -41,5 +41,5 @@ test("an app waits for a password: set it from its page, see what uses it, repla
   await dialog.getByRole("button", { name: "Set", exact: true }).click();
   await dialog.getByRole("alert").getByText("consist of letters").waitFor();
   expect(barriers).toEqual([]);
-  expect(troubles.filter((trouble) => !trouble.includes("422"))).toEqual([]);
+  expect(errors.filter((trouble) => !trouble.includes("422"))).toEqual([]);
 });

@@ -1,10 +1,10 @@
-/** Marathon's pages in a real browser against a real cluster. */
+/** Tests Marathon's web UI in a real browser against a real cluster. */
 import type { Locator, Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { need } from "../support/needs.ts";
 import { startApps, startCluster } from "./cluster.ts";
-import { inEveryLook } from "./looks.ts";
+import { checkAppearance } from "./appearance.ts";
 import { openBrowser } from "./pages.ts";
 import { startPrefixProxy } from "./prefix-proxy.ts";
 
@@ -14,18 +14,18 @@ const healthChecks = [{ protocol: "HTTP", path: "/", portIndex: 0, intervalSecon
 const row = (page: Page, text: string): Locator =>
   page.getByRole("table", { name: "Applications" }).getByRole("row").filter({ hasText: text });
 
-test("the tutorial's clicks: create by form, plan, deploy, scale, read what it says, destroy", async (context) => {
+test("follows the tutorial: create with the form, plan, deploy, scale, read the logs and destroy", async (context) => {
   need(context, "chromium", "python3");
   await using cluster = await startCluster();
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   await page.goto(`${cluster.marathonUrl}/`);
   await page.getByText("There are no applications yet").waitFor();
   await page.keyboard.press("c");
   await page.getByLabel("ID", { exact: true }).fill("/shop/web");
   await page.getByLabel("Command").fill(`echo "the shop opens on port $PORT0"; ${server}`);
   await page.getByLabel("Environment").fill("GREETING=hello");
-  // Its JSON is in step, in both directions.
+  // The form and the JSON stay in sync in both directions.
   const json = page.getByLabel("JSON of the application");
   const definition = JSON.parse(await json.inputValue()) as { env: unknown };
   expect(definition.env).toEqual({ GREETING: "hello" });
@@ -33,7 +33,7 @@ test("the tutorial's clicks: create by form, plan, deploy, scale, read what it s
   await page.getByText("did you mean mem?").waitFor();
   await json.fill(JSON.stringify({ ...definition, instances: 2 }));
   await eventually("the form has what the JSON has", async () => (await page.getByLabel("Instances").inputValue()) === "2");
-  // What was typed is there again after a look at another page.
+  // The input is restored after a visit to another page.
   await page.getByRole("link", { name: "Applications" }).last().click();
   await page.getByText("There are no applications yet").waitFor();
   await page.goBack();
@@ -74,11 +74,11 @@ test("the tutorial's clicks: create by form, plan, deploy, scale, read what it s
   await page.getByRole("dialog").getByText("3 instances stop").waitFor();
   await page.getByRole("dialog").getByRole("button", { name: "Destroy" }).click();
   await page.getByText("There are no applications yet").waitFor();
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
   expect(await cluster.end()).toEqual({ endedByDown: 0, processes: [] });
 });
 
-test("four stuck apps are explained, and mended by the page's own button", async (context) => {
+test("explains four stuck apps and fixes them with the suggested button", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster(["--attributes=rack:r1", "--resources=cpus:4;mem:4096;disk:4096"]);
   await startApps(cluster.marathonUrl, [
@@ -88,7 +88,7 @@ test("four stuck apps are explained, and mended by the page's own button", async
     { id: "/cpus", cmd: "exec sleep 1000", cpus: 1000, mem: 32 },
   ]);
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   for (const [id, why, change] of [
     ["/rack", "rack is r7", "constraint rack IS r7 → rack IS r1"],
     ["/spread", "each on a different hostname", "constraint hostname UNIQUE → hostname MAX_PER 2"],
@@ -104,10 +104,10 @@ test("four stuck apps are explained, and mended by the page's own button", async
     await panel.waitFor({ state: "hidden" });
     await page.getByRole("table", { name: "Instances" }).getByText("Running").first().waitFor();
   }
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 });
 
-test("a bad release is rolled back, and an old version brought back", async (context) => {
+test("rolls back a bad release and restores an old version", async (context) => {
   need(context, "chromium", "python3");
   await using cluster = await startCluster();
   await startApps(cluster.marathonUrl, [{ id: "/web", cmd: server, cpus: 0.1, mem: 32, healthChecks }]);
@@ -122,7 +122,7 @@ test("a bad release is rolled back, and an old version brought back", async (con
   await page.getByText("echo no configuration").waitFor();
   await page.getByText("1 new instance starts").waitFor();
   await page.getByRole("button", { name: "Deploy" }).click();
-  await page.getByText("no configuration", { exact: true }).first().waitFor(); // The last words of the new task.
+  await page.getByText("no configuration", { exact: true }).first().waitFor(); // The new task's fatal error message.
 
   await page.keyboard.press("g");
   await page.keyboard.press("d");
@@ -141,10 +141,10 @@ test("a bad release is rolled back, and an old version brought back", async (con
   await page.getByText("1 new instance starts").waitFor();
 });
 
-/** What a page must not take for its own. */
+/** Markup that the page must render as text. */
 const markup = '<img src=x onerror="document.title=1"><b>bold</b>';
 
-test("names, labels and what programs print are text; a broken stream is told, and mends by itself; all behind a path", async (context) => {
+test("behind a path prefix, renders names, labels and output as text, and reports and reconnects a broken event stream", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   await startApps(cluster.marathonUrl, [
@@ -170,7 +170,7 @@ test("names, labels and what programs print are text; a broken stream is told, a
   await page.getByText("Last updated").waitFor({ state: "hidden" });
 });
 
-/** Apps of every kind: some run, some wait, one fails, one rests. */
+/** Apps in every state: running, waiting, failing and suspended. */
 const everyKind = [
   { id: "/edge/gateway", cmd: "while sleep 3; do echo GET /; done", cpus: 0.2, mem: 64, instances: 8, labels: { team: "edge" } },
   { id: "/shop/web", cmd: server, cpus: 0.1, mem: 64, instances: 4, healthChecks },
@@ -179,61 +179,63 @@ const everyKind = [
   { id: "/ml/notebook", cmd: "exec sleep 1000", cpus: 0.1, mem: 64, instances: 0 },
 ];
 
-type Look = (name: string, ready: Locator) => Promise<void>;
+type Capture = (name: string, ready: Locator) => Promise<void>;
 
-/** Opens a cluster with `everyKind` of app. Nothing may be wrong behind the pages, and nobody may be kept out of them. */
-async function lookAt(visit: (page: Page, look: Look, open: (path: string) => Promise<unknown>) => Promise<void>): Promise<void> {
+/** Opens a cluster with `everyKind` of app, and checks that the visited pages have no errors or accessibility violations. */
+async function checkPages(
+  visit: (page: Page, capture: Capture, open: (path: string) => Promise<unknown>) => Promise<void>,
+): Promise<void> {
   await using cluster = await startCluster(["--agents", "4", "--resources=cpus:4;mem:8192;disk:65536", "--attributes=rack:r1"]);
   await startApps(cluster.marathonUrl, everyKind);
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   const problems: string[] = [];
   await visit(
     page,
-    async (name, ready) => void problems.push(...(await inEveryLook(page, name, ready))),
+    async (name, ready) => void problems.push(...(await checkAppearance(page, name, ready))),
     (path) => page.goto(`${cluster.marathonUrl}/ui/#${path}`),
   );
   expect(problems).toEqual([]);
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 }
 
-test("the applications in every look, as a list, as a tree, and a new one", { tags: ["slow"] }, async (context) => {
+test("the app list, app tree and creation form render in every theme and size", { tags: ["slow"] }, async (context) => {
   need(context, "chromium", "python3");
-  await lookAt(async (page, look, open) => {
+  await checkPages(async (page, capture, open) => {
     await open("/");
     await row(page, "/shop/recommender").getByText("Waiting").waitFor();
     await row(page, "/ml/trainer").getByText("Delayed").waitFor();
-    await look("apps", row(page, "/shop/web"));
+    await capture("apps", row(page, "/shop/web"));
     await page.getByRole("button", { name: "Group tree" }).click();
-    await look("apps-tree", page.getByRole("button", { name: /^shop\// }));
+    await capture("apps-tree", page.getByRole("button", { name: /^shop\// }));
     await open("/create");
-    await look("create", page.getByRole("button", { name: "See the plan" }));
+    await capture("create", page.getByRole("button", { name: "See the plan" }));
   });
 });
 
-test("an application in every look, and the plan that mends it", { tags: ["slow"] }, async (context) => {
+test("an app's page and the plan that fixes it render in every theme and size", { tags: ["slow"] }, async (context) => {
   need(context, "chromium", "python3");
-  await lookAt(async (page, look, open) => {
+  await checkPages(async (page, capture, open) => {
     await open("/apps/%2Fshop%2Frecommender");
     await page
       .getByRole("region", { name: /^Log of/ })
       .getByText("GET /similar")
       .first()
       .waitFor();
-    await look("app", page.getByRole("button", { name: "Preview this change" }));
+    await capture("app", page.getByRole("button", { name: "Preview this change" }));
     await page.getByRole("button", { name: "Preview this change" }).click();
-    await look("plan", page.getByRole("heading", { name: "Steps" }));
+    await capture("plan", page.getByRole("heading", { name: "Steps" }));
   });
 });
 
-test("deployments, events and a definition in every look", { tags: ["slow"] }, async (context) => {
+test("deployments, events and a definition render in every theme and size", { tags: ["slow"] }, async (context) => {
   need(context, "chromium", "python3");
-  await lookAt(async (page, look, open) => {
+  await checkPages(async (page, capture, open) => {
     await open("/deployments");
-    await look("deployments", page.getByRole("button", { name: "Roll back" }).first());
+    await capture("deployments", page.getByRole("button", { name: "Roll back" }).first());
     await open("/events");
-    await look("services-events", page.getByRole("table", { name: "Events" }));
+    await capture("services-events", page.getByRole("table", { name: "Events" }));
     await open("/apps/%2Fshop%2Frecommender?tab=configuration");
-    await look("configuration", page.getByLabel("JSON of the application"));
+    await capture("configuration", page.getByLabel("JSON of the application"));
   });
 });

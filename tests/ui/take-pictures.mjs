@@ -1,4 +1,5 @@
-// node tests/ui/take-pictures.mjs: takes the pictures of README and docs/guides/web-ui.md anew. It needs chromium at /usr/bin/chromium, and a minute.
+// Regenerates the screenshots for the README and docs/guides/web-ui.md. Run it with `node tests/ui/take-pictures.mjs`. It needs
+// /usr/bin/chromium and takes about a minute.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -52,8 +53,8 @@ async function isUp() {
 
 async function start(app) {
   const headers = { "Content-Type": "application/json" };
-  const answer = await fetch(`${marathon}/v2/apps`, { method: "POST", headers, body: JSON.stringify(app) });
-  if (!answer.ok) throw new Error(`${app.id}: ${await answer.text()}`);
+  const response = await fetch(`${marathon}/v2/apps`, { method: "POST", headers, body: JSON.stringify(app) });
+  if (!response.ok) throw new Error(`${app.id}: ${await response.text()}`);
 }
 
 async function runs(id, instances) {
@@ -71,8 +72,8 @@ async function takePictures() {
     const page = await browser.newPage();
     const take = async (name, height) => {
       await page.setViewportSize({ width: 1280, height });
-      await page.waitForTimeout(6000); // Usage is known after two looks at it.
-      // Not every machine has letters for the name of the other language.
+      await page.waitForTimeout(6000); // Usage figures need two samples.
+      // Hide the language switch, because not every machine has a font for the other language's name.
       await page.locator(".rail-foot .choices").evaluate((choices) => (choices.style.visibility = "hidden"));
       await page.screenshot({ path: join(root, "docs/img", `${name}.png`), animations: "disabled" });
     };

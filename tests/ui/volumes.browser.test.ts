@@ -5,7 +5,7 @@ import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
 import { need } from "../support/needs.ts";
 import { type Cluster, startApps, startCluster } from "./cluster.ts";
-import { inEveryLook } from "./looks.ts";
+import { checkAppearance } from "./appearance.ts";
 import { openBrowser } from "./pages.ts";
 import { type Volume, residentApp, volumeIn, volumesOf } from "./resident-app.ts";
 
@@ -20,7 +20,7 @@ test("a retained volume is listed, named in a plan and deleted; destroying an ap
   need(context, "chromium");
   await using cluster = await startCluster();
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   const dialog = page.getByRole("dialog");
   await page.goto(`${cluster.marathonUrl}/ui/#/volumes`);
   await page.getByText("There are no persistent volumes").waitFor();
@@ -33,7 +33,7 @@ test("a retained volume is listed, named in a plan and deleted; destroying an ap
   await retained.getByText("A rollback or a group update removed its owner").waitFor();
   expect(await retained.innerText()).toMatch(/\/old\/orders.*data.*10 MiB.*Retained.*ago/s);
   expect(await rowOf(page, shortId(db)).getByRole("button").count(), "a volume in use has no delete button").toBe(0);
-  const barriers = [...(await inEveryLook(page, "volumes", retained))];
+  const barriers = [...(await checkAppearance(page, "volumes", retained))];
 
   await page.goto(`${cluster.marathonUrl}/ui/#/create`);
   await page.getByLabel("JSON of the application").fill(JSON.stringify(residentApp("/old/orders")));
@@ -64,7 +64,7 @@ test("a retained volume is listed, named in a plan and deleted; destroying an ap
   await destroy.click();
   await page.getByText("There are no applications yet").waitFor();
   expect(barriers).toEqual([]);
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 });
 
 /** Delays matching requests until the returned function is called. */
@@ -101,7 +101,7 @@ test("a missing volume is reached from its app and deleted; the page handles a m
   await eventually("the master accepts the operation", () => destroyOnAgent(cluster, lost).then(() => true));
   await put(cluster, "apps/db", { instances: 1 });
   await using browser = await openBrowser();
-  const { page, troubles } = browser;
+  const { page, errors } = browser;
   const dialog = page.getByRole("dialog");
 
   await page.goto(`${cluster.marathonUrl}/ui/#/volumes`);
@@ -131,5 +131,5 @@ test("a missing volume is reached from its app and deleted; the page handles a m
   expect(await rowOf(page, "/db-").count(), "only the visible rows are rendered").toBeLessThan(100);
   await page.getByRole("searchbox").fill("00004321");
   await rowOf(page, "/db-4321").waitFor();
-  expect(troubles.filter((trouble) => !/\b40[34]\b/.test(trouble))).toEqual([]);
+  expect(errors.filter((trouble) => !/\b40[34]\b/.test(trouble))).toEqual([]);
 });

@@ -4,12 +4,12 @@ import { readFileSync, writeFileSync } from "node:fs";
 export interface CertificateFiles {
   readonly cert: string;
   readonly key: string;
-  /** Both in one file, as ZooKeeper wants it. */
+  /** The key and certificate in one file, as ZooKeeper requires. */
   readonly both: string;
 }
 
-/** Makes an authority in a folder, and what it signs for 127.0.0.1. */
-export function newAuthority(
+/** Creates a CA in a directory. `sign` issues certificates for 127.0.0.1. */
+export function createCa(
   folder: string,
   name: string,
 ): { readonly ca: string; readonly sign: (name: string) => CertificateFiles } {

@@ -1,11 +1,11 @@
-// ZooKeeper's own command-line client (zkCli), to compare ours with.
+// Runs ZooKeeper's command-line client (zkCli) as a reference for our client.
 import { spawn } from "node:child_process";
 
 const jars = ["zookeeper", "slf4j-api", "slf4j-nop"].map((name) => `/usr/share/java/${name}.jar`).join(":");
 
 /**
- * Runs zkCli with these commands, one after the other in one session.
- * @returns its output without the chatter of connecting
+ * Runs the commands in order in one zkCli session.
+ * @returns the output without connection messages
  */
 export async function zkCli(connectString: string, commands: readonly string[]): Promise<string[]> {
   const main = "org.apache.zookeeper.ZooKeeperMain";

@@ -1,4 +1,4 @@
-// What our client writes, ZooKeeper's own command-line client reads, and the other way round.
+// Checks that ZooKeeper's command-line client reads what our client writes, and vice versa.
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { creatorAcl, digestAcl, permission, readAcl, type Stat, ZooKeeper } from "@mesolite/zookeeper";
 import { need } from "../support/needs.ts";
@@ -24,7 +24,7 @@ afterAll(async () => {
   await ensemble?.stop();
 });
 
-/** The lines of `stat` as the command-line client prints them. */
+/** Formats a `stat` as the command-line client prints it. */
 function printed(stat: Stat): string[] {
   const hex = (value: bigint): string => `0x${value.toString(16)}`;
   return [
@@ -41,7 +41,7 @@ function printed(stat: Stat): string[] {
 }
 
 describe("our client against ZooKeeper's command-line client", () => {
-  test("nodes that we write are read by it, with the same data, children and statistics", async () => {
+  test("zkCli reads nodes that we write, with the same data, children and statistics", async () => {
     await zk.create("/ours", bytes("über 1"));
     await zk.setData("/ours", bytes("über 2"), 0);
     await zk.create("/ours/a");
@@ -56,7 +56,7 @@ describe("our client against ZooKeeper's command-line client", () => {
     expect(lines).toContain(`ephemeralOwner = 0x${BigInt.asUintN(64, zk.session?.id ?? 0n).toString(16)}`);
   });
 
-  test("nodes that it writes are read by us", async () => {
+  test("we read nodes that zkCli writes", async () => {
     const lines = await zkCli(ensemble.connectString, [
       "create /theirs",
       "create /theirs/x first",
@@ -73,7 +73,7 @@ describe("our client against ZooKeeper's command-line client", () => {
     expect(await zkCli(ensemble.connectString, ["ls /theirs"])).toEqual(["[s-0000000001]"]);
   });
 
-  test("each refusal has the name that ZooKeeper gives it", async () => {
+  test("errors have the same names as in ZooKeeper", async () => {
     await zk.create("/refuse");
     await zk.create("/refuse/child");
     await zk.create("/refuse/short", bytes(""), { mode: "ephemeral" });
@@ -91,7 +91,7 @@ describe("our client against ZooKeeper's command-line client", () => {
     expect(await zk.exists("/missing")).toBeUndefined();
   });
 
-  test("access control: digest identities made by either are honoured by the other", async () => {
+  test("digest ACLs created by either client are honoured by the other", async () => {
     const owner = new ZooKeeper(`zk://anna:se@cret@${ensemble.connectString}/`);
     await owner.create("/locked", bytes("mine"), { acl: [...creatorAcl, ...readAcl] });
     const { acl } = await owner.getAcl("/locked");
@@ -117,7 +117,7 @@ describe("our client against ZooKeeper's command-line client", () => {
     await owner.close();
   });
 
-  test("an unknown scheme of credentials ends the session as authFailed", async () => {
+  test("an unknown authentication scheme closes the session with authFailed", async () => {
     const other = new ZooKeeper(`zk://${ensemble.connectString}/`);
     await other.connected();
     await expect(other.addAuth("no-such", bytes("x"))).rejects.toMatchObject({ code: "AuthFailed" });
@@ -125,7 +125,7 @@ describe("our client against ZooKeeper's command-line client", () => {
     await expect(other.getData("/")).rejects.toMatchObject({ code: "AuthFailed" });
   });
 
-  test("a multi happens as a whole or not at all, and names the change that was refused", async () => {
+  test("a multi is atomic and names the operation that failed", async () => {
     await zk.create("/multi", bytes("0"));
     const results = await zk.multi([
       { kind: "check", path: "/multi", version: 0 },
@@ -145,7 +145,7 @@ describe("our client against ZooKeeper's command-line client", () => {
     expect(await zkCli(ensemble.connectString, ["ls /multi", "get /multi"])).toEqual(["[n-0000000001]", "2"]);
   });
 
-  test("a chroot is a root: paths, sequential names, watches and errors are below it", async () => {
+  test("paths, sequential names, watches and errors are relative to the chroot", async () => {
     const inside = new ZooKeeper(`zk://${ensemble.connectString}/deep/root`);
     await inside.ensurePath("/x/y");
     expect(await inside.create("/x/s-", bytes(""), { mode: "persistentSequential" })).toBe("/x/s-0000000001");
@@ -159,7 +159,7 @@ describe("our client against ZooKeeper's command-line client", () => {
     await inside.close();
   });
 
-  test("watches tell of what the command-line client does, once each", async () => {
+  test("watches fire once for each change that zkCli makes", async () => {
     const events: string[] = [];
     const watch = ({ kind, path }: { kind: string; path: string }): void => void events.push(`${kind} ${path}`);
     await zk.exists("/watched", { watch });

@@ -3,11 +3,11 @@ import { afterAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { need } from "../support/needs.ts";
 import { runProgram, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 import { variablesOf } from "../support/tls-cluster.ts";
 import { type Ensemble, startEnsemble } from "./ensemble.ts";
 
-const scratch = scratchFolder("doctor");
+const scratch = scratchDir("doctor");
 const certificates = `${scratch.path}/certs`;
 let ensemble: Ensemble;
 
@@ -60,7 +60,7 @@ async function startDaemons(
   return { http, doctor };
 }
 
-test("doctor reports public ZooKeeper nodes and plain text beside TLS, and says what it could not check", async () => {
+test("doctor reports public ZooKeeper nodes and plain text alongside TLS, and lists what it could not check", async () => {
   const { http, doctor } = await startDaemons(`zk://${ensemble.connectString}/open`, true);
   const report = await doctor("ann:pw@");
   for (const state of ["mesos/registry", "marathon/state"])

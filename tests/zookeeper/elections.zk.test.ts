@@ -1,4 +1,5 @@
-// Election and membership over three real servers: what every maker of these ports promises, and what only ZooKeeper can break.
+// Tests election and membership against three real servers: the contract that every implementation must meet, and failures
+// specific to ZooKeeper.
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { type Election, electionContract, ZkElection, ZkMembership } from "@mesolite/coordination";
@@ -21,7 +22,7 @@ import {
 
 useEnsemble();
 
-describe("the contract of elections", () => {
+describe("the election contract", () => {
   for (const { name, run } of electionContract) {
     test(name, async () => {
       const path = newGroup();
@@ -35,7 +36,7 @@ describe("the contract of elections", () => {
 });
 
 describe("elections", () => {
-  test("candidates of other makers count: labels info_ and none; other children do not", async () => {
+  test("candidates of other implementations count if they have the label info_ or none; other children do not", async () => {
     const path = newGroup();
     const raw = new ZooKeeper(`zk://${ensemble.connectString}${path}`);
     cleanups.push(() => raw.close());
@@ -56,16 +57,16 @@ describe("elections", () => {
     watch.stop();
   });
 
-  test("who is cut off may not act before another leads, and that one leads within the session's time and 2 s", async () => {
+  test("a partitioned leader stops acting before another is elected, within the session timeout plus 2 s", async () => {
     const path = newGroup();
-    const way = await relayed();
-    const first = await leader(path, { servers: way.servers, data: "first" });
+    const relay = await relayed();
+    const first = await leader(path, { servers: relay.servers, data: "first" });
     const second = await candidate(path, { data: "second" });
     const seen: (string | undefined)[] = [];
-    await new ZkMembership({ sessions: sessionsOf(path, way) }).watchLeader((data) => void seen.push(text(data)));
+    await new ZkMembership({ sessions: sessionsOf(path, relay) }).watchLeader((data) => void seen.push(text(data)));
     await eventually("the follower knows", () => seen.at(-1) === "first");
     const cutAtMs = performance.now();
-    way.cut();
+    relay.cut();
     let actedUntilMs = 0;
     while (!second.election.mayAct()) {
       if (first.election.mayAct()) actedUntilMs = performance.now();
@@ -78,9 +79,10 @@ describe("elections", () => {
     expect(first.election.mayAct()).toBe(false);
     expect(first.changes).toEqual([true, false]);
     expect(ledAtMs - cutAtMs).toBeLessThan(sessionTimeoutMs + 2000);
-    // Who is cut off keeps its last answer; healed, it has a new session and knows better.
+    // The partitioned follower keeps its last known leader. After the partition heals, it gets a new session and learns the new
+    // leader.
     expect(seen).toEqual([undefined, "first"]);
-    way.heal();
+    relay.heal();
     await eventually("the follower learns", () => seen.at(-1) === "second");
     await first.election.resign();
     const again: boolean[] = [];
@@ -90,31 +92,31 @@ describe("elections", () => {
     expect(logged.filter((line) => /session has expired/.test(line)).length).toBeGreaterThan(0);
   });
 
-  test("a candidate whose node was created, but who lost the answer, finds its node", async () => {
+  test("a candidate finds its node if the response to the create was lost", async () => {
     const path = newGroup();
-    const way = await relayed();
+    const relay = await relayed();
     const observer = new ZooKeeper(`zk://${ensemble.connectString}${path}`);
     cleanups.push(() => observer.close());
-    const sessions = sessionsOf(path, way);
+    const sessions = sessionsOf(path, relay);
     const election = new ZkElection({ sessions, label: "json.info_" });
     await observer.ensurePath("/");
     for (let round = 0; round < 3; round++) {
       const changes: boolean[] = [];
-      // What comes before the create is answered; the create is not: it is its ephemeral node that mutes the way.
+      // Requests before the create get responses, but the create does not. The relay heals once the ephemeral node appears.
       const created = new Promise<readonly string[]>((resolve, reject) => {
-        const look = (): void => {
+        const poll = (): void => {
           const muted = observer.getChildren("/").then((children) => {
-            if (children.length === 0) return look();
-            way.heal();
+            if (children.length === 0) return poll();
+            relay.heal();
             resolve(children);
           });
           muted.catch(reject);
         };
-        observer.getChildren("/", { watch: look }).catch(reject);
+        observer.getChildren("/", { watch: poll }).catch(reject);
       });
       const create = sessions.client.create.bind(sessions.client);
       sessions.client.create = (...args) => {
-        if (args[0].startsWith(`${path}/json`) && changes.length === 0) way.mute();
+        if (args[0].startsWith(`${path}/json`) && changes.length === 0) relay.mute();
         sessions.client.create = create;
         return create(...args);
       };
@@ -128,7 +130,7 @@ describe("elections", () => {
     }
   });
 
-  test("with credentials everybody may read, only the owner may change; others are refused by name", async () => {
+  test("with credentials, nodes are world-readable and only the owner can write; errors name the rejected user", async () => {
     const path = newGroup();
     const owner = await leader(path, { credentials: "anna:secret" });
     const store = await owner.open();
@@ -153,16 +155,16 @@ describe("elections", () => {
     expect(logged.join("\n")).not.toContain("secret");
   });
 
-  test("a leader whose process stood still may not act before it has heard anything", async () => {
+  test("a leader whose process was paused may not act, even before it receives any event", async () => {
     const ours = await leader(newGroup());
     expect(ours.election.mayAct()).toBe(true);
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, sessionTimeoutMs); // This thread stands still.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, sessionTimeoutMs); // Block this thread.
     expect(ours.election.mayAct()).toBe(false);
     expect(ours.changes).toEqual([true]);
     await eventually("it steps down", () => ours.changes.at(-1) === false);
   });
 
-  test("a node that somebody deletes deposes its leader", async () => {
+  test("deleting the election node deposes the leader", async () => {
     const path = newGroup();
     const ours = await leader(path);
     await ours.sessions.client.delete(ours.election.electionNode() ?? "");
@@ -171,8 +173,8 @@ describe("elections", () => {
   });
 });
 
-describe("ZooKeeper gone altogether", () => {
-  test("one line says so, and everything comes back by itself", async () => {
+describe("a complete ZooKeeper outage", () => {
+  test("is logged once, and everything recovers automatically", async () => {
     const path = newGroup();
     const ours = await leader(path);
     const follower = sessionsOf(path);
@@ -185,7 +187,7 @@ describe("ZooKeeper gone altogether", () => {
     const again: boolean[] = [];
     await ours.election.contend(bytes("again"), (leading) => void again.push(leading));
     await sleep(5000);
-    expect(logged.filter((line) => /has been reachable for/.test(line))).toHaveLength(2); // One of each daemon.
+    expect(logged.filter((line) => /has been reachable for/.test(line))).toHaveLength(2); // Each daemon logs one line.
     expect(seen).toEqual([undefined, "me"]);
     await Promise.all([0, 1, 2].map((index) => ensemble.restart(index)));
     await eventually("it leads again", () => again.includes(true) && seen.at(-1) === "again");

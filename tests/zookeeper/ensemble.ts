@@ -1,36 +1,40 @@
-// Real ZooKeeper servers (Debian's package `zookeeper`) for tests: own zoo.cfg, data folders, myid and ports of 127.0.0.1.
+// Runs real ZooKeeper servers (the Debian package `zookeeper`) for tests, each with its own zoo.cfg, data directory, myid and
+// ports on 127.0.0.1.
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, mkdirSync, openSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { eventually } from "../support/eventually.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
-/** Netty is for servers that speak TLS. */
+/** Netty is required for TLS. */
 const netty = ["buffer", "codec", "common", "handler", "resolver", "transport"].map((name) => `netty-${name}`);
 const jars = ["zookeeper", "slf4j-api", "slf4j-simple", ...netty].map((name) => `/usr/share/java/${name}.jar`).join(":");
 
 export interface EnsembleOptions {
-  /** ZooKeeper's tick: the shortest session is 2 of them, the longest 20. Default 500. */
+  /** ZooKeeper's tick time. Session timeouts range from 2 to 20 ticks. The default is 500. */
   readonly tickTimeMs?: number;
   /** Overrides the limit of 20 ticks. */
   readonly maxSessionTimeoutMs?: number;
-  /** False: the log is not synced to the disk; for tests that write a lot and cut no power. Default false. */
+  /**
+   * Whether to sync the transaction log to disk. The default is false, which suits tests that write a lot and simulate no power
+   * loss.
+   */
   readonly sync?: boolean;
-  /** More system properties, `name: value`. */
+  /** Additional Java system properties. */
   readonly properties?: Readonly<Record<string, string>>;
-  /** They speak TLS as well, at a port of its own. */
+  /** Whether the servers also accept TLS, on a separate port. */
   readonly isSecure?: boolean;
 }
 
 export interface EnsembleServer {
   readonly host: string;
   readonly port: number;
-  /** For TLS, if they speak it. */
+  /** The TLS port, if TLS is enabled. */
   readonly securePort: number;
-  /** Undefined: it does not run. */
+  /** Undefined if the server is not running. */
   readonly pid: number | undefined;
-  /** Its folder: zoo.cfg, data, log. */
+  /** The directory with the server's zoo.cfg, data and log. */
   readonly folder: string;
 }
 
@@ -38,33 +42,36 @@ export interface Ensemble {
   readonly servers: readonly EnsembleServer[];
   /** "127.0.0.1:p1,127.0.0.1:p2,…", without zk:// */
   readonly connectString: string;
-  /** kill -9, and waits for its end. */
+  /** Kills a server with SIGKILL and waits for it to exit. */
   killServer(index: number): Promise<void>;
-  /** SIGSTOP: from now on it is silent, but its connections stay open. */
+  /** Pauses a server with SIGSTOP. It stops responding, but its connections stay open. */
   stopServer(index: number): Promise<void>;
   contServer(index: number): void;
-  /** Ends it when it runs, starts it again on its data, and waits until it serves. */
+  /** Stops a server if it is running, restarts it on the same data, and waits until it serves. */
   restart(index: number): Promise<void>;
-  /** "leader", "follower", "standalone"; undefined: it does not serve. */
+  /** Returns "leader", "follower" or "standalone", or undefined if the server is not serving. */
   modeOf(index: number): Promise<string | undefined>;
-  /** Index of the leading server. */
+  /** Returns the index of the leading server. */
   leader(): Promise<number>;
-  /** What a server logged: for error messages. */
+  /** Returns a server's log, for error messages. */
   logOf(index: number): string;
-  /** Ends all servers and removes their files. */
+  /** Stops all servers and removes their files. */
   stop(): Promise<void>;
 }
 
-/** Starts `count` servers (1: standalone; else a quorum) and waits until all of them serve. Skip the test with `need(context, "zookeeper")`. */
+/**
+ * Starts `count` servers, standalone if there is only one, and waits until all of them serve. Call `need(context, "zookeeper")`
+ * first.
+ */
 export async function startEnsemble(count: number, options: EnsembleOptions = {}): Promise<Ensemble> {
-  const scratch = scratchFolder("zookeeper");
+  const scratch = scratchDir("zookeeper");
   const ports = await freePorts(count * 4);
   const addresses = Array.from({ length: count }, (_, index) => addressOf(ports.slice(index * 4, index * 4 + 4)));
   const servers = addresses.map(
     (address, index) => new Server(join(scratch.path, `${index + 1}`), index, addresses, options, address),
   );
   const killAll = (): void => servers.forEach((server) => server.child?.kill("SIGKILL"));
-  process.on("exit", killAll); // A test run that is broken off leaves no server behind.
+  process.on("exit", killAll); // Kill the servers even if the test run is interrupted.
   const at = (index: number): Server => {
     const server = servers[index];
     if (!server) throw new Error(`there is no server ${index} of ${count}`);
@@ -78,7 +85,7 @@ export async function startEnsemble(count: number, options: EnsembleOptions = {}
       const pid = at(index).child?.pid;
       if (pid === undefined) return;
       process.kill(pid, "SIGSTOP");
-      // On a busy machine some of its threads go on for a moment, and answer.
+      // On a busy machine, some threads keep running and responding for a moment.
       await eventually("a server's threads stand still", () => threadsOf(pid).every((state) => state === "T"));
     },
     contServer: (index) => void at(index).child?.kill("SIGCONT"),
@@ -205,20 +212,20 @@ function configuration(folder: string, all: readonly Address[], options: Ensembl
   ].join("\n");
 }
 
-/** Asks a server with the four letters `srvr`. */
+/** Queries a server with the four-letter command `srvr`. */
 async function modeOf(port: number): Promise<string | undefined> {
   const text = await new Promise<string>((resolve) => {
-    let answer = "";
+    let reply = "";
     const socket = connect(port, "127.0.0.1", () => socket.write("srvr"));
     socket.setTimeout(2000, () => socket.destroy());
-    socket.on("data", (chunk) => (answer += chunk.toString()));
+    socket.on("data", (chunk) => (reply += chunk.toString()));
     socket.on("error", () => {});
-    socket.on("close", () => resolve(answer));
+    socket.on("close", () => resolve(reply));
   });
   return /^Mode: (\w+)$/m.exec(text)?.[1];
 }
 
-/** Their states, as `S` or `T`. */
+/** Returns the states of a process's threads, such as `S` or `T`. */
 function threadsOf(pid: number): string[] {
   return readdirSync(`/proc/${pid}/task`).map((thread) => {
     const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, "utf8");

@@ -1,4 +1,4 @@
-// Sessions over an ensemble of three real servers while servers fall silent, die and restart.
+// Tests sessions against three real servers that pause, crash and restart.
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeEach, describe, expect, test } from "vitest";
 import { isZooKeeperError, type WatchEvent, ZooKeeper, type ZooKeeperOptions } from "@mesolite/zookeeper";
@@ -25,7 +25,7 @@ afterAll(async () => {
   await ensemble?.stop();
 });
 
-/** A connected client of all servers, or of the given ones. */
+/** Returns a connected client that uses all servers, or only the given ones. */
 async function client(options: ZooKeeperOptions & { only?: readonly number[] } = {}): Promise<ZooKeeper> {
   const all = ensemble.connectString.split(",");
   const servers = (options.only ?? [0, 1, 2]).map((index) => all[index]).join(",");
@@ -35,7 +35,7 @@ async function client(options: ZooKeeperOptions & { only?: readonly number[] } =
   return zk;
 }
 
-/** A client of all servers that happens to be connected to this one. */
+/** Returns a client that uses all servers and is currently connected to this one. */
 async function clientAt(index: number, options: ZooKeeperOptions = {}): Promise<ZooKeeper> {
   for (;;) {
     const zk = await client(options);
@@ -44,7 +44,7 @@ async function clientAt(index: number, options: ZooKeeperOptions = {}): Promise<
   }
 }
 
-/** Which server the client is connected to. */
+/** Returns the index of the server that the client is connected to. */
 function serverOf(zk: ZooKeeper): number {
   const { state } = zk;
   if (state.kind !== "connected") throw new Error(`the client is ${state.kind}`);
@@ -58,27 +58,27 @@ async function followers(): Promise<number[]> {
 
 const others = (index: number): number[] => [0, 1, 2].filter((other) => other !== index);
 
-/** When a node goes, as another session sees it: milliseconds of this process's clock. */
+/** Resolves with the local time in milliseconds at which another session sees the node deleted. */
 function goneAt(observer: ZooKeeper, path: string): Promise<number> {
   return new Promise((resolve, reject) => {
-    const look = (): void => {
+    const check = (): void => {
       observer
-        .exists(path, { watch: look })
+        .exists(path, { watch: check })
         .then((stat) => stat || resolve(performance.now()))
         .catch(reject);
     };
-    // Its server must have seen the node before: a commit acknowledged elsewhere may still be on its way there.
-    observer.sync(path).then(look, reject);
+    // Sync first, because a commit that another server acknowledged may not have reached the observer's server yet.
+    observer.sync(path).then(check, reject);
   });
 }
 
 const riskAt = (zk: ZooKeeper): Promise<number> => new Promise((resolve) => zk.onSessionAtRisk(() => resolve(performance.now())));
 
-/** A test that is tried again finds what the first try has left. */
+/** Paths are unique, so that a retried test does not see the nodes of its first attempt. */
 const freshPath = (name: string): string => `/${name}-${crypto.randomUUID()}`;
 
 describe("a session over three servers", () => {
-  test("silent cut: the client notices, goes elsewhere with the same session, and its watches tell what it missed", async () => {
+  test("silent partition: the client moves its session to another server, and its watches report missed changes", async () => {
     const cut = freshPath("cut");
     const [follower = 0] = await followers();
     const observer = await client({ only: others(follower) });
@@ -110,12 +110,12 @@ describe("a session over three servers", () => {
     }
   });
 
-  test("the step-down clock runs out before any other session sees the ephemeral node gone", async () => {
+  test("the step-down timer expires before any other session sees the ephemeral node deleted", async () => {
     const lead = freshPath("lead");
     const [follower = 0] = await followers();
     const observer = await client({ only: others(follower) });
     await observer.create(lead);
-    // The shortest session that the servers grant, where the margin is smallest, and longer ones; their pings at different moments.
+    // Mostly the minimum session timeout, where the margin is smallest, plus longer ones. The clients' pings are staggered.
     const timeouts = [1000, 1000, 1000, 1000, 1000, 1000, 1700, 2500];
     const leaders = await Promise.all(
       timeouts.map(async (timeoutMs, index) => {
@@ -146,7 +146,7 @@ describe("a session over three servers", () => {
     await expect(leaders[0]!.zk.getData(lead)).rejects.toMatchObject({ code: "SessionExpired" });
   });
 
-  test("server kill: the session moves at once, is never at risk, and what was not sent yet is done there", async () => {
+  test("server kill: the session moves immediately and is never at risk, and unsent requests go to the new server", async () => {
     const [follower = 0] = await followers();
     const zk = await clientAt(follower);
     let risks = 0;
@@ -165,7 +165,7 @@ describe("a session over three servers", () => {
     }
   });
 
-  test("rolling restart of the ensemble: one session, and no acknowledged write is lost", async () => {
+  test("rolling restart: the session survives and no acknowledged write is lost", async () => {
     const zk = await client({ sessionTimeoutMs: 10_000, requestTimeoutMs: 30_000 });
     const session = zk.session;
     await zk.create("/rolling");
@@ -201,7 +201,7 @@ describe("a session over three servers", () => {
     expect(acknowledged.length).toBeGreaterThan(50);
   });
 
-  test("session move: another client takes the session up on another server, and the old one is refused", async () => {
+  test("session move: another client resumes the session on another server, and the old client is rejected", async () => {
     const old = await client({ only: [0] });
     await old.create("/move", bytes(""), { mode: "ephemeral" });
     const now = await client({ only: [1], resume: old.session! });
@@ -218,7 +218,7 @@ describe("a session over three servers", () => {
     await eventually("the ephemeral node goes with its session", async () => (await observer.exists("/move")) === undefined);
   });
 
-  test("expiry: a session that nobody holds ends after its timeout, not before, and cannot be taken up again", async () => {
+  test("expiry: a detached session expires after its timeout, not before, and cannot be resumed", async () => {
     const zk = await client({ sessionTimeoutMs: 2000 });
     await zk.create("/expiry", bytes(""), { mode: "ephemeral" });
     const observer = await client();

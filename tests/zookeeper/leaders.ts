@@ -1,4 +1,4 @@
-// Three real servers that the tests of one file share, and leaders on them.
+// An ensemble of three real servers that the tests of one file share, and helpers that elect leaders on it.
 import { afterAll, afterEach, beforeEach } from "vitest";
 import { openZkStore, type Store, ZkElection, ZkSessions } from "@mesolite/coordination";
 import { eventually } from "../support/eventually.ts";
@@ -15,12 +15,12 @@ export const text = (data: Uint8Array | undefined): string | undefined => data &
 /** Set before each test. */
 export let ensemble: Ensemble;
 let groups = 0;
-/** Called after each test, the last one first. */
+/** Run after each test, in reverse order. */
 export const cleanups: (() => Promise<unknown> | void)[] = [];
-/** Lines of the sessions of this test. */
+/** The log lines of the current test's sessions. */
 export const logged: string[] = [];
 
-/** To be called once in a file of tests: starts the servers for the first one, and cleans up after each. */
+/** Call this once per test file. It starts the servers before the first test and cleans up after each test. */
 export function useEnsemble(): void {
   beforeEach(async (context) => {
     need(context, "zookeeper");
@@ -58,7 +58,7 @@ export function sessionsOf(path: string, options: LeaderOptions = {}): ZkSession
   return sessions;
 }
 
-/** A leader, and how to open what it keeps. */
+/** An election candidate, with a function that opens its store. */
 export interface Leader {
   readonly sessions: ZkSessions;
   readonly election: ZkElection;

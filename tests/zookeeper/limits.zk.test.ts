@@ -1,12 +1,13 @@
-// The 1 MB limit of a real server: what just fits, what we refuse, and that the limit is where we think it is.
+// Tests the 1 MB limit of a real server: the largest request that fits, what the client rejects, and the exact position of the
+// limit.
 import { afterAll, beforeEach, expect, test } from "vitest";
 import { ZooKeeper, type ZooKeeperOptions } from "@mesolite/zookeeper";
 import { need } from "../support/needs.ts";
 import { type Ensemble, startEnsemble } from "./ensemble.ts";
 
-/** jute.maxbuffer of an unconfigured server. */
+/** The default of jute.maxbuffer. */
 const limitBytes = 1_048_575;
-/** Everything in a setData request but path and data: xid, type, two lengths, version. */
+/** The size of a setData request without its path and data: xid, type, two lengths and version. */
 const overheadBytes = 4 + 4 + 4 + 4 + 4;
 
 let ensemble: Ensemble;
@@ -29,7 +30,7 @@ async function withClient(options: ZooKeeperOptions, work: (zk: ZooKeeper) => Pr
   }
 }
 
-test("the largest request passes and can be read back; one byte more is refused without harm to the connection", async () => {
+test("the largest request succeeds and can be read back; one more byte is rejected without breaking the connection", async () => {
   await withClient({}, async (zk) => {
     await zk.create("/large");
     const largest = new Uint8Array(limitBytes - overheadBytes - "/large".length).fill(7);
@@ -47,7 +48,7 @@ test("the largest request passes and can be read back; one byte more is refused 
   });
 });
 
-test("the server's limit is where we say: a client that ignores it loses its connection", async () => {
+test("a client that exceeds the server's limit by one byte loses its connection", async () => {
   await withClient({ maxRequestBytes: limitBytes * 2 }, async (zk) => {
     const path = "/over";
     await zk.create(path);
@@ -57,7 +58,7 @@ test("the server's limit is where we say: a client that ignores it loses its con
   });
 });
 
-test("an answer over our own limit fails its request only", async () => {
+test("a response over the client's limit fails only its own request", async () => {
   await withClient({ maxReplyBytes: 100_000 }, async (zk) => {
     await zk.create("/long");
     await zk.setData("/long", new Uint8Array(200_000));
@@ -70,7 +71,7 @@ test("an answer over our own limit fails its request only", async () => {
   });
 });
 
-test("a list of children longer than a request may be is read", async () => {
+test("reads a list of children that exceeds the request size limit", async () => {
   await withClient({}, async (zk) => {
     await zk.create("/many");
     const name = "n".repeat(200);

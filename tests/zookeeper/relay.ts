@@ -1,10 +1,10 @@
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 
-/** A way to one server that can fall silent: connections stay open, nothing passes any more, as when a network is cut. */
+/** A TCP proxy to one server that can simulate a partition: connections stay open, but no data passes. */
 export interface Relay {
   readonly port: number;
   cut(): void;
-  /** What the client sends still arrives; what the server answers does not. */
+  /** Blocks only the server's responses. The client's requests still arrive. */
   mute(): void;
   heal(): void;
   close(): Promise<void>;
@@ -44,7 +44,7 @@ export async function startRelay(toPort: number): Promise<Relay> {
     },
     heal: () => {
       isCut = false;
-      for (const socket of sockets) socket.destroy(); // What was under way at the cut is lost.
+      for (const socket of sockets) socket.destroy(); // Data in flight during the partition is lost.
     },
     close: async () => {
       for (const socket of sockets) socket.destroy();

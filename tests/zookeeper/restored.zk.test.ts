@@ -1,4 +1,5 @@
-// A server whose data folder is put back to an older copy, as after a lost disk, under clients that have seen more.
+// Tests a server whose data directory is restored from an older copy, as after a disk failure, while its clients have seen newer
+// state.
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
@@ -22,7 +23,7 @@ afterEach(async () => {
   await ensemble?.stop();
 });
 
-/** Of the only server, which must not run. */
+/** Copies a data directory of the only server, which must be stopped. */
 function copyData({ servers }: Ensemble, from: string, to: string): void {
   const at = (name: string): string => join(servers[0]!.folder, name);
   rmSync(at(to), { recursive: true, force: true });
@@ -36,7 +37,7 @@ async function client(address: string, sessionTimeoutMs = 2000): Promise<ZooKeep
   return zk;
 }
 
-test("sessions that the copy knows, and later ones, end; one that was only cut off for long goes on", async () => {
+test("a restore expires both older and newer sessions, while a long partition alone does not", async () => {
   const address = `zk://${ensemble.connectString}/`;
   const relay = await startRelay(ensemble.servers[0]!.port);
   onTestFinished(() => relay.close());
@@ -65,7 +66,7 @@ test("sessions that the copy knows, and later ones, end; one that was only cut o
   expect(await next.exists("/after19")).toBeUndefined();
 });
 
-test("a master leads again", async () => {
+test("a master regains leadership", async () => {
   await ensemble.killServer(0);
   copyData(ensemble, "data", "copy");
   await ensemble.restart(0);

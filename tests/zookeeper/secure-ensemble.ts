@@ -1,23 +1,23 @@
 import { writeFileSync } from "node:fs";
-import { type CertificateFiles, newAuthority } from "./certificates.ts";
+import { type CertificateFiles, createCa } from "./certificates.ts";
 import { type Ensemble, startEnsemble } from "./ensemble.ts";
 
 export interface SecureEnsemble extends Ensemble {
   readonly securePort: number;
   readonly ca: string;
   readonly own: CertificateFiles;
-  /** Of somebody else whom the server knows, too: a certificate counts in access lists. */
+  /** A second trusted client certificate. It has a different identity in ACLs. */
   readonly another: CertificateFiles;
-  /** Signed by an authority that the server does not know. */
-  readonly stranger: CertificateFiles;
+  /** Signed by a CA that the server does not trust. */
+  readonly untrusted: CertificateFiles;
 }
 
-/** Whom the server knows by SASL. */
+/** The SASL credentials that the server accepts. */
 export const sasl = { user: "mesos", password: 'gehe"im\\ß' };
 
-/** A server that speaks TLS and asks for SASL, as its own documentation sets it up. */
+/** Starts a server with TLS and SASL, configured as the ZooKeeper documentation describes. */
 export async function startSecureEnsemble(folder: string): Promise<SecureEnsemble> {
-  const authority = newAuthority(folder, "ours");
+  const authority = createCa(folder, "ours");
   const server = authority.sign("server");
   const jaas = `${folder}/jaas.conf`;
   const module = "org.apache.zookeeper.server.auth.DigestLoginModule required";
@@ -34,7 +34,7 @@ export async function startSecureEnsemble(folder: string): Promise<SecureEnsembl
     isSecure: true,
   });
   const securePort = ensemble.servers[0]?.securePort ?? 0;
-  const stranger = newAuthority(folder, "others").sign("client");
+  const untrusted = createCa(folder, "others").sign("client");
   const [own, another] = [authority.sign("client"), authority.sign("another")];
-  return Object.assign(ensemble, { securePort, ca: authority.ca, own, another, stranger });
+  return Object.assign(ensemble, { securePort, ca: authority.ca, own, another, untrusted });
 }

@@ -1,4 +1,5 @@
-// A server that speaks TLS and asks for SASL, as its own documentation sets it up: who gets in, who does not, and what he reads.
+// Tests authentication and access control against a server with TLS and SASL, configured as the ZooKeeper documentation
+// describes.
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { ZkSessions } from "@mesolite/coordination";
@@ -6,22 +7,22 @@ import { creatorAcl, readAcl, ZooKeeper, type ZooKeeperOptions } from "@mesolite
 import { eventually } from "../support/eventually.ts";
 import { need } from "../support/needs.ts";
 import { start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 import type { CertificateFiles } from "./certificates.ts";
 import { sasl, type SecureEnsemble, startSecureEnsemble } from "./secure-ensemble.ts";
 
-const scratch = scratchFolder("zookeeper-security");
+const scratch = scratchDir("zookeeper-security");
 let ensemble: SecureEnsemble;
 let securePort = 0;
 let ca = "";
 let own: CertificateFiles;
-let stranger: CertificateFiles;
+let untrusted: CertificateFiles;
 
 beforeEach(async (context) => {
   need(context, "zookeeper");
   if (ensemble) return;
   ensemble = await startSecureEnsemble(scratch.path);
-  ({ securePort, ca, own, stranger } = ensemble);
+  ({ securePort, ca, own, untrusted } = ensemble);
 });
 
 afterAll(async () => {
@@ -49,19 +50,22 @@ async function connected(options: ZooKeeperOptions, port = securePort, withinMs 
 }
 
 describe("SASL", () => {
-  test.each([sasl, { user: "wörk", password: "ключ" }])("$user owns what it makes, and others only read it", async (login) => {
-    const zk = await connected({ sasl: login }, ensemble.servers[0]?.port);
-    const path = `/of-${login.password.length}`;
-    await zk.create(path, new Uint8Array([1]), { acl: [...creatorAcl, ...readAcl] });
-    expect((await zk.getAcl(path)).acl[0]).toMatchObject({ scheme: "sasl", id: login.user });
-    await zk.setData(path, new Uint8Array([2]));
-    const nobody = await connected({}, ensemble.servers[0]?.port);
-    expect((await nobody.getData(path)).data).toEqual(new Uint8Array([2]));
-    await expect(nobody.setData(path, new Uint8Array())).rejects.toMatchObject({ code: "NoAuth" });
-    await Promise.all([zk.close(), nobody.close()]);
-  });
+  test.each([sasl, { user: "wörk", password: "ключ" }])(
+    "$user owns the nodes that it creates, and other clients can only read them",
+    async (login) => {
+      const zk = await connected({ sasl: login }, ensemble.servers[0]?.port);
+      const path = `/of-${login.password.length}`;
+      await zk.create(path, new Uint8Array([1]), { acl: [...creatorAcl, ...readAcl] });
+      expect((await zk.getAcl(path)).acl[0]).toMatchObject({ scheme: "sasl", id: login.user });
+      await zk.setData(path, new Uint8Array([2]));
+      const anonymous = await connected({}, ensemble.servers[0]?.port);
+      expect((await anonymous.getData(path)).data).toEqual(new Uint8Array([2]));
+      await expect(anonymous.setData(path, new Uint8Array())).rejects.toMatchObject({ code: "NoAuth" });
+      await Promise.all([zk.close(), anonymous.close()]);
+    },
+  );
 
-  test("a wrong password, or somebody unknown, ends the session with a sentence", async () => {
+  test("a wrong password or an unknown user closes the session with an error message", async () => {
     for (const login of [
       { ...sasl, password: "wrong" },
       { user: "eve", password: "hers" },
@@ -72,7 +76,7 @@ describe("SASL", () => {
     }
   });
 
-  test("it is asked for again after each loss of the connection", async () => {
+  test("the client authenticates again after each reconnect", async () => {
     const zk = await connected({ sasl }, ensemble.servers[0]?.port);
     await zk.create("/again", new Uint8Array(), { acl: creatorAcl });
     await ensemble.restart(0);
@@ -82,13 +86,13 @@ describe("SASL", () => {
 });
 
 describe("TLS", () => {
-  test("both sides prove who they are, with SASL within", async () => {
+  test("mutual TLS works together with SASL", async () => {
     const zk = await connected({ tls: material(own), sasl });
     expect(await zk.create("/secure", new Uint8Array(), { acl: creatorAcl })).toBe("/secure");
     await zk.close();
   });
 
-  test("whoever is not trusted is not spoken to", async () => {
+  test("connections to or from untrusted peers fail", async () => {
     const faultOf = async (options: ZooKeeperOptions, port?: number): Promise<string> => {
       const error: Error = await connected(options, port, 5_000).then(
         () => new Error("it is spoken to"),
@@ -97,8 +101,8 @@ describe("TLS", () => {
       return error.message.replace(/.*; last error: 127\.0\.0\.1:\d+:? /, "");
     };
     const [unknown, refused, inTheClear, toPlainPort, unreadable] = await Promise.all([
-      faultOf({ tls: () => ({ ...material(own)(), ca: readFileSync(stranger.cert) }) }),
-      faultOf({ tls: material(stranger) }),
+      faultOf({ tls: () => ({ ...material(own)(), ca: readFileSync(untrusted.cert) }) }),
+      faultOf({ tls: material(untrusted) }),
       faultOf({}),
       faultOf({ tls: material(own) }, ensemble.servers[0]?.port),
       faultOf({ tls: () => ({ ca: readFileSync("/no/such/file") }) }),
@@ -111,7 +115,7 @@ describe("TLS", () => {
   });
 });
 
-test("master, agent, Marathon and commands find each other there", async () => {
+test("the master, agent, Marathon and CLI find each other through a secured ZooKeeper", async () => {
   const password = `${scratch.path}/login`;
   writeFileSync(password, JSON.stringify({ principal: sasl.user, secret: sasl.password }), { mode: 0o600 });
   const zk = `zk://127.0.0.1:${securePort}/mesos`;
@@ -155,7 +159,7 @@ test("master, agent, Marathon and commands find each other there", async () => {
   }
 });
 
-test("a daemon whose password is refused says so, and once", async () => {
+test("a daemon logs a rejected password once", async () => {
   const zk = `zk://127.0.0.1:${securePort}/mesos`;
   const lines: string[] = [];
   const refused = new ZkSessions({

@@ -1,4 +1,5 @@
-// The store over three real servers: what every maker of this port promises, and what only ZooKeeper can break.
+// Tests the store against three real servers: the contract that every implementation must meet, and failures specific to
+// ZooKeeper.
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
@@ -30,7 +31,7 @@ useEnsemble();
 const stableLeader = (path: string, options: LeaderOptions = {}) =>
   leader(path, { ...options, timeoutMs: stableSessionTimeoutMs });
 
-describe("the contract of stores", () => {
+describe("the store contract", () => {
   for (const { name, run } of storeContract) {
     test(name, async () => {
       const path = newGroup();
@@ -55,7 +56,7 @@ describe("the contract of stores", () => {
   }
 });
 
-test("a store whose root others own names node and user", async () => {
+test("the error for a root that another user owns names the node and the user", async () => {
   const path = newGroup();
   const raw = new ZooKeeper(`zk://anna:secret@${ensemble.connectString}${path}`);
   cleanups.push(() => raw.close());
@@ -86,7 +87,7 @@ test("a password that is added later hides the stored values; a node that can't 
   expect(logged).toContainEqual(expect.stringMatching(/registry\/intent .*admin permission/));
 });
 
-test("a writer that was stopped past its session changes nothing when it goes on", async () => {
+test("a writer that was paused past its session timeout changes nothing when it resumes", async () => {
   const path = newGroup();
   const program = join(import.meta.dirname, "leading-writer.mjs");
   const args = [program, `zk://${ensemble.connectString}${path}`, String(sessionTimeoutMs)];
@@ -102,7 +103,7 @@ test("a writer that was stopped past its session changes nothing when it goes on
   expect(performance.now() - stoppedAtMs).toBeLessThan(sessionTimeoutMs + 2000);
   const store = await next.open();
   const acknowledged = Math.max(...[...output.matchAll(/committed (\d+)/g)].map((match) => Number(match[1])));
-  // One more may have happened without its answer having been read.
+  // One more commit may have been applied without the writer reading its response.
   const found = Number((await contentsOf(store)).get("writer"));
   expect([acknowledged, acknowledged + 1]).toContain(found);
   await store.commit([{ key: "writer", value: bytes("taken over") }]);
@@ -113,7 +114,7 @@ test("a writer that was stopped past its session changes nothing when it goes on
   expect((await contentsOf(await next.open())).get("writer")).toBe("taken over");
 });
 
-test("the fence is ZooKeeper's own check: a leader whose node is gone is refused though it does not know", async () => {
+test("ZooKeeper enforces the fence: a leader whose node is gone is rejected before it notices", async () => {
   const path = newGroup();
   const ours = await stableLeader(path);
   const node = ours.election.electionNode() ?? "";
@@ -130,10 +131,10 @@ test("the fence is ZooKeeper's own check: a leader whose node is gone is refused
   expect((await contentsOf(await next.open())).get("a")).toBe("1");
 });
 
-test("a commit whose answer is lost happens once; one that never arrived happens too", async () => {
+test("a commit is applied exactly once if its response or its request is lost", async () => {
   const path = newGroup();
-  const way = await relayed();
-  const ours = await stableLeader(path, way);
+  const relay = await relayed();
+  const ours = await stableLeader(path, relay);
   const store = await ours.open();
   await store.load();
   const observer = new ZooKeeper(`zk://${ensemble.connectString}${path}/registry`);
@@ -144,17 +145,17 @@ test("a commit whose answer is lost happens once; one that never arrived happens
     return (await observer.getData("/writes")).stat.version;
   };
   let before = await writes();
-  way.mute();
+  relay.mute();
   const lost = store.commit([{ key: "a", value: bytes("1") }]);
   await eventually("it happened", async () => (await writes()) === before + 1);
-  way.heal();
+  relay.heal();
   await lost;
   expect(await writes()).toBe(before + 1);
   before = await writes();
-  way.cut();
+  relay.cut();
   const stuck = store.commit([{ key: "a", value: bytes("2") }]);
   await sleep(100);
-  way.heal();
+  relay.heal();
   await stuck;
   expect(await writes()).toBe(before + 1);
   await store.close();
@@ -162,7 +163,7 @@ test("a commit whose answer is lost happens once; one that never arrived happens
   expect(ours.changes).toEqual([true]);
 });
 
-test("servers die while it commits: every acknowledged commit is there, in order", async () => {
+test("every acknowledged commit survives server crashes, in order", async () => {
   const path = newGroup();
   let ours = await stableLeader(path);
   let store = await ours.open();
@@ -183,7 +184,7 @@ test("servers die while it commits: every acknowledged commit is there, in order
   const load = async (): Promise<void> => {
     for (let n = 0; !stop.signal.aborted; n++) {
       if ((await write(n)) === "written") continue;
-      // An election of the servers that takes longer than the lease deposes the leader, rightly: the next one goes on.
+      // A ZooKeeper election that outlasts the lease correctly deposes the leader. Continue with the next leader.
       await store.close();
       await ours.election.resign();
       ours = await stableLeader(path);
@@ -210,7 +211,7 @@ test("servers die while it commits: every acknowledged commit is there, in order
   expect(Number(contents.get("last"))).toBeGreaterThanOrEqual(acknowledged.at(-1) ?? 0);
 });
 
-test("values over the size of a node are kept in parts, and shrink and go again", async () => {
+test("values larger than a node are split into parts, and can shrink and be deleted", async () => {
   const path = newGroup();
   const ours = await stableLeader(path);
   let store = await ours.open();
@@ -242,7 +243,7 @@ test("values over the size of a node are kept in parts, and shrink and go again"
   await store.commit([{ key: "small", value: bytes("after") }]);
 });
 
-test("a commit over one multi is there whole or not at all, after whichever of its multis the writer ends", async () => {
+test("a commit that spans several multis is atomic, wherever the writer stops", async () => {
   const path = newGroup();
   const ours = await stableLeader(path);
   const node = ours.election.electionNode();
@@ -253,13 +254,13 @@ test("a commit over one multi is there whole or not at all, after whichever of i
     let left = Infinity;
     const store = await openZkStore({ sessions: ours.sessions, root, fence: () => (left-- > 0 ? node : undefined) });
     await store.load();
-    // Sizes that add and take away parts from one round to the next; bytes that do not compress.
+    // These sizes add and remove parts from one round to the next. Random bytes do not compress.
     const blob = randomBytes([2_900_000, 900_000, 1_700_000][multis % 3] ?? 0);
     const small = Array.from({ length: 2500 }, (_, i) => ({ key: `k/${i}`, value: bytes(String(multis)) }));
     await store.commit([{ key: "gone", value: bytes("x") }]);
     const puts = [...small.slice(0, 1000), { key: "blob", value: blob }, ...small.slice(1000), { key: "gone", value: undefined }];
-    left = multis; // The fence is asked before each multi.
-    const told = await store.commit(puts).then(
+    left = multis; // The fence is checked before each multi.
+    const result = await store.commit(puts).then(
       () => "acknowledged",
       (error: { fault?: string }) => error.fault,
     );
@@ -272,14 +273,14 @@ test("a commit over one multi is there whole or not at all, after whichever of i
     if (!isThere) expect([...found]).toEqual([before]);
     expect(Buffer.compare(contents.get("blob") ?? bytes(""), blob) === 0).toBe(isThere);
     expect(contents.has("gone")).toBe(!isThere);
-    if (told !== "acknowledged") expect(told).toBe("fenced");
+    if (result !== "acknowledged") expect(result).toBe("fenced");
     else expect(isThere).toBe(true);
-    outcomes.push(told === "acknowledged" ? told : isThere ? "completed" : "not there");
+    outcomes.push(result === "acknowledged" ? result : isThere ? "completed" : "not there");
     if (isThere) before = String(multis);
     await again.close();
     expect(await ours.sessions.client.getChildren(`${root}/intent`)).toEqual([]);
   }
-  // First the intent is written, then it is carried out in several multis.
+  // The intent is written first, and then applied in several multis.
   expect(outcomes.join(" ")).toMatch(/^(not there ){2,}(completed |not there ){4,}acknowledged$/);
   expect(outcomes.filter((outcome) => outcome === "completed").length).toBeGreaterThanOrEqual(3);
 });

@@ -1,5 +1,4 @@
-// From an original Marathon to ours, with its tasks on a real agent and its state in a real
-// ZooKeeper.
+// Tests migration from upstream Marathon to Mesolite, with tasks on a real agent and state in a real ZooKeeper.
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Scheduler, task } from "@mesolite/sdk";
@@ -34,7 +33,7 @@ afterAll(async () => {
 
 const versionMs = Date.UTC(2020, 0, 1, 8);
 
-/** A framework as the original registers it, and its tasks: each writes its pid beside it. */
+/** Registers a framework as upstream Marathon does, and launches its tasks. Each task writes its PID to a file. */
 async function launchAsMarathon(
   release: Release,
   old: (frameworkId: string, offer: Offer) => readonly string[],
@@ -77,7 +76,7 @@ async function store(path: string, old: OldMarathon): Promise<void> {
   }
 }
 
-/** Everything below the original's categories: path and data. */
+/** Returns the path, data and version of every node in upstream Marathon's storage layout. */
 async function untouched(path: string): Promise<string[]> {
   const names = await zk.getChildren(path);
   const found: string[] = [];
@@ -92,7 +91,7 @@ async function untouched(path: string): Promise<string[]> {
 const host: Field = [34, [[1, 1]]];
 
 test.for<Release>(["1.4", "1.11"])(
-  "tasks of Marathon %s go on under ours, which scales, changes and deletes them",
+  "tasks of Marathon %s keep running under Mesolite, which can scale, update and delete them",
   async (release) => {
     const path = `/marathon-${release}`;
     const address = `zk://${ensemble.connectString}${path}`;
@@ -108,7 +107,7 @@ test.for<Release>(["1.4", "1.11"])(
     const before = await untouched(`${path}/state`);
     const run = (...args: string[]) => runProgram("mesolite", ["import", "marathon", `--zk=${address}`, ...args]);
 
-    // While the original runs nothing is written.
+    // Nothing is written while the old Marathon is running.
     await zk.ensurePath(`${path}/leader-curator`);
     const latch = `${path}/leader-curator/_c_0f-latch-`;
     const candidate = await zk.create(latch, Buffer.from("old:8080"), { mode: "ephemeralSequential" });
@@ -128,7 +127,7 @@ test.for<Release>(["1.4", "1.11"])(
     expect((await run("--replace")).output).toContain("Import complete");
 
     const [port = 0] = await freePorts(1);
-    // Nor do both act at once, when the original is started again.
+    // The two must not run concurrently if the old Marathon is restarted.
     const again = await zk.create(latch, Buffer.from("old:8080"), { mode: "ephemeralSequential" });
     const early = startMarathon(address, port);
     await early.says("an original Marathon is also running at old:8080");
@@ -143,7 +142,7 @@ test.for<Release>(["1.4", "1.11"])(
         return found.tasks.filter(({ state }) => state === "TASK_RUNNING").map(({ id }) => id);
       };
       await eventually("the tasks are there", async () => (await tasks()).length === 2);
-      await sleep(4_000); // Scale checks and reconciliations come each second.
+      await sleep(4_000); // Scale checks and reconciliation run every second.
       expect((await tasks()).sort()).toEqual([...ids].sort());
       expect(pids.every(isAlive)).toBe(true);
       expect(ids.map(pidOf)).toEqual(pids);
@@ -180,7 +179,7 @@ function startMarathon(address: string, port: number): Program {
   ]);
 }
 
-test("a Marathon that finds an original's state beside nothing of its own says how to take it over, which is possible still", async () => {
+test("a Marathon that finds only the old Marathon's state explains how to import it, and the import still works", async () => {
   const path = "/marathon-beside";
   const address = `zk://${ensemble.connectString}${path}`;
   const old = new OldMarathon("1.9", "framework-of-nobody");
@@ -198,7 +197,7 @@ test("a Marathon that finds an original's state beside nothing of its own says h
   expect(done).toMatchObject({ status: 0, output: expect.stringContaining("Import complete") });
 });
 
-test("the state may go to the folder of a Marathon without ZooKeeper", async () => {
+test("the state can be imported into the data directory of a Marathon without ZooKeeper", async () => {
   const path = "/marathon-to-folder";
   const old = new OldMarathon("1.9", "framework-of-nobody");
   old.root(versionMs, [{ id: "/web", versionMs, fields: appFields("/web", versionMs, [host, [3, 0]]) }]);
@@ -220,7 +219,7 @@ test("the state may go to the folder of a Marathon without ZooKeeper", async () 
   await marathon.stop();
 });
 
-test("where the original has locked its nodes, its user and password are needed", async () => {
+test("nodes that the old Marathon protected with ACLs require its user and password", async () => {
   const path = "/marathon-locked";
   const owner = new ZooKeeper(`zk://ann:secret@${ensemble.connectString}`);
   const old = new OldMarathon("1.11");
@@ -233,9 +232,9 @@ test("where the original has locked its nodes, its user and password are needed"
   await owner.close();
   const run = (user: string) =>
     runProgram("mesolite", ["import", "marathon", `--zk=zk://${user}${ensemble.connectString}${path}`]);
-  const stranger = await run("");
-  expect(stranger.status).toBe(1);
-  expect(stranger.output).toMatch(/ACL .* denies this operation/);
+  const anonymous = await run("");
+  expect(anonymous.status).toBe(1);
+  expect(anonymous.output).toMatch(/ACL .* denies this operation/);
   const known = await run("ann:secret@");
   expect(known).toMatchObject({ status: 0, output: expect.stringContaining("Import complete") });
   expect(known.output).not.toContain("secret");

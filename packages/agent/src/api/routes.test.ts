@@ -2,7 +2,7 @@ import type { ContainerUsage } from "@mesolite/base";
 import { agent, type AgentInfo } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { handleRequest, contextOf, replyOf, requestOf, textOf } from "../../test/api-request.ts";
-import { compare, placesOf, type Shape } from "../../../../tests/support/json-shape.ts";
+import { compare, pathsOf, type Shape } from "../../../../tests/support/json-shape.ts";
 import { commandTask, framework, free, scalar, World } from "../../test/world.ts";
 import { metricNames } from "./fixtures/metric-names.ts";
 import { v0Shapes } from "./fixtures/v0-shapes.ts";
@@ -111,7 +111,7 @@ const unfilled =
 function expectShape(text: string, shape: Shape): void {
   const { problems, seen } = compare(text, shape);
   expect(problems).toEqual([]);
-  expect(placesOf(shape).filter((place) => !seen.has(place) && !unfilled.test(place))).toEqual([]);
+  expect(pathsOf(shape).filter((place) => !seen.has(place) && !unfilled.test(place))).toEqual([]);
 }
 
 describe("v0 endpoints have the same fields and types as in Apache Mesos", () => {

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { badAnswers, type Behaviour, floods, says, uglyServer } from "../../../../tests/support/ugly-server.ts";
+import { badResponses, type Behaviour, floods, sends, misbehavingServer } from "../../../../tests/support/misbehaving-server.ts";
 import { Engine, EngineError } from "./engine.ts";
 
 let directory = "";
@@ -12,19 +12,22 @@ afterEach(() => rmSync(directory, { recursive: true }));
 
 const json = (value: unknown, status = 200): Behaviour => {
   const text = JSON.stringify(value);
-  return says(`HTTP/1.1 ${status} X\r\nContent-Length: ${text.length}\r\n\r\n${text}`);
+  return sends(`HTTP/1.1 ${status} X\r\nContent-Length: ${text.length}\r\n\r\n${text}`);
 };
 
 /** @param behaviour handles every request except `GET /version` */
 async function engineThat(behaviour: (request: string) => Behaviour, timeoutMs = 10_000): Promise<Engine> {
   const path = join(directory, "docker.sock");
-  await uglyServer((request) => (request.startsWith("GET /version") ? json({ ApiVersion: "1.40" }) : behaviour(request)), path);
+  await misbehavingServer(
+    (request) => (request.startsWith("GET /version") ? json({ ApiVersion: "1.40" }) : behaviour(request)),
+    path,
+  );
   return new Engine(path, timeoutMs);
 }
 
 const call = { method: "GET", path: "/containers/x/json" } as const;
 
-test.each(Object.entries(badAnswers))(
+test.each(Object.entries(badResponses))(
   "fails with a clear error within the timeout if the engine %s",
   async (_name, behaviour) => {
     const engine = await engineThat(() => behaviour, 300);
@@ -34,9 +37,9 @@ test.each(Object.entries(badAnswers))(
   },
 );
 
-test.each(Object.entries(badAnswers))("fails if the engine's version endpoint %s", async (_name, behaviour) => {
+test.each(Object.entries(badResponses))("fails if the engine's version endpoint %s", async (_name, behaviour) => {
   const path = join(directory, "docker.sock");
-  await uglyServer(() => behaviour, path);
+  await misbehavingServer(() => behaviour, path);
   await expect(new Engine(path, 300).call(call)).rejects.toBeInstanceOf(EngineError);
 });
 
@@ -48,7 +51,7 @@ test("rejects an endless response instead of buffering it", async () => {
 test("a truncated stream reports an error, and an aborted stream ends", async () => {
   const engine = await engineThat((request) =>
     request.includes("/broken")
-      ? says("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nabc")
+      ? sends("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nabc")
       : (socket) => void socket.write("HTTP/1.1 200 OK\r\n\r\nabc"),
   );
   const read = async (path: string, abort: AbortController): Promise<string> => {
@@ -69,14 +72,14 @@ test.each([
   ["calls", json({}), (engine: Engine) => engine.call(call)],
   [
     "connections",
-    says("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n"),
+    sends("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n"),
     async (engine: Engine) => void (await engine.upgrade(call)).destroy(),
   ],
 ])("renegotiates the API version after an engine upgrade or downgrade: %s", async (_, accepted, send) => {
   let version = "1.41";
   const taken: (string | undefined)[] = [];
   const path = join(directory, "docker.sock");
-  await uglyServer((request) => {
+  await misbehavingServer((request) => {
     if (request.startsWith("GET /version")) return json({ ApiVersion: version });
     const requested = /^\S+ \/v([\d.]+)/.exec(request)?.[1];
     if (requested !== version) {

@@ -3,7 +3,14 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { badAnswers, type Behaviour, floods, says, stallsAfter, uglyServer } from "../../../../tests/support/ugly-server.ts";
+import {
+  badResponses,
+  type Behaviour,
+  floods,
+  sends,
+  stallsAfter,
+  misbehavingServer,
+} from "../../../../tests/support/misbehaving-server.ts";
 import { RotatingFile } from "../logs/rotating-file.ts";
 import { DockerOutput } from "./docker-output.ts";
 import { probeByExec } from "./docker-probe.ts";
@@ -20,7 +27,7 @@ const head = "HTTP/1.1 200 OK\r\n\r\n";
 /** @param behaviour handles requests to `path`. All other requests get a generic successful response. */
 async function engineThat(path: string, behaviour: Behaviour): Promise<Engine> {
   const socket = join(directory, "docker.sock");
-  await uglyServer((request) => (request.includes(path) ? behaviour : says(`${head}{"Id":"e","Pid":0}`)), socket);
+  await misbehavingServer((request) => (request.includes(path) ? behaviour : sends(`${head}{"Id":"e","Pid":0}`)), socket);
   return new Engine(socket, 300);
 }
 
@@ -37,14 +44,14 @@ async function flushOutput(timeoutMs?: number): Promise<void> {
 
 test.each<readonly [string, Behaviour, string]>([
   ["has an endless line", floods(head, "x".repeat(65_536)), "progress report is too long"],
-  ["stops in the middle", says(`${head}{"status":"Pulling"}\n{"stat`), "progress report was cut off"],
-  ["is not JSON", says(`${head}<html>\n`), "progress report was cut off"],
+  ["stops in the middle", sends(`${head}{"status":"Pulling"}\n{"stat`), "progress report was cut off"],
+  ["is not JSON", sends(`${head}<html>\n`), "progress report was cut off"],
   [
     "is truncated",
-    says("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{}"),
+    sends("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{}"),
     "the connection was closed before the response was complete",
   ],
-  ["ends with an error", says(`${head}{"status":"x"}\n{"error":"no such tag"}`), "no such tag"],
+  ["ends with an error", sends(`${head}{"status":"x"}\n{"error":"no such tag"}`), "no such tag"],
 ])("a pull whose progress report %s fails with a clear error", async (_name, behaviour, why) => {
   const puller = new ImagePuller(await engineThat("/images/create", behaviour), () => ({}));
   const pulled = await puller.pull(parseImageName("a"), {});
@@ -53,7 +60,7 @@ test.each<readonly [string, Behaviour, string]>([
 });
 
 test.each([
-  ...Object.entries(badAnswers),
+  ...Object.entries(badResponses),
   ["sends no frames", floods(head, "x".repeat(65_536))] as const,
   [
     "sends endless output",
@@ -67,7 +74,7 @@ test.each([
 });
 
 test.each([
-  ...Object.entries(badAnswers),
+  ...Object.entries(badResponses),
   ["sends no frames", floods(head, "x".repeat(65_536))] as const,
   ["stops in the middle of an entry", stallsAfter(`${head}\x01\0\0\0\0\0\0\x20half`)] as const,
 ])("when the engine %s, a flush of the output times out and stderr reports the possible loss", async (_name, behaviour) => {
@@ -81,7 +88,10 @@ test("when a backed-up stream ends long after the container's exit, stderr repor
   const frame = `\x01\0\0\0\0\x10\0\0${"x".repeat(2 ** 20)}`;
   const State = { Running: false, FinishedAt: new Date(Date.now() - 5000).toISOString() };
   const inspected = JSON.stringify({ State, Config: {}, HostConfig: {}, NetworkSettings: {} });
-  await uglyServer((request) => says(head + (request.includes("/attach") ? frame : inspected)), join(directory, "docker.sock"));
+  await misbehavingServer(
+    (request) => sends(head + (request.includes("/attach") ? frame : inspected)),
+    join(directory, "docker.sock"),
+  );
   await flushOutput();
   expect(statSync(join(directory, "stdout")).size).toBe(2 ** 20);
   expect(readFileSync(join(directory, "stderr"), "utf8")).toContain("the Docker Engine may have discarded the end");

@@ -1,16 +1,16 @@
 /** Tests probes against misbehaving servers. Each probe must return a result with a clear message within its timeout. */
 import { expect, test } from "vitest";
-import { badAnswers, floods, says, stallsAfter, uglyServer } from "../../../../tests/support/ugly-server.ts";
+import { badResponses, floods, sends, stallsAfter, misbehavingServer } from "../../../../tests/support/misbehaving-server.ts";
 import { probeHttp, probeTcp } from "./network-probes.ts";
 
-const get = async (behaviour: Parameters<typeof uglyServer>[0], timeoutMs = 10_000) => {
-  const port = await uglyServer(behaviour);
+const get = async (behaviour: Parameters<typeof misbehavingServer>[0], timeoutMs = 10_000) => {
+  const port = await misbehavingServer(behaviour);
   const result = await probeHttp({ kind: "http", scheme: "http", host: "127.0.0.1", port, path: "/health" }, timeoutMs);
   const message = "message" in result ? result.message?.replace(`http://127.0.0.1:${port}`, "") : undefined;
   return message === undefined ? result : { ...result, message };
 };
 
-test.each(Object.entries(badAnswers))("a server that %s fails its check", async (_name, behaviour) => {
+test.each(Object.entries(badResponses))("a server that %s fails its check", async (_name, behaviour) => {
   const result = await get(() => behaviour, 300);
   expect(result).toMatchObject({ kind: "failed", message: expect.stringMatching(/^GET \/health: ./) as string });
 });
@@ -28,7 +28,7 @@ test.each([
   ["3,000 headers", `HTTP/1.1 200 OK\r\n${"X-A: 1\r\n".repeat(3_000)}\r\n`],
   ["a status without a reason", "HTTP/1.1 200\r\n\r\n"],
 ])("accepts a response with %s", async (_name, text) => {
-  expect(await get(() => says(text))).toEqual({ kind: "http", statusCode: 200 });
+  expect(await get(() => sends(text))).toEqual({ kind: "http", statusCode: 200 });
 });
 
 test("an endless or truncated body fails the check and reports the status", async () => {
@@ -39,7 +39,7 @@ test("an endless or truncated body fails the check and reports the status", asyn
   });
   const trickling = await get(() => stallsAfter("HTTP/1.1 404 Not Found\r\nContent-Length: 9\r\n\r\nx"), 200);
   expect(trickling).toMatchObject({ message: "GET /health: status 404, but the response was not complete within 200 ms" });
-  const broken = await get(() => says("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nx"));
+  const broken = await get(() => sends("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nx"));
   expect(broken).toMatchObject({
     message: "GET /health: status 200, but then the connection was closed before the response was complete",
   });
@@ -69,14 +69,14 @@ test("discards a large body instead of buffering it", async () => {
 
 test("reduces untrusted text to one short line in the message", async () => {
   const far = `file:///${"x".repeat(5_000)}`;
-  const result = await get(() => says(`HTTP/1.1 302 Found\r\nLocation: ${far}\r\n\r\n`));
+  const result = await get(() => sends(`HTTP/1.1 302 Found\r\nLocation: ${far}\r\n\r\n`));
   expect(result).toMatchObject({ kind: "failed", message: expect.stringContaining("unsupported scheme") as string });
-  const odd = await get(() => says(`HTTP/1.1 302 Found\r\nLocation: http://[${"x".repeat(5_000)}\r\n\r\n`));
+  const odd = await get(() => sends(`HTTP/1.1 302 Found\r\nLocation: http://[${"x".repeat(5_000)}\r\n\r\n`));
   expect(odd).toMatchObject({ kind: "failed", message: expect.stringMatching(/^[^\n]{0,400}$/) as string });
 });
 
 test("tcp: a server that closes immediately counts as connected, and an invalid port does not", async () => {
-  const port = await uglyServer(() => says(""));
+  const port = await misbehavingServer(() => sends(""));
   expect(await probeTcp({ kind: "tcp", host: "127.0.0.1", port }, 5_000)).toEqual({ kind: "tcp", connected: true });
   expect(await probeTcp({ kind: "tcp", host: "127.0.0.1", port: 70_000 }, 5_000)).toMatchObject({
     connected: false,

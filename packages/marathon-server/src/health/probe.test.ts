@@ -3,7 +3,7 @@ import type { RequestListener } from "node:http";
 import type { ProbeEffect } from "@mesolite/marathon";
 import { listenHttp } from "@mesolite/net";
 import { afterEach, expect, test } from "vitest";
-import { badAnswers, says, uglyServer } from "../../../../tests/support/ugly-server.ts";
+import { badResponses, sends, misbehavingServer } from "../../../../tests/support/misbehaving-server.ts";
 import { Probes } from "./probe.ts";
 
 const closers: (() => Promise<void>)[] = [];
@@ -50,15 +50,18 @@ test.each([true, false])("reads only a bounded part of an endless body (body req
   await left;
 });
 
-async function ask(behaviour: Parameters<typeof uglyServer>[0], more: Partial<ProbeEffect> = {}): ReturnType<Probes["run"]> {
-  const port = await uglyServer(behaviour);
+async function ask(
+  behaviour: Parameters<typeof misbehavingServer>[0],
+  more: Partial<ProbeEffect> = {},
+): ReturnType<Probes["run"]> {
+  const port = await misbehavingServer(behaviour);
   return new Probes().run({ kind: "probe", probeId: "p", protocol: "http", host: "127.0.0.1", port, timeoutMs: 300, ...more });
 }
 
 /** A response that has a status counts, regardless of its body. */
 const answered = /its body|a chunk|its chunks|more than it sends/;
 
-test.each(Object.entries(badAnswers))(
+test.each(Object.entries(badResponses))(
   "an app that %s yields a status or an error message within the timeout",
   async (name, behaviour) => {
     const result = await ask(() => behaviour);
@@ -72,17 +75,17 @@ test.each([
   ["bare LF", "HTTP/1.1 204 No Content\nX: y\n\n"],
   ["headers of 100 KB", `HTTP/1.1 204 No Content\r\nX: ${"x".repeat(100_000)}\r\n\r\n`],
 ])("accepts %s", async (_name, text) => {
-  expect(await ask(() => says(text), { timeoutMs: 60_000 })).toEqual({ kind: "http", status: 204 });
+  expect(await ask(() => sends(text), { timeoutMs: 60_000 })).toEqual({ kind: "http", status: 204 });
 });
 
 test("a TCP check reports a refused connection", async () => {
-  expect(await ask(() => says(""), { protocol: "tcp" })).toEqual({ kind: "tcp" });
+  expect(await ask(() => sends(""), { protocol: "tcp" })).toEqual({ kind: "tcp" });
   const message = "TCP connection to 127.0.0.1:1: connection refused";
-  expect(await ask(() => says(""), { protocol: "tcp", port: 1 })).toEqual({ kind: "failed", message });
+  expect(await ask(() => sends(""), { protocol: "tcp", port: 1 })).toEqual({ kind: "failed", message });
 });
 
 test("closing cancels running checks", async () => {
-  const port = await uglyServer(() => () => undefined);
+  const port = await misbehavingServer(() => () => undefined);
   const probes = new Probes();
   const running = probes.run({ kind: "probe", probeId: "p", protocol: "http", host: "127.0.0.1", port, timeoutMs: 600_000 });
   probes.close();

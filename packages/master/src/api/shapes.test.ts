@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { replyOf, textOf } from "../../test/ask.ts";
 import { clusterState, contextOf, requestOf } from "../../test/cluster.ts";
-import { compare, placesOf, type Shape } from "../../../../tests/support/json-shape.ts";
+import { compare, pathsOf, type Shape } from "../../../../tests/support/json-shape.ts";
 import { v0Shapes } from "./fixtures/v0-shapes.ts";
 import { v1Shapes } from "./fixtures/v1-shapes.ts";
 
@@ -13,7 +13,7 @@ const unfilled = /^.*\.completed_frameworks\[\]\.pid/;
 function expectShape(text: string, shape: Shape): void {
   const { problems, seen } = compare(text, shape);
   expect(problems).toEqual([]);
-  expect(placesOf(shape).filter((place) => !seen.has(place) && !unfilled.test(place))).toEqual([]);
+  expect(pathsOf(shape).filter((place) => !seen.has(place) && !unfilled.test(place))).toEqual([]);
 }
 
 describe("v0 endpoints have the same fields and types as in Mesos", () => {

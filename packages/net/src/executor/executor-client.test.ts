@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { encodeRecord, encodeUtf8, executor, type TaskState, type TaskStatus } from "@mesolite/wire";
 import { afterEach, expect, test, vi } from "vitest";
-import { scratchFolder } from "../../../../tests/support/scratch.ts";
-import { badAnswers, type Behaviour, floods, says, uglyServer } from "../../../../tests/support/ugly-server.ts";
+import { scratchDir } from "../../../../tests/support/scratch.ts";
+import { badResponses, type Behaviour, floods, sends, misbehavingServer } from "../../../../tests/support/misbehaving-server.ts";
 import { type HttpListening, listenHttp } from "../http/listen-http.ts";
 import type { ContentKind } from "../scheduler/api-connection.ts";
 import { createExecutorClient, type ExecutorClient, type ExecutorClientOptions } from "./executor-client.ts";
@@ -262,13 +262,13 @@ test("rejects a message when more than 16 MiB would be queued", async () => {
 const stream = "HTTP/1.1 200 OK\r\nContent-Type: application/x-protobuf\r\n\r\n";
 
 test.each<readonly [string, Behaviour]>([
-  ...Object.entries(badAnswers),
+  ...Object.entries(badResponses),
   ["announces an endless record", floods(`${stream}99999999999999999999\n`, "x".repeat(65_536))],
-  ["sends a record that is not an event", says(`${stream}5\n\xff\xff\xff\xff\xff`)],
-  ["sends half a record", says(`${stream}100\nabc`)],
-  ["redirects", says("HTTP/1.1 307 X\r\nLocation: /\r\nContent-Length: 0\r\n\r\n")],
+  ["sends a record that is not an event", sends(`${stream}5\n\xff\xff\xff\xff\xff`)],
+  ["sends half a record", sends(`${stream}100\nabc`)],
+  ["redirects", sends("HTTP/1.1 307 X\r\nLocation: /\r\nContent-Length: 0\r\n\r\n")],
 ])("times out with an error message if the agent %s", async (_name, behaviour) => {
-  const port = await uglyServer(() => behaviour);
+  const port = await misbehavingServer(() => behaviour);
   const reasons: string[] = [];
   const { ends } = connect(
     port,
@@ -281,13 +281,13 @@ test.each<readonly [string, Behaviour]>([
 
 test("prefers the agent's unix socket to its address", async () => {
   const other = await agentOf();
-  const scratch = scratchFolder("executor");
+  const scratch = scratchDir("executor");
   closers.push(() => scratch.remove());
   const path = `${scratch.path}/agent.sock`;
   const requests: string[] = [];
-  await uglyServer((request) => {
+  await misbehavingServer((request) => {
     requests.push(request);
-    return says("HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n");
+    return sends("HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n");
   }, path);
   const { ends } = connect(other.port, { socketPath: path });
   await vi.waitFor(() => expect(ends).toEqual(["the agent rejected the subscription: 400 HTTP 400"]));

@@ -1,6 +1,13 @@
 /** Tests the scheduler client against misbehaving masters: it must report the error, retry, and leak nothing. */
 import { afterEach, expect, test, vi } from "vitest";
-import { badAnswers, type Behaviour, floods, says, stallsAfter, uglyServer } from "../../../../tests/support/ugly-server.ts";
+import {
+  badResponses,
+  type Behaviour,
+  floods,
+  sends,
+  stallsAfter,
+  misbehavingServer,
+} from "../../../../tests/support/misbehaving-server.ts";
 import { masterLocator } from "./master-locator.ts";
 import { createSchedulerClient, type SchedulerClient } from "./scheduler-client.ts";
 
@@ -11,7 +18,7 @@ afterEach(() => {
 
 /** Returns the reason that the client reports for each failed attempt. */
 async function attemptsAt(behaviour: Behaviour): Promise<string[]> {
-  const port = await uglyServer(() => behaviour);
+  const port = await misbehavingServer(() => behaviour);
   const locator = masterLocator(`127.0.0.1:${port}`, { readFile: () => "" });
   if (!locator.ok) throw new Error(locator.error);
   const reasons: string[] = [];
@@ -32,14 +39,14 @@ async function attemptsAt(behaviour: Behaviour): Promise<string[]> {
 const stream = "HTTP/1.1 200 OK\r\nContent-Type: application/x-protobuf\r\n\r\n";
 
 test.each<readonly [string, Behaviour]>([
-  ...Object.entries(badAnswers),
+  ...Object.entries(badResponses),
   ["announces an endless record", floods(`${stream}99999999999999999999\n`, "x".repeat(65_536))],
   ["sends an endless record length", floods(stream, "1".repeat(65_536))],
-  ["sends a record that is not an event", says(`${stream}5\n\xff\xff\xff\xff\xff`)],
-  ["sends half a record", says(`${stream}100\nabc`)],
+  ["sends a record that is not an event", sends(`${stream}5\n\xff\xff\xff\xff\xff`)],
+  ["sends half a record", sends(`${stream}100\nabc`)],
   ["sends an endless error response", floods("HTTP/1.1 400 Bad Request\r\n\r\n", "no ".repeat(20_000))],
   ["stalls in an error response", stallsAfter("HTTP/1.1 400 Bad Request\r\nContent-Length: 9\r\n\r\nno")],
-  ["redirects in a loop", says("HTTP/1.1 307 X\r\nLocation: /\r\nContent-Length: 0\r\n\r\n")],
+  ["redirects in a loop", sends("HTTP/1.1 307 X\r\nLocation: /\r\nContent-Length: 0\r\n\r\n")],
   ["stalls in a redirect", stallsAfter("HTTP/1.1 307 X\r\nLocation: /\r\nContent-Length: 9\r\n\r\nno")],
 ])(
   "a master that %s",

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { RequestListener } from "node:http";
 import { expect, onTestFinished, test } from "vitest";
-import { badAnswers, uglyServer } from "../../../../tests/support/ugly-server.ts";
+import { badResponses, misbehavingServer } from "../../../../tests/support/misbehaving-server.ts";
 import { serve } from "../../test/servers.ts";
 import { LeaderProxy } from "./leader-proxy.ts";
 
@@ -82,10 +82,10 @@ test.each([undefined, "m1:8080"])(
   },
 );
 
-test.each(Object.entries(badAnswers))(
+test.each(Object.entries(badResponses))(
   "returns an error or aborts the response for a leader that %s",
   async (_name, behaviour) => {
-    const port = await uglyServer(() => behaviour);
+    const port = await misbehavingServer(() => behaviour);
     const standby = await standbyOf(`127.0.0.1:${port}`, undefined, 300);
     // An endless response is forwarded for as long as the client reads it.
     const answer = await fetch(`${standby}/v2/apps`, { signal: AbortSignal.timeout(4_000) });

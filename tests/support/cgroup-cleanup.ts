@@ -3,7 +3,10 @@ import { existsSync, rmdirSync } from "node:fs";
 const hierarchies = ["cpu", "cpuacct", "memory", "freezer"].map((controller) => `/sys/fs/cgroup/${controller}`);
 const roots = [...hierarchies, "/sys/fs/cgroup"].map((hierarchy) => `${hierarchy}/mesos`);
 
-/** Around all tests with real servers. Agents share a cgroup "mesos" and none of them removes it: if it was not there before, it goes. */
+/**
+ * Global setup for the tests with real servers. Agents share the cgroup "mesos" and never remove it, so the teardown removes it
+ * unless it existed before.
+ */
 export default function setup(): () => void {
   const ours = roots.filter((root) => !existsSync(root));
   return () => {
@@ -11,11 +14,11 @@ export default function setup(): () => void {
   };
 }
 
-/** Another run on this machine may have containers in it. */
+/** Another test run on this machine may still have containers in the cgroup. */
 function removeIfEmpty(root: string): void {
   try {
     rmdirSync(root);
   } catch {
-    // In use, or never there.
+    // The cgroup is in use or was never created.
   }
 }

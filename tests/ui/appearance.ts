@@ -4,13 +4,16 @@ import axe from "axe-core";
 import type { Locator, Page } from "playwright-core";
 import { repository } from "../support/program.ts";
 
-/** What somebody should look at after a run; git knows nothing of it. */
+/** The screenshots for manual review after a run. Git ignores this directory. */
 const pictures = join(repository, "tests/ui/pictures");
 
 const sizes = { wide: { width: 1280, height: 860 }, narrow: { width: 390, height: 800 } } as const;
 
-/** Takes pictures of a page, light and dark, wide and narrow. @returns what keeps somebody out there, and how far it is wider than the screen */
-export async function inEveryLook(page: Page, name: string, ready: Locator): Promise<readonly string[]> {
+/**
+ * Takes screenshots of a page in light and dark themes at wide and narrow sizes.
+ * @returns the accessibility violations and any horizontal overflow
+ */
+export async function checkAppearance(page: Page, name: string, ready: Locator): Promise<readonly string[]> {
   mkdirSync(pictures, { recursive: true });
   const problems: string[] = [];
   for (const colorScheme of ["light", "dark"] as const) {
@@ -19,11 +22,11 @@ export async function inEveryLook(page: Page, name: string, ready: Locator): Pro
       await page.setViewportSize(viewport);
       await ready.waitFor();
       await page.screenshot({ path: join(pictures, `${name}-${colorScheme}-${size}.png`), animations: "disabled" });
-      // Colours and sizes are each looked at once: all four would find the same.
+      // Check each theme and each size once. All four combinations would find the same violations.
       if ((colorScheme === "light") === (size === "wide"))
-        problems.push(...(await barriers(page)).map((problem) => `${name}, ${colorScheme}, ${size}: ${problem}`));
-      const overhang = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
-      if (overhang > 0) problems.push(`${name}, ${size}: ${overhang} px wider than the screen`);
+        problems.push(...(await accessibilityViolations(page)).map((problem) => `${name}, ${colorScheme}, ${size}: ${problem}`));
+      const overflow = await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+      if (overflow > 0) problems.push(`${name}, ${size}: ${overflow} px wider than the screen`);
     }
   }
   await page.emulateMedia({ colorScheme: "light" });
@@ -38,9 +41,9 @@ interface Violation {
   readonly nodes: readonly { readonly html: string }[];
 }
 
-/** What axe finds serious or critical. */
-async function barriers(page: Page): Promise<readonly string[]> {
-  // Not as a script of the page: its policy lets none in.
+/** Returns the violations that axe rates as serious or critical. */
+async function accessibilityViolations(page: Page): Promise<readonly string[]> {
+  // axe is evaluated directly, because the content security policy blocks script tags.
   await page.evaluate(axe.source);
   const found = (await page.evaluate("axe.run(document, { resultTypes: ['violations'] })")) as {
     violations: readonly Violation[];

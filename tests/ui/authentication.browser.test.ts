@@ -1,14 +1,14 @@
-/** The pages of a cluster that asks everybody who they are. */
+/** Tests the web UI of a cluster that requires authentication. */
 import { writeFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { need } from "../support/needs.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 import { startCluster } from "./cluster.ts";
 import { openBrowser } from "./pages.ts";
 
-test("after one login the pages' streams, files and terminals work as without", async (context) => {
+test("streams, files and terminals work after a single login", async (context) => {
   need(context, "chromium");
-  const scratch = scratchFolder("locked-pages");
+  const scratch = scratchDir("locked-pages");
   onTestFinished(scratch.remove);
   const secrets = `${scratch.path}/secrets`;
   writeFileSync(secrets, "ann s3cret\n", { mode: 0o600 });
@@ -23,7 +23,7 @@ test("after one login the pages' streams, files and terminals work as without", 
 
   await using browser = await openBrowser({ username: "ann", password: "s3cret" });
   const { page } = browser;
-  // As people write it who don't want to be asked.
+  // Some users put their credentials in the URL to avoid the prompt.
   await page.goto(`${cluster.masterUrl.replace("://", "://ann:s3cret@")}/#/tasks`);
   await page.getByRole("link", { name: /^web/ }).first().click();
   await page.getByRole("link", { name: "Terminal" }).click();
@@ -32,13 +32,13 @@ test("after one login the pages' streams, files and terminals work as without", 
   await page.locator(".xterm-rows").getByText("4200").waitFor();
   await page.goto(`${cluster.marathonUrl}/ui/`);
   await page.getByRole("link", { name: "web" }).first().waitFor();
-  // The question that the browser asks before it knows the answer is none.
-  expect(browser.troubles.filter((trouble) => !trouble.includes("401"))).toEqual([]);
+  // The 401 that precedes the browser's authenticated request is expected.
+  expect(browser.errors.filter((trouble) => !trouble.includes("401"))).toEqual([]);
 });
 
-test("who has few rights finds whole pages, and reads at each button that he can't use which right it takes", async (context) => {
+test("a user with few permissions sees complete pages, and each disabled button names the permission that it needs", async (context) => {
   need(context, "chromium");
-  const scratch = scratchFolder("few-rights");
+  const scratch = scratchDir("few-rights");
   onTestFinished(scratch.remove);
   const [secrets, acls] = [`${scratch.path}/secrets`, `${scratch.path}/acls.json`];
   writeFileSync(secrets, "ann s3cret\nbob s3cret\n", { mode: 0o600 });
@@ -82,6 +82,6 @@ test("who has few rights finds whole pages, and reads at each button that he can
     .first()
     .click();
   await page.getByText("This requires the get_quotas permission").waitFor();
-  // Of what an agent's containers use he asks, and is refused.
-  expect(browser.troubles.filter((trouble) => !/401|403/.test(trouble))).toEqual([]);
+  // The page requests an agent's container usage, which this user is denied.
+  expect(browser.errors.filter((trouble) => !/401|403/.test(trouble))).toEqual([]);
 });

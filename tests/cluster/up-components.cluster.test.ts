@@ -3,11 +3,11 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
 import { type Program, runProgram, start } from "../support/program.ts";
-import { freePorts, scratchFolder } from "../support/scratch.ts";
+import { freePorts, scratchDir } from "../support/scratch.ts";
 
 // Crashes each component of `mesolite up` with an unexpected exception, and checks that it restarts.
 
-const scratch = scratchFolder("up-parts");
+const scratch = scratchDir("up-parts");
 const dir = `${scratch.path}/var`;
 
 /** Node preloads this module in every thread. A thread throws when it finds a file named after its component. */

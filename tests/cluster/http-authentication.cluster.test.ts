@@ -4,10 +4,10 @@ import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { runProgram } from "../support/program.ts";
-import { scratchFolder } from "../support/scratch.ts";
+import { scratchDir } from "../support/scratch.ts";
 import { type Cluster, startCluster } from "../ui/cluster.ts";
 
-const scratch = scratchFolder("locked");
+const scratch = scratchDir("locked");
 const [secrets, key, app] = [`${scratch.path}/secrets`, `${scratch.path}/key`, `${scratch.path}/app.json`];
 let cluster: Cluster;
 /** The environment of an authorized user, by authentication method. */
