@@ -34,26 +34,26 @@ function optionsWith(master: string, ...argv: readonly string[]): MarathonOption
 test.each([
   ["foo:bar:baz", /--master: expected the master as host:port/],
   ["local", /--master=local: .*mesolite up/],
-])("--master=%s is refused before anything listens", (master, message) => {
+])("rejects --master=%s before listening", (master, message) => {
   expect(() => optionsWith(master)).toThrow(message);
 });
 
-test("an empty --hostname counts as none", () => {
+test("treats an empty --hostname as unset", () => {
   expect(optionsOf("--hostname", "").core).toEqual(optionsOf().core);
 });
 
-test("--disable_http alone is refused: nothing would answer", () => {
+test("rejects --disable_http without HTTPS, which would leave no listener", () => {
   expect(() => optionsOf("--disable_http")).toThrow(/--disable_http: Marathon would have no listener; enable HTTPS/);
 });
 
-test("--disable_ha is told of where it has no effect, and shown", () => {
+test("--disable_ha sets the config, and logs a warning where it has no effect", () => {
   expect(optionsOf("--disable_ha").core.ha).toBe(false);
   expect(lines).not.toContain("--disable_ha");
   optionsOf("--disable_ha", "--zk", "zk://z:2181/marathon");
   expect(lines).toContain("--disable_ha has no effect: with state in ZooKeeper");
 });
 
-test("secrets have a key of their own folder's, or the one that is named; with ZooKeeper only that", () => {
+test("the secret key comes from --secret_key_file, or from the data directory if there is no ZooKeeper", () => {
   const { keyId } = optionsOf().secrets!;
   expect(optionsOf().secrets?.keyId).toBe(keyId);
   const zk = ["--zk", "zk://z:2181/marathon"];
@@ -64,18 +64,18 @@ test("secrets have a key of their own folder's, or the one that is named; with Z
   expect(() => optionsOf("--secret_key_file", `${dir}/short`)).toThrow(/the key must be 32 bytes long, but the file has 7 bytes/);
 });
 
-test("Prometheus is served unless --disable_metrics_prometheus says so", () => {
+test("serves Prometheus metrics unless --disable_metrics_prometheus is set", () => {
   const served = [optionsOf(), optionsOf("--disable_metrics_prometheus")].map(({ core }) => core.metricsPrometheus);
   expect(served).toEqual([true, false]);
 });
 
-test("--mesos_heartbeat_failure_threshold is the client's, and shown", () => {
+test("--mesos_heartbeat_failure_threshold configures the client and appears in /v2/info", () => {
   const { heartbeatsMissed, core } = optionsOf("--mesos_heartbeat_failure_threshold", "3");
   expect([heartbeatsMissed, core.info.marathon["mesos_heartbeat_failure_threshold"]]).toEqual([3, 3]);
   expect(() => optionsOf("--mesos_heartbeat_failure_threshold", "0")).toThrow(/expected 1 or more/);
 });
 
-test("who it is for the master: a secret is enough, one that is asked for has to be there", () => {
+test("a secret enables authentication with the master, and --mesos_authentication requires one", () => {
   const principal = ["--mesos_authentication_principal", "marathon"];
   const secret = ["--mesos_authentication_secret", "s3cret"];
   const credential = { principal: "marathon", secret: "s3cret" };
@@ -90,7 +90,7 @@ test("who it is for the master: a secret is enough, one that is asked for has to
   );
 });
 
-test("a secret's file may end with a line break; the log names one that others can read", () => {
+test("trims the line break of a secret file, and warns if other users can read the file", () => {
   const file = join(dir, "secret");
   writeFileSync(file, "s3cret\n", { mode: 0o644 });
   const options = optionsOf("--mesos_authentication_principal", "m", "--mesos_authentication_secret_file", file);
@@ -99,7 +99,7 @@ test("a secret's file may end with a line break; the log names one that others c
   expect(lines).not.toContain("s3cret");
 });
 
-test("who may log in is on the command line, in a file, or in both", () => {
+test("reads HTTP credentials from the command line, a file, or both", () => {
   const file = join(dir, "people");
   writeFileSync(file, "ann s3cret\nbob other\n", { mode: 0o600 });
   const principals = (...argv: string[]) => [...(optionsOf(...argv).credentials?.principals.keys() ?? [])];
@@ -121,7 +121,7 @@ test("--acls with rules for a group warns until the group has a policy", () => {
   expect(lines).toContain('"app_policies" does not cover /eng/%');
 });
 
-test("--acls is checked as the master's, and says when nobody can be named", () => {
+test("validates --acls like the master, and warns if authentication is disabled", () => {
   const rules = '{"view_apps":[{"principals":{"values":["ann"]},"apps":{"type":"ANY"}}]}';
   const read = { permissive: true, rules: { view_apps: [{ principals: ["ann"], objects: "ANY" }] } };
   expect(optionsOf("--acls", rules, "--http_credentials", "a:b").core.acls).toEqual(read);
@@ -137,18 +137,18 @@ test.each([
   [["web"], "reserved"],
   [["web,*"], "any"],
   [[], "any"],
-] as const)("--default_accepted_resource_roles %j is what apps accept: %s", (roles, behaviour) => {
+] as const)("--default_accepted_resource_roles %j maps to the behaviour %s", (roles, behaviour) => {
   const former = roles.flatMap((role) => ["--default_accepted_resource_roles", role]);
   expect(optionsOf("--mesos_role", "web", ...former).core.acceptedResourceRolesDefaultBehavior).toBe(behaviour);
 });
 
-test("--default_accepted_resource_roles names no foreign role, and does not stand beside its successor", () => {
+test("--default_accepted_resource_roles rejects other roles, and conflicts with the flag that replaces it", () => {
   const former = ["--default_accepted_resource_roles", "x"];
   expect(() => optionsOf(...former)).toThrow(/=x: expected \* or the role of --mesos_role, \*/);
   expect(() => optionsOf(...former, "--accepted_resource_roles_default_behavior", "any")).toThrow(/contradicts --accepted/);
 });
 
-test("what others are told of this Marathon, and where, is as its flags say", () => {
+test("the advertised name and address follow the flags", () => {
   const flags = [
     "--hostname",
     "h",
@@ -210,6 +210,6 @@ test.each<[string, readonly string[], object]>([
     },
   ],
   ["who asks for a password", ["--http_credentials", "a:b", "--http_realm", "Here"], { credentials: { realm: "Here" } }],
-])("how %s is as its flags say", (_what, flags, options) => {
+])("the flags control how %s", (_what, flags, options) => {
   expect(optionsOf(...flags)).toMatchObject(options);
 });

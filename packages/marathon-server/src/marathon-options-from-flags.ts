@@ -28,7 +28,10 @@ import type { MarathonServerFlags } from "./flags.ts";
 
 const invalidFlag = 112;
 
-/** What Marathon's flags mean. @throws StartError naming the flag */
+/**
+ * Converts Marathon's flags to options.
+ * @throws StartError that names the invalid flag
+ */
 export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger): MarathonOptions {
   const master = flags.master;
   checkMaster(master);
@@ -48,7 +51,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
   const credentials = credentialsOf(flags, log);
   const [address, first] = https?.isOnly ? [https.address, https.port] : [httpAddress, port];
   const missingTls = https?.isOnly ? undefined : https ? "--disable_http" : "--ssl_keystore_path";
-  const strangers = exposureWarning("marathon", address, first, credentials ? [] : ["http_credentials"], missingTls);
+  const exposure = exposureWarning("marathon", address, first, credentials ? [] : ["http_credentials"], missingTls);
   const secrets = secretsOf(flags, zk === undefined ? dataDir : undefined, log);
   const options: MarathonOptions = {
     auditLog: flags.audit_log,
@@ -87,7 +90,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
     pagesDir: pagesDir(),
     log,
   };
-  if (strangers !== undefined) log.warn(strangers);
+  if (exposure !== undefined) log.warn(exposure);
   return options;
 }
 
@@ -102,7 +105,10 @@ function callbacksOf(flags: MarathonServerFlags): MarathonOptions["callbacks"] {
   return { urls: flags.http_endpoints, slowMs: flags.http_event_callback_slow_consumer_timeout };
 }
 
-/** Here rather than when a term begins: by then it listens, leads and would have to end. Addresses of ZooKeeper are looked at below. */
+/**
+ * Validates --master at startup. Otherwise the error would occur only once Marathon is listening and has been elected. ZooKeeper
+ * addresses are validated separately.
+ */
 function checkMaster(master: string): void {
   if (master === "local") {
     const advice = "an embedded master is not supported; specify host:port, or run mesolite up";
@@ -113,7 +119,9 @@ function checkMaster(master: string): void {
   if (!locator.ok) throw new StartError(`marathon: --master: ${locator.error}`, invalidFlag);
 }
 
-/** --zk, or, when masters are found in ZooKeeper, the same ensemble's /marathon. Undefined: this Marathon stands alone. */
+/**
+ * Returns --zk or, if --master is a ZooKeeper URL, /marathon on the same ensemble. Returns undefined for a standalone Marathon.
+ */
 function zookeeperOf(flags: MarathonServerFlags, master: string, log: Logger): string | undefined {
   if (flags.isSet("zk")) return coordinationAddress("marathon", "zk", flags.zk, invalidFlag);
   if (!isCoordinationUrl(master)) return undefined;
@@ -122,7 +130,7 @@ function zookeeperOf(flags: MarathonServerFlags, master: string, log: Logger): s
   return derived;
 }
 
-/** Both spellings of the original's environment are the flags'. */
+/** The flags already include both of Apache Marathon's spellings of the environment variables. */
 function httpsOf(flags: MarathonServerFlags): MarathonOptions["https"] {
   const path = flags.ssl_keystore_path;
   const isOnly = flags.disable_http;
@@ -141,7 +149,7 @@ function httpsOf(flags: MarathonServerFlags): MarathonOptions["https"] {
   };
 }
 
-/** One from the command line, as the original has it, those of a file, who has a token, or all of them. */
+/** Combines the credential from the command line (as in Apache Marathon), the credentials file and token authentication. */
 function credentialsOf(flags: MarathonServerFlags, log: Logger): MarathonOptions["credentials"] {
   const text = flags.http_credentials;
   const listed = credentialsFlag("marathon", "http_credentials_file", flags, log, invalidFlag);
@@ -150,13 +158,13 @@ function credentialsOf(flags: MarathonServerFlags, log: Logger): MarathonOptions
   const colon = text?.indexOf(":") ?? 0;
   if (text !== undefined && colon < 1) throw new StartError("marathon: --http_credentials: expected user:password", invalidFlag);
   const own: Credentials = new Map(text === undefined ? [] : [[text.slice(0, colon), text.slice(colon + 1)]]);
-  const twice = [...own.keys()].find((user) => listed?.has(user));
-  if (twice !== undefined)
-    throw new StartError(`marathon: --http_credentials: "${twice}" is also defined in --http_credentials_file`, invalidFlag);
+  const duplicate = [...own.keys()].find((user) => listed?.has(user));
+  if (duplicate !== undefined)
+    throw new StartError(`marathon: --http_credentials: "${duplicate}" is also defined in --http_credentials_file`, invalidFlag);
   return { principals: new Map([...own, ...(listed ?? [])]), principalOf, realm: flags.http_realm };
 }
 
-/** @param dataDir of a Marathon that stands alone: it makes a key itself where it is given none */
+/** @param dataDir set for a standalone Marathon, which generates a key there if none is given */
 function secretsOf(flags: MarathonServerFlags, dataDir: string | undefined, log: Logger): SecretBox | undefined {
   const given = flags.secret_key_file;
   if (given === undefined && dataDir === undefined) return undefined;
@@ -168,7 +176,10 @@ function secretsOf(flags: MarathonServerFlags, dataDir: string | undefined, log:
   }
 }
 
-/** Who this Marathon is for the master. Old ones have no --mesos_authentication: their secret is enough. */
+/**
+ * Returns Marathon's credential for the master. A secret alone enables authentication, because old versions have no
+ * --mesos_authentication.
+ */
 function masterCredentialOf(flags: MarathonServerFlags, log: Logger): MarathonOptions["masterCredential"] {
   const principal = flags.mesos_authentication_principal;
   const secret = masterSecretOf(flags, log);
@@ -183,7 +194,7 @@ function masterSecretOf(flags: MarathonServerFlags, log: Logger): string | undef
   const [given, path] = [flags.mesos_authentication_secret, flags.mesos_authentication_secret_file];
   if (given !== undefined || path === undefined) return given;
   try {
-    const secret = readSecretFile(path).replace(/\r?\n$/, ""); // Which editors leave behind.
+    const secret = readSecretFile(path).replace(/\r?\n$/, ""); // Editors add a trailing line break.
     if (canOthersRead(path)) log.warn(worldReadableWarning("mesos_authentication_secret_file", path));
     return secret;
   } catch (error) {
@@ -196,7 +207,6 @@ function hostnameOf(flags: MarathonServerFlags): string {
   return flags.hostname || hostname();
 }
 
-/** @param url where this Marathon is reached */
 function backupLocationOf(flags: MarathonServerFlags): string | undefined {
   const uri = flags.backup_location;
   const path = uri === undefined ? undefined : pathOfUri(uri);
@@ -204,7 +214,7 @@ function backupLocationOf(flags: MarathonServerFlags): string | undefined {
   return path?.value;
 }
 
-/** The original's could be in HDFS, too: who has that in an old start script goes on without. */
+/** Apache Marathon also supported HDFS. An old start script with such an address still works, but without uploads. */
 function artifactStoreOf(flags: MarathonServerFlags, log: Logger): string | undefined {
   const address = flags.artifact_store;
   if (address === undefined) return undefined;
@@ -275,22 +285,22 @@ function coreConfig(flags: MarathonServerFlags, master: string, url: string, zk:
   return { ...base, info: infoOf(flags, base.info, zk) };
 }
 
-/** Before Marathon 1.10 the flag named the roles themselves: `*`, and the one of --mesos_role. */
+/** Before Marathon 1.10, the flag listed the roles themselves: `*` and the value of --mesos_role. */
 function acceptedByDefault(flags: MarathonServerFlags): MarathonConfig["acceptedResourceRolesDefaultBehavior"] {
   const [name, former] = ["accepted_resource_roles_default_behavior", "default_accepted_resource_roles"] as const;
   const behaviour = flags[name];
   const roles = flags[former];
   if (roles.length === 0) return behaviour;
   const own = flags.mesos_role;
-  const stranger = roles.find((role) => role !== "*" && role !== own);
+  const otherRole = roles.find((role) => role !== "*" && role !== own);
   if (flags.isSet(name)) throw new StartError(`marathon: --${former} contradicts --${name}: remove --${former}`, invalidFlag);
-  if (stranger !== undefined)
-    throw new StartError(`marathon: --${former}=${stranger}: expected * or the role of --mesos_role, ${own}`, invalidFlag);
+  if (otherRole !== undefined)
+    throw new StartError(`marathon: --${former}=${otherRole}: expected * or the role of --mesos_role, ${own}`, invalidFlag);
   if (own !== "*" && roles.includes(own)) return roles.includes("*") ? "any" : "reserved";
   return "unreserved";
 }
 
-/** What /v2/info shows of flags that the core does nothing with. */
+/** Adds the flags that /v2/info shows but the core does not use. */
 function infoOf(flags: MarathonServerFlags, info: MarathonConfig["info"], zk: string | undefined): MarathonConfig["info"] {
   const leaderUi = flags.mesos_leader_ui_url;
   const origins = flags.access_control_allow_origin;

@@ -5,55 +5,55 @@ import type { Logger } from "@mesolite/runtime";
 import type { SecretBox, CoordinationOptions } from "@mesolite/service";
 
 export interface HttpsOptions {
-  /** All addresses when absent. */
+  /** Defaults to all addresses. */
   readonly address?: string | undefined;
   readonly port: number;
   readonly identity: IdentityFiles;
-  /** There is no plain HTTP then. */
+  /** Whether plain HTTP is disabled. */
   readonly isOnly: boolean;
-  /** Whether a standby passes requests on to a leader whose certificate is for another name. */
+  /** Whether a standby forwards requests to a leader whose certificate has a different host name. */
   readonly ignoresLeaderName: boolean;
 }
 
-/** Everything that a Marathon needs to start; made from flags by `marathonOptions`, or by hand in tests and `up`. */
+/** Everything that Marathon needs to start. Built by `marathonOptionsFromFlags`, or directly in tests and `up`. */
 export interface MarathonOptions {
-  /** A file for who changed what, and who was refused. */
+  /** Path of the audit log, which records changes and denied requests. */
   readonly auditLog?: string | undefined;
-  /** What to listen on; all addresses when absent. Port 0 takes a free one. */
+  /** The address to listen on. Defaults to all addresses. Port 0 selects a free port. */
   readonly httpAddress?: string | undefined;
   readonly httpPort: number;
-  /** HTTPS, beside HTTP or in its place. */
+  /** Enables HTTPS, in addition to HTTP or instead of it. */
   readonly https?: HttpsOptions | undefined;
   /** Directory of the embedded store; unused with ZooKeeper. */
   readonly dataDir: string;
   readonly core: MarathonConfig;
-  /** Several Marathons share an ensemble, which holds their state; without it the store of `dataDir` is used. */
+  /** The ensemble in which several Marathon instances share their state. Without it, the store in `dataDir` is used. */
   readonly zookeeper?: CoordinationOptions | undefined;
-  /** Where the masters' leader is found, when the core's `master` is a `zk://` address. */
+  /** Where to discover the leading master, if the core's `master` is a `zk://` address. */
   readonly masterZooKeeper?: CoordinationOptions | undefined;
-  /** Of requests that a standby passes on to the leader. */
+  /** Timeouts for requests that a standby forwards to the leader. */
   readonly proxyTimeouts: { readonly connectTimeoutMs: number; readonly readTimeoutMs: number };
-  /** Requests under way at a time; further ones are refused. Absent: as many as come. */
+  /** Maximum number of concurrent requests. Further ones are rejected. Unlimited if absent. */
   readonly maxRequests?: number | undefined;
-  /** The folder of uploaded artifacts; absent: none can be uploaded. */
+  /** The directory of uploaded artifacts. Uploads are disabled if absent. */
   readonly artifactStore?: string | undefined;
   readonly gzip: boolean;
-  /** Who this Marathon is for the master, and for agents. */
+  /** Marathon's credential for the master and agents. */
   readonly masterCredential?: Credential | undefined;
-  /** Every request must bring the name and password of one of these, or a token. */
+  /** If set, every request needs the name and password of one of these principals, or a token. */
   readonly credentials?:
     | { readonly principals: Credentials; readonly principalOf?: AuthConfig["principalOf"]; readonly realm: string }
     | undefined;
-  /** Closes and opens secrets; absent: there is no key, and none can be set. */
+  /** Encrypts and decrypts secrets. If absent, there is no key and secrets cannot be set. */
   readonly secrets?: SecretBox | undefined;
   /** Origins whose pages may call the API, or `*`. */
   readonly allowOrigins: readonly string[];
-  /** The master's silence for this many of its heartbeats counts as a broken connection; default 5. */
+  /** The connection counts as lost after this many missed heartbeats from the master. Default 5. */
   readonly heartbeatsMissed?: number | undefined;
   readonly eventStreamFrames: number;
-  /** Who is posted events without having asked over the API, and how long one may take. */
+  /** The webhook URLs from the command line, and the timeout for each delivery. */
   readonly callbacks?: { readonly urls: readonly string[]; readonly slowMs: number } | undefined;
-  /** The folder of the built web pages. */
+  /** The directory of the built web UI. */
   readonly pagesDir: string;
   readonly guardOrigin?: { readonly hosts: readonly string[]; readonly ports: () => readonly number[] } | undefined;
   readonly log: Logger;

@@ -39,24 +39,24 @@ import { masterListener } from "./mesos/master-listener.ts";
 import { Probes } from "./health/probe.ts";
 import { listReservations } from "./mesos/list-reservations.ts";
 
-/** Schedules of jobs are exact to the minute. */
+/** Interval for detecting changes of the system clock. Job schedules have a resolution of one minute. */
 const clockWatchMs = 10_000;
-const clockBlurMs = 1_000;
+const clockToleranceMs = 1_000;
 
 export interface MarathonTermParts extends TermStart {
   readonly options: MarathonOptions;
-  /** With the address that this Marathon is reached at. */
+  /** Includes the address at which this Marathon is reachable. */
   readonly config: MarathonConfig;
   readonly authenticator: HttpAuthenticator;
   readonly diskShortage: () => string | undefined;
   readonly readNodes: ReadNodes | undefined;
-  /** DELETE /v2/leader. */
+  /** Called after DELETE /v2/leader. */
   readonly onAbdicated: () => void;
-  /** The core says that this process must end. */
+  /** Called when the core requires this process to exit. */
   readonly onExit: (message: string, exitStatus: number) => void;
 }
 
-/** One term of leadership: a core, its connection to the master, and whoever listens to its events. */
+/** One leadership term: a core, its connection to the master, and its event subscribers. */
 export class MarathonTerm implements Term {
   readonly #core = new Marathon();
   readonly #pending = new PendingReplies(asMarathonError);
@@ -73,7 +73,7 @@ export class MarathonTerm implements Term {
   #isListing = false;
   /** The last logged failure to list reservations. The same failure is not logged again. */
   #listingProblem: string | undefined;
-  /** How far the core believes the machine's clock to be ahead of its own. */
+  /** The offset of the system clock from the core's clock, as last reported to the core. */
   #aheadMs = 0;
   readonly #clockWatch = setInterval(() => this.#compareClocks(), clockWatchMs).unref();
 
@@ -84,13 +84,13 @@ export class MarathonTerm implements Term {
     this.#masters = masterZooKeeper && watchMasters(masterZooKeeper, (message) => log.warn(message));
     this.#outage = new OutageLog((message) => log.warn(message));
     this.#client = this.#schedulerClient();
-    const ofPeers = new ThrottledLog((line) => log.warn(line));
+    const peerLog = new ThrottledLog((line) => log.warn(line));
     this.#events = new EventBus({
       term: randomUUID(),
       maxWaitingFrames: options.eventStreamFrames,
       onAttached: (remoteAddress) => this.#feed({ kind: "eventStreamAttached", remoteAddress }),
       onDetached: (remoteAddress, isSlow) => {
-        if (isSlow) ofPeers.tell(remoteAddress, `Closed the event stream of ${remoteAddress}: the client reads too slowly`);
+        if (isSlow) peerLog.tell(remoteAddress, `Closed the event stream of ${remoteAddress}: the client reads too slowly`);
         this.#feed({ kind: "eventStreamDetached", remoteAddress });
       },
     });
@@ -114,7 +114,7 @@ export class MarathonTerm implements Term {
     });
   }
 
-  /** Hands what the store holds to a fresh core. Resolves when the core has taken it in. */
+  /** Starts a new core with the contents of the store. Resolves when the core has processed them. */
   static async begin(parts: MarathonTermParts): Promise<MarathonTerm> {
     const { zookeeper, log, core } = parts.options;
     const build = (): string => String(buildInfo().timeSeconds);
@@ -126,7 +126,7 @@ export class MarathonTerm implements Term {
     return term;
   }
 
-  /** The core is discarded; its framework stays registered for its failover timeout. */
+  /** Discards the core. The framework stays registered until its failover timeout. */
   async end(): Promise<void> {
     clearInterval(this.#clockWatch);
     this.#client.close();
@@ -141,7 +141,7 @@ export class MarathonTerm implements Term {
 
   #compareClocks(): void {
     const aheadMs = Date.now() - this.#runner.nowMs();
-    if (Math.abs(aheadMs - this.#aheadMs) < clockBlurMs) return;
+    if (Math.abs(aheadMs - this.#aheadMs) < clockToleranceMs) return;
     this.#aheadMs = aheadMs;
     this.#feed({ kind: "clockSet", aheadMs });
   }
@@ -164,7 +164,7 @@ export class MarathonTerm implements Term {
       isUrgent,
       executors: {
         reply: ({ requestId, ...reply }) => this.#pending.settle(requestId, reply),
-        // The client reconnects by itself: later effects only change what it subscribes with.
+        // The client reconnects on its own, so later effects only update the subscription.
         subscribe: ({ frameworkInfo, suppressedRoles }) => {
           if (this.#isSubscribing) return client.updateSubscription({ frameworkInfo, suppressedRoles });
           this.#isSubscribing = true;
@@ -188,11 +188,11 @@ export class MarathonTerm implements Term {
     });
   }
 
-  /** The core knows the names of secrets, and what the box has made of their values. */
+  /** Inserts the decrypted secret values. The core holds only their names and ciphertexts. */
   #withSecrets(call: scheduler.Call): scheduler.Call {
     const { secrets, log } = this.#parts.options;
-    return withSecretValues(this.#core.state, call, (closed, name) => {
-      const value = secrets?.open(closed, name);
+    return withSecretValues(this.#core.state, call, (encrypted, name) => {
+      const value = secrets?.open(encrypted, name);
       if (!value) log.error(`The stored secret ${name} is corrupt: set it again with \`mesolite secret set ${name}\``);
       return value;
     });
@@ -231,14 +231,14 @@ export class MarathonTerm implements Term {
       locator: locator.value,
       credential: options.masterCredential,
       ...(options.heartbeatsMissed === undefined ? {} : { heartbeatsMissed: options.heartbeatsMissed }),
-      // One scheduler more or less is no crowd: it is back soon after the master is, and launches.
+      // A single scheduler cannot overload the master, so it reconnects quickly to resume launches.
       maxBackoffMs: 4_000,
       ...masterListener(master, this.#outage, (event) => this.#feed(event)),
     });
   }
 }
 
-/** Where an agent listens, as the master knows it: also a real Mesos master tells. */
+/** Looks up an agent's address on the master. This also works with Apache Mesos. */
 async function agentAddress(
   masterUrl: string | undefined,
   agentId: string,
@@ -252,7 +252,10 @@ async function agentAddress(
   return slaves[0]?.pid.split("@")[1];
 }
 
-/** Whoever asks does not wait for the thousands of updates that a master may have sent meanwhile: neither knows of the other. */
+/**
+ * API requests skip ahead of a backlog of status updates from the master. The two are independent, so their order does not
+ * matter.
+ */
 function isUrgent(event: MarathonEvent): boolean {
   return event.kind === "apiRequest" || (event.kind === "timer" && event.timer.kind === "changeContinued");
 }

@@ -11,7 +11,7 @@ import { startMarathon } from "./server.ts";
 const dir = mkdtempSync(join(tmpdir(), "mesolite-marathon-"));
 afterAll(() => rmSync(dir, { recursive: true }));
 
-/** One without a master: nothing listens on port 1. */
+/** Starts a Marathon without a master: nothing listens on port 1. */
 async function started(): Promise<Daemon> {
   const argv = ["--master", "127.0.0.1:1", "--hostname", "127.0.0.1", "--http_address", "127.0.0.1", "--http_port", "0"];
   const input = { program: "marathon", specs: marathonFlags, env: {}, readFile: () => "", version: "1" };
@@ -20,7 +20,7 @@ async function started(): Promise<Daemon> {
   return startMarathon(marathonOptionsFromFlags(outcome.flags, createLogger({ program: "marathon", quiet: true })));
 }
 
-test("/v2/info shows the port in use, a Latin-1 body is refused with its place, a misspelt field is named", async () => {
+test("/v2/info shows the port in use, a Latin-1 body is rejected with its position, and a misspelled field is named", async () => {
   const marathon = await started();
   const info = await (await fetch(`${marathon.url}/v2/info`)).json();
   const post = (body: Uint8Array): Promise<Response> => fetch(`${marathon.url}/v2/apps`, { method: "POST", body });
@@ -35,7 +35,7 @@ test("/v2/info shows the port in use, a Latin-1 body is refused with its place, 
   expect([misspelt.status, misspelt.headers.get("warning")]).toEqual([201, expect.stringContaining("did you mean mem?")]);
 });
 
-test("/help leads to the description of the API, /logging says what is logged and changes it", async () => {
+test("/help redirects to the API description, and /logging shows and changes the log level", async () => {
   const marathon = await started();
   const ask = (path: string, init?: RequestInit): Promise<Response> => fetch(`${marathon.url}${path}`, init);
   const help = await (await ask("/help")).json();

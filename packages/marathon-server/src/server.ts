@@ -54,15 +54,15 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
     },
   });
   const own = (): RequestListener | undefined => leadership.term?.listener;
-  const plainly = { gzip: false, headers: {}, onBug: (): void => {} };
+  const plainOptions = { gzip: false, headers: {}, onBug: (): void => {} };
   const answer: RequestListener = (request, response) => {
     const leading = own();
     if (leading) return leading(request, response);
-    // Not left to the leader: it would see one address for all who guess passwords by way of this one.
+    // Authenticate here, because the leader would see all password guesses through this standby as coming from one address.
     const { refusal } = request.method === "OPTIONS" ? {} : authenticator.enter(request, wholeApi);
-    if (refusal) writeAnswer(request, response, refusal, plainly);
+    if (refusal) writeAnswer(request, response, refusal, plainOptions);
     else if (proxy) proxy.listener(request, response);
-    else writeAnswer(request, response, errorAnswer(503, "unavailable", "Marathon is starting; retry later"), plainly);
+    else writeAnswer(request, response, errorAnswer(503, "unavailable", "Marathon is starting; retry later"), plainOptions);
   };
   const listeners = await openListeners(options, server, limitRequests(answer, options.maxRequests));
   const config = reachedAt(options.core, listeners);
@@ -76,7 +76,7 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
   return { url: config.leaderUrl };
 }
 
-/** What was put together before the ports were known: 0 takes a free one. */
+/** Updates the config with the actual ports, which are unknown in advance if port 0 was requested. */
 function reachedAt(core: MarathonConfig, { httpPort, httpsPort }: MarathonListeners): MarathonConfig {
   const leaderHostPort = `${core.hostname}:${httpPort ?? httpsPort}`;
   const leaderUrl = `${httpPort === undefined ? "https" : "http"}://${leaderHostPort}`;

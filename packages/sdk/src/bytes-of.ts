@@ -1,4 +1,4 @@
-/** Bytes for the other side, which text becomes as UTF-8. */
+/** A binary payload. A string is encoded as UTF-8. */
 export type Data = Uint8Array | string;
 
 export function bytesOf(data: Data): Uint8Array {

@@ -1,6 +1,6 @@
 import type { LeaderWatch } from "@mesolite/net";
 
-/** Follows the masters of a `zk://` address. What it takes for that is loaded when somebody has one. */
+/** Watches the leading master of a `zk://` address. The ZooKeeper client is loaded on demand. */
 export function electedMaster(address: string): LeaderWatch {
   if (!/^zk:\/\/[^/]+\/./.test(address))
     throw new TypeError(

@@ -3,55 +3,58 @@ import { isTerminal, type KillPolicy, type TaskInfo, type TaskState, type TaskSt
 
 type Given = "task_id" | "agent_id" | "executor_id" | "source" | "uuid" | "timestamp";
 
-/** What a task says of itself; all of it reaches the scheduler's `onUpdate`. */
+/** The fields of a status update that a task can set. They are passed to the scheduler's `onUpdate`. */
 export interface TaskReport extends Partial<Omit<TaskStatus, Given | "data">> {
-  /** A result, for instance. */
+  /** A payload for the scheduler, such as the task's result. */
   readonly data?: Data | undefined;
 }
 
-/** One task of an {@link Executor}, as its `launch` gets it. */
+/** A task of an {@link Executor}, as passed to its `launch` handler. */
 export interface ExecutorTask {
   readonly id: string;
-  /** All that the scheduler said of the task. */
+  /** The complete TaskInfo from the scheduler. */
   readonly info: TaskInfo;
-  /** The task's `data` as UTF-8 text; empty when it has none. */
+  /** The task's `data` decoded as UTF-8, or an empty string if it has none. */
   readonly text: string;
-  /** Aborted when the task is to end: somebody killed it, or the executor is shut down. */
+  /** Aborted when the task must stop, because it was killed or the executor is shutting down. */
   readonly signal: AbortSignal;
-  /** TASK_RUNNING. Said by itself as soon as `launch` has returned (a promise, say), unless that said something else. */
+  /**
+   * Reports TASK_RUNNING. This is sent automatically when `launch` returns (a promise, for example), unless it has already sent
+   * an update.
+   */
   running(report?: TaskReport): void;
-  /** TASK_FINISHED; TASK_KILLED when it was to end. Nothing that is said afterwards counts. */
+  /** Reports TASK_FINISHED, or TASK_KILLED if `signal` was aborted. Later updates are ignored. */
   finished(report?: TaskReport): void;
-  /** TASK_FAILED; TASK_KILLED when it was to end. Nothing that is said afterwards counts. */
+  /** Reports TASK_FAILED, or TASK_KILLED if `signal` was aborted. Later updates are ignored. */
   failed(message: string): void;
-  /** Any update, such as `{ message: "half done" }`. The state stays as it is unless the update names another. */
+  /** Sends any status update, such as `{ message: "half done" }`. The state is unchanged unless the report sets `state`. */
   update(report: TaskReport): void;
 }
 
-interface Surroundings {
+interface TaskContext {
   readonly send: (status: Omit<TaskStatus, "executor_id">) => void;
-  /** The framework knows TASK_KILLING. */
+  /** Whether the framework has the TASK_KILLING_STATE capability. */
   readonly isKillingKnown: boolean;
   readonly onEnded: () => void;
 }
 
-/** Of the message of an exception, which may quote whole pages: masters keep it in memory. */
-const keptCharacters = 10_000;
-/** As Mesos's own executors have it. */
-const usualGraceMs = 3_000;
-const longestTimerMs = 2 ** 31 - 1;
+/** Maximum length of an exception message in a status update. The master keeps these in memory. */
+const maxMessageLength = 10_000;
+/** The default grace period of the built-in Mesos executors. */
+const defaultGraceMs = 3_000;
+const maxTimerMs = 2 ** 31 - 1;
 
-/** The state of one task, from its launch to its last update. */
+/** The state of one task, from its launch to its terminal update. */
 export class TaskRun implements ExecutorTask {
   readonly info: TaskInfo;
-  readonly #surroundings: Surroundings;
+  readonly #context: TaskContext;
   readonly #controller = new AbortController();
   #state: TaskState | undefined;
-  #force: NodeJS.Timeout | undefined;
+  #graceTimer: NodeJS.Timeout | undefined;
 
-  constructor(info: TaskInfo, surroundings: Surroundings) {
+  constructor(info: TaskInfo, context: TaskContext) {
     this.info = info;
-    this.#surroundings = surroundings;
+    this.#context = context;
   }
 
   get id(): string {
@@ -66,7 +69,7 @@ export class TaskRun implements ExecutorTask {
     return this.#controller.signal;
   }
 
-  /** The last that was said. */
+  /** The last reported state. */
   get state(): TaskState | undefined {
     return this.#state;
   }
@@ -75,7 +78,7 @@ export class TaskRun implements ExecutorTask {
     return this.#state !== undefined && isTerminal(this.#state);
   }
 
-  /** Calls `launch`. The end of its promise is the end of the task. */
+  /** Calls `launch`. If it returns a promise, the task terminates when the promise settles. */
   run(launch: () => unknown): void {
     try {
       const result = launch();
@@ -101,7 +104,7 @@ export class TaskRun implements ExecutorTask {
   update(report: TaskReport): void {
     if (this.isOver) return;
     const state = report.state ?? this.#state ?? "TASK_RUNNING";
-    this.#surroundings.send({
+    this.#context.send({
       ...report,
       data: report.data === undefined ? undefined : bytesOf(report.data),
       task_id: this.info.task_id,
@@ -112,31 +115,31 @@ export class TaskRun implements ExecutorTask {
     });
     this.#state = state;
     if (!this.isOver) return;
-    clearTimeout(this.#force);
-    this.#surroundings.onEnded();
+    clearTimeout(this.#graceTimer);
+    this.#context.onEnded();
   }
 
   /**
-   * Asks the task to end, and says after its grace period that it has: a function can't be ended by force. Another policy replaces the
-   * grace period of a task that is ending already.
+   * Aborts the task's signal, and reports the task as killed after its grace period, because a function cannot be stopped by
+   * force. A new policy replaces the grace period of a task that is already being killed.
    */
-  kill(policy?: KillPolicy, longestMs = longestTimerMs): void {
+  kill(policy?: KillPolicy, maxGraceMs = maxTimerMs): void {
     if (this.isOver || (this.signal.aborted && !policy)) return;
     if (this.#state === undefined) return this.update({ state: "TASK_KILLED", message: "killed before it started" });
     const grace = policy?.grace_period ?? this.info.kill_policy?.grace_period;
-    const graceMs = Math.min(grace === undefined ? usualGraceMs : grace.nanoseconds / 1e6, longestMs);
-    clearTimeout(this.#force);
-    this.#force = setTimeout(() => this.failed(`the task did not stop within ${graceMs / 1_000} s`), graceMs);
+    const graceMs = Math.min(grace === undefined ? defaultGraceMs : grace.nanoseconds / 1e6, maxGraceMs);
+    clearTimeout(this.#graceTimer);
+    this.#graceTimer = setTimeout(() => this.failed(`the task did not stop within ${graceMs / 1_000} s`), graceMs);
     if (this.signal.aborted) return;
-    if (this.#surroundings.isKillingKnown) this.update({ state: "TASK_KILLING" });
+    if (this.#context.isKillingKnown) this.update({ state: "TASK_KILLING" });
     this.#controller.abort();
   }
 
   readonly #threw = (error: unknown): void => {
     if (this.isOver) return;
-    const isObedient = this.signal.aborted && error instanceof Error && error.name === "AbortError";
-    if (isObedient) return this.finished();
-    console.error(`task ${this.id}:`, error); // With its stack, for the sandbox.
-    this.failed((error instanceof Error ? error.message : String(error)).slice(0, keptCharacters));
+    const isAbort = this.signal.aborted && error instanceof Error && error.name === "AbortError";
+    if (isAbort) return this.finished();
+    console.error(`task ${this.id}:`, error); // Log the stack trace to the sandbox.
+    this.failed((error instanceof Error ? error.message : String(error)).slice(0, maxMessageLength));
   };
 }

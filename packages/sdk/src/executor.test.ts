@@ -16,10 +16,11 @@ async function agentWith(handlers: ExecutorHandlers, env?: Record<string, string
   return agent;
 }
 
-/** Fulfilled when the task is to end. */
-const told = (signal: AbortSignal): Promise<void> => new Promise((resolve) => signal.addEventListener("abort", () => resolve()));
+/** Resolves when the task must stop. */
+const whenAborted = (signal: AbortSignal): Promise<void> =>
+  new Promise((resolve) => signal.addEventListener("abort", () => resolve()));
 
-test("an async function's end is the task's end, and what it returns is the scheduler's", async () => {
+test("the task finishes with an async function, whose result reaches the scheduler", async () => {
   const agent = await agentWith({ launch: async ({ text }) => ({ data: text.toUpperCase(), message: "done" }) });
   const loud = agent.launch(task({ name: "t", data: "abc" }));
   const { data, message, source, executor_id } = await loud.reaches("TASK_FINISHED");
@@ -42,7 +43,7 @@ test.each<[string, ExecutorHandlers["launch"], string[]]>([
   ],
   ["rejects", () => Promise.reject(new Error("no such page")), ["TASK_RUNNING", "TASK_FAILED"]],
   ["says so", (run) => void setImmediate(() => run.failed("no such page")), ["TASK_RUNNING", "TASK_FAILED"]],
-])("a function that %s has failed, with its message", async (_how, launch, states) => {
+])("a function that %s fails the task with its message", async (_how, launch, states) => {
   const stderr = vi.spyOn(console, "error").mockReturnValue();
   const agent = await agentWith({ launch });
   const failing = agent.launch(task({ name: "t" }));
@@ -51,14 +52,14 @@ test.each<[string, ExecutorHandlers["launch"], string[]]>([
   expect(stderr).toHaveBeenCalledTimes(_how === "says so" ? 0 : 1);
 });
 
-test("of what is thrown, the scheduler gets the beginning", async () => {
+test("truncates a long exception message", async () => {
   vi.spyOn(console, "error").mockReturnValue();
   const agent = await agentWith({ launch: async () => Promise.reject(new Error("x".repeat(1_000_000))) });
   const { message } = await agent.launch(task({ name: "t" })).reaches("TASK_FAILED");
   expect(message).toBe("x".repeat(10_000));
 });
 
-test("a function may say more: when it is ready, how far it is, how it ended", async () => {
+test("a function can report readiness, progress and its result", async () => {
   const agent = await agentWith({
     launch(run) {
       run.update({ state: "TASK_STARTING" });
@@ -80,10 +81,10 @@ test("a function may say more: when it is ready, how far it is, how it ended", a
   ]);
 });
 
-test("a killed task hears of it by its signal; the others go on", async () => {
+test("killing a task aborts its signal, and the other tasks keep running", async () => {
   const agent = await agentWith({
     launch: async ({ signal, text }) => {
-      await told(signal);
+      await whenAborted(signal);
       if (text === "obey") signal.throwIfAborted();
     },
   });
@@ -96,17 +97,17 @@ test("a killed task hears of it by its signal; the others go on", async () => {
   expect(third?.states).toEqual(["TASK_RUNNING"]);
 });
 
-test("a task that does not heed its signal counts as killed after its grace period", async () => {
+test("a task that ignores its signal is reported as killed after its grace period", async () => {
   const agent = await agentWith({ launch: () => new Promise(() => {}) });
   const stubborn = agent.launch(task({ name: "t", killGraceMs: 600_000 }));
   await stubborn.reaches("TASK_RUNNING");
   stubborn.kill();
   await stubborn.reaches("TASK_KILLING");
-  stubborn.kill(20); // Whoever has lost their patience may say so.
+  stubborn.kill(20); // A second kill can shorten the grace period.
   expect(await stubborn.reaches("TASK_KILLED")).toMatchObject({ message: "the task did not stop within 0.02 s" });
 });
 
-test("a test's fake timers are for the tasks, and leave the connection alone", async () => {
+test("fake timers apply to the tasks and do not affect the connection", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   const agent = await agentWith({ launch: () => new Promise(() => {}) });
   const stubborn = agent.launch(task({ name: "t", killGraceMs: 600_000 }));
@@ -123,7 +124,7 @@ test("when one task of a group fails, the others are killed", async () => {
   const agent = await agentWith({
     launch: async ({ signal, text }) => {
       if (text === "fail") throw new Error("broken");
-      await told(signal);
+      await whenAborted(signal);
     },
   });
   const group = ["run", "fail", "run"].map((data) => ({ ...task({ name: "t", data }), agent_id: { value: "agent-1" } }));
@@ -142,7 +143,7 @@ test("when one task of a group fails, the others are killed", async () => {
   );
 });
 
-test("messages go both ways", async () => {
+test("messages are delivered in both directions", async () => {
   const agent = await agentWith({
     launch: () => {},
     message: (data, executor) => void executor.send(`heard ${new TextDecoder().decode(data)}`),
@@ -151,7 +152,7 @@ test("messages go both ways", async () => {
   expect(new TextDecoder().decode(await agent.waitForMessage())).toBe("heard hello");
 });
 
-test("an agent that was restarted hears what it missed, once, and its tasks run on", async () => {
+test("a restarted agent receives missed updates once, and its tasks keep running", async () => {
   let finish = (): void => {};
   const agent = await agentWith({ launch: () => new Promise((resolve) => (finish = resolve)) });
   const first = agent.launch(task({ name: "first" }));
@@ -165,23 +166,23 @@ test("an agent that was restarted hears what it missed, once, and its tasks run 
   expect(first.states).toEqual(["TASK_RUNNING", "TASK_FINISHED"]);
 });
 
-test("shut down, it ends its tasks, then what they shared, then itself", async () => {
-  const said: string[] = [];
+test("a shutdown stops the tasks, then calls the shutdown handler, then exits", async () => {
+  const order: string[] = [];
   const agent = await agentWith({
     launch: async ({ signal }) => {
-      await told(signal);
-      said.push("task");
+      await whenAborted(signal);
+      order.push("task");
     },
-    shutdown: () => void said.push("shutdown"),
+    shutdown: () => void order.push("shutdown"),
   });
   const running = agent.launch(task({ name: "t" }));
   await running.reaches("TASK_RUNNING");
   await agent.shutdown();
-  expect(said).toEqual(["task", "shutdown"]);
+  expect(order).toEqual(["task", "shutdown"]);
   expect(running.states.at(-1)).toBe("TASK_KILLED");
 });
 
-test("an executor that may be idle for 0 ms ends after its task", async () => {
+test("an executor with idleMs 0 exits after its task", async () => {
   const ended: string[] = [];
   const agent = await agentWith({ idleMs: 0, launch: async () => {}, shutdown: () => void ended.push("ended") });
   const only = agent.launch(task({ name: "t" }));
@@ -189,12 +190,12 @@ test("an executor that may be idle for 0 ms ends after its task", async () => {
   await vi.waitFor(() => expect(ended).toEqual(["ended"]));
 });
 
-test("without checkpoints it ends with its agent", async () => {
+test("without checkpointing, the executor exits with its agent", async () => {
   const aborted: boolean[] = [];
   const agent = await agentWith(
     {
       launch: async ({ signal }) => {
-        await told(signal);
+        await whenAborted(signal);
         aborted.push(signal.aborted);
       },
     },

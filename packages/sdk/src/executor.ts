@@ -9,33 +9,34 @@ import type { executor, TaskInfo, TaskStatus } from "@mesolite/wire";
 import { bytesOf, type Data } from "./bytes-of.ts";
 import { type ExecutorTask, type TaskReport, TaskRun } from "./executor-task.ts";
 
-/** What an executor does. */
+/** The handlers and settings that define an executor. */
 export interface ExecutorHandlers {
   /**
-   * Does the work of one task; several may be under way. An async function's end is the task's end: TASK_FINISHED, with what it returns
-   * (`{ data }`, say), or TASK_FAILED with the message of what it throws. Any other function says `task.finished()` or `task.failed(…)` when it is time.
+   * Runs one task. Several tasks may run concurrently. With an async function, the task terminates when the promise settles: as
+   * TASK_FINISHED with the returned report (such as `{ data }`), or as TASK_FAILED with the message of the error. Any other
+   * function must call `task.finished()` or `task.failed(…)` when the task is done.
    */
   launch(task: ExecutorTask, executor: Executor): void | Promise<TaskReport | void>;
-  /** Bytes from the scheduler. An exception here is a bug: it ends the process as any uncaught one does. */
+  /** Receives a message from the scheduler. An exception here is not caught, and terminates the process. */
   message?(data: Uint8Array, executor: Executor): void | Promise<void>;
-  /** All tasks have ended, and the process is about to. */
+  /** Called after all tasks have terminated, just before the process exits. */
   shutdown?(): void | Promise<void>;
-  /** After so long without a task the executor ends and gives its resources back. Default: it waits for more until it is shut down. */
+  /** The executor exits and releases its resources after this long without a task. By default it runs until it is shut down. */
   readonly idleMs?: number;
 }
 
-/** Why an executor has ended: it was to, or its agent is gone for good. */
+/** Why an executor exited: it was stopped, or it permanently lost its agent. */
 export type ExecutorEnd = { readonly kind: "stopped" } | { readonly kind: "agentLost"; readonly reason: string };
 
-/** Parts of the time that an agent gives an executor to shut down: for its tasks, and for everything. */
+/** Fractions of the agent's shutdown grace period: one for stopping the tasks, and one for the whole shutdown. */
 const tasksShare = 0.6;
 const wholeShare = 0.8;
-/** An agent whose framework has ended acknowledges nothing any more. */
+/** Limits the wait for final acknowledgements, because an agent sends none after the framework has been removed. */
 const lastUpdatesMs = 1_000;
 
 /**
- * Runs the executor of this process until its agent shuts it down, and ends the process then: with 0, or with 1 and a sentence when the
- * agent is gone for good.
+ * Runs an executor in this process until its agent shuts it down, then exits with status 0. If the agent is permanently lost,
+ * prints an error message and exits with status 1.
  */
 export function runExecutor(handlers: ExecutorHandlers): void {
   const settings = executorSettings(process.env);
@@ -50,11 +51,11 @@ export function runExecutor(handlers: ExecutorHandlers): void {
 }
 
 /**
- * An executor on Mesos's v1 API: takes tasks from its agent, tells it how they are, and finds it again when it was restarted. Made by
- * {@link runExecutor}, and by the fake agent of `@mesolite/sdk/testing`.
+ * An executor for the Mesos v1 API. It receives tasks from its agent, reports their status, and reconnects after an agent
+ * restart. Created by {@link runExecutor} and by the fake agent of `@mesolite/sdk/testing`.
  */
 export class Executor {
-  /** Fulfilled when all is over; never rejected. */
+  /** Resolves when the executor has shut down. Never rejects. */
   readonly ended: Promise<ExecutorEnd>;
   readonly #handlers: ExecutorHandlers;
   readonly #settings: ExecutorSettings;
@@ -63,10 +64,10 @@ export class Executor {
   #subscribed: executor.Event_Subscribed | undefined;
   #settle: (end: ExecutorEnd) => void = () => {};
   #isEnding = false;
-  /** Nothing will be acknowledged any more. */
+  /** Once set, no more acknowledgements will arrive. */
   #isAgentLost = false;
   #idle: NodeJS.Timeout | undefined;
-  /** Called when something has ended that the end of the executor waits for. */
+  /** Wakes the shutdown sequence when something that it waits for has changed. */
   #wake: () => void = () => {};
 
   constructor(handlers: ExecutorHandlers, settings: ExecutorSettings) {
@@ -83,17 +84,20 @@ export class Executor {
     this.#client.start();
   }
 
-  /** What the agent said of this executor (its `data`, for instance), the framework and itself. Known before the first task comes. */
+  /**
+   * The executor, framework and agent info from the SUBSCRIBED event, including the executor's `data`. Available before the first
+   * task is launched.
+   */
   get info(): executor.Event_Subscribed | undefined {
     return this.#subscribed;
   }
 
-  /** Sends bytes to the scheduler's `onMessage`; they may get lost. Never rejects. */
+  /** Sends a message to the scheduler's `onMessage`. Delivery is not guaranteed. Never rejects. */
   send(data: Data): Promise<CallOutcome> {
     return this.#client.message(bytesOf(data));
   }
 
-  /** Ends all tasks and then the executor, as when its agent shuts it down. */
+  /** Stops all tasks and then the executor, as a shutdown by the agent does. */
   stop(): Promise<ExecutorEnd> {
     void this.#end({ kind: "stopped" });
     return this.ended;
@@ -122,9 +126,9 @@ export class Executor {
     }
   }
 
-  /** The tasks of a group share their fate: when one does not finish, the others are killed. */
+  /** If one task of a group terminates in any state other than TASK_FINISHED, the others are killed. */
   #launch(group: readonly TaskInfo[]): void {
-    // An agent that was restarted may tell of a task again.
+    // A restarted agent may send a task again.
     const fresh = this.#isEnding ? [] : group.filter((info) => !this.#tasks.has(info.task_id.value));
     const framework = this.#subscribed?.framework_info;
     const isKillingKnown = framework?.capabilities?.some(({ type }) => type === "TASK_KILLING_STATE") ?? false;
@@ -132,7 +136,7 @@ export class Executor {
       const onEnded = (): void => {
         this.#tasks.delete(run.id);
         if (run.state !== "TASK_FINISHED") for (const other of runs) other.kill();
-        this.#restIfIdle();
+        this.#stopIfIdle();
         this.#wake();
       };
       const run = new TaskRun(info, { send: (status) => this.#update(status), isKillingKnown, onEnded });
@@ -147,7 +151,7 @@ export class Executor {
     this.#client.update({ ...status, executor_id: { value: this.#settings.executorId } });
   }
 
-  #restIfIdle(): void {
+  #stopIfIdle(): void {
     const { idleMs } = this.#handlers;
     clearTimeout(this.#idle);
     if (idleMs !== undefined && this.#tasks.size === 0 && !this.#isEnding)
@@ -163,7 +167,7 @@ export class Executor {
     this.#isEnding = true;
     clearTimeout(this.#idle);
     const { shutdownGraceMs } = this.#settings;
-    const late = setTimeout(() => this.#close(end), shutdownGraceMs * wholeShare);
+    const shutdownTimeout = setTimeout(() => this.#close(end), shutdownGraceMs * wholeShare);
     for (const task of this.#tasks.values()) task.kill(undefined, shutdownGraceMs * tasksShare);
     await this.#until(() => this.#tasks.size === 0);
     try {
@@ -171,10 +175,10 @@ export class Executor {
     } catch (error) {
       console.error("shutdown:", error);
     }
-    const unheard = setTimeout(() => this.#close(end), lastUpdatesMs);
+    const ackTimeout = setTimeout(() => this.#close(end), lastUpdatesMs);
     await this.#until(() => this.#isAgentLost || this.#client.unacknowledged === 0);
-    clearTimeout(late);
-    clearTimeout(unheard);
+    clearTimeout(shutdownTimeout);
+    clearTimeout(ackTimeout);
     this.#close(end);
   }
 

@@ -2,7 +2,7 @@ import { userInfo } from "node:os";
 import { expect, test } from "vitest";
 import { defaultCapabilities, frameworkInfo } from "./framework-info.ts";
 
-test("defaults: this process's user, every role's capabilities, no failover", () => {
+test("defaults to this process's user, the role *, the default capabilities and no failover", () => {
   const info = frameworkInfo({ name: "n" });
   expect(info).toMatchObject({
     name: "n",
@@ -13,7 +13,7 @@ test("defaults: this process's user, every role's capabilities, no failover", ()
   expect([info.role, info.failover_timeout, info.id]).toEqual([undefined, undefined, undefined]);
 });
 
-test("times become seconds, and one role without MULTI_ROLE the old field", () => {
+test("converts times to seconds, and uses the legacy role field without MULTI_ROLE", () => {
   expect(
     frameworkInfo({ name: "n", user: "u", id: "F", roles: ["web"], capabilities: ["GPU_RESOURCES"], failoverTimeoutMs: 1_500 }),
   ).toMatchObject({

@@ -1,18 +1,18 @@
 import { ownUser } from "@mesolite/net";
 import type { FrameworkInfo, FrameworkInfo_Capability_Type } from "@mesolite/wire";
 
-/** A framework in plain values; see {@link frameworkInfo}. */
+/** Describes a framework with plain values. See {@link frameworkInfo}. */
 export interface FrameworkOptions {
   readonly name: string;
-  /** Whom tasks run as unless they say otherwise. Default: the user of this process. */
+  /** The user that tasks run as, unless they set their own. Default: the user of this process. */
   readonly user?: string;
-  /** Whose resources are offered. Default `["*"]`. Without the capability MULTI_ROLE there is exactly one. */
+  /** The roles to receive offers for. Default `["*"]`. Without the MULTI_ROLE capability, there must be exactly one. */
   readonly roles?: readonly string[];
-  /** Of an earlier run: takes that framework over. */
+  /** The framework ID from an earlier run, to take over that framework and its tasks. */
   readonly id?: string;
-  /** How long the tasks go on without a scheduler. Default 0: they end when the stream does. */
+  /** How long tasks keep running without a scheduler. Default 0: they are killed when the scheduler disconnects. */
   readonly failoverTimeoutMs?: number;
-  /** Whether tasks outlive a restart of their agent. Default false. */
+  /** Whether tasks survive a restart of their agent. Default false. */
   readonly checkpoint?: boolean;
   readonly principal?: string;
   readonly webuiUrl?: string;
@@ -20,7 +20,7 @@ export interface FrameworkOptions {
   readonly capabilities?: readonly FrameworkInfo_Capability_Type[];
 }
 
-/** What a framework written today understands: several roles, stacked reservations, lost agents that return, TASK_KILLING. */
+/** The capabilities of a modern framework: multiple roles, reservation refinement, partition awareness and TASK_KILLING. */
 export const defaultCapabilities: readonly FrameworkInfo_Capability_Type[] = [
   "MULTI_ROLE",
   "RESERVATION_REFINEMENT",
@@ -28,7 +28,10 @@ export const defaultCapabilities: readonly FrameworkInfo_Capability_Type[] = [
   "TASK_KILLING_STATE",
 ];
 
-/** @throws TypeError when there are several roles, or none, without MULTI_ROLE */
+/**
+ * Builds a FrameworkInfo.
+ * @throws TypeError if MULTI_ROLE is not set and the number of roles is not one
+ */
 export function frameworkInfo(options: FrameworkOptions): FrameworkInfo {
   const capabilities = options.capabilities ?? defaultCapabilities;
   return {

@@ -2,31 +2,38 @@ import type { CallOutcome } from "@mesolite/net";
 import type { Offer, OfferID, OperationStatus, scheduler, TaskStatus } from "@mesolite/wire";
 
 /**
- * What a framework does about each event. Handlers are called in the order of the events; one that returns a promise does not hold up
- * the next (but Mesos sends no further update of a task before the last one is acknowledged). An exception in a handler, or a promise
- * that it rejects, is a bug: it ends the process as any uncaught one does.
+ * The event handlers of a framework, called in event order. A handler that returns a promise does not delay the next event, but
+ * Mesos sends no further update for a task until the previous one is acknowledged. Exceptions and rejected promises from handlers
+ * are not caught, and terminate the process.
  */
 export interface SchedulerHandlers {
-  /** At every (re)connection. After one that is not the first: reconcile, as updates may have been missed. */
+  /** Called on every connection and reconnection. Reconcile after a reconnection, because updates may have been missed. */
   onSubscribed?(event: scheduler.Event_Subscribed): void | Promise<void>;
-  /** Every offer must be launched on or declined; until then its resources are nobody else's. */
+  /** Accept or decline every offer. Until then, its resources are unavailable to other frameworks. */
   onOffers?(offers: readonly Offer[]): void | Promise<void>;
-  /** The offer is not valid any more. */
+  /** Called when an offer is no longer valid. */
   onRescind?(offerId: OfferID): void | Promise<void>;
-  /** A task's new state. Acknowledged after the handler has returned, and its promise is fulfilled, unless `acknowledge` is "manual". */
+  /**
+   * Called with a task's status update. The update is acknowledged after the handler returns or its promise resolves, unless
+   * `acknowledge` is "manual".
+   */
   onUpdate?(status: TaskStatus): void | Promise<void>;
   /**
-   * How an operation with an `id` ended: OPERATION_FINISHED, or another state and a `message` that says why not. Acknowledged like an update
-   * of a task; until then it comes again, also after a failover.
+   * Called with the result of an operation that has an `id`: OPERATION_FINISHED, or another state with the reason in `message`.
+   * It is acknowledged like a task update, and is redelivered until then, even after a failover.
    */
   onOperationUpdate?(status: OperationStatus): void | Promise<void>;
   onMessage?(event: scheduler.Event_Message): void | Promise<void>;
-  /** An agent (no `executor_id`) or an executor ended. Updates of the tasks follow. */
+  /** Called when an agent is lost (no `executor_id`) or an executor exits. Status updates for the affected tasks follow. */
   onFailure?(event: scheduler.Event_Failure): void | Promise<void>;
-  /** The master does not want this framework any more; the scheduler has stopped. Without this handler the error is thrown, uncaught. */
+  /**
+   * Called when the master rejects or removes this framework. The scheduler has stopped. Without this handler, the error is
+   * thrown as an uncaught exception.
+   */
   onError?(message: string): void | Promise<void>;
   /**
-   * The stream broke (`wasSubscribed`), or a connection attempt failed. The scheduler retries with a backoff of up to 15 s.
+   * Called when the connection is lost (`wasSubscribed`) or a connection attempt fails. The scheduler retries with a backoff of
+   * up to 15 s.
    * @param rejection the master's response, if it rejected the subscription, for example with status 401
    */
   onDisconnected?(
@@ -34,8 +41,11 @@ export interface SchedulerHandlers {
     wasSubscribed: boolean,
     rejection?: { readonly status: number; readonly message: string },
   ): void | Promise<void>;
-  /** A call that did not get through, for those who don't look at what each call comes to. */
+  /** Called for every call that was not accepted. This is an alternative to checking the outcome of each call. */
   onCallFailed?(call: scheduler.Call, outcome: Exclude<CallOutcome, { kind: "accepted" }>): void | Promise<void>;
-  /** Every event as it came, before its own handler: for logs, and for event types without one (inverse offers). */
+  /**
+   * Called with every raw event before its specific handler. Use it for logging, and for event types without a handler (inverse
+   * offers).
+   */
   onEvent?(event: scheduler.Event): void | Promise<void>;
 }

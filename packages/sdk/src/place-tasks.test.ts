@@ -54,7 +54,7 @@ test("the resources of a shared executor count once", () => {
   });
 });
 
-test("the first task that does not fit is named, with all that it lacks", () => {
+test("names the first task that does not fit, with all its shortfalls", () => {
   const big = task({ name: "big", id: "big", cpus: 2, memMiB: 500 });
   const placed = placeTasks([offer("cpus:2.5;mem:138")], [small, big, small]);
   if (placed.ok) throw new Error("fits");
@@ -62,7 +62,7 @@ test("the first task that does not fit is named, with all that it lacks", () => 
   expect(describeShortfalls(placed.error.shortfalls)).toBe("cpus: 2 required, 1.5 offered; mem: 500 required, 74 offered");
 });
 
-test("offers of several agents are a mistake, and so is no offer", () => {
+test("rejects offers from several agents, and an empty list of offers", () => {
   expect(() => placeTasks([offer("cpus:1"), offer("cpus:1", "S2")], [small])).toThrow(/the same agent/);
   expect(() => placeTasks([], [small])).toThrow(/at least one offer/);
 });

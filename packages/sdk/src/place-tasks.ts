@@ -5,9 +5,9 @@ import { type Shortfall, takeResources } from "./take-resources.ts";
 import type { UnplacedTask } from "./task.ts";
 
 export interface Placement {
-  /** The tasks with their agent and with resources that name the offer's reservations. */
+  /** The tasks, with their agent ID and with resources that match the offer's reservations. */
   readonly tasks: readonly TaskInfo[];
-  /** What of the offers stays unused. */
+  /** The offered resources that remain unused. */
   readonly rest: Resources;
 }
 
@@ -17,9 +17,9 @@ export interface Misfit {
 }
 
 /**
- * Places tasks on one or more offers of one agent, one task after the other.
- * @returns the first task that does not fit, and what it lacks
- * @throws TypeError when there is no offer, or when the offers are of several agents
+ * Places tasks in order on one or more offers from the same agent.
+ * @returns the placement, or else the first task that does not fit and its shortfalls
+ * @throws TypeError if there is no offer, or if the offers come from several agents
  */
 export function placeTasks(offers: readonly Offer[], tasks: readonly UnplacedTask[]): Result<Placement, Misfit> {
   const agent_id = offers[0]?.agent_id;
@@ -34,7 +34,7 @@ export function placeTasks(offers: readonly Offer[], tasks: readonly UnplacedTas
     if (!found.ok) return err({ task, shortfalls: found.error });
     rest = found.value.rest;
     let executor = task.executor && (executors.get(task.executor.executor_id.value) ?? task.executor);
-    // Tasks of one executor share it: its own resources count once.
+    // Tasks with the same executor share it, so its resources count once.
     if (executor && !executors.has(executor.executor_id.value)) {
       const own = takeResources(rest, executor.resources ?? []);
       if (!own.ok) return err({ task, shortfalls: own.error });
@@ -47,7 +47,7 @@ export function placeTasks(offers: readonly Offer[], tasks: readonly UnplacedTas
   return ok({ tasks: placed, rest });
 }
 
-/** `cpus: 2 wanted, 1 offered; mem: 512 wanted, 100 offered` */
+/** Formats shortfalls, as in `cpus: 2 required, 1 offered; mem: 512 required, 100 offered`. */
 export function describeShortfalls(shortfalls: readonly Shortfall[]): string {
   return shortfalls.map(({ name, wanted, offered }) => `${name}: ${wanted} required, ${offered} offered`).join("; ");
 }

@@ -55,7 +55,7 @@ function update(state: TaskStatus["state"], uuid?: number): { readonly status: T
   };
 }
 
-test("who it is, is sent with every call, and is the framework's principal", async () => {
+test("sends the credential with every call, and uses it as the framework's principal", async () => {
   const seen: (string | undefined)[] = [];
   const listening = await listenHttp({
     host: "127.0.0.1",
@@ -84,7 +84,7 @@ test("who it is, is sent with every call, and is the framework's principal", asy
   expect((await master.waitForCall("SUBSCRIBE")).subscribe?.framework_info.principal).toBe("ann");
 });
 
-test("a token is asked for anew with every call, and says who the framework is", async () => {
+test("gets the token again for every call, and takes the framework's principal from it", async () => {
   const seen: (string | undefined)[] = [];
   const listening = await listenHttp({
     host: "127.0.0.1",
@@ -118,7 +118,7 @@ test("a token is asked for anew with every call, and says who the framework is",
 
 const signer = { algorithm: "HS256", sign: () => new Uint8Array(32) };
 
-test.each(["json", "protobuf"] as const)("a task from offer to end, over %s", async (contentKind) => {
+test.each(["json", "protobuf"] as const)("runs a task from offer to completion over %s", async (contentKind) => {
   const states: string[] = [];
   const { master, scheduler } = await rig(
     {
@@ -157,7 +157,7 @@ test.each(["json", "protobuf"] as const)("a task from offer to end, over %s", as
   expect(master.calls.at(-1)?.type).toBe("TEARDOWN");
 });
 
-test("an update is acknowledged only after the handler's promise, and one without uuid never", async () => {
+test("acknowledges an update only after the handler's promise resolves, and never without a uuid", async () => {
   let finish: (() => void) | undefined;
   const { master, scheduler } = await rig({
     onUpdate: ({ uuid }) => (uuid ? new Promise<void>((resolve) => (finish = resolve)) : undefined),
@@ -186,7 +186,7 @@ test("manual acknowledgement", async () => {
   expect(master.calls.at(-1)?.type).toBe("ACKNOWLEDGE");
 });
 
-test("what does not fit is not sent, and says what is missing", async () => {
+test("does not send a launch that does not fit, and reports what is missing", async () => {
   const failed: string[] = [];
   const { master, scheduler } = await rig({
     onCallFailed: ({ type }, outcome) => void failed.push(`${type} ${outcome.message}`),
@@ -212,7 +212,7 @@ test("what does not fit is not sent, and says what is missing", async () => {
   });
 });
 
-test("the other calls carry what they were given", async () => {
+test("the other calls send their arguments", async () => {
   const { master, scheduler } = await rig({});
   await scheduler.start();
   await scheduler.decline([offer], { refuseMs: 1_500 });
@@ -227,19 +227,19 @@ test("the other calls carry what they were given", async () => {
   ]);
 });
 
-test("a broken stream is told and taken up again with the framework's id", async () => {
-  const told: string[] = [];
+test("reports a lost connection and resubscribes with the framework's ID", async () => {
+  const events: string[] = [];
   const { master, scheduler } = await rig({
-    onSubscribed: () => void told.push("subscribed"),
-    onDisconnected: (reason, wasSubscribed) => void told.push(`${reason} ${wasSubscribed}`),
+    onSubscribed: () => void events.push("subscribed"),
+    onDisconnected: (reason, wasSubscribed) => void events.push(`${reason} ${wasSubscribed}`),
   });
   await scheduler.start();
   master.disconnect();
   expect((await master.waitForCall("SUBSCRIBE", 2)).framework_id).toEqual({ value: "framework-1" });
-  await vi.waitFor(() => expect(told).toEqual(["subscribed", "the master closed the stream true", "subscribed"]));
+  await vi.waitFor(() => expect(events).toEqual(["subscribed", "the master closed the stream true", "subscribed"]));
 });
 
-test("teardown inside a handler: the update is acknowledged first, and the closed stream is no disconnection", async () => {
+test("teardown inside a handler acknowledges the update first, and does not report a disconnect", async () => {
   const lost: string[] = [];
   let outcome: unknown;
   const { master, scheduler } = await rig({
@@ -254,7 +254,7 @@ test("teardown inside a handler: the update is acknowledged first, and the close
   expect(lost).toEqual([]);
 });
 
-test("ERROR ends it: onError hears of it, and calls fail", async () => {
+test("ERROR stops the scheduler and calls onError, and later calls fail", async () => {
   const errors: string[] = [];
   const { master, scheduler } = await rig({ onError: (message) => void errors.push(message) });
   await scheduler.start();
@@ -270,14 +270,14 @@ test("stop before a master is found rejects start", async () => {
   await expect(started).rejects.toThrow("stopped before");
 });
 
-test("one that was stopped says so when it is started again", async () => {
+test("a stopped scheduler cannot be started again", async () => {
   const { scheduler } = await rig({});
   await scheduler.start();
   scheduler.stop();
   await expect(scheduler.start()).rejects.toThrow("this scheduler was stopped: create a new Scheduler");
 });
 
-test("finds the master that ZooKeeper's group has elected", async () => {
+test("discovers the leading master through ZooKeeper", async () => {
   const { master } = await rig({});
   const server = await FakeZooKeeper.start();
   closers.push(() => server.stop());
@@ -296,7 +296,7 @@ test("finds the master that ZooKeeper's group has elected", async () => {
   );
 });
 
-test("nonsense is refused when the scheduler is made", () => {
+test("the constructor rejects invalid options", () => {
   expect(() => new Scheduler({ master: undefined, framework: { name: "x" } } as never)).toThrow("expected an address such as");
   expect(() => new Scheduler({ master: "h:port", framework: { name: "x" } })).toThrow(/host:port/);
   expect(() => new Scheduler({ master: "h", framework: { name: "x", capabilities: [], roles: ["a", "b"] } })).toThrow(
@@ -304,9 +304,9 @@ test("nonsense is refused when the scheduler is made", () => {
   );
 });
 
-test("operations with an id are heard of, and acknowledged after the handler", async () => {
-  const heard: unknown[] = [];
-  const { master, scheduler } = await rig({ onOperationUpdate: ({ state }) => void heard.push(state) });
+test("reports operations that have an ID, and acknowledges them after the handler", async () => {
+  const received: unknown[] = [];
+  const { master, scheduler } = await rig({ onOperationUpdate: ({ state }) => void received.push(state) });
   await scheduler.start();
   const ids = { operation_id: { value: "reserve-1" }, agent_id: { value: "S1" } };
   master.send({
@@ -315,8 +315,8 @@ test("operations with an id are heard of, and acknowledged after the handler", a
   });
   const { acknowledge_operation_status } = await master.waitForCall("ACKNOWLEDGE_OPERATION_STATUS");
   expect(acknowledge_operation_status).toEqual({ ...ids, uuid: new Uint8Array(16).fill(3) });
-  expect(heard).toEqual(["OPERATION_FINISHED"]);
-  // A refusal of the master's own has no uuid, and needs no answer.
+  expect(received).toEqual(["OPERATION_FINISHED"]);
+  // A rejection by the master itself has no uuid and needs no acknowledgement.
   expect(await scheduler.acknowledgeOperation({ ...ids, state: "OPERATION_ERROR" })).toEqual({ kind: "accepted" });
   await scheduler.reconcileOperations([{ operationId: "reserve-1" }]);
   expect(master.calls.at(-1)?.reconcile_operations?.operations).toMatchObject([{ operation_id: { value: "reserve-1" } }]);

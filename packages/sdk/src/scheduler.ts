@@ -27,56 +27,66 @@ import type { SchedulerHandlers } from "./handlers.ts";
 import { describeShortfalls, placeTasks } from "./place-tasks.ts";
 import type { UnplacedTask } from "./task.ts";
 
-/** Taken when this module is loaded: under a test runner's fake timers the global one never comes. */
+/** Captured at load time, because the global never fires under a test runner's fake timers. */
 const nextTurn = globalThis.setImmediate;
 
 export interface SchedulerOptions extends SchedulerHandlers {
-  /** `host:port`, `http://host:port`, `zk://host1:2181,host2:2181/mesos`, `file://path` that holds one, or a locator for everything else. */
+  /**
+   * The master's address: `host:port`, `http://host:port`, `zk://host1:2181,host2:2181/mesos`, or `file://path` of a file that
+   * contains one. Pass a locator for custom discovery.
+   */
   readonly master: string | MasterLocator;
   readonly framework: FrameworkOptions;
-  /** Who the framework is, for a master that asks. Is sent as HTTP's basic authentication, in the clear. */
+  /**
+   * The framework's credential, for a master that requires authentication. It is sent with HTTP basic authentication, which does
+   * not encrypt it.
+   */
   readonly credential?: { readonly principal: string; readonly secret: string } | undefined;
-  /** In its place, for a master that takes tokens: one, or what gives the one of now, as tokens expire. */
+  /** A bearer token, used instead of `credential`. A function is called for every request, so it can renew an expiring token. */
   readonly token?: string | (() => string) | undefined;
-  /** Roles that want no offers at first. */
+  /** Roles whose offers are initially suppressed. */
   readonly suppressedRoles?: readonly string[];
-  /** How to speak to the master. Default protobuf. */
+  /** The encoding of calls and events. Default protobuf. */
   readonly contentKind?: ContentKind;
-  /** Who acknowledges updates. Default "afterHandler". */
+  /**
+   * Whether status updates are acknowledged automatically after the handler, or by calling `acknowledge`. Default "afterHandler".
+   */
   readonly acknowledge?: "afterHandler" | "manual";
-  /** First and longest pause between attempts to reconnect. Defaults 500 and 15,000. */
+  /** The initial and maximum backoff between reconnection attempts. Defaults 500 and 15,000. */
   readonly minBackoffMs?: number;
   readonly maxBackoffMs?: number;
-  /** Makes the connection; by default HTTP to `master`. Test clusters have their own. */
+  /** Creates the connection. The default is HTTP to `master`. Test clusters provide their own. */
   readonly client?: (options: SchedulerClientOptions) => SchedulerClient;
 }
 
 export interface OfferFilter {
-  /** Not offered again to this framework for so long. Default 5,000. */
+  /** How long the unused resources are not offered to this framework again. Default 5,000. */
   readonly refuseMs?: number;
 }
 
 type Offers = Offer | readonly Offer[];
 
 /**
- * A framework's scheduler on Mesos's v1 API: connects, stays connected, gives typed events to the handlers, acknowledges updates.
+ * A framework scheduler for the Mesos v1 API. It connects and reconnects to the master, passes typed events to the handlers, and
+ * acknowledges updates.
  *
- * Calls never reject: they come to `{kind: "accepted"}`; `{kind: "refused", status, message}` with the master's own sentence; or
- * `{kind: "failed", message}` when the call was not sent or its fate is unknown. "accepted" says that the master took the call;
- * what becomes of a task is told by updates. The same outcomes go to `onCallFailed`.
+ * Calls never reject. They resolve to `{kind: "accepted"}`, to `{kind: "refused", status, message}` with the master's error
+ * message, or to `{kind: "failed", message}` if the call was not sent or its outcome is unknown. "accepted" means only that the
+ * master received the call: the result for a task arrives in status updates. Refused and failed calls are also passed to
+ * `onCallFailed`.
  */
 export class Scheduler {
   readonly #options: SchedulerOptions;
   readonly #client: SchedulerClient;
   #started: Promise<string> | undefined;
   #isTearingDown = false;
-  /** Why it can't be started (again). */
+  /** Why the scheduler cannot be started again. */
   #end: string | undefined;
   #settle: { resolve(frameworkId: string): void; reject(error: Error): void } | undefined;
 
-  /** @throws TypeError when `master` is no address, or the framework's roles don't fit its capabilities */
+  /** @throws TypeError if `master` is not a valid address, or the framework's roles do not match its capabilities */
   constructor(options: SchedulerOptions) {
-    // Where it comes from a variable that is not set.
+    // This happens if the address comes from an unset environment variable.
     if (!options.master) throw new TypeError(`master: ${options.master}: expected an address such as "127.0.0.1:5050"`);
     this.#options = options;
     this.#info();
@@ -93,26 +103,27 @@ export class Scheduler {
     });
   }
 
-  /** Given by the master at the first subscription; keep it to take the framework over in a later run. */
+  /** Assigned by the master on the first subscription. Save it to take over the framework in a later run. */
   get frameworkId(): string | undefined {
     return this.#client.frameworkId;
   }
 
-  /** The leading master, while subscribed. */
+  /** The URL of the leading master, while subscribed. */
   get masterUrl(): string | undefined {
     return this.#client.masterUrl;
   }
 
   /**
-   * Connects, and reconnects until `stop`. Waits for a master as long as it takes.
-   * @returns the framework's id once it is subscribed
-   * @throws when the master says ERROR, or when `stop` is called, before that; and afterwards: a new Scheduler takes the framework over by its id
+   * Connects to the master, and keeps reconnecting until `stop` is called. Waits for a master without a timeout.
+   * @returns the framework ID, once subscribed
+   * @throws if the master sends ERROR or `stop` is called before the subscription. After either, the scheduler cannot be
+   * restarted: create a new Scheduler with the framework ID.
    */
   start(): Promise<string> {
     if (this.#end !== undefined) return Promise.reject(new Error(`${this.#end}: create a new Scheduler`));
     if (this.#started) return this.#started;
     this.#started = new Promise((resolve, reject) => (this.#settle = { resolve, reject }));
-    this.#started.catch(() => {}); // Those who don't wait for it hear of errors through onError.
+    this.#started.catch(() => {}); // Callers that do not await the promise receive errors through onError.
     this.#client.subscribe({
       frameworkInfo: this.#info(),
       suppressedRoles: this.#options.suppressedRoles,
@@ -121,8 +132,9 @@ export class Scheduler {
   }
 
   /**
-   * Launches tasks on an offer, or on several of one agent; what they leave goes back. The tasks get their agent and the offer's
-   * reserved resources here. When one does not fit, nothing is sent, the outcome is "failed", and the offer still needs an answer.
+   * Launches tasks on one or more offers from the same agent, and returns the unused resources to the master. Fills in each
+   * task's agent and reserved resources. If a task does not fit, nothing is sent, the outcome is "failed", and the offer must
+   * still be accepted or declined.
    */
   launch(offers: Offers, tasks: readonly UnplacedTask[], filter?: OfferFilter): Promise<CallOutcome> {
     const list = listOf(offers);
@@ -131,12 +143,12 @@ export class Scheduler {
     const { task, shortfalls } = placed.error;
     const message = `not sent: task '${task.task_id.value}' does not fit the offer: ${describeShortfalls(shortfalls)}`;
     const accept = { offer_ids: list.map(({ id }) => id) };
-    return Promise.resolve(this.#told({ type: "ACCEPT", accept }, { kind: "failed", message }));
+    return Promise.resolve(this.#reportOutcome({ type: "ACCEPT", accept }, { kind: "failed", message }));
   }
 
   /**
-   * Any operations on offers of one agent, as Mesos has them: reservations, volumes, launches. `onOperationUpdate` hears how those ended that
-   * have an `id` of the framework's choice.
+   * Applies Mesos operations, such as reservations, volumes and launches, to offers from one agent. For operations to which the
+   * framework gives an `id`, the result is passed to `onOperationUpdate`.
    */
   accept(offers: Offers, operations: readonly Offer_Operation[], filter?: OfferFilter): Promise<CallOutcome> {
     return this.call({
@@ -149,24 +161,24 @@ export class Scheduler {
     return this.call({ type: "DECLINE", decline: { offer_ids: listOf(offers).map(({ id }) => id), filters: filtersOf(filter) } });
   }
 
-  /** No offers for these roles, or for all, until `revive`. */
+  /** Stops offers for these roles, or for all roles, until `revive` is called. */
   suppress(roles?: readonly string[]): Promise<CallOutcome> {
     return this.call({ type: "SUPPRESS", suppress: { roles } });
   }
 
-  /** Offers again, also what was declined a moment ago. */
+  /** Resumes offers and clears the filters of declined offers. */
   revive(roles?: readonly string[]): Promise<CallOutcome> {
     return this.call({ type: "REVIVE", revive: { roles } });
   }
 
-  /** An update tells when the task has ended. `graceMs` overrides the time between SIGTERM and SIGKILL. */
+  /** Kills a task. A status update reports when it has terminated. `graceMs` overrides the time between SIGTERM and SIGKILL. */
   kill(taskId: TaskID, options: { readonly agentId?: AgentID; readonly graceMs?: number } = {}): Promise<CallOutcome> {
     const { agentId, graceMs } = options;
     const kill_policy = graceMs === undefined ? undefined : { grace_period: { nanoseconds: Math.round(graceMs * 1e6) } };
     return this.call({ type: "KILL", kill: { task_id: taskId, agent_id: agentId, kill_policy } });
   }
 
-  /** Asks for an update of each of these tasks, or of every task that the master knows when none is named. */
+  /** Requests a status update for each of these tasks or, if the list is empty, for all tasks that the master knows. */
   reconcile(tasks: readonly { readonly taskId: TaskID; readonly agentId?: AgentID }[] = []): Promise<CallOutcome> {
     return this.call({
       type: "RECONCILE",
@@ -174,43 +186,51 @@ export class Scheduler {
     });
   }
 
-  /** Asks what became of operations with these ids, or of all that are not acknowledged yet when none is named. */
+  /** Requests the status of these operations or, if the list is empty, of all unacknowledged operations. */
   reconcileOperations(
     operations: readonly { readonly operationId: string; readonly agentId?: AgentID }[] = [],
   ): Promise<CallOutcome> {
-    const asked = operations.map(({ operationId, agentId }) => ({ operation_id: { value: operationId }, agent_id: agentId }));
-    return this.call({ type: "RECONCILE_OPERATIONS", reconcile_operations: { operations: asked } });
+    const requested = operations.map(({ operationId, agentId }) => ({ operation_id: { value: operationId }, agent_id: agentId }));
+    return this.call({ type: "RECONCILE_OPERATIONS", reconcile_operations: { operations: requested } });
   }
 
-  /** Sends bytes to an executor; they may get lost. */
+  /** Sends a message to an executor. Delivery is not guaranteed. */
   message(agentId: AgentID, executorId: ExecutorID, data: Uint8Array): Promise<CallOutcome> {
     return this.call({ type: "MESSAGE", message: { agent_id: agentId, executor_id: executorId, data } });
   }
 
-  /** With `acknowledge: "manual"`: this update is dealt with, and the task's next may come. Updates without uuid need none. */
+  /**
+   * Acknowledges an update, which allows the task's next update to be sent. Needed only with `acknowledge: "manual"`. Does
+   * nothing for an update without a uuid.
+   */
   async acknowledge({ task_id, agent_id, uuid }: TaskStatus): Promise<CallOutcome> {
     if (uuid === undefined || agent_id === undefined) return { kind: "accepted" };
     return this.call({ type: "ACKNOWLEDGE", acknowledge: { task_id, agent_id, uuid } });
   }
 
-  /** The same for an operation's status. */
+  /** Acknowledges an operation status. Needed only with `acknowledge: "manual"`. */
   async acknowledgeOperation({ operation_id, agent_id, uuid }: OperationStatus): Promise<CallOutcome> {
     if (uuid === undefined || agent_id === undefined || operation_id === undefined) return { kind: "accepted" };
     const status = { operation_id, agent_id, uuid: uuid.value };
     return this.call({ type: "ACKNOWLEDGE_OPERATION_STATUS", acknowledge_operation_status: status });
   }
 
-  /** Any call of the v1 scheduler API; the framework's id is filled in, and calls arrive in the order in which they are made. */
+  /**
+   * Sends any call of the v1 scheduler API. The framework ID is filled in, and calls arrive in the order in which they are made.
+   */
   async call(call: scheduler.Call): Promise<CallOutcome> {
-    return this.#told(call, await this.#client.call(call));
+    return this.#reportOutcome(call, await this.#client.call(call));
   }
 
-  #told(call: scheduler.Call, outcome: CallOutcome): CallOutcome {
+  #reportOutcome(call: scheduler.Call, outcome: CallOutcome): CallOutcome {
     if (outcome.kind !== "accepted") run(() => this.#options.onCallFailed?.(call, outcome));
     return outcome;
   }
 
-  /** Ends the framework and all its tasks, then stops. May be called in `onUpdate`: the update is acknowledged first. */
+  /**
+   * Removes the framework, kills all its tasks, and stops the scheduler. If called in `onUpdate`, the update is acknowledged
+   * first.
+   */
   async teardown(): Promise<CallOutcome> {
     await new Promise<void>((resolve) => nextTurn(resolve));
     this.#isTearingDown = true;
@@ -219,7 +239,10 @@ export class Scheduler {
     return outcome;
   }
 
-  /** Closes the stream. Tasks go on until the failover timeout, and another run with this framework's id takes them over. */
+  /**
+   * Disconnects from the master. Tasks keep running until the failover timeout, and another run with this framework ID can take
+   * them over.
+   */
   stop(): void {
     this.#end ??= "this scheduler was stopped";
     this.#client.close();
@@ -227,7 +250,7 @@ export class Scheduler {
     this.#settle = undefined;
   }
 
-  /** A framework is who authenticates for it, unless it says otherwise. */
+  /** The framework's principal defaults to the one that authenticates. */
   #info(): FrameworkInfo {
     const token = tokenOf(this.#options)?.();
     const principal = token === undefined ? this.#options.credential?.principal : principalOfToken(token);
@@ -242,7 +265,7 @@ export class Scheduler {
         if (event.subscribed) this.#subscribed(event.subscribed);
         return;
       case "OFFERS":
-        if (this.#isTearingDown) return; // They end with the framework.
+        if (this.#isTearingDown) return; // The master releases these offers when it removes the framework.
         return run(() => this.#options.onOffers?.(event.offers?.offers ?? []));
       case "RESCIND":
         return run(() => event.rescind && this.#options.onRescind?.(event.rescind.offer_id));
@@ -259,12 +282,12 @@ export class Scheduler {
       case "ERROR":
         return this.#refused(event.error?.message ?? "no reason given");
       default:
-        return; // Heartbeats; inverse offers, which onEvent has seen.
+        return; // Heartbeats and inverse offers go only to onEvent.
     }
   }
 
   #disconnected(...[reason, wasSubscribed, rejection]: Parameters<SchedulerClientOptions["onDisconnected"]>): void {
-    // The master closes the stream of a framework that ended: nothing broke.
+    // The master closes the stream after a teardown, which is not a failure.
     if (this.#isTearingDown) return this.stop();
     run(() => this.#options.onDisconnected?.(reason, wasSubscribed, rejection));
   }
@@ -277,7 +300,7 @@ export class Scheduler {
 
   #updated(status: TaskStatus): void {
     const { onUpdate, acknowledge } = this.#options;
-    // Acknowledged in the same turn as a handler that is no promise, so that calls which follow the handler come after it.
+    // After a synchronous handler, acknowledge in the same tick, so that later calls are sent after the acknowledgement.
     run(
       () => onUpdate?.(status),
       () => acknowledge !== "manual" && void this.acknowledge(status),
@@ -303,7 +326,9 @@ export class Scheduler {
   }
 }
 
-/** Runs a handler and then `after`. An exception goes to the process, not to the client, whose stream must stay in order. */
+/**
+ * Runs a handler and then `after`. An exception is rethrown as uncaught, so that it does not disrupt the client's event stream.
+ */
 function run(handler: () => unknown, after: () => void = () => {}): void {
   const rethrow = (error: unknown): void =>
     queueMicrotask(() => {

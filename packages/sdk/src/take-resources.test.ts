@@ -20,7 +20,7 @@ function taken(offered: Resources, wanted: string): string {
 }
 
 describe("takes", () => {
-  test("from what is unreserved, and keeps the allocation", () => {
+  test("from unreserved resources, and keeps the allocation", () => {
     expect(taken(allocated("cpus:4;mem:1024"), "cpus:1.5;mem:1024")).toBe(
       "cpus(allocated: web):1.5; mem(allocated: web):1024 | cpus(allocated: web):2.5",
     );
@@ -38,17 +38,17 @@ describe("takes", () => {
     );
   });
 
-  test("only the reservation that is asked for", () => {
+  test("only the requested reservation", () => {
     expect(taken(parse("cpus:4;cpus(web):1"), "cpus(web):1")).toBe("cpus(reservations: [(STATIC,web)]):1 | cpus:4");
     expect(taken(parse("cpus:4;cpus(web):1"), "cpus(web):2")).toBe('[{"name":"cpus","wanted":"2","offered":"none"}]');
   });
 
-  test("two entries of one name one after the other", () => {
+  test("two entries with the same name in order", () => {
     expect(taken(parse("cpus:4;cpus(web):1"), "cpus(web):1;cpus:3")).toMatch(/^cpus.*:1; cpus:3 \| cpus:1$/);
   });
 });
 
-test("says everything that is missing", () => {
+test("reports every shortfall", () => {
   expect(taken(parse("cpus:0.5;cpus(web):0.1;ports:[1-2]"), "cpus:1;mem:64;ports:[2-3]")).toBe(
     JSON.stringify([
       { name: "cpus", wanted: "1", offered: "0.6" },
@@ -58,7 +58,7 @@ test("says everything that is missing", () => {
   );
 });
 
-test("neither volumes nor revocable resources are taken for plain amounts", () => {
+test("does not use volumes or revocable resources for plain amounts", () => {
   const volume: Resources = [{ name: "disk", type: "SCALAR", scalar: { value: 100 }, disk: { source: { type: "MOUNT" } } }];
   const revocable: Resources = [{ name: "cpus", type: "SCALAR", scalar: { value: 8 }, revocable: {} }];
   expect(taken([...volume, ...revocable], "cpus:1;disk:10")).toContain('"offered":"none"');

@@ -12,7 +12,7 @@ import {
 } from "@mesolite/resources";
 import type { Resource } from "@mesolite/wire";
 
-/** One resource that an offer has too little of; amounts as text, such as `0.5` or `[8080-8080]`. */
+/** A resource of which an offer has too little. Amounts are text, such as `0.5` or `[8080-8080]`. */
 export interface Shortfall {
   readonly name: string;
   readonly wanted: string;
@@ -20,16 +20,17 @@ export interface Shortfall {
 }
 
 export interface Taken {
-  /** Entries of the offer, with its reservations and allocation, that add up to what was wanted. */
+  /** The offered resources that satisfy the request, with their reservations and allocation info. */
   readonly taken: Resources;
   readonly rest: Resources;
 }
 
 /**
- * Finds what a task wants in what is offered. An entry that says nothing but an amount is taken from reserved resources first, then from
- * unreserved ones, never from revocable ones or volumes; an entry with reservations, a disk and so on only from exactly such resources.
- * @param offered normal, as the rest is of what was taken before
- * @returns all the shortfalls when something is missing
+ * Takes the resources that a task needs from an offer. A plain amount is taken from reserved resources first and then from
+ * unreserved ones, but never from revocable resources or volumes. An entry with reservations, disk info or similar is taken only
+ * from exactly matching resources.
+ * @param offered normalized resources, such as the `rest` of an earlier call
+ * @returns the taken and remaining resources, or all shortfalls if something is missing
  */
 export function takeResources(offered: Resources, wanted: Resources): Result<Taken, readonly Shortfall[]> {
   let rest = offered;
@@ -54,7 +55,7 @@ function isPlainApartFromReservations({ disk, revocable, shared, provider_id }: 
   return disk === undefined && revocable === undefined && shared === undefined && provider_id === undefined;
 }
 
-/** What an entry without further marks may be made of. */
+/** Returns the offered entries that can satisfy a plain amount, reserved ones first. */
 function sourcesOf(offered: Resources, want: Resource): Resources {
   const same = offered.filter(
     (entry) => entry.name === want.name && entry.type === want.type && isPlainApartFromReservations(entry),
@@ -68,9 +69,9 @@ function takePlain(offered: Resources, want: Resource): readonly Resource[] | un
   for (const source of sourcesOf(offered, want)) {
     const { reservations, allocation_info } = source;
     const bare: Resource = { ...source, reservations: undefined, allocation_info: undefined };
-    if (containsResource(bare, missing)) return [...parts, { ...missing, reservations, allocation_info }]; // Mostly the first one.
+    if (containsResource(bare, missing)) return [...parts, { ...missing, reservations, allocation_info }]; // Usually the first source is enough.
     const [left = missing] = subtractResources([missing], [bare]);
-    // What the source gave is what is not missing any more.
+    // This source's contribution is the part that is no longer missing.
     const [part] = subtractResources([missing], [left]);
     if (part !== undefined && !isEmptyResource(part)) parts.push({ ...part, reservations, allocation_info });
     missing = left;

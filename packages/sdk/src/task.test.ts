@@ -2,7 +2,7 @@ import { TaskInfo } from "@mesolite/wire";
 import { expect, test } from "vitest";
 import { pickPorts, task } from "./task.ts";
 
-test("a shell command with everything plain", () => {
+test("builds a shell command from plain values", () => {
   const built = task({
     name: "web",
     id: "web.1",
@@ -44,7 +44,7 @@ test("a program repeats its name as first argument", () => {
   });
 });
 
-test("an image runs under Docker unless the agent is asked for", () => {
+test("an image runs under Docker unless the Mesos containerizer is selected", () => {
   expect(task({ name: "x", dockerImage: "nginx", dockerNetwork: "BRIDGE" })).toMatchObject({
     command: { shell: false },
     container: { type: "DOCKER", docker: { image: "nginx", network: "BRIDGE" } },
@@ -78,7 +78,7 @@ test("picks the lowest ports of all ranges", () => {
   expect(pickPorts(ports, 4)).toBeUndefined();
 });
 
-test("an executor has the command, and memory for itself", () => {
+test("the executor gets the command and its own memory", () => {
   const executor = { command: "node fetcher.mjs", env: { A: "1" }, data: "settings" };
   const built = task({ name: "page", data: "é", executor, labels: { tier: "front" } });
   expect(built).toMatchObject({ data: new Uint8Array([0xc3, 0xa9]), labels: { labels: [{ key: "tier", value: "front" }] } });
@@ -101,7 +101,7 @@ test.each([
   [{ diskMiB: "abc" }, "task 'x': diskMiB: abc: expected a number of at least 0"],
   [{ env: { PORT: 8080 } }, "task 'x': env.PORT: 8080: expected a string"],
   [{ executor: { labels: { tier: 1 } } }, "task 'x': its executor: labels.tier: 1: expected a string"],
-])("%o is refused: without it the task would run otherwise than meant", (wrong, message) => {
+])("rejects %o instead of silently dropping it", (wrong, message) => {
   expect(() => task({ name: "x", ...(wrong as object) })).toThrow(message);
 });
 
@@ -109,7 +109,7 @@ test.each([
   [{ cpus: "0.5" }, { cpus: 0.5 }],
   [{ gpus: null }, {}],
   [{ diskMiB: "" }, {}],
-])("%o, which a program without types may give, is taken as %o", (loose, meant) => {
+])("treats %o from an untyped caller as %o", (loose, meant) => {
   const sent = (options: object) => TaskInfo.encode({ ...task({ name: "x", id: "x", ...options }), agent_id: { value: "a" } });
   expect(sent(loose)).toEqual(sent(meant));
 });
@@ -118,7 +118,7 @@ test("a label needs no value", () => {
   expect(task({ name: "x", labels: { canary: undefined } } as never).labels).toEqual({ labels: [{ key: "canary" }] });
 });
 
-test.each([{ command: "true" }, { dockerImage: "nginx" }])("%o beside an executor is one thing too many", (more) => {
+test.each([{ command: "true" }, { dockerImage: "nginx" }])("rejects %o together with an executor", (more) => {
   expect(() => task({ name: "x", executor: { command: "node x.mjs" }, ...more })).toThrow(
     /^task 'x': a task with an executor cannot have a command or image/,
   );

@@ -12,62 +12,63 @@ import type {
 } from "@mesolite/wire";
 import { bytesOf, type Data } from "./bytes-of.ts";
 
-/** A task that no offer has been found for yet: {@link Scheduler.launch} fills in the agent. */
+/** A task that has not been placed on an offer yet. {@link Scheduler.launch} fills in the agent. */
 export type UnplacedTask = Omit<TaskInfo, "agent_id">;
 
-/** A task in plain values; see {@link task}. */
+/** Describes a task with plain values. See {@link task}. */
 export interface TaskOptions {
   readonly name: string;
-  /** Unique among the framework's tasks, also over time. Default: `name`, a dot, and a random UUID. */
+  /** Must be unique among the framework's current and past tasks. Default: `name`, a dot, and a random UUID. */
   readonly id?: string;
-  /** A line for /bin/sh, or a program with its arguments (`["sleep", "10"]`). Default: what the image starts by itself. */
+  /** A command line for /bin/sh, or a program with its arguments (`["sleep", "10"]`). Default: the image's default command. */
   readonly command?: string | readonly string[];
-  /** Who does the task's work, in place of `command`, `dockerImage` and what belongs to them. */
+  /** A custom executor that runs the task, instead of `command`, `dockerImage` and their related options. */
   readonly executor?: ExecutorOptions;
-  /** For the executor. */
+  /** A payload for the executor. */
   readonly data?: Data;
   /** Default: the framework's user. */
   readonly user?: string;
   readonly env?: Readonly<Record<string, string>>;
-  /** Fetched into the sandbox before the start; archives are unpacked. */
+  /** URIs to fetch into the sandbox before the task starts. Archives are extracted. */
   readonly uris?: readonly string[];
-  /** Number of cpus; at least 0.01 for Mesos. Default 0.1. */
+  /** The number of CPUs. Mesos requires at least 0.01. Default 0.1. */
   readonly cpus?: number;
   /** Default 32. */
   readonly memMiB?: number;
   /** Default: none. */
   readonly diskMiB?: number;
   readonly gpus?: number;
-  /** Host ports that the task takes; see {@link pickPorts}. */
+  /** The host ports that the task uses. See {@link pickPorts}. */
   readonly ports?: readonly number[];
-  /** Further resources, or those above in other forms (reserved, volumes). */
+  /** Additional resources, such as custom resources, reservations or volumes. */
   readonly resources?: readonly Resource[];
   readonly dockerImage?: string;
-  /** What runs the image: the agent itself ("mesos"), or Docker ("docker", the default). */
+  /** The containerizer that runs the image: "mesos" or "docker" (the default). */
   readonly containerizer?: "mesos" | "docker";
-  /** With Docker. Default HOST. */
+  /** Applies only to the Docker containerizer. Default HOST. */
   readonly dockerNetwork?: ContainerInfo_DockerInfo_Network;
   readonly labels?: Readonly<Record<string, string>>;
   readonly healthCheck?: HealthCheck;
-  /** Between SIGTERM and SIGKILL. Default: the agent's, 3 s. */
+  /** The time between SIGTERM and SIGKILL. Default: the agent's, which is 3 s. */
   readonly killGraceMs?: number;
 }
 
 type OfCommand = "command" | "user" | "env" | "uris" | "dockerImage" | "containerizer" | "dockerNetwork";
 
-/** A program of the framework's own that runs its tasks, such as one with `runExecutor`, in plain values. */
+/** Describes a custom executor, such as a program that calls `runExecutor`, with plain values. */
 export interface ExecutorOptions extends Pick<TaskOptions, OfCommand | "cpus" | "diskMiB" | "labels"> {
-  /** Tasks of one agent whose executors have the same id share it, and must describe it alike. Default "default". */
+  /** Tasks on one agent that use the same executor ID share the executor, and must describe it identically. Default "default". */
   readonly id?: string;
-  /** Beside that of its tasks. Default 128, of which Node takes 50. */
+  /** Memory for the executor, in addition to that of its tasks. Default 128, of which Node.js uses 50. */
   readonly memMiB?: number;
-  /** `executor.info.executor_info.data` there. */
+  /** A payload that the executor reads from `executor.info.executor_info.data`. */
   readonly data?: Data;
 }
 
 /**
- * A TaskInfo without its agent, from plain values. Everything else of TaskInfo can be added to the result.
- * @throws TypeError when there is an executor and a command too, and for what is no amount or no text
+ * Builds a TaskInfo without an agent from plain values. You can add any other TaskInfo field to the result.
+ * @throws TypeError if both an executor and a command or image are set, if an amount is not a non-negative number, or if an `env`
+ * or label value is not a string
  */
 export function task(options: TaskOptions): UnplacedTask {
   const { labels, killGraceMs, executor, data } = options;
@@ -92,8 +93,8 @@ export function task(options: TaskOptions): UnplacedTask {
 const amounts = ["cpus", "memMiB", "diskMiB", "gpus"] as const;
 
 /**
- * Programs without types give what they have. An amount that is none would be left out without a word, and a number where a text belongs
- * fails far from here. The digits of an environment variable are an amount, and a label needs no value.
+ * Validates input from untyped callers. An invalid amount would be dropped silently, and a number in place of a string would fail
+ * far from here. Numeric strings, as from environment variables, are valid amounts, and a label needs no value.
  */
 function checkValues(whose: string, options: Omit<TaskOptions, "name">): void {
   for (const name of amounts) {
@@ -145,7 +146,7 @@ function commandOf({ command, user, env, uris }: Pick<TaskOptions, OfCommand>): 
   const common = { user, environment: env && environmentOf(env), uris: uris?.map((value) => ({ value })) };
   if (command === undefined) return { ...common, shell: false };
   if (typeof command === "string") return { ...common, shell: true, value: command };
-  // By Mesos's rule the arguments begin with the program's own name.
+  // In Mesos, the arguments start with the program name.
   return { ...common, shell: false, value: command[0], arguments: command };
 }
 
@@ -164,8 +165,8 @@ function containerOf({
 }
 
 /**
- * The lowest ports of an offer.
- * @returns undefined when it has fewer than `count`
+ * Picks the lowest ports of an offer.
+ * @returns undefined if the offer has fewer than `count` ports
  */
 export function pickPorts(offered: readonly Resource[], count: number): readonly number[] | undefined {
   const ports: number[] = [];

@@ -2,15 +2,15 @@ import type { MarathonEvent } from "@mesolite/marathon";
 import { expect, test } from "vitest";
 import { masterListener } from "./master-listener.ts";
 
-test("an outage is told with --master, and over with the first word of a master", () => {
-  const heard: string[] = [];
+test("logs an outage with the --master value, and ends it on the first event from a master", () => {
+  const outageLines: string[] = [];
   const fed: MarathonEvent[] = [];
-  const outage = { tell: (problem: string) => void heard.push(problem), over: () => void heard.push("over") };
+  const outage = { tell: (problem: string) => void outageLines.push(problem), over: () => void outageLines.push("over") };
   const listener = masterListener("zk://mesos:s3cret@z/mesos", outage, (event) => fed.push(event));
   listener.onDisconnected("no leader is elected", false);
-  expect(heard).toEqual(["Not connected to a master (--master=zk://…@z/mesos): no leader is elected"]);
+  expect(outageLines).toEqual(["Not connected to a master (--master=zk://…@z/mesos): no leader is elected"]);
   listener.onEvent({ type: "HEARTBEAT" });
-  expect(heard.at(-1)).toBe("over");
+  expect(outageLines.at(-1)).toBe("over");
   listener.onDisconnected("the connection broke", true);
   expect(fed).toEqual([{ kind: "schedulerEvent", event: { type: "HEARTBEAT" } }, { kind: "schedulerDisconnected" }]);
 });

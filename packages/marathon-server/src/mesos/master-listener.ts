@@ -6,8 +6,8 @@ const loginFlags =
   "Set --mesos_authentication_principal and --mesos_authentication_secret_file to credentials that the master accepts";
 
 /**
- * What the core is told of the connection to the master, and the log of one that is away for long.
- * @param master as --master has it
+ * Forwards the master's events and disconnects to the core, and logs prolonged outages.
+ * @param master the value of --master
  */
 export function masterListener(
   master: string,

@@ -9,20 +9,24 @@ import type { UnplacedTask } from "../task.ts";
 /** A task that a {@link FakeAgent} has launched. */
 export interface FakeAgentTask {
   readonly id: string;
-  /** What the executor said of it so far, in order. */
+  /** The status updates that the executor has sent for this task, in order. */
   readonly updates: readonly TaskStatus[];
   readonly states: readonly TaskState[];
-  /** @throws Error when the task ends in another state */
+  /**
+   * Waits until the task reaches this state.
+   * @throws Error if the task terminates in another state
+   */
   reaches(state: TaskState): Promise<TaskStatus>;
-  /** `graceMs` overrides the task's own time to end. */
+  /** Kills the task. `graceMs` overrides its grace period. */
   kill(graceMs?: number): void;
 }
 
 /**
- * Starts an agent as far as an executor sees it, for unit tests of executors: it launches what the test says, and acknowledges updates.
+ * Starts a fake agent for unit tests of executors. It launches the tasks that the test gives it and acknowledges their updates.
  * It has no containers and no master.
- * @param handlers of the executor to test, which then runs in this process; without them start a process with the agent's `env`
- * @param env replaces variables of the executor, such as `{ MESOS_CHECKPOINT: "0" }`
+ * @param handlers the executor under test, which then runs in this process; if omitted, start your own process with the agent's
+ * `env`
+ * @param env overrides the executor's environment variables, as in `{ MESOS_CHECKPOINT: "0" }`
  */
 export async function startFakeAgent(
   handlers?: ExecutorHandlers,
@@ -36,16 +40,16 @@ export async function startFakeAgent(
 const ids = { executor_id: { value: "executor-1" }, framework_id: { value: "framework-1" } };
 const agentId = { value: "agent-1" };
 
-/** Made by {@link startFakeAgent}. */
+/** A fake agent for testing executors. Create one with {@link startFakeAgent}. */
 export class FakeAgent {
-  /** Everything that the executor said of its tasks, each update once. */
+  /** All status updates that the executor has sent, without duplicates. */
   readonly updates: TaskStatus[] = [];
-  /** What the executor sent to the scheduler. */
+  /** The messages that the executor has sent to the scheduler. */
   readonly messages: Uint8Array[] = [];
   readonly #env: Readonly<Record<string, string>>;
   readonly #seen = new Set<string>();
   readonly #launched: FakeAgentTask[] = [];
-  /** For an executor that is not there yet. */
+  /** Events that are queued until the executor subscribes. */
   #waiting: executor.Event[] = [];
   #stream: { readonly response: ServerResponse; readonly isJson: boolean } | undefined;
   #listening: HttpListening | undefined;
@@ -58,7 +62,7 @@ export class FakeAgent {
     this.#env = env;
   }
 
-  /** The environment in which an agent starts its executors: for one that is a process of its own, in any language. */
+  /** The environment that an agent gives its executors. Use it to start an executor, in any language, as a separate process. */
   get env(): Readonly<Record<string, string>> {
     return {
       MESOS_AGENT_ENDPOINT: `127.0.0.1:${this.#port}`,
@@ -86,7 +90,7 @@ export class FakeAgent {
     this.#executor = new Executor(handlers, settings.value);
   }
 
-  /** Launches a task as the scheduler describes it: `agent.launch(task({ name: "page", data: "…" }))`. */
+  /** Launches a task, as in `agent.launch(task({ name: "page", data: "…" }))`. */
   launch(task: UnplacedTask): FakeAgentTask {
     this.send({ type: "LAUNCH", launch: { task: { ...task, agent_id: agentId } } });
     const launched = this.#follow(task.task_id.value);
@@ -94,24 +98,24 @@ export class FakeAgent {
     return launched;
   }
 
-  /** Bytes from the scheduler. */
+  /** Sends a scheduler message to the executor. */
   message(data: Data): void {
     this.send({ type: "MESSAGE", message: { data: bytesOf(data) } });
   }
 
-  /** The `count`th message of the executor (from 1), as soon as it is there. */
+  /** Waits for the executor's `count`th message, counted from 1. */
   waitForMessage(count = 1): Promise<Uint8Array> {
     return this.#until(() => this.messages[count - 1]);
   }
 
-  /** Any event of the v1 executor API; as soon as the executor is there. */
+  /** Sends any event of the v1 executor API. The event is queued until the executor has subscribed. */
   send(event: executor.Event): void {
     if (!this.#stream) return void this.#waiting.push(event);
     const { response, isJson } = this.#stream;
     writeChunks(response, [encodeRecord(isJson ? encodeUtf8(executor.Event.toJsonText(event)) : executor.Event.encode(event))]);
   }
 
-  /** Ends the agent's process, as far as the executor sees it. */
+  /** Simulates a crash of the agent process. */
   async crash(): Promise<void> {
     this.#stream?.response.destroy();
     this.#stream = undefined;
@@ -120,14 +124,14 @@ export class FakeAgent {
     await listening?.close(0);
   }
 
-  /** Starts the agent again, after `crash` if it is up. Fulfilled when the executor has found it. */
+  /** Restarts the agent, crashing it first if it is running. Resolves when the executor has reconnected. */
   async restart(): Promise<void> {
     await this.crash();
     await this.#listen();
     await this.#until(() => this.#stream);
   }
 
-  /** Tells the executor to end. Fulfilled when it has. */
+  /** Sends SHUTDOWN to the executor. Resolves when the executor has exited. */
   async shutdown(): Promise<void> {
     await this.#until(() => this.#stream);
     this.send({ type: "SHUTDOWN" });
@@ -135,7 +139,7 @@ export class FakeAgent {
     await this.#executor?.ended;
   }
 
-  /** Ends everything, the executor in this process too, without time for tasks that go on after their signal. */
+  /** Stops the agent and the in-process executor. Tasks that ignore their signal get no grace period. */
   async close(): Promise<void> {
     if (this.#stream) for (const task of this.#launched) task.kill(0);
     await this.#executor?.stop();
@@ -238,7 +242,7 @@ export class FakeAgent {
   }
 }
 
-/** What Mesos's agent turns down. */
+/** Returns why a Mesos agent would reject the call, or undefined. */
 function callProblem({ executor_id, framework_id, type, update }: executor.Call): string | undefined {
   if (framework_id.value !== ids.framework_id.value) return "Framework cannot be found";
   if (executor_id.value !== ids.executor_id.value) return "Executor cannot be found";

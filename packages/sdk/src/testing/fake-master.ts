@@ -3,21 +3,24 @@ import { type HttpListening, listenHttp, writeChunks } from "@mesolite/net";
 import { decodeUtf8, encodeRecord, encodeUtf8, scheduler } from "@mesolite/wire";
 
 /**
- * A master as far as a scheduler sees it, for unit tests of frameworks: it accepts subscriptions, keeps every call, answers 202, and
- * sends the events that the test says. It has no agents and no rules of its own.
+ * A fake master for unit tests of frameworks. It accepts subscriptions, records every call, responds with 202, and sends the
+ * events that the test gives it. It has no agents and no scheduling logic.
  */
 export interface FakeMaster {
-  /** `127.0.0.1:port` */
+  /** The master's address, as `127.0.0.1:port`. */
   readonly address: string;
-  /** All calls so far, subscriptions too. */
+  /** All calls received so far, including subscriptions. */
   readonly calls: readonly scheduler.Call[];
-  /** The `count`th call of this type (from 1), as soon as it is there. */
+  /** Waits for the `count`th call of this type, counted from 1. */
   waitForCall(type: scheduler.Call_Type, count?: number): Promise<scheduler.Call>;
-  /** On the latest stream. @throws Error while nobody is subscribed */
+  /**
+   * Sends an event to the latest subscriber.
+   * @throws Error if no scheduler is subscribed
+   */
   send(event: scheduler.Event): void;
-  /** Calls of this type get this answer from now on; subscriptions too. */
+  /** Rejects all further calls of this type with this response. Also works for SUBSCRIBE. */
   refuse(type: scheduler.Call_Type, status: number, message: string): void;
-  /** Ends the current stream; the scheduler may come back. */
+  /** Closes the current event stream. The scheduler may reconnect. */
   disconnect(): void;
   close(): Promise<void>;
 }

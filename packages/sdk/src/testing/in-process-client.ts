@@ -5,12 +5,12 @@ import { scheduler } from "@mesolite/wire";
 import type { Quiescence } from "./quiescence.ts";
 import type { TestMaster } from "./test-master.ts";
 
-/** Virtual milliseconds before another attempt to subscribe. */
+/** Delay in virtual milliseconds before another subscription attempt. */
 const retryMs = 1_000;
 
 /**
- * The v1 scheduler API without sockets: calls and events cross as bytes, at the present moment of virtual time, in order. A broken
- * stream is subscribed again a second of virtual time later.
+ * Implements the v1 scheduler API without sockets. Calls and events are serialized and delivered in order, at the current virtual
+ * time. After a disconnect, the client resubscribes one virtual second later.
  */
 export class InProcessClient implements SchedulerClient {
   frameworkId: string | undefined;
@@ -54,7 +54,7 @@ export class InProcessClient implements SchedulerClient {
     try {
       sent = copy(scheduler.Call, { ...call, framework_id });
     } catch (error) {
-      // As over HTTP: what can't be written is not sent, and no call rejects.
+      // As over HTTP, a call that cannot be encoded is not sent and does not reject.
       return { kind: "failed", message: error instanceof Error ? error.message : String(error) };
     }
     const problem = schedulerCallProblem(sent);
@@ -95,7 +95,7 @@ export class InProcessClient implements SchedulerClient {
       this.#later(() => this.#disconnected(streamId, "no leader is elected"));
   }
 
-  /** The master is in the middle of a step: handlers, which may call it, run after that, in order. */
+  /** The master is in the middle of a step. Handlers may call it, so they run afterwards, in order. */
   #later(action: () => void): void {
     this.#quiescence.stir();
     this.#inbox.push(action);
@@ -115,7 +115,7 @@ export class InProcessClient implements SchedulerClient {
       this.#isSubscribed = true;
       this.frameworkId = event.subscribed?.framework_id.value ?? this.frameworkId;
     }
-    // After ERROR another subscription would only throw out whoever took over.
+    // Resubscribing after ERROR would only evict the scheduler that took over.
     if (event.type === "ERROR") this.close();
     this.#options.onEvent(event);
   }
@@ -130,7 +130,7 @@ export class InProcessClient implements SchedulerClient {
   }
 }
 
-/** As the other side would read it: neither side sees the other's objects. */
+/** Copies a message through its wire encoding, so that the two sides share no objects. */
 function copy<M>(codec: { encode(message: M): Uint8Array; decode(bytes: Uint8Array): M }, message: M): M {
   return codec.decode(codec.encode(message));
 }

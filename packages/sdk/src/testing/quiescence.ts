@@ -1,34 +1,38 @@
-// Taken when this module is loaded: test runners replace the globals by fake clocks, and real time must go on here.
+// Captured at load time, because test runners replace the globals with fake clocks and this module needs real time.
 const nextTurn = globalThis.setImmediate;
 const realNowMs = globalThis.performance.now.bind(globalThis.performance);
 
-/** Turns of the event loop without a sign of life after which a framework in this process has had its say. */
+/** An in-process framework counts as idle after this many event loop turns without activity. */
 const quietTurns = 8;
 
 /**
- * Tells when the frameworks have answered what they were told, so that virtual time may go on: no request is open, and for some turns
- * of the event loop (and, once somebody has come over HTTP, some real milliseconds) nothing was said by either side.
+ * Detects when the frameworks have finished reacting to their events, so that virtual time can advance. That is the case when no
+ * request is open and neither side has sent anything for several event loop turns and, once an HTTP client has connected, for a
+ * few real milliseconds.
  */
 export class Quiescence {
-  /** Counts everything that was said. */
+  /** Counts the messages in both directions. */
   said = 0;
   readonly #quietMs: number;
   #openRequests = 0;
   #overHttp = false;
   #lastAtMs = 0;
 
-  /** @param quietMs real milliseconds of silence that are asked of frameworks on HTTP */
+  /** @param quietMs how many real milliseconds frameworks on HTTP must be idle */
   constructor(quietMs: number) {
     this.#quietMs = quietMs;
   }
 
-  /** Something was told to a framework, or came from one. */
+  /** Records a message to or from a framework. */
   stir(): void {
     this.said++;
     this.#lastAtMs = realNowMs();
   }
 
-  /** A request has come over HTTP. @returns to be called once when it is answered */
+  /**
+   * Records an HTTP request.
+   * @returns a function to call when the response has been sent
+   */
   request(): () => void {
     this.#overHttp = true;
     this.#openRequests++;
@@ -42,7 +46,7 @@ export class Quiescence {
     };
   }
 
-  /** @param quietMs real milliseconds of silence, instead of the usual */
+  /** @param quietMs overrides the required idle time, in real milliseconds */
   async settle(quietMs = this.#overHttp ? this.#quietMs : 0): Promise<void> {
     this.#lastAtMs = realNowMs();
     let { said } = this;
@@ -55,7 +59,7 @@ export class Quiescence {
   }
 }
 
-/** Lets the event loop turn once. */
+/** Yields to the event loop once. */
 export function turn(): Promise<void> {
   return new Promise((resolve) => nextTurn(resolve));
 }

@@ -10,6 +10,6 @@ test.each([
 ])("the example in %s is the test that runs in %s", (page, file) => {
   const example = readFileSync(join(import.meta.dirname, file), "utf8");
   const blocks = [...readFileSync(join(root, page), "utf8").matchAll(/```ts\n([^]*?)```/g)].map(([, block]) => block);
-  // People import the released package, a checkout its own one.
+  // The docs import the released package, and the tests import the workspace package.
   expect(blocks).toContain(example.replaceAll("@mesolite/sdk", "mesolite/sdk"));
 });

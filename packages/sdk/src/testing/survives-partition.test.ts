@@ -26,7 +26,7 @@ test("exactly one web server runs after its agent is partitioned and returns", a
   const [lost] = running();
   cluster.partition(lost!);
   await cluster.advance("75s"); // After five missed pings of 15 s, the agent is unreachable.
-  await cluster.until(() => running().length === 2); // The replacement and the unreachable original.
+  await cluster.until(() => running().length === 2); // The replacement task and the unreachable one.
   cluster.heal(lost);
   await cluster.until(() => running().length === 1);
   expect(running()[0]).not.toBe(lost);

@@ -7,9 +7,10 @@ export const scriptLabel = "mesolite.test";
 const expected = `expected "run", "finish TIME", "fail TIME CODE", "oom TIME", "stubborn" or "hang"`;
 
 /**
- * What a task does in a test cluster, in the words of the simulated machine: as `chosen` says, else as its label says, else what its
- * command would do as far as that is plain (`sleep 5`, `sleep 5; exit 3`, `exit 1`, `true`, `false`), else it runs until it is killed.
- * @throws TypeError when the script is none
+ * Returns the script that a task follows on the simulated machine. The source is `chosen`, or else the task's label, or else its
+ * command if that is simple (`sleep 5`, `sleep 5; exit 3`, `exit 1`, `true`, `false`). Otherwise the task runs until it is
+ * killed.
+ * @throws TypeError if the script is invalid
  */
 export function scriptWords(task: TaskInfo | undefined, chosen: string | undefined): readonly string[] {
   const label = task?.labels?.labels?.find(({ key }) => key === scriptLabel)?.value;

@@ -36,7 +36,7 @@ interface Rig {
   states(taskId: string): string[];
 }
 
-/** A framework that launches these tasks, each once, and answers everything as it should. */
+/** Starts a well-behaved framework that launches each of these tasks once. */
 async function launch(
   cluster: TestCluster,
   tasks: readonly TaskOptions[],
@@ -64,12 +64,12 @@ async function launch(
   };
 }
 
-test("its agents are registered when it is there", async () => {
+test("all agents are registered when testCluster resolves", async () => {
   const cluster = await open({ agents: 3 });
   expect(cluster.agents.map((agent) => agent.id).filter((id) => id !== undefined)).toHaveLength(3);
 });
 
-test("several masters are refused in a sentence", async () => {
+test("rejects several masters and an invalid number of agents", async () => {
   await expect(testCluster({ masters: 3 as 1 })).rejects.toThrow("masters: 3: only one master is supported");
   await expect(testCluster({ agents: -1 })).rejects.toThrow("agents: -1: expected a whole number from 0 to 1000");
 });
@@ -79,19 +79,19 @@ describe.each([
   ["over HTTP with protobuf", overHttp("protobuf")],
   ["over HTTP with JSON", overHttp("json")],
 ] as const)("a framework %s", (_name, connect) => {
-  test("runs a task of ten minutes, and hears every update exactly once", async () => {
+  test("runs a ten-minute task, and receives every update exactly once", async () => {
     const cluster = await open();
     const { states, updates } = await launch(cluster, [{ name: "t", command: "sleep 600" }], connect);
     await cluster.advance("9m");
     expect(states("t")).toEqual(["TASK_STARTING", "TASK_RUNNING"]);
     expect(cluster.agents[0]?.running).toEqual(["t"]);
     await cluster.advance("2m");
-    // An update that is not acknowledged in time (virtual time!) would come again after ten seconds.
+    // An update that was not acknowledged within ten virtual seconds would be sent again.
     expect(states("t")).toEqual(["TASK_STARTING", "TASK_RUNNING", "TASK_FINISHED"]);
     expect((updates.at(-1)?.timestamp ?? 0) * 1000).toBeGreaterThan(Date.UTC(2026, 0, 1) + 600_000);
   });
 
-  test("outlives the master", async () => {
+  test("survives a master crash", async () => {
     const cluster = await open();
     const { scheduler, states } = await launch(cluster, [{ name: "t", command: "daemon" }], connect);
     await cluster.until(() => states("t").includes("TASK_RUNNING"));
@@ -100,7 +100,7 @@ describe.each([
     await cluster.settle(10);
     expect(scheduler.masterUrl).toBeUndefined();
     cluster.restartMaster();
-    // Over HTTP the framework's pause before its next attempt is real time.
+    // Over HTTP, the framework's reconnect backoff is in real time.
     await vi.waitFor(async () => {
       await cluster.advance("1s");
       expect(scheduler.masterUrl).toBeDefined();
@@ -112,7 +112,7 @@ describe.each([
     expect(states("t").at(-1)).toBe("TASK_RUNNING");
   });
 
-  test("is told why a call is refused", async () => {
+  test("receives the reason for a rejected call", async () => {
     const cluster = await open();
     const { scheduler } = await launch(cluster, [], connect);
     const outcome = await scheduler.call({ type: "KILL" });
@@ -120,7 +120,7 @@ describe.each([
   });
 });
 
-describe("tasks do what the test says", () => {
+describe("tasks follow their scripts", () => {
   const lived = (end: string): string[] => ["TASK_STARTING", "TASK_RUNNING", end];
   const cases: readonly { what: string; options: TaskOptions; expected: string[]; reason?: string }[] = [
     { what: "by their command", options: { name: "t", command: "sleep 5; exit 3" }, expected: lived("TASK_FAILED") },
@@ -152,7 +152,7 @@ describe("tasks do what the test says", () => {
     if (reason !== undefined) expect(updates.at(-1)?.reason).toBe(reason);
   });
 
-  test("a stubborn task dies of SIGKILL, after its grace", async () => {
+  test("a stubborn task is killed with SIGKILL after its grace period", async () => {
     const cluster = await open();
     const { scheduler, states } = await launch(cluster, [
       { name: "t", command: "x", labels: { "mesolite.test": "stubborn" }, killGraceMs: 30_000 },
@@ -165,14 +165,14 @@ describe("tasks do what the test says", () => {
     expect(states("t").at(-1)).toBe("TASK_KILLED");
   });
 
-  test("a script that is none is refused with its task's name", async () => {
+  test("rejects an invalid script and names its task", async () => {
     const cluster = await open();
     await launch(cluster, [{ name: "t", command: "x", labels: { "mesolite.test": "explode" } }]);
     await expect(cluster.advance("1m")).rejects.toThrow('task t: script "explode": expected "run"');
   });
 });
 
-test("a task outlives its agent's process, not its machine", async () => {
+test("a task survives a crash of its agent, but not a power loss", async () => {
   const cluster = await open();
   const { states } = await launch(cluster, [{ name: "t", command: "daemon" }]);
   const [agent] = cluster.agents;
@@ -223,7 +223,7 @@ test("a framework can be torn down under fake timers", async () => {
   expect(await scheduler.teardown()).toEqual({ kind: "accepted" });
 });
 
-test("answers every HTTP client, at the present moment of virtual time", async () => {
+test("serves any HTTP client at the current virtual time", async () => {
   const cluster = await open({ agents: ["cpus:3;mem:1000", "cpus:1;mem:500"] });
   await cluster.advance("1h");
   const answer = await fetch(`${cluster.url}/state`);
@@ -234,13 +234,13 @@ test("answers every HTTP client, at the present moment of virtual time", async (
   expect((await fetch(`${cluster.url}/nothing`)).status).toBe(404);
 });
 
-/** Servers of this process; one that has just closed is counted for another turn of the event loop. */
+/** Counts this process's servers. A server that has just closed is still counted for one more event loop turn. */
 async function listening(): Promise<number> {
   await setTimeout(20);
   return process.getActiveResourcesInfo().filter((name) => name === "TCPServerWrap").length;
 }
 
-test("resources that can't be read are refused, and nothing stays open", async () => {
+test("rejects invalid resources and leaves nothing open", async () => {
   const before = await listening();
   await expect(testCluster({ agents: ["cpus:1", "cpus:x"] })).rejects.toThrow(
     new TypeError("testCluster: agents[1]: 'cpus:x': resource 'cpus': expected a number >= 0, [ranges] or {a set}, found 'x'"),
@@ -248,27 +248,27 @@ test("resources that can't be read are refused, and nothing stays open", async (
   expect(await listening()).toBe(before);
 });
 
-test("a cluster that can't start closes what it had opened", async () => {
+test("a cluster that fails to start closes what it had opened", async () => {
   const before = await listening();
   await expect(testCluster({ record: "/dev/null/nowhere" })).rejects.toThrow("/dev/null");
   expect(await listening()).toBe(before);
 });
 
-test("time can't pass twice at once", async () => {
+test("rejects concurrent calls that advance time", async () => {
   const cluster = await open();
   const first = cluster.advance("1s");
   await expect(cluster.advance("1s")).rejects.toThrow("virtual time is already advancing");
   await first;
 });
 
-test("waits for a condition that is a promise", async () => {
+test("waits for an async condition", async () => {
   const cluster = await open();
   const startedMs = cluster.nowMs;
   await cluster.until(async () => cluster.nowMs >= startedMs + 60_000);
   expect(cluster.nowMs).toBeGreaterThanOrEqual(startedMs + 60_000);
 });
 
-test("a test that fails before it closes its cluster ends all the same", async () => {
+test("the process exits even if a test does not close its cluster", async () => {
   const program = `import { testCluster } from "@mesolite/sdk/testing"; await testCluster(); console.log("fails");`;
   const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program], {
     cwd: import.meta.dirname,
@@ -277,7 +277,7 @@ test("a test that fails before it closes its cluster ends all the same", async (
   expect(stdout).toBe("fails\n");
 });
 
-test("says what did not come true, and when it gave up", async () => {
+test("a timeout names the condition and the time waited", async () => {
   const cluster = await open();
   const beforeMs = cluster.nowMs;
   await expect(cluster.until(() => cluster.agents.length === 2, "30s")).rejects.toThrow(
@@ -286,7 +286,7 @@ test("says what did not come true, and when it gave up", async () => {
   expect(cluster.nowMs).toBe(beforeMs + 30_000);
 });
 
-test("leaves nothing behind", async () => {
+test("close releases all sockets", async () => {
   const before = process.getActiveResourcesInfo().filter((kind) => kind.startsWith("TCP")).length;
   const cluster = await testCluster();
   const { url } = cluster;

@@ -13,45 +13,47 @@ import { testMasterHttp } from "./test-master-http.ts";
 import { type VirtualTime, virtualMs } from "./virtual-time.ts";
 
 export interface TestClusterOptions {
-  /** One; several need an election, which test clusters do not have yet. */
+  /** The number of masters. Only 1 is supported, because test clusters have no leader election yet. */
   readonly masters?: 1 | undefined;
-  /** How many alike (default 1), or the resources of each, as the flag `--resources` has them. At most 1,000. */
+  /** The number of identical agents (default 1, at most 1,000), or the resources of each agent in the format of `--resources`. */
   readonly agents?: number | readonly string[] | undefined;
-  /** Chooses what a task does: `"run"`, `"finish 5s"`, `"fail 3s 2"`, `"oom 10s"`, `"stubborn"`, `"hang"`; undefined leaves it to the
-   * task's label `mesolite.test`, then to its command. */
+  /**
+   * Chooses a task's behaviour: `"run"`, `"finish 5s"`, `"fail 3s 2"`, `"oom 10s"`, `"stubborn"` or `"hang"`. If it returns
+   * undefined, the task's `mesolite.test` label decides, and then its command.
+   */
   readonly tasks?: ((task: TaskInfo) => string | undefined) | undefined;
-  /** The master's flags, where the test wants others. */
+  /** Overrides the master's default flags. */
   readonly flags?: Partial<MasterFlags> | undefined;
-  /** Draws delays, ids and jitter: the same seed and the same framework give the same run. Default 1. */
+  /** The seed for delays, IDs and jitter. The same seed and the same framework give the same run. Default 1. */
   readonly seed?: number | undefined;
-  /** A directory for what the master is told, as with `mesos-master --record`: for `mesolite replay`. */
+  /** A directory in which to record the master's events for `mesolite replay`, as with `mesos-master --record`. */
   readonly record?: string | undefined;
-  /** Real milliseconds of silence after which frameworks on HTTP count as done with what they were told. Default 3. */
+  /** How many real milliseconds frameworks on HTTP must be idle before virtual time advances. Default 3. */
   readonly quietMs?: number | undefined;
 }
 
 /** One machine of a test cluster. */
 export interface TestAgent {
   readonly hostname: string;
-  /** Given by the master; undefined before it has registered, and while its process is down. */
+  /** The agent ID that the master assigned. Undefined before the agent has registered, and while its process is down. */
   readonly id: string | undefined;
-  /** Ids of the tasks whose commands run on the machine now, whether or not its agent is up. */
+  /** The IDs of the tasks that are running on the machine, even if its agent is down. */
   readonly running: readonly string[];
 }
 
 const defaultResources = "cpus:4;mem:4096;disk:10000;ports:[31000-32000]";
 const maxAgents = 1_000;
 const epochMs = Date.UTC(2026, 0, 1);
-/** Longer than agents wait before their first registration. */
+/** Longer than the agents' initial registration backoff. */
 const readyWithinMs = 120_000;
-/** Events of virtual time between two turns of the real event loop. */
+/** The number of simulated events between two turns of the real event loop. */
 const eventsPerTurn = 200;
-const noteBound = 60;
+const maxNotes = 60;
 
 /**
- * A Mesos cluster inside a test: the real cores of master and agents in this process, under a virtual clock that stands still except in
- * `advance` and `until`. See docs/frameworks/testing.md.
- * @throws RangeError or TypeError when an option is not possible
+ * Starts a Mesos cluster for a test. The real master and agent cores run in this process under a virtual clock, which advances
+ * only in `advance` and `until`. See docs/frameworks/testing.md.
+ * @throws RangeError or TypeError if an option is invalid
  */
 export async function testCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
   const masters: number = options.masters ?? 1;
@@ -82,7 +84,7 @@ class Machine implements TestAgent {
   }
 }
 
-/** Made by {@link testCluster}. */
+/** A simulated Mesos cluster. Create one with {@link testCluster}. */
 export class TestCluster {
   readonly agents: readonly TestAgent[];
   readonly #options: TestClusterOptions;
@@ -117,10 +119,10 @@ export class TestCluster {
     this.agents = this.#machines;
   }
 
-  /** Called by {@link testCluster}: listens, and runs until all agents are registered. */
+  /** Called by {@link testCluster}. Starts listening, and runs until all agents are registered. */
   async open(): Promise<void> {
     const listener = testMasterHttp(this.#master, this.#quiescence);
-    // A test that fails before it closes the cluster must end all the same.
+    // The process must be able to exit even if a test fails before it closes the cluster.
     this.#listening = await listenHttp({ host: "127.0.0.1", port: 0, listener, mayEnd: true });
     try {
       this.#master.process.start();
@@ -132,18 +134,18 @@ export class TestCluster {
     }
   }
 
-  /** `http://127.0.0.1:PORT`: the master's HTTP API for frameworks of any kind. */
+  /** The URL of the master's HTTP API (`http://127.0.0.1:PORT`), which any framework can use. */
   get url(): string {
     if (!this.#listening) throw new Error("the test cluster is closed");
     return `http://127.0.0.1:${this.#listening.port}`;
   }
 
-  /** Virtual time in milliseconds since the epoch; a cluster begins on 2026-01-01. */
+  /** The virtual time in milliseconds since the epoch. It starts at 2026-01-01. */
   get nowMs(): number {
     return this.#queue.nowMs;
   }
 
-  /** A scheduler of the SDK that reaches the master without sockets: nothing of it depends on real time. Stopped by `close`. */
+  /** Creates a scheduler that connects to the master without sockets, so it does not depend on real time. `close` stops it. */
   scheduler(options: Omit<SchedulerOptions, "master" | "client">): Scheduler {
     const nowhere = { current: () => undefined, start: async () => {}, stop: () => {} };
     const scheduler = new Scheduler({
@@ -155,7 +157,7 @@ export class TestCluster {
     return scheduler;
   }
 
-  /** Lets virtual time pass. Whenever the cluster tells a framework something, time stands still until the framework has answered. */
+  /** Advances virtual time. Whenever the cluster sends a framework an event, the clock pauses until the framework has reacted. */
   async advance(time: VirtualTime): Promise<void> {
     const endMs = this.#queue.nowMs + virtualMs(time);
     await this.#run(endMs, () => false);
@@ -166,7 +168,10 @@ export class TestCluster {
     return this.advance(ms);
   }
 
-  /** Lets virtual time pass until the condition holds, at most `within` (default 10 minutes). @throws Error when it does not come true */
+  /**
+   * Advances virtual time until the condition is true, for at most `within` (default 10 minutes).
+   * @throws Error on timeout
+   */
   async until(condition: () => boolean | Promise<boolean>, within: VirtualTime = "10m"): Promise<void> {
     const endMs = this.#queue.nowMs + virtualMs(within);
     if (await this.#run(endMs, condition)) return;
@@ -177,14 +182,17 @@ export class TestCluster {
   }
 
   /**
-   * Waits, without virtual time passing, until nothing was said for `quietMs` real milliseconds (default: the cluster's `quietMs`, or
-   * some turns of the event loop when no framework came over HTTP).
+   * Waits, without advancing virtual time, until no messages have been exchanged for `quietMs` real milliseconds. The default is
+   * the cluster's `quietMs`, or a few event loop turns if no framework uses HTTP.
    */
   settle(quietMs?: number): Promise<void> {
     return this.#quiescence.settle(quietMs);
   }
 
-  /** The JSON that the master answers to a GET now, such as `/state`. @throws Error when it is down, or has no JSON there */
+  /**
+   * Returns the master's current JSON response for a path such as `/state`.
+   * @throws Error if the master is down or the response is not JSON
+   */
   get(path: string): unknown {
     const { pathname, search, searchParams } = new URL(path, "http://master");
     const found = findRoute(pathname);
@@ -195,14 +203,20 @@ export class TestCluster {
     return JSON.parse([...(answer.body as Iterable<string>)].join(""));
   }
 
-  /** Cuts the agent off: nothing that it sends arrives, nor what is sent to it, and nobody is told. Its tasks go on. */
+  /**
+   * Partitions the agent from the master. Messages in both directions are blocked, and neither side is notified. The agent's
+   * tasks keep running.
+   */
   partition(agent: TestAgent): void {
     const { address } = this.#machineOf(agent).node;
     this.#network.cut(address, masterAddress);
     this.#network.cut(masterAddress, address);
   }
 
-  /** Ends the agent's partition; without an agent, all of them. What was sent meanwhile arrives now, as TCP sends it again. */
+  /**
+   * Heals the agent's partition, or all partitions if no agent is given. Messages sent in the meantime are then delivered, as
+   * with TCP retransmission.
+   */
   heal(agent?: TestAgent): void {
     for (const { node } of agent ? [this.#machineOf(agent)] : this.#machines) {
       this.#network.mend(node.address, masterAddress, "resumes");
@@ -210,22 +224,22 @@ export class TestCluster {
     }
   }
 
-  /** Ends the agent's process. Its tasks go on, its disk stays. */
+  /** Crashes the agent's process. Its tasks keep running, and its disk is preserved. */
   crash(agent: TestAgent): void {
     this.#machineOf(agent).node.crash();
   }
 
-  /** Ends everything on the machine, as a power cut does; its disk stays. */
+  /** Kills all processes on the machine, as a power loss does. Its disk is preserved. */
   powerOff(agent: TestAgent): void {
     this.#machineOf(agent).node.reboot();
   }
 
-  /** Starts the agent of a machine whose agent is down. */
+  /** Starts an agent that is down. */
   restart(agent: TestAgent): void {
     this.#machineOf(agent).node.process.start();
   }
 
-  /** Ends the master's process. Its disk stays; frameworks and agents see their connections break. */
+  /** Crashes the master's process. Its disk is preserved, and frameworks and agents lose their connections. */
   crashMaster(): void {
     this.#master.crash();
   }
@@ -234,12 +248,12 @@ export class TestCluster {
     this.#master.process.start();
   }
 
-  /** For `await using cluster = await testCluster()`: it is closed also when the test fails. */
+  /** Supports `await using cluster = await testCluster()`, which closes the cluster even if the test fails. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
-  /** Ends everything. Schedulers that came over HTTP must be stopped by whoever made them. */
+  /** Shuts down the cluster. The caller must stop any schedulers that connected over HTTP. */
   async close(): Promise<void> {
     for (const scheduler of this.#schedulers.splice(0)) scheduler.stop();
     if (this.#master.process.up) this.#master.crash();
@@ -249,7 +263,7 @@ export class TestCluster {
     await listening?.close(0);
   }
 
-  /** @returns whether the condition came true by `endMs`; else it is `endMs` now */
+  /** @returns whether the condition became true by `endMs`; if not, the clock is now at `endMs` */
   async #run(endMs: number, condition: () => boolean | Promise<boolean>): Promise<boolean> {
     if (this.#isAdvancing) throw new Error("virtual time is already advancing: await the previous advance() or until() first");
     this.#isAdvancing = true;
@@ -258,7 +272,7 @@ export class TestCluster {
       await this.#quiescence.settle();
       for (let events = 1; ; events++) {
         const isMet = condition();
-        // A promise costs more than an event of the cluster: only who gives one is waited for.
+        // Await only real promises, because an await costs more than a simulated event.
         if (typeof isMet === "boolean" ? isMet : await isMet) return true;
         const ran = this.#queue.runNext(endMs);
         if (said !== this.#quiescence.said) await this.#quiescence.settle();
@@ -295,7 +309,7 @@ export class TestCluster {
     return machine;
   }
 
-  /** Scripts are chosen by what the framework asked for, which a container's own description only has in part. */
+  /** Saves each TaskInfo, because scripts are chosen from it and the container's description has only part of it. */
   #remember(message: unknown): void {
     const { name, body } = message as { name: string; body: unknown };
     if (name !== "mesos.internal.RunTaskMessage") return;
@@ -305,7 +319,7 @@ export class TestCluster {
 
   #note(text: string): void {
     this.#notes.push(`${((this.#queue.nowMs - epochMs) / 1_000).toFixed(3)} ${text}`);
-    if (this.#notes.length > 2 * noteBound) this.#notes.splice(0, noteBound);
+    if (this.#notes.length > 2 * maxNotes) this.#notes.splice(0, maxNotes);
   }
 }
 

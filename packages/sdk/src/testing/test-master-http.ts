@@ -7,34 +7,34 @@ import type { Quiescence } from "./quiescence.ts";
 import type { SubscriberEnd, TestMaster } from "./test-master.ts";
 
 /**
- * The master's HTTP API (the core's own table of routes) at the present moment of virtual time: a request is an event of that moment, and
- * so is its answer. While the master is down connections are cut without an answer, as a crashed one does.
+ * Serves the master's HTTP API from the core's route table. Requests and responses happen at the current virtual time. While the
+ * master is down, connections are closed without a response, as after a real crash.
  */
 export function testMasterHttp(master: TestMaster, quiescence: Quiescence): RequestListener {
   const app = createHttpApp({
     errorPage: (error) => textAnswer(error.status, error.message),
     onBug: (error) => {
-      throw error; // A bug of the cluster must not look like an answer.
+      throw error; // A bug in the cluster must not look like a response.
     },
   });
   app.route("*", "*", (request) => answer(master, quiescence, request));
   return (request, response) => {
     if (!master.process.up) return void request.socket.destroy();
-    answered.set(response, quiescence.request());
-    response.once("close", () => answered.get(response)?.());
+    onResponded.set(response, quiescence.request());
+    response.once("close", () => onResponded.get(response)?.());
     app.listener(request, response);
   };
 }
 
-/** What to call when a request's answer is out. */
-const answered = new WeakMap<ServerResponse, () => void>();
+/** The function to call when each response has been sent. */
+const onResponded = new WeakMap<ServerResponse, () => void>();
 
 async function answer(master: TestMaster, quiescence: Quiescence, request: HttpRequest): Promise<Answer | typeof taken> {
   const path = decodeURIComponent(request.path);
   const found = findRoute(path);
   if (!found) throw new HttpError(404, "Not found");
   const hasBody = request.method !== "GET" && request.method !== "HEAD";
-  const asked = {
+  const received = {
     method: request.method,
     path,
     url: request.raw.url ?? path,
@@ -44,7 +44,7 @@ async function answer(master: TestMaster, quiescence: Quiescence, request: HttpR
     requestId: master.newId(),
   };
   if (!master.process.up) return hangUp(request);
-  return perform(master, quiescence, request, answerRoute(found, asked, master.context()));
+  return perform(master, quiescence, request, answerRoute(found, received, master.context()));
 }
 
 async function perform(
@@ -81,7 +81,7 @@ function hangUp(request: HttpRequest): typeof taken {
   return taken;
 }
 
-/** Heartbeats come in real time, like the client's own timeouts. */
+/** Heartbeats use real time, like the client's own timeouts. */
 function subscribeToEvents(master: TestMaster, { response }: HttpRequest, format: ContentFormat): typeof taken {
   const streamId = master.newId();
   const heartbeat = eventRecord({ type: "HEARTBEAT" }, format);
@@ -90,7 +90,7 @@ function subscribeToEvents(master: TestMaster, { response }: HttpRequest, format
     heartbeat: { frame: heartbeat, everyMs: operatorHeartbeatMs },
     onClose: () => queueMicrotask(() => master.unsubscribed(streamId)),
   });
-  answered.get(response)?.();
+  onResponded.get(response)?.();
   const end: SubscriberEnd = {
     begin(cluster) {
       const pieces = [...subscribedRecord(cluster, format)].map((piece) =>
@@ -110,20 +110,20 @@ function subscribe(
   master: TestMaster,
   quiescence: Quiescence,
   { response }: HttpRequest,
-  { format, subscribe: asked, frameworkId, principal }: Extract<ApiAnswer, { kind: "subscribe" }>,
+  { format, subscribe: received, frameworkId, principal }: Extract<ApiAnswer, { kind: "subscribe" }>,
 ): typeof taken {
   const streamId = master.newId();
   const stream = openEventStream(response, {
     contentType: mediaTypes[format],
     headers: { "Mesos-Stream-Id": streamId },
-    // Not at once: the master may be in the middle of the step that closed it.
+    // Deferred, because the master may still be in the step that closed the stream.
     onClose: () => queueMicrotask(() => master.left(streamId)),
   });
-  answered.get(response)?.(); // The stream stays, but the request is answered.
+  onResponded.get(response)?.(); // The stream stays open, but the request is complete.
   const event = (said: scheduler.Event): void => {
-    if (said.type !== "HEARTBEAT") quiescence.stir(); // Nobody answers heartbeats.
+    if (said.type !== "HEARTBEAT") quiescence.stir(); // Frameworks do not react to heartbeats.
     stream.send(encodeRecord(format === "json" ? encodeUtf8(scheduler.Event.toJsonText(said)) : scheduler.Event.encode(said)));
   };
-  master.subscribe({ event, closed: () => stream.close() }, { streamId, subscribe: asked, frameworkId, principal });
+  master.subscribe({ event, closed: () => stream.close() }, { streamId, subscribe: received, frameworkId, principal });
   return taken;
 }

@@ -21,11 +21,11 @@ import type { master, scheduler } from "@mesolite/wire";
 /** A framework's end of its event stream. */
 export interface FrameworkEnd {
   event(event: scheduler.Event): void;
-  /** The master closed the stream, or ended. */
+  /** Called when the master closes the stream or crashes. */
   closed(): void;
 }
 
-/** The other end of a stream of the operator API's events. */
+/** A subscriber's end of an operator API event stream. */
 export interface SubscriberEnd {
   begin(cluster: Extract<MasterEffect, { kind: "sendState" }>["cluster"]): void;
   event(event: master.Event): void;
@@ -41,11 +41,11 @@ export interface TestMasterParts {
   readonly note: (text: string) => void;
 }
 
-/** In the simulated network; frameworks reach the master elsewhere. */
+/** The address in the simulated network. Frameworks connect in process or over real HTTP instead. */
 export const masterAddress = "127.0.0.1:5050";
 export const masterPid = `master@${masterAddress}`;
 
-/** The master of a test cluster: its core and disk under virtual time, and doors for frameworks of this process and over HTTP. */
+/** The master of a test cluster: its core and disk under virtual time, with entry points for in-process and HTTP frameworks. */
 export class TestMaster {
   readonly process: SimulatedProcess<MasterEvent, MasterEffect>;
   readonly #parts: TestMasterParts;
@@ -84,7 +84,10 @@ export class TestMaster {
     return this.#parts.random.uuid();
   }
 
-  /** What happens at the present moment of virtual time. @returns false when the master is down */
+  /**
+   * Subscribes a framework at the current virtual time.
+   * @returns false if the master is down
+   */
   subscribe(end: FrameworkEnd, subscription: Omit<SchedulerSubscribed, "kind">): boolean {
     if (!this.process.up) return false;
     this.#ends.set(subscription.streamId, end);
@@ -92,12 +95,15 @@ export class TestMaster {
     return true;
   }
 
-  /** The framework's end is gone. */
+  /** Reports that a framework has disconnected. */
   left(streamId: string): void {
     if (this.#ends.delete(streamId)) this.process.deliver({ kind: "schedulerStreamClosed", streamId });
   }
 
-  /** Somebody wants the operator API's events. @returns false when the master is down */
+  /**
+   * Subscribes to the operator API's events.
+   * @returns false if the master is down
+   */
   subscribeToEvents(end: SubscriberEnd, streamId: string): boolean {
     if (!this.process.up) return false;
     this.#subscribers.set(streamId, end);
@@ -105,12 +111,12 @@ export class TestMaster {
     return true;
   }
 
-  /** He is gone. */
+  /** Reports that an operator API subscriber has disconnected. */
   unsubscribed(streamId: string): void {
     if (this.#subscribers.delete(streamId)) this.process.deliver({ kind: "operatorStreamClosed", streamId });
   }
 
-  /** @returns the core's reply; undefined when the master is down, or crashes over it */
+  /** @returns the core's reply, or undefined if the master is down or crashes before it replies */
   ask(event: SchedulerCalled | OperatorCalled): Promise<Reply | undefined> {
     if (!this.process.up) return Promise.resolve(undefined);
     return new Promise((resolve) => {
@@ -119,7 +125,7 @@ export class TestMaster {
     });
   }
 
-  /** Its disk stays; streams end, requests are not answered, and agents see their connections break. */
+  /** The disk is preserved. Streams close, pending requests get no response, and agents lose their connections. */
   crash(): void {
     this.process.crash();
     this.#parts.network.processEnded(masterAddress);
@@ -131,12 +137,15 @@ export class TestMaster {
     for (const end of ends) end.closed();
   }
 
-  /** Ends what is recorded. */
+  /** Flushes and closes the recordings. */
   async closeRecordings(): Promise<void> {
     await Promise.all(this.#recordings.splice(0).map((recording) => recording.close()));
   }
 
-  /** What the API's tables look at. @throws InvariantError while the master is down */
+  /**
+   * Returns the context for the API routes.
+   * @throws InvariantError while the master is down
+   */
   context(): ApiContext {
     const { core } = this;
     if (!core) throw new InvariantError("the master is down");
@@ -164,7 +173,7 @@ export class TestMaster {
     if (dir === undefined) return core;
     const name = recordingName(queue.nowMs, this.newId());
     const log = { debug: note, info: note, warn: note, error: note };
-    const takeSnapshot: TakeSnapshot = async (folder, segment) => writeSnapshot(folder, segment, recordedMaster);
+    const takeSnapshot: TakeSnapshot = async (directory, segment) => writeSnapshot(directory, segment, recordedMaster);
     const recording = recordCore<MasterEvent, MasterEffect, Master>({
       core,
       recordable: recordedMaster,

@@ -1,11 +1,13 @@
 import { parseDurationMs } from "@mesolite/base";
 
-/** Virtual time: milliseconds, or text: `"500ms"`, `"75s"`, `"5m"`, `"1h"`, `"7d"`, or Mesos's own `"10mins"`. */
+/**
+ * A virtual duration: milliseconds, or a string such as `"500ms"`, `"75s"`, `"5m"`, `"1h"`, `"7d"` or the Mesos form `"10mins"`.
+ */
 export type VirtualTime = number | string;
 
 const shortUnits: Readonly<Record<string, string>> = { s: "secs", m: "mins", min: "mins", h: "hrs", d: "days" };
 
-/** @throws TypeError when it is no duration, or less than nothing */
+/** @throws TypeError if the value is not a duration, or is negative */
 export function virtualMs(time: VirtualTime): number {
   const ms = typeof time === "number" ? time : textMs(time);
   if (!Number.isFinite(ms) || ms < 0) throw new TypeError(`expected a duration of at least 0 ms, got ${time}`);
