@@ -1,6 +1,6 @@
 import { notFound, seesEverything } from "@mesolite/http-api";
 import type { ContainerUsage } from "@mesolite/base";
-import { type ApiAnswer, type ApiContext, answerRoute, findRoute } from "../src/api/index.ts";
+import { type ApiResult, type ApiContext, handleRoute, findRoute } from "../src/api/index.ts";
 import type { ApiRequest, HttpBody, HttpReply } from "@mesolite/http-api";
 import type { World } from "./world.ts";
 
@@ -53,9 +53,9 @@ export function contextOf(world: World, more: Partial<ApiContext> = {}): ApiCont
 }
 
 /** Acts as the shell: finds the route, calls it, and supplies usage measurements if it requests them. */
-export function handleRequest(request: ApiRequest, context: ApiContext, usage?: ContainerUsage): ApiAnswer {
+export function handleRequest(request: ApiRequest, context: ApiContext, usage?: ContainerUsage): ApiResult {
   const route = findRoute(request.path);
-  const answer = route === undefined ? notFound() : answerRoute(route, request, context);
+  const answer = route === undefined ? notFound() : handleRoute(route, request, context);
   if (answer.kind !== "usage") return answer;
   return answer.finish(new Map(answer.containerIds.flatMap((id) => (usage === undefined ? [] : [[id, usage]]))));
 }

@@ -131,8 +131,8 @@ function explainRole(pool: Pool, nowMs: number, framework: Framework, role: stri
 
 function contextOf(pool: Pool, nowMs: number, client: number): ExplainContext {
   const { options, names, headroom, agents, clients, filters } = pool;
-  const blocking: PoolView["filters"]["blocking"] = (asker, agent, want, extras) =>
-    filters.lastBlocking(asker, agent, want, extras, nowMs);
+  const blocking: PoolView["filters"]["blocking"] = (requester, agent, want, extras) =>
+    filters.lastBlocking(requester, agent, want, extras, nowMs);
   const world: PoolView = { options, names, headroom, agents, clients, filters: { blocking } };
   const quota: QuotaState = { stage: "everything", required: requiredHeadroom(pool) };
   return { pool, nowMs, world, quota, client, node: clients.node[client] as RoleNode, look: makeEvaluation(pool) };

@@ -21,7 +21,7 @@ export type ContentFormat = "json" | "protobuf";
  * A request that the shell completes, because only the shell can access files. The v0 endpoints respond according to `query`, and
  * the v1 calls respond in `format`.
  */
-export type FilesAnswer =
+export type FilesResult =
   | {
       readonly kind: "files";
       readonly operation: "browse" | "read" | "download" | "debug";
@@ -37,7 +37,7 @@ export type FilesAnswer =
     };
 
 /** Tells the shell to change the log verbosity temporarily, then respond with 200 and an empty body. */
-export interface SetLoggingLevelAnswer {
+export interface SetLoggingLevelResult {
   readonly kind: "setLoggingLevel";
   readonly level: number;
   readonly durationMs: number;

@@ -1,4 +1,4 @@
-import { type FilesAnswer, forbidden, type HttpReply } from "./answer.ts";
+import { type FilesResult, forbidden, type HttpReply } from "./answer.ts";
 import type { Viewer } from "./auth/viewer.ts";
 import { textBody } from "./chunks.ts";
 import { toggleLogging } from "./logging-toggle.ts";
@@ -48,11 +48,11 @@ export function commonRoutes<Context extends CommonContext>(metricsJson: WriteTe
 const flagsJson = jsonView(({ flags }: CommonContext) => `{"flags":${flagsObject(flags)}}`);
 
 /** GET /flags */
-export function flagsView(...asked: Parameters<typeof flagsJson>): HttpReply {
-  const refusal = asked[1].viewer.refusal("view_flags");
-  return refusal === undefined ? flagsJson(...asked) : forbidden(refusal);
+export function flagsView(...args: Parameters<typeof flagsJson>): HttpReply {
+  const refusal = args[1].viewer.refusal("view_flags");
+  return refusal === undefined ? flagsJson(...args) : forbidden(refusal);
 }
 
-function files(operation: "browse" | "read" | "download" | "debug"): RouteHandler<unknown, FilesAnswer> {
+function files(operation: "browse" | "read" | "download" | "debug"): RouteHandler<unknown, FilesResult> {
   return ({ query }) => ({ kind: "files", operation, query });
 }

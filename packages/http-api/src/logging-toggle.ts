@@ -1,12 +1,12 @@
 import { parseDurationMs } from "@mesolite/base";
-import { badRequest, type HttpReply, type SetLoggingLevelAnswer, textReply } from "./answer.ts";
+import { badRequest, type HttpReply, type SetLoggingLevelResult, textReply } from "./answer.ts";
 import type { ApiRequest } from "./request.ts";
 
 /** Serves /logging/toggle: returns the current level as text, or raises it to `level` for `duration`. */
 export function toggleLogging(
   { query }: ApiRequest,
   context: { readonly loggingLevel: number; readonly initialLoggingLevel: number },
-): HttpReply | SetLoggingLevelAnswer {
+): HttpReply | SetLoggingLevelResult {
   const level = query.get("level");
   const duration = query.get("duration");
   if (level === undefined && duration === undefined) return textReply(200, `${context.loggingLevel}\n`);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { ApiRequest } from "./request.ts";
 import { textReply } from "./answer.ts";
-import { answerRoute, nearestRoute, read, route, routeTable } from "./table.ts";
+import { handleRoute, nearestRoute, read, route, routeTable } from "./table.ts";
 
 const busy = { gate: (_request: ApiRequest, isBusy: boolean) => (isBusy ? textReply(503, "later") : undefined) };
 const table = routeTable(
@@ -20,7 +20,7 @@ const table = routeTable(
 function ask(method: string, path: string, isBusy = false): string | undefined {
   const found = nearestRoute(table, path);
   const request = { method, path, url: path, query: new Map(), headers: {}, body: new Uint8Array(0), requestId: "r" };
-  const answer = found && answerRoute(found, request, isBusy);
+  const answer = found && handleRoute(found, request, isBusy);
   return answer && `${answer.status} ${[...(answer.body as Iterable<string>)].join("")}`;
 }
 

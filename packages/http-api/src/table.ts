@@ -9,12 +9,12 @@ import type { ApiRequest } from "./request.ts";
 export type Realm = "readonly" | "readwrite" | "scheduler" | "executor" | "resource-provider" | "none";
 
 /** @param below the rest of the path after the route, such as `/ROLE` in `/quota/ROLE` */
-export type RouteHandler<Context, Answer> = (request: ApiRequest, context: Context, below: string) => Answer;
+export type RouteHandler<Context, RouteResult> = (request: ApiRequest, context: Context, below: string) => RouteResult;
 
 /** Handlers by HTTP method, where `*` matches all other methods. Without `*`, other methods get 405. */
-type Methods<Context, Answer> = Readonly<Record<string, RouteHandler<Context, Answer>>>;
+type Methods<Context, RouteResult> = Readonly<Record<string, RouteHandler<Context, RouteResult>>>;
 
-export interface Route<Context, Answer> {
+export interface Route<Context, RouteResult> {
   /** A one-sentence description for `/help`. */
   readonly about: string;
   readonly realm: Realm;
@@ -25,17 +25,17 @@ export interface Route<Context, Answer> {
    * recovering.
    */
   readonly gate?: (request: ApiRequest, context: Context) => HttpReply | undefined;
-  readonly methods: Methods<Context, Answer>;
+  readonly methods: Methods<Context, RouteResult>;
 }
 
 type Access<Context> = Partial<Pick<Route<Context, unknown>, "realm" | "gate" | "takesTokens">>;
 
 /** Defines a route. A single handler serves all methods. The realm is `readonly` unless `access` overrides it. */
-export function route<Context, Answer>(
+export function route<Context, RouteResult>(
   about: string,
-  handlers: RouteHandler<Context, Answer> | Methods<Context, Answer>,
+  handlers: RouteHandler<Context, RouteResult> | Methods<Context, RouteResult>,
   access: Access<Context> = {},
-): Route<Context, Answer> {
+): Route<Context, RouteResult> {
   return { about, realm: "readonly", ...access, methods: typeof handlers === "function" ? { "*": handlers } : handlers };
 }
 
@@ -57,8 +57,8 @@ export function alive(): HttpReply {
   return emptyReply(200);
 }
 
-type Rows<Context, Answer> = Readonly<Record<string, Route<Context, Answer>>>;
-export type RouteTable<Context, Answer> = ReadonlyMap<string, Route<Context, Answer>>;
+type Rows<Context, RouteResult> = Readonly<Record<string, Route<Context, RouteResult>>>;
+export type RouteTable<Context, RouteResult> = ReadonlyMap<string, Route<Context, RouteResult>>;
 
 /**
  * Builds the table of all paths that a daemon serves, including `/help`.
@@ -68,14 +68,14 @@ export type RouteTable<Context, Answer> = ReadonlyMap<string, Route<Context, Ans
  * @param old own paths that are also served with a `.json` suffix, like `/files/…`, because tools still use it although Apache
  * Mesos dropped it in 1.8
  */
-export function routeTable<Context, Answer>(
+export function routeTable<Context, RouteResult>(
   id: string,
-  own: Rows<Context, Answer>,
-  common: Rows<Context, Answer>,
+  own: Rows<Context, RouteResult>,
+  common: Rows<Context, RouteResult>,
   old: readonly string[],
-): RouteTable<Context, Answer | HttpReply> {
+): RouteTable<Context, RouteResult | HttpReply> {
   const named = [...Object.entries(common), ...Object.entries(own).map(([path, row]) => [`/${id}${path}`, row] as const)];
-  const table = new Map<string, Route<Context, Answer | HttpReply>>([...named, ...Object.entries(own)]);
+  const table = new Map<string, Route<Context, RouteResult | HttpReply>>([...named, ...Object.entries(own)]);
   for (const [path, row] of [...table])
     if (path.startsWith("/files/") || old.includes(path.replace(`/${id}`, ""))) table.set(`${path}.json`, row);
   const endpoints = named.map(([path, { about, methods }]) => ({
@@ -90,8 +90,8 @@ export function routeTable<Context, Answer>(
   );
 }
 
-export interface FoundRoute<Context, Answer> {
-  readonly route: Route<Context, Answer>;
+export interface FoundRoute<Context, RouteResult> {
+  readonly route: Route<Context, RouteResult>;
   readonly below: string;
 }
 
@@ -103,10 +103,10 @@ const maxRouteChars = 100;
  * @param path the decoded path without the query
  * @returns the route and the rest of the path ("" or "/x/y"), or undefined if no route matches
  */
-export function nearestRoute<Context, Answer>(
-  table: RouteTable<Context, Answer>,
+export function nearestRoute<Context, RouteResult>(
+  table: RouteTable<Context, RouteResult>,
   path: string,
-): FoundRoute<Context, Answer> | undefined {
+): FoundRoute<Context, RouteResult> | undefined {
   let length = path.length;
   while (path[length - 1] === "/") length--;
   for (let end = length; end > 0; end = path.lastIndexOf("/", end - 1)) {
@@ -117,11 +117,11 @@ export function nearestRoute<Context, Answer>(
 }
 
 /** Dispatches a request to a route. The caller must already have authenticated it against the route's realm. */
-export function answerRoute<Context, Answer>(
-  { route: { gate, methods, takesTokens = false }, below }: FoundRoute<Context, Answer>,
+export function handleRoute<Context, RouteResult>(
+  { route: { gate, methods, takesTokens = false }, below }: FoundRoute<Context, RouteResult>,
   request: ApiRequest,
   context: Context,
-): Answer | HttpReply {
+): RouteResult | HttpReply {
   if (request.executor && !takesTokens)
     return textReply(
       403,

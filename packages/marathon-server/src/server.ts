@@ -1,6 +1,6 @@
 import type { RequestListener } from "node:http";
 import type { MarathonConfig } from "@mesolite/marathon";
-import { clusterTls, writeAnswer } from "@mesolite/net";
+import { clusterTls, writeResponse } from "@mesolite/net";
 import { type Daemon, LeaderProxy, type Leadership, type ServerContext, startServer } from "@mesolite/service";
 import { exitStatus } from "./exit-status.ts";
 import { limitRequests } from "./http/limit-requests.ts";
@@ -9,7 +9,7 @@ import { marathonAuthConfig, wholeApi } from "./auth/marathon-auth.ts";
 import { marathonPaths } from "./coordination-paths.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
 import { MarathonTerm } from "./marathon-term.ts";
-import { errorAnswer } from "./http/error-answer.ts";
+import { errorResponse } from "./http/error-answer.ts";
 
 /** Starts a Marathon, which runs its core while it leads, and otherwise forwards requests to the leader. @throws StartError */
 export function startMarathon(options: MarathonOptions): Promise<Daemon> {
@@ -60,9 +60,9 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
     if (leading) return leading(request, response);
     // Authenticate here, because the leader would see all password guesses through this standby as coming from one address.
     const { refusal } = request.method === "OPTIONS" ? {} : authenticator.enter(request, wholeApi);
-    if (refusal) writeAnswer(request, response, refusal, plainOptions);
+    if (refusal) writeResponse(request, response, refusal, plainOptions);
     else if (proxy) proxy.listener(request, response);
-    else writeAnswer(request, response, errorAnswer(503, "unavailable", "Marathon is starting; retry later"), plainOptions);
+    else writeResponse(request, response, errorResponse(503, "unavailable", "Marathon is starting; retry later"), plainOptions);
   };
   const listeners = await openListeners(options, server, limitRequests(answer, options.maxRequests));
   const config = reachedAt(options.core, listeners);

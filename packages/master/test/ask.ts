@@ -1,11 +1,11 @@
 import { notFound } from "@mesolite/http-api";
-import { type ApiAnswer, answerRoute, type ApiContext, findRoute } from "../src/api/index.ts";
+import { type ApiResult, handleRoute, type ApiContext, findRoute } from "../src/api/index.ts";
 import type { ApiRequest, HttpBody, HttpReply } from "@mesolite/http-api";
 
 /** Finds the route and calls it, as the shell does. */
-export function ask(request: ApiRequest, context: ApiContext): ApiAnswer {
+export function ask(request: ApiRequest, context: ApiContext): ApiResult {
   const found = findRoute(request.path);
-  return found === undefined ? notFound() : answerRoute(found, request, context);
+  return found === undefined ? notFound() : handleRoute(found, request, context);
 }
 
 /** Returns the reply, and throws if the request is not answered directly. */

@@ -77,7 +77,7 @@ export class Executor {
     this.#client = createExecutorClient({
       settings,
       onEvent: (event) => this.#received(event),
-      onGivenUp: (reason) => void this.#end({ kind: "agentLost", reason }),
+      onAgentLost: (reason) => void this.#end({ kind: "agentLost", reason }),
       onUpdateRefused: ({ task_id, state }, reason) =>
         console.error(`task ${task_id.value}: the agent rejected ${state}: ${reason}`),
     });

@@ -2,15 +2,15 @@ import type { RequestListener } from "node:http";
 import {
   type Agent,
   type AgentEvent,
-  type ApiAnswer,
-  type ContainerAnswer,
-  answerRoute,
+  type ApiResult,
+  type ContainerCallResult,
+  handleRoute,
   attachRefusal,
   attachedPaths,
   filesRefusal,
   findRoute,
   inputRefusal,
-  isContainerAnswer,
+  isContainerCallResult,
   isStreamed,
   isOfOtherContainer,
   resolveFilesPath,
@@ -20,7 +20,7 @@ import {
 import type { Containerizer, FetchStatistics, NestedContainers } from "@mesolite/containers";
 import {
   addFilesRoutes,
-  type Answer,
+  type HttpResponse,
   type AttachedFiles,
   attachedFiles,
   HttpError,
@@ -28,12 +28,12 @@ import {
   openEventStream,
   originGuard,
   taken,
-  textAnswer,
+  textResponse,
   responseSignal,
 } from "@mesolite/net";
 import { mediaTypes, viewersOf } from "@mesolite/http-api";
 import {
-  answerListFiles,
+  listFilesResponse,
   type AuditLog,
   buildInfo,
   endpointRule,
@@ -49,7 +49,7 @@ import {
   readFile,
   type RowHandler,
   systemStats,
-  toAnswer,
+  toResponse,
 } from "@mesolite/service";
 import { agent as agentApi, encodeRecord, encodeUtf8, executor } from "@mesolite/wire";
 import type { AgentOptions } from "../agent-options.ts";
@@ -95,7 +95,7 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
   const containers = { nested, isKnown: (id: string) => isRunning(core, id), heartbeatMs: options.streamHeartbeatMs };
   const guard = guards(guardOrigin && originGuard(guardOrigin), firewall(disabledEndpoints ?? [], routes));
   const onBug = (error: unknown, path: string): void => log.error(`The handler for ${path} failed`, { error });
-  const errorPage = (error: HttpError): Answer => textAnswer(error.status, error.message);
+  const errorPage = (error: HttpError): HttpResponse => textResponse(error.status, error.message);
   const app = guardedApp({ errorPage, guard, onBug }, parts.authenticator, endpointRule(options.acls, routes));
   const inState = (principal: string | undefined) => ({ state: core.state, called: nested, viewer: viewerOf(principal) });
   addFilesRoutes(app.within("readonly"), files, (path, principal) => filesRefusal(inState(principal), path));
@@ -105,7 +105,7 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
   const answer: RowHandler<NonNullable<ReturnType<typeof findRoute>>> = async (request, path, found, identity) => {
     if (isStreamed(request.headers) && found.route === routes.get("/api/v1")) {
       const format = streamedMessages(request.headers);
-      if (!format.ok) return toAnswer(format.error);
+      if (!format.ok) return toResponse(format.error);
       parts.audit?.recordAction(request.raw, "ATTACH_CONTAINER_INPUT");
       const { executor: caller, principal } = identity;
       return receiveInput(request, format.value, nested, (id) =>
@@ -124,8 +124,8 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
       masterHostname: parts.masterHostname(),
       fetches: parts.fetches(),
     };
-    const result = answerRoute(found, apiRequest, context);
-    if (!isContainerAnswer(result)) return perform(parts, request, files, logging, result);
+    const result = handleRoute(found, apiRequest, context);
+    if (!isContainerCallResult(result)) return perform(parts, request, files, logging, result);
     const change = containerChanges[result.kind];
     if (change !== undefined) parts.audit?.recordAction(request.raw, `${change} ${containerOf(result)}`);
     return performContainerCall(containers, request, result);
@@ -135,14 +135,14 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
 }
 
 /** The audit log names of the calls that change state, keyed by the kind of their result. */
-const containerChanges: Readonly<Partial<Record<ContainerAnswer["kind"], string>>> = {
+const containerChanges: Readonly<Partial<Record<ContainerCallResult["kind"], string>>> = {
   launchCalled: "LAUNCH_CONTAINER",
   openSession: "LAUNCH_NESTED_CONTAINER_SESSION",
   killContainer: "KILL_CONTAINER",
   removeCalled: "REMOVE_CONTAINER",
 };
 
-function containerOf(answer: ContainerAnswer): string {
+function containerOf(answer: ContainerCallResult): string {
   return answer.kind === "launchCalled" ? answer.spec.containerId : answer.containerId;
 }
 
@@ -172,7 +172,7 @@ const heartbeatMs = 30 * 60_000;
 function subscribe(
   { executors: { streams, feed }, newId }: AgentHttpParts,
   request: HttpRequest,
-  result: Extract<ApiAnswer, { kind: "subscribeExecutor" }>,
+  result: Extract<ApiResult, { kind: "subscribeExecutor" }>,
 ): typeof taken {
   const { format, frameworkId, executorId, unacknowledgedTasks, unacknowledgedUpdates } = result;
   const streamId = newId();
@@ -198,27 +198,27 @@ async function perform(
   request: HttpRequest,
   files: AttachedFiles,
   logging: LoggingToggle,
-  result: Exclude<ApiAnswer, ContainerAnswer>,
-): Promise<Answer | typeof taken> {
+  result: Exclude<ApiResult, ContainerCallResult>,
+): Promise<HttpResponse | typeof taken> {
   switch (result.kind) {
     case "reply":
-      return toAnswer(result);
+      return toResponse(result);
     case "executorCall":
       parts.executors.streams.keepOpen(result.streamId, request.raw.socket);
       return result.event === undefined || parts.executors.dispatch(result.event)
         ? { status: 202 }
-        : textAnswer(503, "The agent is overloaded: retry later");
+        : textResponse(503, "The agent is overloaded: retry later");
     case "subscribeExecutor":
       return subscribe(parts, request, result);
     case "usage":
-      return toAnswer(result.finish(await measure(parts.containerizer, result.containerIds)));
+      return toResponse(result.finish(await measure(parts.containerizer, result.containerIds)));
     case "setLoggingLevel":
       logging.set(result.level, result.durationMs);
       return { status: 200 };
     case "files":
       throw new HttpError(405, "Method Not Allowed", { Allow: "GET" }); // GET requests are served by separate routes.
     case "listFiles":
-      return answerListFiles(files, result, agentApi.Response, responseSignal(request.response));
+      return listFilesResponse(files, result, agentApi.Response, responseSignal(request.response));
     case "readFile": {
       const slice = await readFile(files, result.path, result.offset, result.length);
       return slice ? inFormat(result.format, agentApi.Response, { type: "READ_FILE", read_file: slice }) : { status: 404 };

@@ -4,8 +4,8 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { ContainerInput, type InputStep, type StreamFormat } from "@mesolite/agent";
 import type { NestedContainers, SessionOutput, AttachedInput } from "@mesolite/containers";
 import type { ContentFormat, HttpReply } from "@mesolite/http-api";
-import { allowEndlessBody, type Answer, type HttpRequest, textAnswer, writeChunks } from "@mesolite/net";
-import { toAnswer } from "@mesolite/service";
+import { allowEndlessBody, type HttpResponse, type HttpRequest, textResponse, writeChunks } from "@mesolite/net";
+import { toResponse } from "@mesolite/service";
 import { agent, encodeRecord, encodeUtf8 } from "@mesolite/wire";
 
 type Message = agent.ProcessIO;
@@ -68,7 +68,7 @@ export async function receiveInput(
   format: ContentFormat,
   nested: NestedContainers,
   refusalFor: (containerId: string) => HttpReply | undefined,
-): Promise<Answer> {
+): Promise<HttpResponse> {
   const input = new ContainerInput(format);
   const reader = new BodyReader(request.raw);
   let typing: AttachedInput | undefined;
@@ -82,20 +82,22 @@ export async function receiveInput(
           continue;
         }
         const refusal = refusalFor(step.containerId);
-        if (refusal) return withConnectionClose(toAnswer(refusal));
+        if (refusal) return withConnectionClose(toResponse(refusal));
         const found = await nested.type(step.containerId);
         if (!found)
-          return withConnectionClose(textAnswer(404, `Container ${step.containerId} cannot be found, or does not accept input`));
+          return withConnectionClose(
+            textResponse(404, `Container ${step.containerId} cannot be found, or does not accept input`),
+          );
         if (found === "taken")
-          return withConnectionClose(textAnswer(409, "Another client is attached to the input of this container"));
+          return withConnectionClose(textResponse(409, "Another client is attached to the input of this container"));
         typing = found;
         allowEndlessBody(request.raw);
         void found.ended.then(() => reader.end());
       }
-      if (problem) return withConnectionClose(toAnswer(problem));
+      if (problem) return withConnectionClose(toResponse(problem));
     }
     const problem = input.end();
-    return problem ? toAnswer(problem) : { status: 200 };
+    return problem ? toResponse(problem) : { status: 200 };
   } finally {
     typing?.release();
   }
@@ -145,6 +147,6 @@ async function perform(step: Exclude<InputStep, { kind: "attach" }>, typing: Att
 }
 
 /** Closes the connection after the response. The client may still be sending, so the connection cannot be reused. */
-function withConnectionClose(answer: Answer): Answer {
+function withConnectionClose(answer: HttpResponse): HttpResponse {
   return { ...answer, headers: { ...answer.headers, Connection: "close" } };
 }

@@ -1,7 +1,7 @@
-import type { ContainerAnswer } from "@mesolite/agent";
+import type { ContainerCallResult } from "@mesolite/agent";
 import type { NestedContainers, NestingError, SessionOutput } from "@mesolite/containers";
-import { type Answer, type HttpRequest, taken, textAnswer } from "@mesolite/net";
-import { toAnswer } from "@mesolite/service";
+import { type HttpResponse, type HttpRequest, taken, textResponse } from "@mesolite/net";
+import { toResponse } from "@mesolite/service";
 import { sendOutput } from "./container-streams.ts";
 import { followOutput } from "./follow-output.ts";
 
@@ -17,8 +17,8 @@ export interface ContainerCallParts {
 export async function performContainerCall(
   { nested, isKnown, heartbeatMs }: ContainerCallParts,
   { response }: HttpRequest,
-  call: ContainerAnswer,
-): Promise<Answer | typeof taken> {
+  call: ContainerCallResult,
+): Promise<HttpResponse | typeof taken> {
   const { containerId } = call.kind === "launchCalled" ? call.spec : call;
   const disconnected = new AbortController();
   switch (call.kind) {
@@ -37,22 +37,22 @@ export async function performContainerCall(
     case "attachOutput": {
       response.once("close", () => disconnected.abort());
       const output = outputOf(containerId, call.sandboxDir, disconnected);
-      if (!output) return textAnswer(404, `Container ${containerId} cannot be found`);
+      if (!output) return textResponse(404, `Container ${containerId} cannot be found`);
       await sendOutput(response, call.stream, output, heartbeatMs, () => disconnected.abort());
       return taken;
     }
     case "waitForContainer":
       response.once("close", () => disconnected.abort());
-      return toAnswer(call.finish(await nested.wait(containerId, isKnown(containerId), disconnected.signal)));
+      return toResponse(call.finish(await nested.wait(containerId, isKnown(containerId), disconnected.signal)));
     case "killContainer": {
       const sent = await nested.kill(containerId, isKnown(containerId), call.signal);
-      if (!sent) return textAnswer(404, `Container ${containerId} cannot be found, or has exited`);
-      return sent.ok ? { status: 200 } : textAnswer(400, sent.error);
+      if (!sent) return textResponse(404, `Container ${containerId} cannot be found, or has exited`);
+      return sent.ok ? { status: 200 } : textResponse(400, sent.error);
     }
     case "removeCalled":
       return !isKnown(containerId) && (await nested.remove(containerId, call.aloneDir))
         ? { status: 200 }
-        : textAnswer(500, `Container ${containerId} is still running: kill it first`);
+        : textResponse(500, `Container ${containerId} is still running: kill it first`);
   }
 
   function outputOf(id: string, sandboxDir: string | undefined, left: AbortController): AsyncIterable<SessionOutput> | undefined {
@@ -63,8 +63,8 @@ export async function performContainerCall(
   }
 }
 
-function errorResponse(refusal: NestingError): Answer {
+function errorResponse(refusal: NestingError): HttpResponse {
   if (refusal === "exists") return { status: 202 };
-  if (refusal === "tooMany") return textAnswer(503, "This agent has reached its limit of open sessions: close one first");
-  return textAnswer(400, refusal.message);
+  if (refusal === "tooMany") return textResponse(503, "This agent has reached its limit of open sessions: close one first");
+  return textResponse(400, refusal.message);
 }

@@ -1,20 +1,20 @@
-import type { ContentFormat, FilesAnswer, HttpReply, SetLoggingLevelAnswer } from "@mesolite/http-api";
+import type { ContentFormat, FilesResult, HttpReply, SetLoggingLevelResult } from "@mesolite/http-api";
 import type { ContainerUsage } from "@mesolite/base";
 import type { AgentEvent, ExecutorSubscribed } from "../state/event.ts";
-import type { ContainerAnswer } from "./operator/containers/container-answer.ts";
+import type { ContainerCallResult } from "./operator/containers/container-answer.ts";
 
 /**
  * Asks the shell to measure these containers and pass the results to `finish`, which builds the response. Containers that are
  * gone may be missing from the results.
  */
-export interface UsageAnswer {
+export interface UsageResult {
   readonly kind: "usage";
   readonly containerIds: readonly string[];
   readonly finish: (usages: ReadonlyMap<string, ContainerUsage>) => HttpReply;
 }
 
 /** A valid call of a subscribed executor. The response is 202, or 503 if the core's queue is full. */
-export interface ExecutorCallAnswer {
+export interface ExecutorCallResult {
   readonly kind: "executorCall";
   /** The executor's event stream. */
   readonly streamId: string;
@@ -23,16 +23,16 @@ export interface ExecutorCallAnswer {
 }
 
 /** The response is an event stream. The shell generates the stream ID and passes it to the core in `executorSubscribed`. */
-export interface SubscribeExecutorAnswer extends Omit<ExecutorSubscribed, "kind" | "connection"> {
+export interface SubscribeExecutorResult extends Omit<ExecutorSubscribed, "kind" | "connection"> {
   readonly kind: "subscribeExecutor";
   readonly format: ContentFormat;
 }
 
-export type ApiAnswer =
+export type ApiResult =
   | HttpReply
-  | ContainerAnswer
-  | UsageAnswer
-  | FilesAnswer
-  | SetLoggingLevelAnswer
-  | ExecutorCallAnswer
-  | SubscribeExecutorAnswer;
+  | ContainerCallResult
+  | UsageResult
+  | FilesResult
+  | SetLoggingLevelResult
+  | ExecutorCallResult
+  | SubscribeExecutorResult;

@@ -11,13 +11,13 @@ import {
 import { executor } from "@mesolite/wire";
 import { findExecutor } from "../state/executor-table.ts";
 import type { AgentState } from "../state/agent-state.ts";
-import type { ApiAnswer } from "./answer.ts";
+import type { ApiResult } from "./answer.ts";
 import type { ApiContext } from "./context.ts";
 
 /**
  * Handles POST /api/v1/executor. SUBSCRIBE opens an event stream. Other valid calls are accepted before the core processes them.
  */
-export function executorApi(request: ApiRequest, { state }: ApiContext): ApiAnswer {
+export function executorApi(request: ApiRequest, { state }: ApiContext): ApiResult {
   if (request.method !== "POST") return methodNotAllowed(["POST"], request.method);
   const decoded = decodeBody(request, executor.Call);
   if (!decoded.ok) return decoded.error;

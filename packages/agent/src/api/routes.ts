@@ -14,7 +14,7 @@ import {
   textReply,
 } from "@mesolite/http-api";
 import { jsonDouble } from "@mesolite/wire";
-import type { ApiAnswer } from "./answer.ts";
+import type { ApiResult } from "./answer.ts";
 import type { ApiContext } from "./context.ts";
 import { executorApi } from "./executor-api.ts";
 import { agentMetrics } from "./metrics.ts";
@@ -22,7 +22,7 @@ import { operatorApi } from "./operator/operator-api.ts";
 import { stateParts } from "./views/state-view.ts";
 import { containersView, statisticsView } from "./views/usage-views.ts";
 
-type Rows = Readonly<Record<string, Route<ApiContext, ApiAnswer>>>;
+type Rows = Readonly<Record<string, Route<ApiContext, ApiResult>>>;
 
 /** For routes that need to know all containers, and so must wait for recovery. */
 const recovered = {
@@ -68,7 +68,7 @@ const processRows: Rows = {
 export const routes = routeTable("slave(1)", agentRows, processRows, ["/state", "/flags", "/monitor/statistics"]);
 
 /** Returns the route for a path, or undefined if the response should be 404. */
-export function findRoute(path: string): FoundRoute<ApiContext, ApiAnswer> | undefined {
+export function findRoute(path: string): FoundRoute<ApiContext, ApiResult> | undefined {
   return nearestRoute(routes, path);
 }
 

@@ -1,6 +1,6 @@
 import { seesEverything } from "@mesolite/http-api";
 import type { Master } from "@mesolite/master";
-import { answerRoute, type ApiContext, findRoute } from "@mesolite/master";
+import { handleRoute, type ApiContext, findRoute } from "@mesolite/master";
 import type { Resource } from "@mesolite/wire";
 import type { OfferExplanation } from "@mesolite/api";
 import { frameworksReport } from "../explain/role-report.ts";
@@ -95,7 +95,7 @@ function explanations(master: Master, nowMs: number): string[] {
 function get(master: Master, nowMs: number, path: string, query: ReadonlyMap<string, string>): unknown {
   const found = findRoute(path);
   const request = { method: "GET", path, url: path, query, headers: {}, body: new Uint8Array(0), requestId: "" };
-  const answer = found && answerRoute(found, request, contextOf(master, nowMs));
+  const answer = found && handleRoute(found, request, contextOf(master, nowMs));
   if (answer?.kind !== "reply" || answer.status !== 200) return undefined;
   const text = typeof answer.body === "string" ? answer.body : [...(answer.body as Iterable<string>)].join("");
   return JSON.parse(text);

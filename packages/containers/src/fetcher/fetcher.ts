@@ -149,9 +149,9 @@ export class Fetcher {
 
   #cached(item: FetchItem, url: string, { user, signal }: FetchRequest): Promise<CacheOutcome> {
     const name = randomUUID();
-    const alone: FetchItem = { uri: item.uri, source: { kind: "http", url }, destination: name, next: { kind: "keep" } };
+    const downloadOnly: FetchItem = { uri: item.uri, source: { kind: "http", url }, destination: name, next: { kind: "keep" } };
     return this.#cache.read(`${user?.uid ?? ""} ${url}`, `${this.#directory}/${name}`, signal, (filling) =>
-      this.#fill(alone, filling, user),
+      this.#fill(downloadOnly, filling, user),
     );
   }
 

@@ -36,7 +36,7 @@ export class LoginThrottle {
   }
 
   /** @returns whether this failure starts the first lockout of the series */
-  guessedWrong(address: string, name: string, nowMs: number): boolean {
+  recordFailure(address: string, name: string, nowMs: number): boolean {
     const key = keyOf(address, name);
     const before = this.rows.get(key);
     const isOver = before === undefined || nowMs - before.pauseEndsMs > resetAfterMs;
@@ -49,7 +49,7 @@ export class LoginThrottle {
     return beyond === 0;
   }
 
-  guessedRight(address: string, name: string): void {
+  recordSuccess(address: string, name: string): void {
     this.rows.delete(keyOf(address, name));
   }
 }

@@ -8,7 +8,7 @@ const sign = (text: string) => new Uint8Array(createHmac("sha256", "the key of b
 const signer = { algorithm: "HS256", sign };
 const signers: KnownSigners = {
   algorithms: ["HS256"],
-  haveSigned: ({ signed, signature }) => signature === Buffer.from(sign(signed)).toString("base64url"),
+  verify: ({ signed, signature }) => signature === Buffer.from(sign(signed)).toString("base64url"),
 };
 const nowSec = 1_700_000_000;
 const read = (token: string) => readOperatorToken(token, signers, "mesolite", nowSec);

@@ -20,7 +20,7 @@ export interface TokenSigner {
 /** Verifies signatures against the trusted keys, which stay in the shell. */
 export interface KnownSigners {
   readonly algorithms: readonly string[];
-  readonly haveSigned: (token: UncheckedToken) => boolean;
+  readonly verify: (token: UncheckedToken) => boolean;
 }
 
 export function operatorToken({ principal, audience, endSec }: OperatorClaims, { algorithm, sign }: TokenSigner): string {
@@ -33,7 +33,7 @@ export function readOperatorToken(token: string, signers: KnownSigners, audience
   if (!parsed.ok) return parsed;
   const { algorithm, claims } = parsed.value;
   if (!signers.algorithms.includes(algorithm)) return err(`is not signed with ${signers.algorithms.join(" or ")}`);
-  if (!signers.haveSigned(parsed.value)) return err("is not signed with a trusted key");
+  if (!signers.verify(parsed.value)) return err("is not signed with a trusted key");
   if (!claims) return err("has no claims");
   return principalIn(claims, audience, nowSec);
 }

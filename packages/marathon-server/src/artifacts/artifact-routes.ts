@@ -1,9 +1,9 @@
 import { basename } from "node:path";
-import { type Answer, type Handler, HttpError, type HttpRequest, drainBody, sendFile, type taken } from "@mesolite/net";
+import { type HttpResponse, type Handler, HttpError, type HttpRequest, drainBody, sendFile, type taken } from "@mesolite/net";
 import { decodePath } from "@mesolite/service";
 import { ArtifactProblem, type ArtifactStore, maxArtifactBytes, pathProblem, tooLarge } from "./artifact-store.ts";
 import { uploadedFile } from "./uploaded-file.ts";
-import { errorAnswer } from "../http/error-answer.ts";
+import { errorResponse } from "../http/error-answer.ts";
 
 const root = "/v2/artifacts";
 /** Limits concurrent uploads, because they all write to the same disk. */
@@ -16,7 +16,7 @@ interface ArtifactParts {
   /** Undefined if --artifact_store is not set. */
   readonly store: ArtifactStore | undefined;
   /** Returns an error response if the ACLs deny the action. */
-  readonly refuse: (request: HttpRequest, action: "view_marathon" | "update_marathon") => Answer | undefined;
+  readonly refuse: (request: HttpRequest, action: "view_marathon" | "update_marathon") => HttpResponse | undefined;
   /** The URL of this Marathon. */
   readonly url: string;
 }
@@ -25,7 +25,7 @@ interface ArtifactParts {
 export function artifactHandlers({ store, refuse, url }: ArtifactParts): Readonly<Record<"upload" | "show" | "remove", Handler>> {
   let uploads = 0;
 
-  async function save(store: ArtifactStore, request: HttpRequest, body: AsyncIterable<Buffer>): Promise<Answer> {
+  async function save(store: ArtifactStore, request: HttpRequest, body: AsyncIterable<Buffer>): Promise<HttpResponse> {
     if (Number(request.headers["content-length"] ?? 0) > maxArtifactBytes + maxFormBytes) throw tooLarge();
     const requestedPath = pathOf(request);
     const sent = await contentOf(request, body);
@@ -44,11 +44,11 @@ export function artifactHandlers({ store, refuse, url }: ArtifactParts): Readonl
       action: "view_marathon" | "update_marathon",
       work: (store: ArtifactStore, request: HttpRequest) => ReturnType<Handler>,
     ): Handler =>
-    async (request): Promise<Answer | typeof taken> => {
+    async (request): Promise<HttpResponse | typeof taken> => {
       const refusal = refuse(request, action);
       if (refusal) return refusal;
       if (!store)
-        return errorAnswer(
+        return errorResponse(
           404,
           "featureDisabled",
           "The artifact store is disabled: start Marathon with --artifact_store=file:///DIRECTORY",
@@ -59,7 +59,7 @@ export function artifactHandlers({ store, refuse, url }: ArtifactParts): Readonl
   return {
     upload: guarded("update_marathon", async (store, request) => {
       if (uploads >= maxUploads)
-        return errorAnswer(503, "tooManyRequests", `${maxUploads} uploads are already in progress: retry later`);
+        return errorResponse(503, "tooManyRequests", `${maxUploads} uploads are already in progress: retry later`);
       uploads++;
       // Keep the connection open for the response, even if the body is abandoned.
       const body = request.raw.iterator({ destroyOnReturn: false }) as AsyncGenerator<Buffer>;
@@ -117,6 +117,6 @@ async function contentOf({ headers }: HttpRequest, body: AsyncIterable<Buffer>):
   return uploadedFile(body, boundary);
 }
 
-function missing(path: string): Answer {
-  return errorAnswer(404, "artifactNotFound", `No artifact with path ${path}`);
+function missing(path: string): HttpResponse {
+  return errorResponse(404, "artifactNotFound", `No artifact with path ${path}`);
 }

@@ -1,7 +1,7 @@
 import { agentFilesProxy, UnknownAgentError } from "@mesolite/service";
 import { forbiddenFile, type MarathonState, canViewStatistics, type Caller } from "@mesolite/marathon";
-import { fetchText, type Handler, HttpError, type HttpRequest, jsonAnswer } from "@mesolite/net";
-import { errorAnswer } from "./error-answer.ts";
+import { fetchText, type Handler, HttpError, type HttpRequest, jsonResponse } from "@mesolite/net";
+import { errorResponse } from "./error-answer.ts";
 
 export interface AgentRouteParts {
   readonly state: () => MarathonState;
@@ -20,7 +20,7 @@ export function agentHandlers({ state, caller, agentAddress, own }: AgentRoutePa
   return {
     files: (request) => {
       const refusal = forbiddenFile(state(), caller(request), request.query.getAll("path"));
-      return refusal ? errorAnswer(403, "forbidden", refusal.message) : proxy(request);
+      return refusal ? errorResponse(403, "forbidden", refusal.message) : proxy(request);
     },
     statistics: async (request) => {
       if (!state().config.acls) return proxy(request);
@@ -31,7 +31,7 @@ export function agentHandlers({ state, caller, agentAddress, own }: AgentRoutePa
       if (status !== 200) throw new HttpError(502, `The agent at ${address} responded with ${status}: ${text.slice(0, 200)}`);
       const sees = canViewStatistics(state(), caller(request));
       const all = JSON.parse(text) as readonly { readonly framework_id: string; readonly executor_id: string }[];
-      return jsonAnswer(all.filter(({ framework_id, executor_id }) => sees(framework_id, executor_id)));
+      return jsonResponse(all.filter(({ framework_id, executor_id }) => sees(framework_id, executor_id)));
     },
   };
 }

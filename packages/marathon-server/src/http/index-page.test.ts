@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Answer, HttpRequest } from "@mesolite/net";
+import type { HttpResponse, HttpRequest } from "@mesolite/net";
 import { afterAll, expect, test } from "vitest";
 import { indexPage } from "./index-page.ts";
 
@@ -14,7 +14,7 @@ export const withFirstScreen = (html, answers, scheme) => ["${language}", html, 
   writeFileSync(join(directory, `first-page.${language}.mjs`), drawing);
 }
 
-const answers: Record<string, Answer> = {
+const answers: Record<string, HttpResponse> = {
   "/v2/apps": { status: 200, body: ["[", "", "{}", "]"] },
   "/v2/queue": { status: 200, body: Buffer.from("[1]") },
 };
@@ -29,7 +29,7 @@ async function pageFor({ path = "/ui/", headers = {}, said = answers, from = dir
     log: { warn: (message) => void warnings.push(message) },
   });
   const answer = await page({ method: "GET", path, headers } as unknown as HttpRequest);
-  return [(answer as Answer).body, ...warnings];
+  return [(answer as HttpResponse).body, ...warnings];
 }
 
 test("pre-renders Marathon's data in the caller's language and theme", async () => {

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
-import type { Answer, Handler, HttpRequest } from "@mesolite/net";
+import type { HttpResponse, Handler, HttpRequest } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import { pageHeaders } from "@mesolite/service";
 
@@ -12,7 +12,7 @@ export interface IndexPageParts {
   /** Serves the static page, in which the browser renders the app list. */
   readonly plain: Handler;
   /** Returns Marathon's response to this caller for an API path. */
-  readonly ask: (request: HttpRequest, path: string) => Promise<Answer>;
+  readonly ask: (request: HttpRequest, path: string) => Promise<HttpResponse>;
   readonly log: Pick<Log, "warn">;
 }
 
@@ -85,7 +85,7 @@ function choiceOf({ headers }: HttpRequest, name: string): string | undefined {
 }
 
 /** @returns the body, or undefined if the status is not 200 or the body is too long */
-async function textOf({ status, body = "" }: Answer): Promise<string | undefined> {
+async function textOf({ status, body = "" }: HttpResponse): Promise<string | undefined> {
   if (status !== 200) return undefined;
   let text = "";
   let untilMs = performance.now() + sliceMs;

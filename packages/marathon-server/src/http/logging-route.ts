@@ -1,8 +1,8 @@
 import type { LogLevels } from "@mesolite/api";
 import { parseJsonText } from "@mesolite/base";
-import { type Answer, jsonAnswer } from "@mesolite/net";
+import { type HttpResponse, jsonResponse } from "@mesolite/net";
 import type { Logger, LogLevel } from "@mesolite/runtime";
-import { errorAnswer } from "./error-answer.ts";
+import { errorResponse } from "./error-answer.ts";
 
 const levels: Readonly<Record<string, LogLevel>> = { trace: "debug", debug: "debug", info: "info", warn: "warn", error: "error" };
 
@@ -23,14 +23,14 @@ export class LoggingRoute {
     this.#before = log.level;
   }
 
-  show(): Answer {
-    return jsonAnswer({ ROOT: this.#log.level } satisfies LogLevels);
+  show(): HttpResponse {
+    return jsonResponse({ ROOT: this.#log.level } satisfies LogLevels);
   }
 
   /** @param body for example `{"level": "debug", "durationSeconds": 60}`; without a duration the change is permanent */
-  change(body: string): Answer {
+  change(body: string): HttpResponse {
     const parsed = parseJsonText(body);
-    if (!parsed.ok) return errorAnswer(400, "invalidJson", "Invalid JSON", parsed.error);
+    if (!parsed.ok) return errorResponse(400, "invalidJson", "Invalid JSON", parsed.error);
     const { level, durationSeconds } = (parsed.value ?? {}) as { readonly level?: unknown; readonly durationSeconds?: unknown };
     const wanted = typeof level === "string" && Object.hasOwn(levels, level) ? levels[level] : undefined;
     if (wanted === undefined) return refusal("/level", `expected one of ${Object.keys(levels).join(", ")}`);
@@ -51,6 +51,6 @@ export class LoggingRoute {
   }
 }
 
-function refusal(path: string, error: string): Answer {
-  return errorAnswer(422, "validationFailed", "Object is not valid", [{ path, errors: [error] }]);
+function refusal(path: string, error: string): HttpResponse {
+  return errorResponse(422, "validationFailed", "Object is not valid", [{ path, errors: [error] }]);
 }

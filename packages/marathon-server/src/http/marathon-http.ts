@@ -11,7 +11,15 @@ import {
   viewOf,
   type Caller,
 } from "@mesolite/marathon";
-import { type Answer, createHttpApp, type Handler, type HttpRequest, originGuard, rejectCrossOrigin, taken } from "@mesolite/net";
+import {
+  type HttpResponse,
+  createHttpApp,
+  type Handler,
+  type HttpRequest,
+  originGuard,
+  rejectCrossOrigin,
+  taken,
+} from "@mesolite/net";
 import { decodePath, type HttpAuthenticator, type PendingReplies } from "@mesolite/service";
 import { agentHandlers } from "./agent-routes.ts";
 import { artifactHandlers } from "../artifacts/artifact-routes.ts";
@@ -27,7 +35,7 @@ import { ResponseCache } from "./response-cache.ts";
 import { wholeApi } from "../auth/marathon-auth.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
 import { isMetronomePath, withContentLength } from "./with-content-length.ts";
-import { errorAnswer, errorPage } from "./error-answer.ts";
+import { errorResponse, errorPage } from "./error-answer.ts";
 
 export interface MarathonHttpParts {
   readonly options: MarathonOptions;
@@ -61,28 +69,28 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
   });
   const cache = new ResponseCache(() => parts.state().steps);
   let openRequests = 0;
-  const read = async (request: HttpRequest): Promise<Answer> => {
+  const read = async (request: HttpRequest): Promise<HttpResponse> => {
     const { method, path, query } = request;
-    const who = caller(request);
+    const client = caller(request);
     const { steps } = parts.state();
     openRequests++;
     try {
-      const found = await answer(parts, request, who, openRequests);
+      const found = await answer(parts, request, client, openRequests);
       if (isMetronomePath(path)) return await withContentLength(found);
-      return cache.of({ method, path, query, principal: who.principal }, found, steps);
+      return cache.of({ method, path, query, principal: client.principal }, found, steps);
     } finally {
       openRequests--;
     }
   };
-  const ask = (request: HttpRequest, target: string): Promise<Answer> => {
+  const ask = (request: HttpRequest, target: string): Promise<HttpResponse> => {
     const { pathname: path, searchParams: query } = new URL(target, "http://localhost");
     return read({ ...request, method: "GET", path, query, readBody: () => Promise.resolve(new Uint8Array()) });
   };
   const page = indexPage({ directory: options.pagesDir, plain: parts.page, ask, log: options.log });
   const logging = new LoggingRoute(options.log);
-  const refuse = (request: HttpRequest, action: MarathonAction, part: string): Answer | undefined => {
+  const refuse = (request: HttpRequest, action: MarathonAction, part: string): HttpResponse | undefined => {
     const refusal = forbidden(parts.state(), caller(request), action, part);
-    return refusal && errorAnswer(403, "forbidden", refusal.message);
+    return refusal && errorResponse(403, "forbidden", refusal.message);
   };
   const artifacts = artifactHandlers({
     store: options.artifactStore === undefined ? undefined : new ArtifactStore(options.artifactStore),
@@ -90,7 +98,7 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     url: options.core.leaderUrl,
   });
   const withEvents =
-    (answer: (request: HttpRequest, sees: CanView) => Answer | typeof taken): Handler =>
+    (answer: (request: HttpRequest, sees: CanView) => HttpResponse | typeof taken): Handler =>
     (request) =>
       refuse(request, "view_marathon", "events") ?? answer(request, viewOf(parts.state(), caller(request)));
   const { authorization } = parts;
@@ -141,7 +149,7 @@ async function answer(
   request: HttpRequest,
   { principal }: Caller,
   openRequests: number,
-): Promise<Answer> {
+): Promise<HttpResponse> {
   const requestId = parts.newId();
   const result = handleApi(
     parts.state(),
@@ -161,14 +169,14 @@ async function answer(
   );
   if (result.kind === "event") {
     const rejection = rejectionOnFullDisk(result.event, parts.diskShortage());
-    if (rejection !== undefined) return errorAnswer(503, "diskFull", rejection);
+    if (rejection !== undefined) return errorResponse(503, "diskFull", rejection);
     const reply = await parts.pending.ask(requestId, request.response, () => parts.dispatch(result.event));
-    return toAnswer({ ...reply, headers: { ...reply.headers, ...result.headers } });
+    return toResponse({ ...reply, headers: { ...reply.headers, ...result.headers } });
   }
   if (result.kind === "dryRun")
-    return toAnswer(await dryRunWithCluster(await inSlices(result.work), parts.state(), parts.authorization));
-  if (result.kind === "answer") return toAnswer(result.answer);
-  return toAnswer(
+    return toResponse(await dryRunWithCluster(await inSlices(result.work), parts.state(), parts.authorization));
+  if (result.kind === "answer") return toResponse(result.answer);
+  return toResponse(
     await explainWithCluster(result, {
       masterUrl: parts.state().masterUrl,
       agentAddress: parts.agentAddress,
@@ -177,17 +185,17 @@ async function answer(
   );
 }
 
-function toAnswer({
+function toResponse({
   contentType,
   ...answer
-}: Omit<CoreAnswer, "body"> & { readonly body?: string | Uint8Array | Iterable<string> | undefined }): Answer {
+}: Omit<CoreAnswer, "body"> & { readonly body?: string | Uint8Array | Iterable<string> | undefined }): HttpResponse {
   const type = contentType ?? (answer.body === undefined ? undefined : "application/json");
   return type === undefined ? answer : { ...answer, contentType: type };
 }
 
-function subscribe(parts: MarathonHttpParts, request: HttpRequest, sees: CanView): Answer | typeof taken {
+function subscribe(parts: MarathonHttpParts, request: HttpRequest, sees: CanView): HttpResponse | typeof taken {
   const accepts = request.headers.accept ?? "";
-  if (!accepts.includes("text/event-stream")) return errorAnswer(405, "methodNotAllowed", "Method Not Allowed");
+  if (!accepts.includes("text/event-stream")) return errorResponse(405, "methodNotAllowed", "Method Not Allowed");
   const headers = { "X-Marathon-Leader": parts.options.core.leaderUrl, ...corsHeaders(parts.options, request.raw) };
   parts.events.attach(request, headers, sees);
   return taken;
@@ -199,13 +207,13 @@ type Callers = WeakMap<IncomingMessage, Caller>;
 function guardOf(
   { options, authenticator }: MarathonHttpParts,
   callers: Callers,
-): (request: IncomingMessage) => Answer | undefined {
+): (request: IncomingMessage) => HttpResponse | undefined {
   const { guardOrigin, allowOrigins } = options;
   const byOrigin = guardOrigin ? originGuard(guardOrigin) : rejectCrossOrigin;
   // Browsers send no credentials with a CORS preflight.
-  const preflight = (request: IncomingMessage): Answer | undefined =>
+  const preflight = (request: IncomingMessage): HttpResponse | undefined =>
     allowOrigins.length > 0 && request.method === "OPTIONS" ? { status: 200 } : undefined;
-  const logIn = (request: IncomingMessage): Answer | undefined => {
+  const logIn = (request: IncomingMessage): HttpResponse | undefined => {
     const { refusal, ...caller } = authenticator.enter(request, wholeApi);
     callers.set(request, caller);
     return refusal;

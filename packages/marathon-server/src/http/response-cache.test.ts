@@ -1,9 +1,9 @@
-import type { Answer } from "@mesolite/net";
+import type { HttpResponse } from "@mesolite/net";
 import { expect, test } from "vitest";
 import { ResponseCache } from "./response-cache.ts";
 
 let made = 0;
-const answer = (text = "abc"): Answer => ({
+const answer = (text = "abc"): HttpResponse => ({
   status: 200,
   body: (function* () {
     made++;
@@ -12,7 +12,7 @@ const answer = (text = "abc"): Answer => ({
 });
 const ask = (query = "", more = {}) => ({ method: "GET", path: "/v2/apps", query: new URLSearchParams(query), ...more });
 
-function written({ body }: Answer): string {
+function written({ body }: HttpResponse): string {
   if (body instanceof Uint8Array) return `kept ${Buffer.from(body).toString()}`;
   return [...(body as Iterable<Uint8Array>)].map((piece) => Buffer.from(piece).toString()).join("");
 }
@@ -52,7 +52,7 @@ test("does not cache responses that overlap a change, or are incomplete, too lar
   steps++;
   while (!pieces.next().done);
   expect(written(known.of(ask("id=a"), answer()))).toBe("abc");
-  const large = (): Answer => ({ status: 200, body: Array.from({ length: 33 }, () => new Uint8Array(2 ** 20)) });
+  const large = (): HttpResponse => ({ status: 200, body: Array.from({ length: 33 }, () => new Uint8Array(2 ** 20)) });
   for (let i = 0; i < 2; i++) expect(known.of(ask("cmd=a"), large()).body).not.toBeInstanceOf(Uint8Array);
   for (const other of [ask("embed=apps.taskStats"), ask("", { path: "/v2/queue" }), ask("", { method: "HEAD" })])
     for (let i = 0; i < 2; i++) expect(written(known.of(other, answer()))).toBe("abc");

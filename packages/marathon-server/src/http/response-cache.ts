@@ -1,4 +1,4 @@
-import { type Answer, Slices, type StreamedBody } from "@mesolite/net";
+import { type HttpResponse, Slices, type StreamedBody } from "@mesolite/net";
 
 /** The lists that clients poll. Other responses can change with time alone. */
 const paths = new Set(["/v2/apps", "/v2/groups", "/v2/tasks"]);
@@ -31,7 +31,7 @@ export class ResponseCache {
    * Returns the response, with a cached body if there is one.
    * @param steps the step count when the response was created, since the state may change before it is written
    */
-  of({ method, path, query, principal = "" }: CacheableRequest, answer: Answer, steps = this.#steps()): Answer {
+  of({ method, path, query, principal = "" }: CacheableRequest, answer: HttpResponse, steps = this.#steps()): HttpResponse {
     const { body } = answer;
     const text = query.toString();
     if (method !== "GET" || !paths.has(path) || text.includes("taskStats")) return answer;

@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { type Answer, Slices } from "@mesolite/net";
+import { type HttpResponse, Slices } from "@mesolite/net";
 
 /** Maximum size buffered for one response: about 20,000 jobs without their history. A longer response is sent chunked. */
 const maxBufferedBytes = 16 * 2 ** 20;
@@ -12,7 +12,7 @@ export function isMetronomePath(path: string): boolean {
  * Returns a response that is sent as Metronome sends it: uncompressed, with a Content-Length. Some Metronome clients read no body without
  * that header, and Go's HTTP client removes it from a compressed response. Other work runs between the slices of a long body.
  */
-export async function withContentLength(answer: Answer, maxBytes = maxBufferedBytes): Promise<Answer> {
+export async function withContentLength(answer: HttpResponse, maxBytes = maxBufferedBytes): Promise<HttpResponse> {
   const { body } = answer;
   if (body === undefined || typeof body === "string" || body instanceof Uint8Array) return { ...answer, isUncompressed: true };
   const slices = new Slices(body);

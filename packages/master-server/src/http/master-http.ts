@@ -1,8 +1,8 @@
 import type { RequestListener } from "node:http";
 import {
   agentFilesRefusal,
-  answerRoute,
-  type ApiAnswer,
+  handleRoute,
+  type ApiResult,
   type ApiContext,
   type EventFormat,
   findRoute,
@@ -15,7 +15,7 @@ import { type Acls, mediaTypes, type Realm, type Viewer } from "@mesolite/http-a
 import {
   addFilesRoutes,
   type AttachedFiles,
-  type Answer,
+  type HttpResponse,
   type Handler,
   type HttpRequest,
   openEventStream,
@@ -23,12 +23,12 @@ import {
   originGuard,
   rejectCrossOrigin,
   taken,
-  textAnswer,
+  textResponse,
   responseSignal,
 } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import {
-  answerListFiles,
+  listFilesResponse,
   type AuditLog,
   endpointRule,
   firewall,
@@ -41,7 +41,7 @@ import {
   readApiRequest,
   readFile,
   type RowHandler,
-  toAnswer,
+  toResponse,
 } from "@mesolite/service";
 import { master } from "@mesolite/wire";
 import type { MasterTerm } from "../master-term.ts";
@@ -130,7 +130,7 @@ export function masterHttp(parts: MasterHttpParts): RequestListener {
     firewall(parts.disabledEndpoints, routes),
   );
   const onBug = (error: unknown, path: string): void => parts.log.error(`The handler for ${path} failed`, { error });
-  const errorPage = (error: HttpError): Answer => textAnswer(error.status, error.message);
+  const errorPage = (error: HttpError): HttpResponse => textResponse(error.status, error.message);
   const app = guardedApp({ errorPage, guard, onBug }, parts.authenticator, endpointRule(parts.acls, routes));
   for (const { realm, method, path, handler, refusal } of pageRoutes) {
     const answer = handler(parts);
@@ -138,23 +138,23 @@ export function masterHttp(parts: MasterHttpParts): RequestListener {
       const proxied = proxyToLeader(parts, request);
       if (proxied) return proxied;
       const denial = refusal?.(request, parts.context(request.principal));
-      return denial === undefined ? answer(request) : textAnswer(403, denial);
+      return denial === undefined ? answer(request) : textResponse(403, denial);
     });
   }
   // The master's only file is its log.
   addFilesRoutes(app.within("readonly"), parts.files, (_, principal) => parts.viewerOf(principal).refusal("access_mesos_logs"));
-  app.rows(findRoute, answerWith(parts), parts.page);
+  app.rows(findRoute, rowHandler(parts), parts.page);
   return joinSlashes(app.listener);
 }
 
-function answerWith(parts: MasterHttpParts): RowHandler<NonNullable<ReturnType<typeof findRoute>>> {
+function rowHandler(parts: MasterHttpParts): RowHandler<NonNullable<ReturnType<typeof findRoute>>> {
   return async (request, path, found, identity) => {
     const proxied = proxyToLeader(parts, request);
     if (proxied) return proxied;
     const streamId = request.headers["mesos-stream-id"];
     if (typeof streamId === "string") parts.term()?.streams.keepOpen(streamId, request.raw.socket);
     const apiRequest = await readApiRequest(request, path, parts.newId(), identity);
-    return perform(parts, request, answerRoute(found, apiRequest, parts.context(identity.principal)), identity.principal);
+    return perform(parts, request, handleRoute(found, apiRequest, parts.context(identity.principal)), identity.principal);
   };
 }
 
@@ -169,12 +169,12 @@ function proxyToLeader({ leader }: MasterHttpParts, { raw, response }: HttpReque
 function perform(
   parts: MasterHttpParts,
   request: HttpRequest,
-  result: ApiAnswer,
+  result: ApiResult,
   principal: string | undefined,
-): Promise<Answer | typeof taken> | Answer | typeof taken {
+): Promise<HttpResponse | typeof taken> | HttpResponse | typeof taken {
   switch (result.kind) {
     case "reply":
-      return toAnswer(result);
+      return toResponse(result);
     case "event":
       if (result.event.kind === "operatorCall") parts.audit?.recordAction(request.raw, result.event.call.type ?? "");
       return dispatchAndWait(parts, request, [result.event]);
@@ -191,7 +191,7 @@ function perform(
     case "files":
       throw new HttpError(405, "Method Not Allowed", { Allow: "GET" }); // GET requests are served by separate routes.
     case "listFiles":
-      return answerListFiles(parts.files, result, master.Response, responseSignal(request.response));
+      return listFilesResponse(parts.files, result, master.Response, responseSignal(request.response));
     case "readFile":
       return readFileResponse(parts, result);
   }
@@ -199,8 +199,8 @@ function perform(
 
 async function readFileResponse(
   { files }: MasterHttpParts,
-  { path, offset, length, format }: Extract<ApiAnswer, { kind: "readFile" }>,
-): Promise<Answer> {
+  { path, offset, length, format }: Extract<ApiResult, { kind: "readFile" }>,
+): Promise<HttpResponse> {
   const slice = await readFile(files, path, offset, length);
   if (!slice) return { status: 404 };
   return inFormat(format, master.Response, { type: "READ_FILE", read_file: slice });
@@ -209,10 +209,10 @@ async function readFileResponse(
 async function dispatchAndWait(
   { term }: MasterHttpParts,
   { response }: HttpRequest,
-  events: readonly Extract<ApiAnswer, { kind: "event" }>["event"][],
-): Promise<Answer> {
+  events: readonly Extract<ApiResult, { kind: "event" }>["event"][],
+): Promise<HttpResponse> {
   const leading = term();
-  if (!leading) return textAnswer(503, "No leader elected");
+  if (!leading) return textResponse(503, "No leader elected");
   // A scheduler call waits for a full disk to recover, because failing it would lose offers and acknowledgements.
   const waitsForDisk = events[0]?.kind === "schedulerCall";
   const requestId = events[0]?.requestId ?? "";
@@ -224,9 +224,9 @@ function subscribeToEvents(
   { response }: HttpRequest,
   format: EventFormat,
   principal: string | undefined,
-): Answer | typeof taken {
+): HttpResponse | typeof taken {
   const leading = term();
-  if (!leading) return textAnswer(503, "No leader elected");
+  if (!leading) return textResponse(503, "No leader elected");
   leading.subscribers.open(newId(), format, response, principal);
   return taken;
 }
@@ -234,10 +234,10 @@ function subscribeToEvents(
 function subscribe(
   { term, newId }: MasterHttpParts,
   request: HttpRequest,
-  result: Extract<ApiAnswer, { kind: "subscribe" }>,
-): Answer | typeof taken {
+  result: Extract<ApiResult, { kind: "subscribe" }>,
+): HttpResponse | typeof taken {
   const leading = term();
-  if (!leading) return textAnswer(503, "No leader elected");
+  if (!leading) return textResponse(503, "No leader elected");
   const streamId = newId();
   const stream = openEventStream(request.response, {
     contentType: mediaTypes[result.format],

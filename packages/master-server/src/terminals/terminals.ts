@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { pipeline } from "node:stream/promises";
 import {
-  type Answer,
+  type HttpResponse,
   clusterUrl,
   HttpError,
   type HttpRequest,
@@ -85,7 +85,7 @@ export class Terminals {
     return taken;
   }
 
-  async type({ params, query, readBody }: HttpRequest): Promise<Answer> {
+  async type({ params, query, readBody }: HttpRequest): Promise<HttpResponse> {
     const session = this.#open.get(params["id"] ?? "");
     if (!session) throw new HttpError(404, "This terminal is closed");
     const size = sizeIn(query);

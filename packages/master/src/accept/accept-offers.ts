@@ -14,10 +14,10 @@ import { applyAccept } from "./apply-accept.ts";
  * to the allocator. A call that launches many tasks continues in later steps.
  */
 export function acceptOffers(turn: Turn, framework: FrameworkRecord, call: scheduler.Call_Accept): void {
-  const underWay = begin(turn, framework, call);
-  if (!underWay) return;
+  const inProgress = begin(turn, framework, call);
+  if (!inProgress) return;
   const waiting = turn.state.accepting.get(framework.id)?.waiting ?? [];
-  turn.state.accepting.set(framework.id, { underWay, waiting });
+  turn.state.accepting.set(framework.id, { underWay: inProgress, waiting });
 }
 
 /** @returns the work that remains for later steps */

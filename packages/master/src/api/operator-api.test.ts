@@ -3,13 +3,13 @@ import { describe, expect, it } from "vitest";
 import { ask, bytesOf, replyOf, textOf } from "../../test/ask.ts";
 import { clusterState, commandFramework, contextOf, requestOf, task } from "../../test/cluster.ts";
 import { newMasterState } from "../state/index.ts";
-import type { ApiAnswer } from "../views/api-response.ts";
+import type { ApiResult } from "../views/api-response.ts";
 
 const context = contextOf(clusterState());
 const json = { "Content-Type": "application/json", Accept: "application/json" };
 const protobuf = { "Content-Type": "application/x-protobuf", Accept: "application/x-protobuf" };
 
-function call(body: master.Call, headers = protobuf): ApiAnswer {
+function call(body: master.Call, headers = protobuf): ApiResult {
   const bytes = headers === protobuf ? master.Call.encode(body) : JSON.stringify(body);
   return ask(requestOf("POST /api/v1", headers, bytes), context);
 }

@@ -2,7 +2,7 @@ import { acceptedFormat, type ApiRequest, badRequest, decodeBody, methodNotAllow
 import { master } from "@mesolite/wire";
 import { operatorCallOf, operatorCallProblem } from "../operator-calls/table.ts";
 import { permissionProblem } from "../permissions/permission.ts";
-import type { ApiAnswer } from "../views/api-response.ts";
+import type { ApiResult } from "../views/api-response.ts";
 import type { ApiContext } from "../views/context.ts";
 import { rejectUnlessLeading } from "./leader-redirect.ts";
 
@@ -10,7 +10,7 @@ import { rejectUnlessLeading } from "./leader-redirect.ts";
  * POST /api/v1. Checks leadership, method, content type, body, call and Accept header in that order, and responds with the first
  * failure.
  */
-export function operatorApi(request: ApiRequest, context: ApiContext): ApiAnswer {
+export function operatorApi(request: ApiRequest, context: ApiContext): ApiResult {
   const rejected = rejectUnlessLeading(request, context);
   if (rejected !== undefined) return rejected;
   if (request.method !== "POST") return methodNotAllowed(["POST"], request.method);
@@ -28,6 +28,6 @@ export function operatorApi(request: ApiRequest, context: ApiContext): ApiAnswer
 }
 
 /** Passes a validated write to the core. */
-export function operatorEvent(call: master.Call, request: ApiRequest): ApiAnswer {
+export function operatorEvent(call: master.Call, request: ApiRequest): ApiResult {
   return { kind: "event", event: { kind: "operatorCall", requestId: request.requestId, call, principal: request.principal } };
 }

@@ -12,7 +12,7 @@ import {
   routeTable,
 } from "@mesolite/http-api";
 import { maintenance, quota, WeightInfo } from "@mesolite/wire";
-import type { ApiAnswer } from "../views/api-response.ts";
+import type { ApiResult } from "../views/api-response.ts";
 import type { ApiContext } from "../views/context.ts";
 import { frameworksListParts, slavesParts } from "../views/list-views.ts";
 import { metricsParts, prometheusParts } from "../views/metrics-view.ts";
@@ -24,24 +24,24 @@ import { stateParts } from "../views/state-view.ts";
 import { tasksParts } from "../views/tasks-view.ts";
 import { clusterView } from "./cluster-lines/cluster-view.ts";
 import { explainView } from "./explain/explain-view.ts";
-import { prospectsView } from "./explain/prospects-view.ts";
+import { availableCapacityView } from "./explain/prospects-view.ts";
 import { redirect, rejectUnlessLeading } from "./leader-redirect.ts";
 import { operatorApi } from "./operator-api.ts";
 import { schedulerApi } from "./scheduler-api.ts";
 import * as v0 from "./v0-writes.ts";
 
-type Rows = Readonly<Record<string, Route<ApiContext, ApiAnswer>>>;
+type Rows = Readonly<Record<string, Route<ApiContext, ApiResult>>>;
 
 /** Route options for cluster state, which only the leader serves. Every master serves the routes without this gate itself. */
 const leading = { gate: rejectUnlessLeading };
 const changing = { ...leading, realm: "readwrite" } as const;
 const open = { realm: "none" } as const;
 
-function post(about: string, handler: RouteHandler<ApiContext, ApiAnswer>): Route<ApiContext, ApiAnswer> {
+function post(about: string, handler: RouteHandler<ApiContext, ApiResult>): Route<ApiContext, ApiResult> {
   return route(about, { POST: handler }, changing);
 }
 
-function resources(field: "resources" | "volumes", call: keyof typeof v0.resourceCalls): RouteHandler<ApiContext, ApiAnswer> {
+function resources(field: "resources" | "volumes", call: keyof typeof v0.resourceCalls): RouteHandler<ApiContext, ApiResult> {
   return (request) => v0.resourceWrite(request, field, v0.resourceCalls[call]);
 }
 
@@ -75,7 +75,7 @@ const masterRows: Rows = {
   ),
   "/prospects": route(
     "Lists the capacity of each agent that is available to a framework (?framework_id=) in a role (?role=); page with ?from=.",
-    { GET: prospectsView },
+    { GET: availableCapacityView },
     leading,
   ),
   "/flags": route("The flags that this master was started with.", flagsView),
@@ -145,7 +145,7 @@ export const routes = routeTable("master", masterRows, processRows, [
 ]);
 
 /** Returns the route for a path. Undefined means that the path is a web UI file or not found. */
-export function findRoute(path: string): FoundRoute<ApiContext, ApiAnswer> | undefined {
+export function findRoute(path: string): FoundRoute<ApiContext, ApiResult> | undefined {
   return nearestRoute(routes, path);
 }
 

@@ -2,12 +2,12 @@ import { encodeRecord, encodeUtf8, scheduler } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { ask, replyOf, textOf } from "../../test/ask.ts";
 import { clusterState, contextOf, requestOf } from "../../test/cluster.ts";
-import type { ApiAnswer } from "../views/api-response.ts";
+import type { ApiResult } from "../views/api-response.ts";
 
 const context = contextOf(clusterState());
 const info = { user: "root", name: "f" };
 
-function post(call: scheduler.Call, headers: Record<string, string> = {}, principal?: string): ApiAnswer {
+function post(call: scheduler.Call, headers: Record<string, string> = {}, principal?: string): ApiResult {
   const all = { "Content-Type": "application/x-protobuf", ...headers };
   return ask({ ...requestOf("POST /api/v1/scheduler", all, scheduler.Call.encode(call)), principal }, context);
 }
@@ -97,7 +97,7 @@ describe("batched acknowledgements", () => {
     framework_id: { value: "f1" },
     acknowledge: { agent_id: { value: "a" }, task_id: { value: taskId }, uuid: new Uint8Array(16) },
   });
-  const postAll = (body: Uint8Array, messages?: string): ApiAnswer => {
+  const postAll = (body: Uint8Array, messages?: string): ApiResult => {
     const types = { "Content-Type": "application/recordio", ...(messages && { "Message-Content-Type": messages }) };
     return ask({ ...requestOf("POST /api/v1/scheduler", { ...types, "Mesos-Stream-Id": "s" }, body), principal: "p" }, context);
   };

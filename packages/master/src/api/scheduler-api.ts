@@ -9,7 +9,7 @@ import {
 } from "@mesolite/http-api";
 import { scheduler } from "@mesolite/wire";
 import { schedulerCallProblem } from "../protocol/validate-call.ts";
-import type { ApiAnswer } from "../views/api-response.ts";
+import type { ApiResult } from "../views/api-response.ts";
 import type { ApiContext } from "../views/context.ts";
 import { batchedCalls } from "./batched-calls.ts";
 import { rejectUnlessLeading } from "./leader-redirect.ts";
@@ -18,7 +18,7 @@ import { rejectUnlessLeading } from "./leader-redirect.ts";
  * POST /api/v1/scheduler. Checks leadership, method, content type, body, call and, for a streaming response, the Accept header.
  * The core checks that the framework exists, is subscribed and sends the right stream ID.
  */
-export function schedulerApi(request: ApiRequest, context: ApiContext): ApiAnswer {
+export function schedulerApi(request: ApiRequest, context: ApiContext): ApiResult {
   const rejected = rejectUnlessLeading(request, context);
   if (rejected !== undefined) return rejected;
   if (request.method !== "POST") return methodNotAllowed(["POST"], request.method);
@@ -40,7 +40,7 @@ function principalProblem(call: scheduler.Call, principal: string | undefined): 
   return `Authenticated principal '${principal}' does not match principal '${named}' set in \`FrameworkInfo\``;
 }
 
-function subscribe(call: scheduler.Call, subscription: scheduler.Call_Subscribe, request: ApiRequest): ApiAnswer {
+function subscribe(call: scheduler.Call, subscription: scheduler.Call_Subscribe, request: ApiRequest): ApiResult {
   const format = acceptedFormat(request);
   if (!format.ok) return format.error;
   if (header(request, "mesos-stream-id") !== undefined) {
@@ -57,7 +57,7 @@ function subscribe(call: scheduler.Call, subscription: scheduler.Call_Subscribe,
   };
 }
 
-function schedulerEvent(call: scheduler.Call, request: ApiRequest): ApiAnswer {
+function schedulerEvent(call: scheduler.Call, request: ApiRequest): ApiResult {
   const rejected = call.type === "RECONCILE_OPERATIONS" ? rejectFormat(request) : undefined;
   if (rejected !== undefined) return rejected;
   const streamId = header(request, "mesos-stream-id");

@@ -12,14 +12,14 @@ import {
   WireError,
 } from "@mesolite/wire";
 import { operatorCallProblem } from "../operator-calls/table.ts";
-import type { ApiAnswer } from "../views/api-response.ts";
+import type { ApiResult } from "../views/api-response.ts";
 import { operatorEvent } from "./operator-api.ts";
 
 // The write endpoints that predate the operator API. Each is translated to the equivalent operator call, so that the logic and
 // the responses exist only once.
 
 /** POST /teardown, form `frameworkId`. */
-export function teardown(request: ApiRequest): ApiAnswer {
+export function teardown(request: ApiRequest): ApiResult {
   const form = decodeForm(request.body);
   if (!form.ok) return badRequest(form.error);
   const id = form.value.get("frameworkId");
@@ -28,7 +28,7 @@ export function teardown(request: ApiRequest): ApiAnswer {
 }
 
 /** PUT /weights, a JSON array of {role, weight}. */
-export function updateWeights(request: ApiRequest): ApiAnswer {
+export function updateWeights(request: ApiRequest): ApiResult {
   return fromArray(request, WeightInfo, "weights", (weight_infos) => ({
     type: "UPDATE_WEIGHTS",
     update_weights: { weight_infos },
@@ -36,7 +36,7 @@ export function updateWeights(request: ApiRequest): ApiAnswer {
 }
 
 /** POST /machine/down, a JSON array of machine ids. */
-export function machineDown(request: ApiRequest): ApiAnswer {
+export function machineDown(request: ApiRequest): ApiResult {
   return fromArray(request, MachineID, "machines", (machines) => ({
     type: "START_MAINTENANCE",
     start_maintenance: { machines },
@@ -44,26 +44,26 @@ export function machineDown(request: ApiRequest): ApiAnswer {
 }
 
 /** POST /machine/up. */
-export function machineUp(request: ApiRequest): ApiAnswer {
+export function machineUp(request: ApiRequest): ApiResult {
   return fromArray(request, MachineID, "machines", (machines) => ({ type: "STOP_MAINTENANCE", stop_maintenance: { machines } }));
 }
 
 /** POST /maintenance/schedule, with a complete schedule that replaces the current one. */
-export function updateSchedule(request: ApiRequest): ApiAnswer {
+export function updateSchedule(request: ApiRequest): ApiResult {
   const schedule = decodeJsonBody(request, maintenance.Schedule, "schedule");
   if (!schedule.ok) return badRequest(schedule.error);
   return write(request, { type: "UPDATE_MAINTENANCE_SCHEDULE", update_maintenance_schedule: { schedule: schedule.value } });
 }
 
 /** POST /quota, a JSON quota request. */
-export function setQuota(request: ApiRequest): ApiAnswer {
+export function setQuota(request: ApiRequest): ApiResult {
   const quotaRequest = decodeJsonBody(request, quota.QuotaRequest, "quota request");
   if (!quotaRequest.ok) return badRequest(quotaRequest.error);
   return write(request, { type: "SET_QUOTA", set_quota: { quota_request: quotaRequest.value } });
 }
 
 /** DELETE /quota/ROLE. The role may contain slashes. */
-export function removeQuota(request: ApiRequest, below: string): ApiAnswer {
+export function removeQuota(request: ApiRequest, below: string): ApiResult {
   const role = below.replace(/^\//, "");
   if (role === "")
     return badRequest("Failed to parse remove quota request: expected the role in the path, as in DELETE /quota/ROLE");
@@ -73,7 +73,7 @@ export function removeQuota(request: ApiRequest, below: string): ApiAnswer {
 type ResourceCall = (agentId: { readonly value: string }, resources: readonly Resource[]) => master.Call;
 
 /** POST /reserve, /unreserve, /create-volumes, /destroy-volumes: form `slaveId` and a JSON array of resources under `field`. */
-export function resourceWrite(request: ApiRequest, field: "resources" | "volumes", toCall: ResourceCall): ApiAnswer {
+export function resourceWrite(request: ApiRequest, field: "resources" | "volumes", toCall: ResourceCall): ApiResult {
   const form = decodeForm(request.body);
   if (!form.ok) return badRequest(form.error);
   const agentId = form.value.get("slaveId");
@@ -92,7 +92,7 @@ export const resourceCalls = {
   destroyVolumes: (agent_id, volumes) => ({ type: "DESTROY_VOLUMES", destroy_volumes: { agent_id, volumes } }),
 } as const satisfies Readonly<Record<string, ResourceCall>>;
 
-function write(request: ApiRequest, call: master.Call): ApiAnswer {
+function write(request: ApiRequest, call: master.Call): ApiResult {
   const problem = operatorCallProblem(call);
   return problem === undefined ? operatorEvent(call, request) : badRequest(problem);
 }
@@ -102,7 +102,7 @@ function fromArray<M>(
   codec: MessageCodec<M>,
   what: string,
   toCall: (items: readonly M[]) => master.Call,
-): ApiAnswer {
+): ApiResult {
   const items = decodeArray(parseJson(request.body), codec);
   if (!items.ok) return badRequest(`Failed to parse the request body as a JSON array of ${what}: ${items.error}`);
   return write(request, toCall(items.value));

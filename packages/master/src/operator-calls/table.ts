@@ -6,7 +6,7 @@ import { drainPermissions, quotaPermissions, teardownPermissions, weightPermissi
 import { type Permission, permissionProblem } from "../permissions/permission.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { reply, type Turn } from "../turn.ts";
-import type { ApiAnswer } from "../views/api-response.ts";
+import type { ApiResult } from "../views/api-response.ts";
 import { deactivateAgent, drainAgent, drainProblem, markAgentGone, reactivateAgent } from "./agents.ts";
 import type { ReadRequest, OperatorResponse } from "./call.ts";
 import {
@@ -41,7 +41,7 @@ type OperatorCall<T extends CallType> = (Lowercase<T> extends keyof master.Call
 } & (
     | {
         /** Serves a read from the current state, outside the core's steps. */
-        readonly answer?: (request: ReadRequest<T, Payload<T>>) => ApiAnswer;
+        readonly answer?: (request: ReadRequest<T, Payload<T>>) => ApiResult;
         readonly needs?: RequiredPermissions<T>;
       }
     | {
@@ -123,7 +123,7 @@ const operatorCalls: { readonly [T in CallType]: OperatorCall<T> } = {
 interface AnyOperatorCall {
   readonly member?: keyof master.Call;
   readonly check?: (carried: unknown) => string | undefined;
-  readonly answer?: (request: ReadRequest) => ApiAnswer;
+  readonly answer?: (request: ReadRequest) => ApiResult;
   readonly needs?: (carried: unknown, state: MasterState) => readonly Permission[];
   readonly perform?: (turn: Turn, carried: unknown, principal: string | undefined) => OperatorResponse;
 }

@@ -109,7 +109,7 @@ function connect(port: number, settings: Partial<ExecutorSettings> = {}, options
       ...settings,
     },
     onEvent: ({ type }) => void events.push(type ?? ""),
-    onGivenUp: (reason) => void ends.push(reason),
+    onAgentLost: (reason) => void ends.push(reason),
     onUpdateRefused: ({ state }, reason) => void refused.push(`${state}: ${reason}`),
     ...options,
   });

@@ -15,7 +15,7 @@ export interface ExecutorClientOptions {
    * Called when the client has stopped trying to reach the agent, so the executor should exit. Called at most once, and never
    * after `close`.
    */
-  readonly onGivenUp: (reason: string) => void;
+  readonly onAgentLost: (reason: string) => void;
   /** Called when the agent rejects an update. The update is not retried. */
   readonly onUpdateRefused: (status: TaskStatus, reason: string) => void;
   /** Returns a uniform random number in [0, 1) for retry jitter. */
@@ -257,7 +257,7 @@ class Client implements ExecutorClient {
   #fail(reason: string): void {
     if (this.#ended) return;
     this.close();
-    this.#options.onGivenUp(reason);
+    this.#options.onAgentLost(reason);
   }
 
   #drop(): void {

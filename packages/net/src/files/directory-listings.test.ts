@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { afterAll, afterEach, beforeEach, expect, test, vi } from "vitest";
-import { textAnswer } from "../http/answer.ts";
+import { textResponse } from "../http/answer.ts";
 import { createHttpApp } from "../http/create-http-app.ts";
 import { listenHttp } from "../http/listen-http.ts";
 import { attachedFiles } from "./attached-files.ts";
@@ -63,7 +63,7 @@ interface Rig {
 async function rig(limits = {}): Promise<Rig> {
   const bugs: unknown[] = [];
   const app = createHttpApp({
-    errorPage: (error) => textAnswer(error.status, error.message),
+    errorPage: (error) => textResponse(error.status, error.message),
     onBug: (error) => void bugs.push(error),
   });
   const files = attachedFiles(undefined, undefined, { ...listingLimits, ...limits });

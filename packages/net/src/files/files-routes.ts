@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { arrayParts, chunked, type HttpBody, jsonOrJsonp } from "@mesolite/http-api";
-import { type Answer, taken } from "../http/answer.ts";
+import { type HttpResponse, taken } from "../http/answer.ts";
 import { attachment } from "../http/attachment.ts";
 import { HttpError, type HttpApp, type HttpRequest } from "../http/http-app.ts";
 import { responseSignal } from "../http/incoming-request.ts";
@@ -33,7 +33,7 @@ export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles
     if (message !== undefined) throw new HttpError(403, message);
     return path;
   };
-  const add = (name: string, handler: (request: HttpRequest) => Promise<Answer | typeof taken>): void => {
+  const add = (name: string, handler: (request: HttpRequest) => Promise<HttpResponse | typeof taken>): void => {
     for (const path of [`/files/${name}`, `/files/${name}.json`])
       for (const below of ["", "/*"]) app.route("GET", path + below, handler); // Like libprocess, match any path below the route.
   };
@@ -76,7 +76,7 @@ export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles
   add("debug", async (request) => answerJson(request, JSON.stringify(Object.fromEntries(files.entries()))));
 }
 
-function answerJson({ query }: HttpRequest, json: HttpBody): Answer {
+function answerJson({ query }: HttpRequest, json: HttpBody): HttpResponse {
   const { status, headers, body } = jsonOrJsonp(json, query.get("jsonp"));
   return { status, headers, body };
 }

@@ -3,7 +3,7 @@ import { chmod, type FileHandle, mkdir, mkdtemp, open, readFile, rename, rm, sta
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
-import { type taken, textAnswer } from "../http/answer.ts";
+import { type taken, textResponse } from "../http/answer.ts";
 import { createHttpApp } from "../http/create-http-app.ts";
 import { sendFile } from "../http/send-file.ts";
 import type { HttpApp } from "../http/http-app.ts";
@@ -39,7 +39,7 @@ beforeEach(async () => {
   files.attach("/run/latest", join(dir, "latest"));
   files.attach(sandbox, sandbox);
   files.attach("/master/log", join(sandbox, "stdout"));
-  app = createHttpApp({ errorPage: (error) => textAnswer(error.status, error.message) });
+  app = createHttpApp({ errorPage: (error) => textResponse(error.status, error.message) });
   addFilesRoutes(app, files);
   app.route("GET", "/*", staticFiles({ root: sandbox, index: "stdout", fallback: "fine" }));
   const listening = await listenHttp({ host: "127.0.0.1", port: 0, listener: app.listener });

@@ -1,9 +1,9 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { type Answer, taken } from "./answer.ts";
+import { type HttpResponse, taken } from "./answer.ts";
 import { collectBody } from "./collect-body.ts";
 import { clientAddress } from "./incoming-request.ts";
 import { type Handler, type HttpApp, type HttpAppOptions, HttpError, type HttpRequest } from "./http-app.ts";
-import { writeAnswer } from "./write-answer.ts";
+import { writeResponse } from "./write-answer.ts";
 
 const methodNames = ["GET", "POST", "PUT", "DELETE", "PATCH", "HEAD", "OPTIONS"];
 const defaultMaxBodyBytes = 64 * 2 ** 20;
@@ -50,7 +50,7 @@ async function handle(
   const url = raw.url ?? "/";
   const at = url.indexOf("?");
   const path = at === -1 ? url : url.slice(0, at);
-  let answer: Answer | typeof taken;
+  let answer: HttpResponse | typeof taken;
   try {
     answer = options.guard?.(raw) ?? (await dispatch(options, routes, raw, response, path, at === -1 ? "" : url.slice(at + 1)));
   } catch (error) {
@@ -62,7 +62,7 @@ async function handle(
   }
   if (answer === taken) return;
   const { headers = () => noHeaders, gzip = true, onBug } = options;
-  writeAnswer(raw, response, answer, { gzip, headers: headers(raw), onBug: (error) => onBug?.(error, path) });
+  writeResponse(raw, response, answer, { gzip, headers: headers(raw), onBug: (error) => onBug?.(error, path) });
 }
 
 async function dispatch(
@@ -72,7 +72,7 @@ async function dispatch(
   response: ServerResponse,
   path: string,
   query: string,
-): Promise<Answer | typeof taken> {
+): Promise<HttpResponse | typeof taken> {
   if (!path.startsWith("/")) throw new HttpError(400, "The path must start with a slash");
   if (path.includes("/..") && /\/\.\.(\/|$)/.test(path)) throw new HttpError(404, "Not found");
   const parts = decodedParts(path);

@@ -2,7 +2,7 @@ import { connect } from "node:net";
 import { brotliCompressSync, deflateSync, gunzipSync, gzipSync } from "node:zlib";
 import { Agent, request as httpRequest } from "node:http";
 import { afterEach, expect, test, vi } from "vitest";
-import { jsonAnswer, taken, textAnswer } from "./answer.ts";
+import { jsonResponse, taken, textResponse } from "./answer.ts";
 import { createHttpApp } from "./create-http-app.ts";
 import { type EventStream, openEventStream, sseFrame } from "./event-stream.ts";
 import type { HttpApp, HttpAppOptions } from "./http-app.ts";
@@ -24,7 +24,7 @@ interface Rig {
 async function rig(options: Partial<HttpAppOptions> = {}): Promise<Rig> {
   const bugs: unknown[] = [];
   const app = createHttpApp({
-    errorPage: (error) => jsonAnswer({ message: error.message }, error.status),
+    errorPage: (error) => jsonResponse({ message: error.message }, error.status),
     onBug: (error) => void bugs.push(error),
     ...options,
   });
@@ -85,15 +85,15 @@ test.each([
   ["/v2/a?u=http://x/", "/v2/a?u=http://x/ here"],
 ])("routes the absolute-form target %s by its path", async (target, seen) => {
   const { app, port } = await rig();
-  app.route("GET", "/*", ({ raw: { url, headers } }) => textAnswer(200, `${url} ${headers.host}`));
+  app.route("GET", "/*", ({ raw: { url, headers } }) => textResponse(200, `${url} ${headers.host}`));
   expect(await sent(port, `GET ${target} HTTP/1.1\r\nHost: here\r\nConnection: close\r\n\r\n`)).toMatch(
     new RegExp(`^HTTP/1.1 200 [^]*\r\n\r\n${seen.replaceAll("?", "\\?")}$`),
   );
 });
 
 test("reports an IPv4 client's address as IPv4 on a dual-stack socket", async () => {
-  const app = createHttpApp({ errorPage: (error) => textAnswer(error.status, error.message) });
-  app.route("GET", "/", ({ remoteAddress }) => textAnswer(200, remoteAddress));
+  const app = createHttpApp({ errorPage: (error) => textResponse(error.status, error.message) });
+  app.route("GET", "/", ({ remoteAddress }) => textResponse(200, remoteAddress));
   const { port, close } = await listenHttp({ host: "::ffff:127.0.0.1", port: 0, listener: app.listener });
   closers.push(() => close(0));
   expect((await raw(port, "/")).body.toString()).toBe("127.0.0.1");
@@ -101,9 +101,9 @@ test("reports an IPv4 client's address as IPv4 on a dual-stack socket", async ()
 
 test("routes by method and path, with encoded ids, 404, 405 with Allow, and HEAD", async () => {
   const { app, port } = await rig();
-  app.route("GET", "/state", () => jsonAnswer({ a: 1 }));
+  app.route("GET", "/state", () => jsonResponse({ a: 1 }));
   app.route(["PUT", "DELETE"], "/v2/apps/*", ({ params, query, path }) =>
-    textAnswer(200, `${params["*"]} ${query.get("force")} ${path}`),
+    textResponse(200, `${params["*"]} ${query.get("force")} ${path}`),
   );
   expect((await raw(port, "/state")).body.toString()).toBe('{"a":1}');
   expect((await raw(port, "/v2/apps//a%2Fb/c?force=true", {}, "PUT")).body.toString()).toBe("/a/b/c true /v2/apps//a%2Fb/c");
@@ -131,7 +131,7 @@ test.each([
 ])("a response (%s) with an invalid header causes a 500 and a log entry", async (_name, body) => {
   const { app, port, bugs } = await rig();
   app.route("GET", "/x", () => ({ status: 200, headers: { "X-Name": "→" }, body }));
-  app.route("GET", "/y", () => textAnswer(200, "alive"));
+  app.route("GET", "/y", () => textResponse(200, "alive"));
   expect((await raw(port, "/x", { "Accept-Encoding": "gzip" })).status).toBe(500);
   expect(String(bugs[0])).toContain("ERR_INVALID_CHAR");
   expect((await raw(port, "/y")).body.toString()).toBe("alive");
@@ -143,7 +143,7 @@ test("an error in the error page or headers closes the connection without crashi
     throw new Error("broken");
   };
   const { app, port, bugs } = await rig({ headers: () => (broken ? fail() : {}) });
-  app.route("GET", "/x", () => textAnswer(200, "alive"));
+  app.route("GET", "/x", () => textResponse(200, "alive"));
   await expect(raw(port, "/x")).rejects.toThrow();
   expect(String(bugs[0])).toBe("Error: broken");
   broken = false;
@@ -152,7 +152,7 @@ test("an error in the error page or headers closes the connection without crashi
 
 test("limits the body size, with or without Content-Length and compression", async () => {
   const { app, url } = await rig({ maxBodyBytes: 1_000 });
-  app.route("POST", "/", async (request) => textAnswer(200, String((await request.readBody()).length)));
+  app.route("POST", "/", async (request) => textResponse(200, String((await request.readBody()).length)));
   const post = (body: string | Uint8Array<ArrayBuffer> | ReadableStream, headers: Record<string, string> = {}) =>
     fetch(url, { method: "POST", body, headers, duplex: "half" } as RequestInit);
   const stream = (bytes: number) =>
@@ -168,7 +168,7 @@ test("limits the body size, with or without Content-Length and compression", asy
 
 test("decodes supported content encodings and rejects others", async () => {
   const { app, url } = await rig();
-  app.route("POST", "/", async (request) => textAnswer(200, Buffer.from(await request.readBody()).toString()));
+  app.route("POST", "/", async (request) => textResponse(200, Buffer.from(await request.readBody()).toString()));
   const post = (body: Uint8Array<ArrayBuffer>, encoding: string) =>
     fetch(url, { method: "POST", body, headers: { "Content-Encoding": encoding } });
   for (const [encoding, pack] of [
@@ -186,8 +186,8 @@ test("decodes supported content encodings and rejects others", async () => {
 test("compresses whole and streamed bodies of at least 1024 bytes if the client accepts gzip", async () => {
   const { app, port } = await rig();
   const long = "mesos ".repeat(50_000);
-  app.route("GET", "/short", () => textAnswer(200, "x".repeat(1_023)));
-  app.route("GET", "/long", () => textAnswer(200, long));
+  app.route("GET", "/short", () => textResponse(200, "x".repeat(1_023)));
+  app.route("GET", "/long", () => textResponse(200, long));
   app.route("GET", "/stream", () => ({ status: 200, body: long.match(/.{1,600}/g) ?? [] }));
   for (const [path, packed] of [
     ["/short", false],

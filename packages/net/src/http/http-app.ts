@@ -1,5 +1,5 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
-import type { Answer, taken } from "./answer.ts";
+import type { HttpResponse, taken } from "./answer.ts";
 
 export interface HttpRequest {
   readonly method: string;
@@ -17,12 +17,12 @@ export interface HttpRequest {
    * @throws HttpError 413 above the limit, 400 if the client disconnected
    */
   readBody(maxBytes?: number): Promise<Uint8Array>;
-  /** For streams and other responses that an {@link Answer} cannot express, use `raw` and `response` and return {@link taken}. */
+  /** For streams and other responses that an {@link HttpResponse} cannot express, use `raw` and `response` and return {@link taken}. */
   readonly raw: IncomingMessage;
   readonly response: ServerResponse;
 }
 
-export type Handler = (request: HttpRequest) => Answer | typeof taken | Promise<Answer | typeof taken>;
+export type Handler = (request: HttpRequest) => HttpResponse | typeof taken | Promise<HttpResponse | typeof taken>;
 
 /** An error that a handler throws to respond with the API's error page. */
 export class HttpError extends Error {
@@ -39,11 +39,11 @@ export class HttpError extends Error {
 
 export interface HttpAppOptions {
   /** Formats an error for this API: text for Mesos, `{message}` for Marathon. */
-  readonly errorPage: (error: HttpError, path: string) => Answer;
+  readonly errorPage: (error: HttpError, path: string) => HttpResponse;
   /** The body size limit for routes that do not set their own. Default 64 MiB. */
   readonly maxBodyBytes?: number;
   /** Runs before routing, and rejects a request by returning a response. See `originGuard`. */
-  readonly guard?: (request: IncomingMessage) => Answer | undefined;
+  readonly guard?: (request: IncomingMessage) => HttpResponse | undefined;
   /** Added to every response, except those that a handler writes itself. */
   readonly headers?: (request: IncomingMessage) => Readonly<Record<string, string>>;
   /** Called when a handler throws anything other than an HttpError. The client gets a 500. */

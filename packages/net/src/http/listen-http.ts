@@ -19,7 +19,7 @@ export interface ListenHttpOptions {
   readonly socketPath?: string;
   readonly listener: RequestListener;
   /** Whether the process may exit while this server is still listening. */
-  readonly mayEnd?: boolean;
+  readonly allowExit?: boolean;
   /** Whether a client may wait indefinitely before its first request. Otherwise Node.js closes the connection after about a minute. */
   readonly allowsSilentConnections?: boolean;
   /** If absent, this server uses plain HTTP, even if the process uses TLS elsewhere. */
@@ -53,7 +53,7 @@ export async function listenHttp({ tls, note = () => {}, ...options }: ListenHtt
       resolve();
     });
   });
-  if (options.mayEnd) port.unref();
+  if (options.allowExit) port.unref();
   port.on("error", (error) => note(`cannot accept a connection: ${error.message}`, "new connections"));
   server.emit("listening"); // The HTTP server never listens itself, but it needs this event to start its timeouts and connection tracking.
   const address = port.address();

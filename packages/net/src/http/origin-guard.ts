@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { type Answer, textAnswer } from "./answer.ts";
+import { type HttpResponse, textResponse } from "./answer.ts";
 
 export interface OriginGuardOptions {
   /** The names and addresses of this machine's servers, such as `127.0.0.1` and `localhost`. */
@@ -14,7 +14,7 @@ export interface OriginGuardOptions {
  * headers, and HTTP/1.0 health checks from load balancers omit even the Host, which browsers always send. The Host's port is
  * ignored, because a local tunnel or proxy has its own port and a page cannot choose it.
  */
-export function originGuard({ hosts, ports }: OriginGuardOptions): (request: IncomingMessage) => Answer | undefined {
+export function originGuard({ hosts, ports }: OriginGuardOptions): (request: IncomingMessage) => HttpResponse | undefined {
   const isOurHost = (authority: string): boolean => hosts.includes(split(authority).host);
   const isOurOrigin = (origin: string, host: string | undefined, isSecure: boolean): boolean => {
     const [, scheme, authority = ""] = /^(https?):\/\/(.*)$/.exec(origin) ?? [];
@@ -26,15 +26,15 @@ export function originGuard({ hosts, ports }: OriginGuardOptions): (request: Inc
     const isSecure = isEncrypted(request);
     if (host !== undefined && !isOurHost(host)) {
       const url = `${isSecure ? "https" : "http"}://${hosts[0]}:${ports()[0]}`;
-      return textAnswer(403, `The Host header "${host}" does not match this server: use ${url}\n`);
+      return textResponse(403, `The Host header "${host}" does not match this server: use ${url}\n`);
     }
     const isRead = request.method === "GET" || request.method === "HEAD";
     if (!isRead && origin !== undefined && !isOurOrigin(origin, host, isSecure) && !isOwnPage(request))
-      return textAnswer(403, `Requests from the Origin "${origin}" are not allowed to make changes\n`);
+      return textResponse(403, `Requests from the Origin "${origin}" are not allowed to make changes\n`);
     // A script tag sends no Origin, so detect cross-site reads by these two headers. Following a link is a navigation and is
     // allowed.
     const isForeign = request.headers["sec-fetch-site"] === "cross-site" && request.headers["sec-fetch-mode"] !== "navigate";
-    if (isForeign) return textAnswer(403, "Cross-site read requests are not allowed\n");
+    if (isForeign) return textResponse(403, "Cross-site read requests are not allowed\n");
     return undefined;
   };
 }
@@ -58,12 +58,12 @@ function isOwnPage({ headers }: IncomingMessage): boolean {
  * CSRF protection: rejects state-changing requests from pages of other origins. Comparing `Origin` with `Host` is not enough,
  * because behind a proxy they differ for the web UI too.
  */
-export function rejectCrossOrigin(request: IncomingMessage): Answer | undefined {
+export function rejectCrossOrigin(request: IncomingMessage): HttpResponse | undefined {
   const { method, headers } = request;
   const { origin, host } = headers;
   if (origin === undefined || method === "GET" || method === "HEAD" || method === "OPTIONS") return undefined;
   if (isOwnPage(request) || headers["sec-fetch-site"] === "same-origin") return undefined;
   const from = URL.canParse(origin) ? new URL(origin).host : undefined;
   if (from !== undefined && (from === host || from === headers["x-forwarded-host"])) return undefined;
-  return textAnswer(403, `Requests from the Origin "${origin}" are not allowed to make changes\n`);
+  return textResponse(403, `Requests from the Origin "${origin}" are not allowed to make changes\n`);
 }

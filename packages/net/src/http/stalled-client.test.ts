@@ -2,7 +2,7 @@ import { createServer, type ServerResponse } from "node:http";
 import { connect } from "node:net";
 import { afterEach, expect, test } from "vitest";
 import { closeWhenStalled, stalledAfterMs } from "./stalled-client.ts";
-import { writeAnswer } from "./write-answer.ts";
+import { writeResponse } from "./write-answer.ts";
 
 const closers: (() => void)[] = [];
 afterEach(() => {
@@ -11,7 +11,7 @@ afterEach(() => {
 
 /** Connects a client that sends a request and then stops reading. Returns the server's request and response. */
 async function stalledRequest(): Promise<{
-  readonly request: Parameters<typeof writeAnswer>[0];
+  readonly request: Parameters<typeof writeResponse>[0];
   readonly response: ServerResponse;
 }> {
   return new Promise((resolve) => {
@@ -38,6 +38,6 @@ test("disconnects a client that stalls a streamed response", async () => {
   const endless = (function* () {
     for (;;) yield "x".repeat(32 * 1024);
   })();
-  writeAnswer(request, response, { status: 200, body: endless }, { gzip: false, headers: {}, onBug: () => {} });
+  writeResponse(request, response, { status: 200, body: endless }, { gzip: false, headers: {}, onBug: () => {} });
   expect(response.socket?.timeout).toBe(stalledAfterMs);
 });

@@ -3,7 +3,7 @@ import { attachedFiles } from "../files/attached-files.ts";
 import type { Handler, HttpRequest } from "./http-app.ts";
 import { HttpError } from "./http-app.ts";
 import { sendFile } from "./send-file.ts";
-import type { Answer, taken } from "./answer.ts";
+import type { HttpResponse, taken } from "./answer.ts";
 
 export interface StaticFilesOptions {
   readonly root: string;
@@ -32,7 +32,11 @@ export function staticFiles(options: StaticFilesOptions): Handler {
     throw new HttpError(404, "Not found");
   };
 
-  async function serve(request: HttpRequest, path: string, isImmutable: boolean): Promise<Answer | typeof taken | undefined> {
+  async function serve(
+    request: HttpRequest,
+    path: string,
+    isImmutable: boolean,
+  ): Promise<HttpResponse | typeof taken | undefined> {
     const file = await files.open(`/${path}`);
     if (!file) return undefined;
     if (file.isDirectory) {

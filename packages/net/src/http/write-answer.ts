@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createGzip, gzip } from "node:zlib";
 import type { Writable } from "node:stream";
-import type { Answer } from "./answer.ts";
+import type { HttpResponse } from "./answer.ts";
 import { type Slice, Slices, type StreamedBody } from "./slices.ts";
 import { closeWhenStalled } from "./stalled-client.ts";
 import { type SliceOutcome, streamBudget } from "./turn-budget.ts";
@@ -28,9 +28,14 @@ export interface WriteOptions {
  * Sends a response. A complete body is sent with its length, and an iterable is streamed as fast as the client and the turn
  * budget allow.
  */
-export function writeAnswer(request: IncomingMessage, response: ServerResponse, answer: Answer, options: WriteOptions): void {
+export function writeResponse(
+  request: IncomingMessage,
+  response: ServerResponse,
+  reply: HttpResponse,
+  options: WriteOptions,
+): void {
   if (response.headersSent || response.destroyed) return;
-  catchHeaderErrors(response, options, () => write(request, response, answer, options));
+  catchHeaderErrors(response, options, () => write(request, response, reply, options));
 }
 
 /** Node throws if a header contains invalid characters. */
@@ -44,20 +49,20 @@ function catchHeaderErrors(response: ServerResponse, { onBug }: WriteOptions, ac
   }
 }
 
-function write(request: IncomingMessage, response: ServerResponse, answer: Answer, options: WriteOptions): void {
-  const headers: Record<string, string> = { ...options.headers, ...answer.headers };
-  if (answer.contentType !== undefined) headers["Content-Type"] = answer.contentType;
-  const body = answer.body ?? "";
-  const compresses = (): boolean => options.gzip && !answer.isUncompressed && acceptsGzip(request);
+function write(request: IncomingMessage, response: ServerResponse, reply: HttpResponse, options: WriteOptions): void {
+  const headers: Record<string, string> = { ...options.headers, ...reply.headers };
+  if (reply.contentType !== undefined) headers["Content-Type"] = reply.contentType;
+  const body = reply.body ?? "";
+  const compresses = (): boolean => options.gzip && !reply.isUncompressed && acceptsGzip(request);
   if (typeof body !== "string" && !(body instanceof Uint8Array))
-    return writeStream(request, response, answer.status, headers, body, compresses(), options);
+    return writeStream(request, response, reply.status, headers, body, compresses(), options);
   const bytes = typeof body === "string" ? Buffer.from(body) : body;
-  if (bytes.length < gzipFromBytes || !compresses()) return writeWhole(request, response, answer.status, headers, bytes);
+  if (bytes.length < gzipFromBytes || !compresses()) return writeWhole(request, response, reply.status, headers, bytes);
   // Compress off the event loop, at the fastest level, which is enough because Mesos responses are highly repetitive.
   gzip(bytes, { level: 1 }, (error, compressed) => {
     catchHeaderErrors(response, options, () => {
-      if (error) return writeWhole(request, response, answer.status, headers, bytes);
-      writeWhole(request, response, answer.status, { ...headers, "Content-Encoding": "gzip" }, compressed);
+      if (error) return writeWhole(request, response, reply.status, headers, bytes);
+      writeWhole(request, response, reply.status, { ...headers, "Content-Encoding": "gzip" }, compressed);
     });
   });
 }

@@ -5,7 +5,7 @@ import { collectBody } from "../http/collect-body.ts";
 import { toOriginForm } from "../http/incoming-request.ts";
 import { createKeepAliveServer } from "../http/keep-alive.ts";
 import { SilentConnections } from "../http/silent-connections.ts";
-import { writeAnswer } from "../http/write-answer.ts";
+import { writeResponse } from "../http/write-answer.ts";
 import { type Acceptor, openAcceptor } from "../tls/acceptor.ts";
 import { clusterTls } from "../tls/tls.ts";
 import type { LibprocessNodeOptions } from "./node-options.ts";
@@ -145,7 +145,7 @@ export class Inbound {
 
   async #answerMessage(request: HttpMessage, response: ServerResponse): Promise<void> {
     const refusal = this.#options.guard?.(request);
-    if (refusal) return writeAnswer(request, response, refusal, { gzip: false, headers: {}, onBug: () => {} });
+    if (refusal) return writeResponse(request, response, refusal, { gzip: false, headers: {}, onBug: () => {} });
     const finish = (status: number): void => void response.writeHead(status, { "Content-Length": "0" }).end();
     const from = parseUpid(String(request.headers["libprocess-from"] ?? ""));
     const path = /^\/([^/?]+)\/([^/?]+)(?:\?|$)/.exec(request.url ?? "");

@@ -1,5 +1,5 @@
 import type { IncomingMessage, RequestListener } from "node:http";
-import type { Answer } from "../http/answer.ts";
+import type { HttpResponse } from "../http/answer.ts";
 import type { Tls } from "../tls/tls.ts";
 
 /** A message between processes. `body` is the encoded protobuf. */
@@ -25,7 +25,7 @@ export interface LibprocessNodeOptions {
   /** Handles all requests on the port that are not libprocess messages. */
   readonly listener: RequestListener;
   /** Checks each message that arrives as an ordinary HTTP request, and rejects it by returning a response. See `originGuard`. */
-  readonly guard?: ((request: IncomingMessage) => Answer | undefined) | undefined;
+  readonly guard?: ((request: IncomingMessage) => HttpResponse | undefined) | undefined;
   readonly onMessage: (message: LibprocessMessage) => void;
   /**
    * Called when the peer of a linked pid closes or resets the connection, or is unreachable. The caller decides whether to link

@@ -66,7 +66,7 @@ test("uses the key that the token's key ID selects", () => {
   const known = parseTokenKeys(set("1"));
   const end = tokens.ec.lastIndexOf(".");
   const [signed, signature] = [tokens.ec.slice(0, end), tokens.ec.slice(end + 1)];
-  const by = (keyId: string) => known.ok && known.value.haveSigned({ algorithm: "ES256", keyId, signed, signature, claims: {} });
+  const by = (keyId: string) => known.ok && known.value.verify({ algorithm: "ES256", keyId, signed, signature, claims: {} });
   expect([by("1"), by("other"), by("unknown")]).toEqual([true, false, false]);
 });
 

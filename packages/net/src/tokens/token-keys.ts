@@ -32,7 +32,7 @@ export function parseTokenKeys(file: Uint8Array): Result<KnownSigners> {
   if (!keys.ok) return keys;
   if (keys.value.length > maxKeys) return err(`the file contains ${keys.value.length} keys, more than the limit of ${maxKeys}`);
   const algorithms = [...new Set(keys.value.map(({ algorithm }) => algorithm))];
-  return ok({ algorithms, haveSigned: (token) => keys.value.some((key) => isCandidate(key, token) && hasSigned(key, token)) });
+  return ok({ algorithms, verify: (token) => keys.value.some((key) => isCandidate(key, token) && hasSigned(key, token)) });
 }
 
 /** Whether all keys are public, so that the file need not be kept secret. */

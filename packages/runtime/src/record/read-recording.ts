@@ -26,7 +26,7 @@ export function listRecordings(dir: string): readonly string[] {
 }
 
 export interface RecordingReader {
-  readonly folder: string;
+  readonly directory: string;
   readonly head: SegmentHead;
   /** The segments at which a replay can start, oldest first: segment 1 and those with a snapshot. */
   readonly starts: readonly number[];
@@ -55,25 +55,27 @@ export interface RecordingReader {
  * Opens the recording in a directory.
  * @throws RecordingError
  */
-export function openRecording(folder: string): RecordingReader {
-  if (!existsSync(folder) || !statSync(folder).isDirectory()) throw new RecordingError(`${folder} is not a directory`);
-  const { segments, snapshots } = listFiles(folder);
+export function openRecording(directory: string): RecordingReader {
+  if (!existsSync(directory) || !statSync(directory).isDirectory()) throw new RecordingError(`${directory} is not a directory`);
+  const { segments, snapshots } = listFiles(directory);
   const [first] = segments;
-  if (first === undefined) throw new RecordingError(`${folder} contains no segments`);
-  const head = headOf(join(folder, segmentName(first)));
+  if (first === undefined) throw new RecordingError(`${directory} contains no segments`);
+  const head = headOf(join(directory, segmentName(first)));
   const starts = [...(first === 1 ? [1] : []), ...snapshots.filter((segment) => segments.includes(segment))];
   if (starts.length === 0)
-    throw new RecordingError(`${folder} starts at segment ${first} and has no snapshot: some of its files were deleted manually`);
+    throw new RecordingError(
+      `${directory} starts at segment ${first} and has no snapshot: some of its files were deleted manually`,
+    );
   return {
-    folder,
+    directory,
     head,
     starts,
-    snapshot: (segment) => (segment === 1 ? undefined : readingSnapshot(folder, segment, readSnapshotFile)),
-    snapshotHead: (segment) => (segment === 1 ? undefined : readingSnapshot(folder, segment, readSnapshotHead)),
+    snapshot: (segment) => (segment === 1 ? undefined : readingSnapshot(directory, segment, readSnapshotFile)),
+    snapshotHead: (segment) => (segment === 1 ? undefined : readingSnapshot(directory, segment, readSnapshotHead)),
     read: (from, onLine) =>
       readAll(
         from,
-        segments.filter((number) => number >= from).map((number) => join(folder, segmentName(number))),
+        segments.filter((number) => number >= from).map((number) => join(directory, segmentName(number))),
         onLine,
       ),
   };
@@ -91,12 +93,12 @@ function headOf(file: string): SegmentHead {
   return head;
 }
 
-function readingSnapshot<T>(folder: string, segment: number, read: (folder: string, segment: number) => T): T {
+function readingSnapshot<T>(directory: string, segment: number, read: (directory: string, segment: number) => T): T {
   try {
-    return read(folder, segment);
+    return read(directory, segment);
   } catch (error) {
     throw new RecordingError(
-      `${join(folder, snapshotName(segment))}: ${messageOf(error)}; if a later snapshot exists, delete this file to replay from that snapshot`,
+      `${join(directory, snapshotName(segment))}: ${messageOf(error)}; if a later snapshot exists, delete this file to replay from that snapshot`,
     );
   }
 }

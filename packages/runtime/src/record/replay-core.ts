@@ -97,7 +97,7 @@ function restored<C extends object>({ recordable, recording }: ReplayOptions<C>,
     return { core, events, replayed: 0, firstMs, fromMs: lastMs, lastMs, failure: undefined };
   } catch (error) {
     throw new RecordingError(
-      `the snapshot before segment ${head.segment} in ${recording.folder} cannot be read (written by version ${head.version}): ${String(error)}`,
+      `the snapshot before segment ${head.segment} in ${recording.directory} cannot be read (written by version ${head.version}): ${String(error)}`,
     );
   }
 }

@@ -150,7 +150,7 @@ export class FakeAgent {
     this.#listening = await listenHttp({
       host: "127.0.0.1",
       port: this.#port,
-      mayEnd: true,
+      allowExit: true,
       listener: (request, response) => {
         const chunks: Buffer[] = [];
         request.on("data", (chunk: Buffer) => chunks.push(chunk));

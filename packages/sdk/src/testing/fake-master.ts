@@ -30,7 +30,7 @@ export async function startFakeMaster(): Promise<FakeMaster> {
   const listening = await listenHttp({
     host: "127.0.0.1",
     port: 0,
-    mayEnd: true,
+    allowExit: true,
     listener: (request, response) => master.answer(request, response),
   });
   return master.listen(listening);

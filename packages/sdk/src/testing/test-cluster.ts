@@ -1,5 +1,5 @@
 import { Random } from "@mesolite/base";
-import { answerRoute, findRoute, type MasterFlags } from "@mesolite/master";
+import { handleRoute, findRoute, type MasterFlags } from "@mesolite/master";
 import { type HttpListening, listenHttp } from "@mesolite/net";
 import { parseResources } from "@mesolite/resources";
 import { AgentNode, EventQueue, SimulatedNetwork } from "@mesolite/sim";
@@ -123,7 +123,7 @@ export class TestCluster {
   async open(): Promise<void> {
     const listener = testMasterHttp(this.#master, this.#quiescence);
     // The process must be able to exit even if a test fails before it closes the cluster.
-    this.#listening = await listenHttp({ host: "127.0.0.1", port: 0, listener, mayEnd: true });
+    this.#listening = await listenHttp({ host: "127.0.0.1", port: 0, listener, allowExit: true });
     try {
       this.#master.process.start();
       for (const { node } of this.#machines) node.process.start();
@@ -197,7 +197,7 @@ export class TestCluster {
     const { pathname, search, searchParams } = new URL(path, "http://master");
     const found = findRoute(pathname);
     const request = { method: "GET", path: pathname, url: pathname + search, query: new Map(searchParams), headers: {} };
-    const answer = found && answerRoute(found, { ...request, body: new Uint8Array(0), requestId: "" }, this.#master.context());
+    const answer = found && handleRoute(found, { ...request, body: new Uint8Array(0), requestId: "" }, this.#master.context());
     if (answer?.kind !== "reply" || answer.status !== 200 || answer.body instanceof Uint8Array)
       throw new Error(`GET ${path}: the master's response is not JSON`);
     return JSON.parse([...(answer.body as Iterable<string>)].join(""));

@@ -1,7 +1,15 @@
 import type { RequestListener, ServerResponse } from "node:http";
-import { answerRoute, type ApiAnswer, eventRecord, findRoute, operatorHeartbeatMs, subscribedRecord } from "@mesolite/master";
+import { handleRoute, type ApiResult, eventRecord, findRoute, operatorHeartbeatMs, subscribedRecord } from "@mesolite/master";
 import { type ContentFormat, mediaTypes } from "@mesolite/http-api";
-import { type Answer, createHttpApp, HttpError, type HttpRequest, openEventStream, taken, textAnswer } from "@mesolite/net";
+import {
+  type HttpResponse,
+  createHttpApp,
+  HttpError,
+  type HttpRequest,
+  openEventStream,
+  taken,
+  textResponse,
+} from "@mesolite/net";
 import { encodeRecord, encodeUtf8, scheduler } from "@mesolite/wire";
 import type { Quiescence } from "./quiescence.ts";
 import type { SubscriberEnd, TestMaster } from "./test-master.ts";
@@ -12,7 +20,7 @@ import type { SubscriberEnd, TestMaster } from "./test-master.ts";
  */
 export function testMasterHttp(master: TestMaster, quiescence: Quiescence): RequestListener {
   const app = createHttpApp({
-    errorPage: (error) => textAnswer(error.status, error.message),
+    errorPage: (error) => textResponse(error.status, error.message),
     onBug: (error) => {
       throw error; // A bug in the cluster must not look like a response.
     },
@@ -29,7 +37,7 @@ export function testMasterHttp(master: TestMaster, quiescence: Quiescence): Requ
 /** The function to call when each response has been sent. */
 const onResponded = new WeakMap<ServerResponse, () => void>();
 
-async function answer(master: TestMaster, quiescence: Quiescence, request: HttpRequest): Promise<Answer | typeof taken> {
+async function answer(master: TestMaster, quiescence: Quiescence, request: HttpRequest): Promise<HttpResponse | typeof taken> {
   const path = decodeURIComponent(request.path);
   const found = findRoute(path);
   if (!found) throw new HttpError(404, "Not found");
@@ -44,18 +52,18 @@ async function answer(master: TestMaster, quiescence: Quiescence, request: HttpR
     requestId: master.newId(),
   };
   if (!master.process.up) return hangUp(request);
-  return perform(master, quiescence, request, answerRoute(found, received, master.context()));
+  return perform(master, quiescence, request, handleRoute(found, received, master.context()));
 }
 
 async function perform(
   master: TestMaster,
   quiescence: Quiescence,
   request: HttpRequest,
-  result: ApiAnswer,
-): Promise<Answer | typeof taken> {
+  result: ApiResult,
+): Promise<HttpResponse | typeof taken> {
   switch (result.kind) {
     case "reply":
-      return { status: result.status, headers: result.headers, body: result.body as NonNullable<Answer["body"]> };
+      return { status: result.status, headers: result.headers, body: result.body as NonNullable<HttpResponse["body"]> };
     case "event":
       return (await master.ask(result.event)) ?? hangUp(request);
     case "events": {
@@ -110,7 +118,7 @@ function subscribe(
   master: TestMaster,
   quiescence: Quiescence,
   { response }: HttpRequest,
-  { format, subscribe: received, frameworkId, principal }: Extract<ApiAnswer, { kind: "subscribe" }>,
+  { format, subscribe: received, frameworkId, principal }: Extract<ApiResult, { kind: "subscribe" }>,
 ): typeof taken {
   const streamId = master.newId();
   const stream = openEventStream(response, {

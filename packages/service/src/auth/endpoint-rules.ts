@@ -1,11 +1,11 @@
 import { aclPaths, type Acls, nearestRoute, refusalText, type RouteTable } from "@mesolite/http-api";
-import { type Answer, textAnswer } from "@mesolite/net";
+import { type HttpResponse, textResponse } from "@mesolite/net";
 
 /**
  * Authorizes an authenticated request, and returns an error response if it is denied.
  * @param path the decoded path, without the query
  */
-export type EndpointRule = (path: string, principal: string | undefined) => Answer | undefined;
+export type EndpointRule = (path: string, principal: string | undefined) => HttpResponse | undefined;
 
 /**
  * Enforces the `get_endpoints` ACLs for every alias of an endpoint. The Prometheus endpoint shares the ACL of /metrics/snapshot.
@@ -18,6 +18,6 @@ export function endpointRule(acls: Acls | undefined, routes: RouteTable<never, u
   return (path, principal) => {
     const object = named.get(nearestRoute(routes, path)?.route);
     const refusal = object && refusalText(acls, { principal, action: "get_endpoints", object });
-    return refusal ? textAnswer(403, refusal) : undefined;
+    return refusal ? textResponse(403, refusal) : undefined;
   };
 }

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { nearestRoute, type RouteTable } from "@mesolite/http-api";
-import { type Answer, textAnswer } from "@mesolite/net";
+import { type HttpResponse, textResponse } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import { flags } from "@mesolite/wire";
 import { decodePath } from "../http/decode-path.ts";
@@ -27,7 +27,7 @@ export function disabledEndpoints(
   return paths;
 }
 
-type Guard = (request: IncomingMessage) => Answer | undefined;
+type Guard = (request: IncomingMessage) => HttpResponse | undefined;
 
 /** Combines guards. The first one that rejects a request provides the response. */
 export function guards(...all: readonly (Guard | undefined)[]): Guard {
@@ -50,6 +50,6 @@ export function firewall(paths: readonly string[], routes: RouteTable<never, unk
   return ({ url = "/" }) => {
     if (disabled.size === 0) return undefined;
     const path = decodePath(url.split("?", 1)[0] ?? "/");
-    return disabled.has(endpointAt(path)) ? textAnswer(403, `Endpoint '${path}' is disabled`) : undefined;
+    return disabled.has(endpointAt(path)) ? textResponse(403, `Endpoint '${path}' is disabled`) : undefined;
   };
 }

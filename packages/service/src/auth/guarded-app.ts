@@ -1,7 +1,7 @@
 import type { RequestListener } from "node:http";
 import type { Realm } from "@mesolite/http-api";
 import {
-  type Answer,
+  type HttpResponse,
   createHttpApp,
   type Handler,
   type HttpApp,
@@ -24,7 +24,7 @@ export type RowHandler<Found> = (
   path: string,
   found: Found,
   caller: Caller,
-) => Answer | typeof taken | Promise<Answer | typeof taken>;
+) => HttpResponse | typeof taken | Promise<HttpResponse | typeof taken>;
 
 /**
  * The HTTP app of the master and the agent. Every handler belongs to a realm and can be reached only through the authenticator.

@@ -1,10 +1,10 @@
 import type { IncomingMessage } from "node:http";
 import { oneLine } from "@mesolite/base";
 import { admit, type ExecutorIdentity, LoginThrottle, type AuthConfig, type Realm, type Refused } from "@mesolite/http-api";
-import { type Answer, clientAddress, textAnswer } from "@mesolite/net";
+import { type HttpResponse, clientAddress, textResponse } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import type { AuditLog } from "../audit/audit-log.ts";
-import { toAnswer } from "../http/table-responses.ts";
+import { toResponse } from "../http/table-responses.ts";
 import { ThrottledLog } from "../logging/throttled-log.ts";
 
 /** The identity of a client: a principal, an executor, or neither if authentication is not required. */
@@ -16,7 +16,7 @@ export interface Caller {
 
 export interface Entry extends Caller {
   /** The error response, if the request is rejected. */
-  readonly refusal?: Answer;
+  readonly refusal?: HttpResponse;
 }
 
 const anonymous: Entry = {};
@@ -58,11 +58,11 @@ export class HttpAuthenticator {
     // The delay also applies to the right password, because otherwise it would not slow down guessing.
     const pauseMs = this.#guesses.pauseMs(address, principal, this.#nowMs());
     if (pauseMs > 0) return { refusal: tooMany(pauseMs) };
-    this.#guesses.guessedRight(address, principal);
+    this.#guesses.recordSuccess(address, principal);
     return { principal };
   }
 
-  #refuse(request: IncomingMessage, refused: Refused, locks: AuthConfig, realm: Realm): Answer {
+  #refuse(request: IncomingMessage, refused: Refused, locks: AuthConfig, realm: Realm): HttpResponse {
     const { named, problem } = refused;
     const address = clientAddress(request);
     if (problem !== undefined) {
@@ -71,14 +71,14 @@ export class HttpAuthenticator {
     } else if (named !== undefined) {
       const pauseMs = this.#guesses.pauseMs(address, named, this.#nowMs());
       if (pauseMs > 0) return tooMany(pauseMs);
-      if (this.#guesses.guessedWrong(address, named, this.#nowMs()))
+      if (this.#guesses.recordFailure(address, named, this.#nowMs()))
         this.#log.tell(address, `Throttling ${address} after repeated failed logins as "${oneLine(named, 100)}"`);
     }
-    return toAnswer(locks.refusal(realm, refused));
+    return toResponse(locks.refusal(realm, refused));
   }
 }
 
-function tooMany(pauseMs: number): Answer {
+function tooMany(pauseMs: number): HttpResponse {
   const seconds = Math.ceil(pauseMs / 1_000);
-  return textAnswer(429, `Too many wrong passwords in a row: try again in ${seconds} s\n`, { "Retry-After": `${seconds}` });
+  return textResponse(429, `Too many wrong passwords in a row: try again in ${seconds} s\n`, { "Retry-After": `${seconds}` });
 }

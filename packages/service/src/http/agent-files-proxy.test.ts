@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { connect, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
-import { createHttpApp, textAnswer } from "@mesolite/net";
+import { createHttpApp, textResponse } from "@mesolite/net";
 import { getGlobalDispatcher, MockAgent, setGlobalDispatcher } from "undici";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { serve, serveRaw } from "../../test/servers.ts";
@@ -14,7 +14,7 @@ afterEach(() => expect(bugs.splice(0)).toEqual([]));
 /** @returns the proxy's address */
 async function proxyTo(...parts: Parameters<typeof agentFilesProxy>): Promise<string> {
   const app = createHttpApp({
-    errorPage: (error) => textAnswer(error.status, error.message),
+    errorPage: (error) => textResponse(error.status, error.message),
     onBug: (error) => bugs.push(error),
   });
   app.route("GET", "/agents/:agentId/files/:operation", agentFilesProxy(...parts));

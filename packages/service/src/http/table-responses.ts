@@ -1,14 +1,14 @@
 import { type ContentFormat, type HttpReply, mediaTypes } from "@mesolite/http-api";
-import type { Answer } from "@mesolite/net";
+import type { HttpResponse } from "@mesolite/net";
 import type { MessageCodec } from "@mesolite/wire";
 
 /** Converts a reply from a routing table to an HTTP response. */
-export function toAnswer({ status, headers, body }: HttpReply): Answer {
+export function toResponse({ status, headers, body }: HttpReply): HttpResponse {
   return { status, headers, body };
 }
 
 /** Encodes a v1 response in the requested format. */
-export function inFormat<M>(format: ContentFormat, codec: MessageCodec<M>, response: M): Answer {
+export function inFormat<M>(format: ContentFormat, codec: MessageCodec<M>, response: M): HttpResponse {
   return {
     status: 200,
     contentType: mediaTypes[format],

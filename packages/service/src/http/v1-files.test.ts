@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { attachedFiles } from "@mesolite/net";
 import { agent, master } from "@mesolite/wire";
 import { afterAll, expect, test } from "vitest";
-import { answerListFiles, readFile } from "./v1-files.ts";
+import { listFilesResponse, readFile } from "./v1-files.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "mesolite-v1-files-"));
 afterAll(() => rmSync(dir, { recursive: true }));
@@ -44,7 +44,7 @@ test("LIST_FILES returns all mode bits, as stat does", async () => {
   mkdirSync(join(box, "tmp"));
   chmodSync(join(box, "tmp"), 0o1777);
   const list = { path: "/modes", format: "protobuf" } as const;
-  const { body } = await answerListFiles(files, list, agent.Response, new AbortController().signal);
+  const { body } = await listFilesResponse(files, list, agent.Response, new AbortController().signal);
   const infos = agent.Response.decode(Buffer.concat([...(body as Iterable<Uint8Array>)])).list_files?.file_infos;
   expect(infos?.map(({ path, mode }) => [path, mode])).toEqual(
     ["none", "plain", "setuid", "tmp"].map((name) => [`/modes/${name}`, statSync(join(box, name)).mode]),
@@ -60,12 +60,12 @@ test.each([
   files.attach("/many", box);
   for (let i = 0; i < count; i++) writeFileSync(join(box, `é${i}`), "");
   const { signal } = new AbortController();
-  const listAs = (format: "json" | "protobuf") => answerListFiles(files, { path: "/many", format }, codec, signal);
+  const listAs = (format: "json" | "protobuf") => listFilesResponse(files, { path: "/many", format }, codec, signal);
   const text = [...((await listAs("json")).body as Iterable<string>)].join("");
   const answer = await listAs("protobuf");
   const message = codec.decode(Buffer.concat([...(answer.body as Iterable<Uint8Array>)]));
   expect(message.list_files?.file_infos ?? []).toHaveLength(count);
   expect((codec as typeof agent.Response).toJsonText(message as agent.Response)).toBe(text);
   expect(answer.headers).toEqual({ "X-Total-Count": String(count) });
-  expect((await answerListFiles(files, { path: "/nope", format: "json" }, codec, signal)).status).toBe(404);
+  expect((await listFilesResponse(files, { path: "/nope", format: "json" }, codec, signal)).status).toBe(404);
 });

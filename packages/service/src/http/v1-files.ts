@@ -1,5 +1,5 @@
 import { arrayParts, chunked, type ContentFormat, mediaTypes } from "@mesolite/http-api";
-import { type Answer, type AttachedFiles, entryPath, type DirectoryEntry, HttpError, maxReadBytes } from "@mesolite/net";
+import { type HttpResponse, type AttachedFiles, entryPath, type DirectoryEntry, HttpError, maxReadBytes } from "@mesolite/net";
 import { agent, FileInfo, type master } from "@mesolite/wire";
 
 /** The number of entries to encode before yielding, which takes about a millisecond. */
@@ -10,12 +10,12 @@ const entriesPerPause = 500;
  * @param response the codec of the daemon's v1 responses
  * @param signal aborted once the response is sent or the client has disconnected
  */
-export async function answerListFiles(
+export async function listFilesResponse(
   files: AttachedFiles,
   { path, format }: { readonly path: string; readonly format: ContentFormat },
   response: typeof agent.Response | typeof master.Response,
   signal: AbortSignal,
-): Promise<Answer> {
+): Promise<HttpResponse> {
   const listing = await files.list(path, undefined, signal);
   if (!listing) return { status: 404 };
   const { entries, total } = listing;

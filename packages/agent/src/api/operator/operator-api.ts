@@ -20,7 +20,7 @@ import { must, unreachable } from "@mesolite/base";
 import { agent } from "@mesolite/wire";
 import type { AgentState } from "../../state/agent-state.ts";
 import { listOperations } from "../../updates/resource-version.ts";
-import type { ApiAnswer } from "../answer.ts";
+import type { ApiResult } from "../answer.ts";
 import type { ApiContext } from "../context.ts";
 import { callRefusal, type CallPayload } from "../permissions/call-refusal.ts";
 import { agentMetrics } from "../metrics.ts";
@@ -36,7 +36,7 @@ import { listingJson, listingMessage } from "./listings.ts";
  * Handles POST /api/v1. It checks the method, content type, body, call and Accept header in that order, and responds with the
  * first failure.
  */
-export function operatorApi(request: ApiRequest, context: ApiContext): ApiAnswer {
+export function operatorApi(request: ApiRequest, context: ApiContext): ApiResult {
   if (context.state.phase === "recovering") return textReply(503, "Agent has not finished recovery");
   if (request.method !== "POST") return methodNotAllowed(["POST"], request.method);
   const call = decodeBody(request, agent.Call);
@@ -50,14 +50,14 @@ export function operatorApi(request: ApiRequest, context: ApiContext): ApiAnswer
     ? executorRefusal(type, payload, request.executor, context)
     : callRefusal(type, payload, context);
   if (refused) return refused;
-  const streamed = streamedAnswer(call.value, request, context);
+  const streamed = streamedResult(call.value, request, context);
   if (streamed) return streamed;
   const format = acceptedFormat(request);
   return format.ok ? perform(call.value, format.value, context) : format.error;
 }
 
 /** Handles the calls that have a streaming response. Returns undefined for all others. */
-function streamedAnswer(call: agent.Call, request: ApiRequest, context: ApiContext): ApiAnswer | undefined {
+function streamedResult(call: agent.Call, request: ApiRequest, context: ApiContext): ApiResult | undefined {
   const { type, launch_nested_container_session: session, attach_container_output: output } = call;
   const opens = type === "LAUNCH_NESTED_CONTAINER_SESSION" ? session : undefined;
   const attaches = type === "ATTACH_CONTAINER_OUTPUT" ? output : undefined;
@@ -99,7 +99,7 @@ function validateCall(call: agent.Call): string | undefined {
   return member !== undefined && call[member] === undefined ? `Expecting '${member}' to be present` : undefined;
 }
 
-function perform(call: agent.Call, format: ContentFormat, context: ApiContext): ApiAnswer {
+function perform(call: agent.Call, format: ContentFormat, context: ApiContext): ApiResult {
   const type = call.type ?? "UNKNOWN";
   switch (type) {
     case "GET_HEALTH":
@@ -197,7 +197,7 @@ function visibleOperations(state: AgentState, viewer: Viewer): agent.Response_Ge
   return { operations: listOperations(state).operations.filter(({ info }) => seesOperation(viewer, info)) };
 }
 
-function containers(call: agent.Call, context: ApiContext, format: ContentFormat): ApiAnswer {
+function containers(call: agent.Call, context: ApiContext, format: ContentFormat): ApiResult {
   const { containerIds, list } = listContainers(call.get_containers ?? {}, context);
   return {
     kind: "usage",
@@ -209,7 +209,7 @@ function containers(call: agent.Call, context: ApiContext, format: ContentFormat
 type ContainerCall = Extract<CallType, `${"LAUNCH" | "WAIT" | "KILL" | "REMOVE"}_${"NESTED_" | ""}CONTAINER`>;
 
 /** The deprecated `NESTED` calls have the same meaning and payload as their replacements. */
-function containerCall(type: ContainerCall, call: agent.Call, format: ContentFormat, context: ApiContext): ApiAnswer {
+function containerCall(type: ContainerCall, call: agent.Call, format: ContentFormat, context: ApiContext): ApiResult {
   const launch = type === "LAUNCH_CONTAINER" ? call.launch_container : call.launch_nested_container;
   const wait = type === "WAIT_CONTAINER" ? call.wait_container : call.wait_nested_container;
   const kill = type === "KILL_CONTAINER" ? call.kill_container : call.kill_nested_container;
@@ -239,7 +239,7 @@ function encode(response: agent.Response, format: ContentFormat): string | Uint8
   return format === "json" ? agent.Response.toJsonText(response) : agent.Response.encode(response);
 }
 
-function delegateToShell(call: agent.Call, format: ContentFormat): ApiAnswer {
+function delegateToShell(call: agent.Call, format: ContentFormat): ApiResult {
   if (call.list_files !== undefined && call.type === "LIST_FILES")
     return { kind: "listFiles", path: call.list_files.path, format };
   if (call.read_file !== undefined && call.type === "READ_FILE") return { kind: "readFile", ...call.read_file, format };

@@ -1,16 +1,16 @@
 import { type ApiRequest, type HttpReply, jsonOrJsonp, quote } from "@mesolite/http-api";
 import type { ExecutorView } from "../executor-view.ts";
-import type { UsageAnswer } from "../answer.ts";
+import type { UsageResult } from "../answer.ts";
 import type { ApiContext } from "../context.ts";
 import { measurable, resourceStatistics, statisticsJson, statusJson } from "../usage.ts";
 
 type Write = (executor: ExecutorView, statistics: string) => string;
 
 function usageView(write: Write) {
-  return ({ query }: ApiRequest, context: ApiContext): UsageAnswer => {
+  return ({ query }: ApiRequest, context: ApiContext): UsageResult => {
     const wanted = query.get("container_id");
     const executors = measurable(context).filter(({ containerId }) => wanted === undefined || wanted === containerId);
-    const finish: UsageAnswer["finish"] = (usages): HttpReply => {
+    const finish: UsageResult["finish"] = (usages): HttpReply => {
       const one = (executor: ExecutorView): string =>
         write(executor, statisticsJson(resourceStatistics(executor, usages.get(executor.containerId), context.nowMs)));
       return jsonOrJsonp(`[${executors.map(one).join(",")}]`, query.get("jsonp"));

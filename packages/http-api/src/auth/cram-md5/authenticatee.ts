@@ -38,7 +38,7 @@ export function stepAuthenticatee(authenticatee: Authenticatee, message: Authent
     case "mesos.internal.AuthenticationMechanismsMessage":
       return phase === "asked" ? start(message.body.mechanisms ?? []) : unexpected("mechanisms");
     case "mesos.internal.AuthenticationStepMessage":
-      return phase === "started" ? answer(message.body.data, proof) : unexpected("step");
+      return phase === "started" ? respond(message.body.data, proof) : unexpected("step");
     case "mesos.internal.AuthenticationCompletedMessage":
       return phase === "answered" ? { authenticatee: { phase: "completed" } } : unexpected("completed");
     case "mesos.internal.AuthenticationFailedMessage":
@@ -59,7 +59,7 @@ function start(mechanisms: readonly string[]): AuthenticateeStep {
   };
 }
 
-function answer(challenge: Uint8Array, { credential: { principal, secret }, hmacMd5 }: Proof): AuthenticateeStep {
+function respond(challenge: Uint8Array, { credential: { principal, secret }, hmacMd5 }: Proof): AuthenticateeStep {
   const data = encodeUtf8(`${principal} ${hmacMd5(secret, challenge)}`);
   return {
     authenticatee: { phase: "answered" },

@@ -14,7 +14,7 @@ import { type OfferBan, offerBan } from "../../accounting/offer-ban.ts";
 import { seesFramework, seesFrameworkId } from "../../permissions/visibility.ts";
 import { throttleOfFramework } from "../../schedulers/rate-limits.ts";
 import type { FrameworkRecord, MasterState } from "../../state/index.ts";
-import type { ApiAnswer } from "../../views/api-response.ts";
+import type { ApiResult } from "../../views/api-response.ts";
 import type { ApiContext } from "../../views/context.ts";
 import {
   changeText,
@@ -34,7 +34,7 @@ import { unacknowledged } from "./unacknowledged.ts";
  * The response is a consistent snapshot, so it is computed synchronously. Evaluating one agent for one framework and role takes
  * up to 0.15 µs, and listing an agent with its remedies up to 50 µs. This limit keeps a request at about 15 ms.
  */
-const maxLooks = 100_000;
+const maxEvaluations = 100_000;
 const maxPairs = 10;
 const defaultAgents = 25;
 const maxAgents = 100;
@@ -48,7 +48,7 @@ interface Pair {
 const scalars = ["cpus", "mem", "disk", "gpus", "network_bandwidth"] as const;
 
 /** GET /explain?framework_id=…|role=…[&agent_id=…][&limit=…][&cpus=…&mem=…&disk=…&gpus=…[&agents=ID,ID…]] */
-export function explainView({ query }: ApiRequest, context: ApiContext): ApiAnswer {
+export function explainView({ query }: ApiRequest, context: ApiContext): ApiResult {
   const [frameworkId, role, agentId] = [query.get("framework_id"), query.get("role"), query.get("agent_id")];
   if (frameworkId === undefined && role === undefined)
     return badRequest("Specify a framework or a role: /explain?framework_id=ID, /explain?role=ROLE, or both");
@@ -129,8 +129,8 @@ function unknownFramework({ completedFrameworks }: MasterState, id: string): str
 }
 
 /** An older Marathon recognizes these messages by the prefix "Agent ID ", and quotes the rest. */
-function agentNotFound({ unreachableAgents, recoveredAgents, goneAgents }: MasterState, id: string): ApiAnswer {
-  const notFound = (code: string, message: string): ApiAnswer => textReply(404, message, { "Mesolite-Error-Code": code });
+function agentNotFound({ unreachableAgents, recoveredAgents, goneAgents }: MasterState, id: string): ApiResult {
+  const notFound = (code: string, message: string): ApiResult => textReply(404, message, { "Mesolite-Error-Code": code });
   if (unreachableAgents.has(id))
     return notFound("agentUnreachable", `Agent ${id} is unreachable: it stopped responding and has not reregistered`);
   if (recoveredAgents.has(id))
@@ -155,7 +155,7 @@ function explanationOf(
 ): OfferExplanation {
   const { agents, recoveredAgents, unreachableAgents } = context.state;
   const perPair = agentId === undefined ? Math.max(1, agents.size) : 1;
-  const evaluated = pairs.slice(0, Math.max(1, Math.min(maxPairs, Math.floor(maxLooks / perPair))));
+  const evaluated = pairs.slice(0, Math.max(1, Math.min(maxPairs, Math.floor(maxEvaluations / perPair))));
   const named = Math.ceil(limit / evaluated.length);
   const explained = evaluated.map(({ framework, role }) => ({
     framework,

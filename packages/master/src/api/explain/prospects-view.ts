@@ -13,7 +13,7 @@ import { Offer } from "@mesolite/wire";
 import { offerFor } from "../../outbox/downgrade.ts";
 import { advertisedInfo } from "../../state/agent-markers.ts";
 import type { AgentRecord, FrameworkRecord, MasterState } from "../../state/index.ts";
-import type { ApiAnswer } from "../../views/api-response.ts";
+import type { ApiResult } from "../../views/api-response.ts";
 import type { ApiContext } from "../../views/context.ts";
 import { explainDenial } from "./explain-view.ts";
 import { summaryText } from "./messages.ts";
@@ -26,7 +26,7 @@ const pageSize = 500;
  * the role and with the agent's `total`. `limitLeft` and `headroomLeft` are what quota leaves across all agents. If there are
  * more agents, `next` is the `from` of the next page.
  */
-export function prospectsView({ query }: ApiRequest, context: ApiContext): ApiAnswer {
+export function availableCapacityView({ query }: ApiRequest, context: ApiContext): ApiResult {
   const { state, allocator, viewer } = context;
   const [frameworkId, role, from] = [query.get("framework_id"), query.get("role"), query.get("from") ?? "0"];
   if (frameworkId === undefined || role === undefined)

@@ -9,7 +9,7 @@ export interface ContainerEnd {
 }
 
 /** A container action for the shell to perform, because the core cannot do I/O. */
-export type ContainerAnswer =
+export type ContainerCallResult =
   /** The response is 200, or 202 if a container with this ID already exists. */
   | { readonly kind: "launchCalled"; readonly spec: ContainerSpec }
   /** The response streams the session's output. The session is closed when the client disconnects. */
@@ -37,7 +37,7 @@ export type ContainerAnswer =
   /** `aloneDir` is the sandbox directory of a standalone container. */
   | { readonly kind: "removeCalled"; readonly containerId: string; readonly aloneDir: string | undefined };
 
-const answerKinds: Readonly<Record<ContainerAnswer["kind"], true>> = {
+const resultKinds: Readonly<Record<ContainerCallResult["kind"], true>> = {
   launchCalled: true,
   openSession: true,
   attachOutput: true,
@@ -46,8 +46,8 @@ const answerKinds: Readonly<Record<ContainerAnswer["kind"], true>> = {
   removeCalled: true,
 };
 
-export function isContainerAnswer<Other extends { readonly kind: string }>(
-  answer: ContainerAnswer | Other,
-): answer is ContainerAnswer {
-  return Object.hasOwn(answerKinds, answer.kind);
+export function isContainerCallResult<Other extends { readonly kind: string }>(
+  result: ContainerCallResult | Other,
+): result is ContainerCallResult {
+  return Object.hasOwn(resultKinds, result.kind);
 }

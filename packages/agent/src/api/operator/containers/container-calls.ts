@@ -9,7 +9,7 @@ import { waitStatus } from "../../../updates/exited-executor.ts";
 import { standalonePath } from "../../../state/sandbox-path.ts";
 import { isUsableId } from "../../../store/store-keys.ts";
 import type { ApiContext } from "../../context.ts";
-import type { ContainerAnswer, ContainerEnd } from "./container-answer.ts";
+import type { ContainerCallResult, ContainerEnd } from "./container-answer.ts";
 import { noSecrets, findParent } from "./launch-container.ts";
 import { findRunningContainer } from "./parent-container.ts";
 import type { StreamFormat } from "./stream-format.ts";
@@ -19,7 +19,7 @@ export function openSession(
   { container_id, command, container }: agent.Call_LaunchNestedContainerSession,
   stream: StreamFormat,
   context: ApiContext,
-): ContainerAnswer | HttpReply {
+): ContainerCallResult | HttpReply {
   const place = findParent(container_id, context);
   if (!place.ok) return place.error;
   const { containerId, containerizer, environment, sandboxDir } = place.value;
@@ -44,7 +44,7 @@ export function openSession(
 }
 
 /** Handles ATTACH_CONTAINER_OUTPUT. */
-export function attachOutput(id: ContainerID, stream: StreamFormat, context: ApiContext): ContainerAnswer {
+export function attachOutput(id: ContainerID, stream: StreamFormat, context: ApiContext): ContainerCallResult {
   return { kind: "attachOutput", containerId: id.value, sandboxDir: findRunningContainer(context, id.value)?.sandboxDir, stream };
 }
 
@@ -53,7 +53,7 @@ export function waitForContainer(
   type: "WAIT_CONTAINER" | "WAIT_NESTED_CONTAINER",
   id: ContainerID,
   format: ContentFormat,
-): ContainerAnswer {
+): ContainerCallResult {
   return {
     kind: "waitForContainer",
     containerId: id.value,
@@ -78,13 +78,13 @@ function endMessage({ exit, limitation }: ContainerEnd): agent.Response_WaitCont
 /** The highest signal number on Linux, including real-time signals. */
 const maxSignal = 64;
 
-export function killContainer({ container_id, signal = 9 }: agent.Call_KillContainer): ContainerAnswer | HttpReply {
+export function killContainer({ container_id, signal = 9 }: agent.Call_KillContainer): ContainerCallResult | HttpReply {
   if (signal < 1 || signal > maxSignal) return badRequest(`Invalid signal ${signal}: expected a number from 1 to ${maxSignal}`);
   return { kind: "killContainer", containerId: container_id.value, signal };
 }
 
 /** Handles REMOVE_CONTAINER and REMOVE_NESTED_CONTAINER. */
-export function removeContainer({ value, parent }: ContainerID, { state }: ApiContext): ContainerAnswer | HttpReply {
+export function removeContainer({ value, parent }: ContainerID, { state }: ApiContext): ContainerCallResult | HttpReply {
   if (!isUsableId(value)) return badRequest(`'${value}' is not a valid container ID`);
   return { kind: "removeCalled", containerId: value, aloneDir: parent ? undefined : standalonePath(state.config.workDir, value) };
 }

@@ -9,14 +9,14 @@ import { hasSecrets } from "../../../containers/secrets.ts";
 import { standalonePath, nestedSandbox } from "../../../state/sandbox-path.ts";
 import { isUsableId } from "../../../store/store-keys.ts";
 import type { ApiContext } from "../../context.ts";
-import type { ContainerAnswer } from "./container-answer.ts";
+import type { ContainerCallResult } from "./container-answer.ts";
 import { findRunningContainer, noFramework, type ParentContainer } from "./parent-container.ts";
 
 /** LAUNCH_NESTED_CONTAINER has a subset of these fields. */
 type Launch = agent.Call_LaunchContainer;
 
 /** Handles LAUNCH_NESTED_CONTAINER, and LAUNCH_CONTAINER with a parent. */
-export function launchNested(launch: Launch, context: ApiContext): ContainerAnswer | HttpReply {
+export function launchNested(launch: Launch, context: ApiContext): ContainerCallResult | HttpReply {
   const place = findParent(launch.container_id, context);
   if (!place.ok) return place.error;
   const sandboxDir = nestedSandbox(place.value.sandboxDir, launch.container_id.value);
@@ -27,7 +27,7 @@ export function launchNested(launch: Launch, context: ApiContext): ContainerAnsw
  * Handles LAUNCH_CONTAINER without a parent. The master is not informed, so the container may use resources that are offered to
  * frameworks, and even more than the agent has.
  */
-export function launchStandalone(launch: Launch, context: ApiContext): ContainerAnswer | HttpReply {
+export function launchStandalone(launch: Launch, context: ApiContext): ContainerCallResult | HttpReply {
   const { value } = launch.container_id;
   if (!isUsableId(value)) return badRequest(`'${value}' is not a valid container ID`);
   if (toPostRefinement(launch.resources ?? []).some(isReserved))
@@ -41,7 +41,11 @@ interface LaunchTarget extends Pick<ParentContainer, "sandboxDir" | "frameworkId
 }
 
 /** The container gets only its command's variables and MESOS_SANDBOX, because the caller knows what it needs. */
-function launchIn(target: LaunchTarget, { container_id, ...fields }: Launch, { state }: ApiContext): ContainerAnswer | HttpReply {
+function launchIn(
+  target: LaunchTarget,
+  { container_id, ...fields }: Launch,
+  { state }: ApiContext,
+): ContainerCallResult | HttpReply {
   const problem = launchProblem(fields);
   if (problem !== undefined) return badRequest(problem);
   const containerId = container_id.value;
