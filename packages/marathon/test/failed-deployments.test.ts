@@ -4,7 +4,7 @@ import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
 
 const deadline = { upgradeStrategy: { deadlineSeconds: 60 } };
 
-/** Three instances of /a run. */
+/** Returns a cluster with three running instances of /a. */
 function running(more: object = deadline): FakeCluster {
   const c = cluster(3);
   c.http("POST", "/v2/apps", sleepApp("/a", 3, more));
@@ -17,7 +17,7 @@ const deployments = (c: FakeCluster) => c.http("GET", "/v2/deployments?embed=wai
 const reasons = (c: FakeCluster) => c.published.filter(({ type }) => type === "deployment_failed").map(({ data }) => data.reason);
 
 describe("a deployment with a deadline", () => {
-  it("that is not done in time goes back to what was before, whose instances have run on", () => {
+  it("that is exceeded rolls back to the previous version, whose instances kept running", () => {
     const c = running();
     const before = c.running("/a");
     c.outcome = () => ["TASK_STAGING"];
@@ -31,7 +31,7 @@ describe("a deployment with a deadline", () => {
     expect([deployments(c), c.running("/a")]).toEqual([[], before]);
   });
 
-  it("waits until new instances have run for a while, and explain says for how long", () => {
+  it("waits until new instances have run for a while, and explain reports for how long", () => {
     const c = running();
     c.http("PUT", "/v2/apps//a?force=true", { cmd: "sleep 2000" });
     c.advance(4_000);
@@ -41,7 +41,7 @@ describe("a deployment with a deadline", () => {
     );
   });
 
-  it("does not take instances that crash again and again for running ones", () => {
+  it("does not count crash-looping instances as running", () => {
     const c = running();
     const before = c.running("/a");
     c.outcome = () => ["TASK_RUNNING", "TASK_FAILED"];
@@ -53,7 +53,7 @@ describe("a deployment with a deadline", () => {
     expect([commandOf(c), c.running("/a")]).toEqual(["sleep 1000", before]);
   });
 
-  it("is not taken back twice: what it returns to may take its time", () => {
+  it("is rolled back only once, because the rollback has no deadline", () => {
     const c = running();
     c.http("PUT", "/v2/apps//a", { cmd: "broken", upgradeStrategy: { minimumHealthCapacity: 0, deadlineSeconds: 60 } });
     c.outcome = () => ["TASK_STAGING"];
@@ -65,7 +65,7 @@ describe("a deployment with a deadline", () => {
     ]);
   });
 
-  it("leaves an app that it has created where it is, and takes back the others", () => {
+  it("keeps an app that it created, and rolls back the others", () => {
     const c = running();
     c.outcome = () => ["TASK_STAGING"];
     c.http("PUT", "/v2/groups?force=true", {
@@ -77,7 +77,7 @@ describe("a deployment with a deadline", () => {
     expect(reasons(c)).toHaveLength(1);
   });
 
-  it("of a new app is given up, and the app goes on trying", () => {
+  it("is cancelled for a new app, which keeps retrying", () => {
     const c = cluster(1);
     c.outcome = () => ["TASK_STAGING"];
     c.http("POST", "/v2/apps", sleepApp("/a", 1, deadline));
@@ -92,7 +92,7 @@ describe("a deployment with a deadline", () => {
     expect(c.running("/a")).toHaveLength(1);
   });
 
-  it("counts anew under a new leader", () => {
+  it("restarts its deadline under a new leader", () => {
     const c = running();
     c.outcome = () => ["TASK_STAGING"];
     c.http("PUT", "/v2/apps//a", { cmd: "broken" });
@@ -114,7 +114,7 @@ describe("canaries", () => {
     return [...versions.values()].toSorted();
   };
 
-  it("run beside the old instances until the deployment is promoted", () => {
+  it("run alongside the old instances until the deployment is promoted", () => {
     const c = running(canary());
     c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" });
     c.advance(100_000);
@@ -126,7 +126,7 @@ describe("canaries", () => {
     expect(c.http("POST", `/v2/deployments/${id}/promote`).status).toBe(404);
   });
 
-  it("give way again when the deployment is taken back", () => {
+  it("are removed when the deployment is rolled back", () => {
     const c = running(canary());
     const before = c.running("/a");
     c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" });
@@ -142,7 +142,7 @@ describe("canaries", () => {
     ["fewer", 2, 1],
     ["one", 1, 1],
   ])(
-    "are no more than that when the app is to have %s instances meanwhile, and go back to what has proved itself",
+    "do not grow when the app is scaled to %s instances during the pause, and roll back to the last healthy version",
     (_, instances, old) => {
       const c = running(canary());
       c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" });
@@ -158,7 +158,7 @@ describe("canaries", () => {
     },
   );
 
-  it("promote the deployment themselves after their pause, in which no deadline counts", () => {
+  it("promote the deployment automatically after their pause, which does not count towards the deadline", () => {
     const strategy = { ...canary({ pauseSeconds: 120 }).upgradeStrategy, deadlineSeconds: 60 };
     const c = running({ upgradeStrategy: strategy });
     c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" });
@@ -168,7 +168,7 @@ describe("canaries", () => {
     expect([deployments(c), commandOf(c), commands(c)]).toEqual([[], "sleep 2000", [3]]);
   });
 
-  it("that don't start are taken back at the deadline", () => {
+  it("that do not start are rolled back at the deadline", () => {
     const strategy = { ...canary().upgradeStrategy, deadlineSeconds: 60 };
     const c = running({ upgradeStrategy: strategy });
     const before = c.running("/a");
@@ -181,7 +181,7 @@ describe("canaries", () => {
   });
 
   it.each([0, 0.5, 1].flatMap((least) => [0, 0.5, 1].map((over) => [least, over])))(
-    "take their place within the bounds of the app as a whole: at least %d, at most %d more",
+    "respect the capacity limits of the whole app: minimumHealthCapacity %d, maximumOverCapacity %d",
     (minimumHealthCapacity, maximumOverCapacity) => {
       const c = running({ upgradeStrategy: { minimumHealthCapacity, maximumOverCapacity, canary: { instances: 1 } } });
       const counts = new Set<number>();
@@ -189,14 +189,14 @@ describe("canaries", () => {
       c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" });
       c.advance(100_000);
       expect([deployments(c)[0].isPaused, commands(c)]).toEqual([true, [1, 2]]);
-      // Where both bounds are the same number one more may run.
-      const most = Math.max(Math.floor(3 * (1 + maximumOverCapacity)), Math.ceil(3 * minimumHealthCapacity) + 1);
+      // If both limits are equal, one extra instance may run.
+      const max = Math.max(Math.floor(3 * (1 + maximumOverCapacity)), Math.ceil(3 * minimumHealthCapacity) + 1);
       expect(Math.min(...counts)).toBeGreaterThanOrEqual(Math.max(2, Math.ceil(3 * minimumHealthCapacity)));
-      expect(Math.max(...counts)).toBeLessThanOrEqual(most);
+      expect(Math.max(...counts)).toBeLessThanOrEqual(max);
     },
   );
 
-  it("are promoted for good: a new leader goes on", () => {
+  it("stay promoted after a leader failover", () => {
     const c = running(canary());
     c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" });
     c.advance(20_000);

@@ -1,6 +1,7 @@
 /**
- * A virtual clock, a store and a small Mesos master with agents, to drive the Marathon core through whole stories. It checks on the way
- * what no story may violate: a launch is stored before it is sent, resources are used once, every request is answered once.
+ * A virtual clock, a store and a small Mesos master with agents, for driving the Marathon core through complete scenarios. It
+ * checks these invariants throughout: a launch is stored before it is sent, no resource is used twice, and every request gets
+ * exactly one response.
  */
 import type { ClusterCapacity } from "@mesolite/api";
 import type { ClusterFacts } from "../src/explain/cluster-facts.ts";
@@ -18,7 +19,7 @@ import type {
 } from "../src/index.ts";
 import { defaultConfig, eventJson, handleApi, Marathon, runToCompletion, withSecretValues } from "../src/index.ts";
 import { FakeReservations } from "./fake-reservations.ts";
-import { toHttp, type HttpAnswer, type Json } from "./http-answer.ts";
+import { toHttp, type HttpResponse, type Json } from "./http-answer.ts";
 import { checkEvent, checkResponse } from "./openapi-contract.ts";
 import {
   decodeUtf8,
@@ -41,7 +42,7 @@ export interface FakeAgent {
   readonly mem: number;
   readonly attributes?: readonly Attribute[];
   readonly gpus?: number;
-  /** What its offers say besides: of a maintenance, of its region and zone. */
+  /** Additional offer fields: the maintenance window and the fault domain. */
   readonly more?: Pick<Offer, "unavailability" | "domain">;
 }
 
@@ -50,7 +51,7 @@ export interface FakeTask {
   readonly agent: FakeAgent;
   state: TaskState;
   healthy?: boolean;
-  /** Of a task group: one that does not finish takes the others along. */
+  /** Set for a task in a task group. If one task of the group fails or is killed, the others are killed too. */
   readonly group?: FakeGroup;
 }
 
@@ -59,8 +60,8 @@ interface FakeGroup {
   readonly taskIds: readonly string[];
 }
 
-/** What `seal` has closed. */
-function openSecret(sealed: Uint8Array, name: string): Uint8Array {
+/** Decrypts a value that `seal` encrypted. */
+function decryptSecret(sealed: Uint8Array, name: string): Uint8Array {
   const text = decodeUtf8(sealed.toReversed());
   if (!text.startsWith(`${name}:`)) throw new Error(`${name} is another secret`);
   return encodeUtf8(text.slice(name.length + 1));
@@ -75,39 +76,39 @@ export class FakeCluster {
   readonly agents: FakeAgent[];
   readonly tasks = new Map<string, FakeTask>();
   readonly reservations = new FakeReservations();
-  /** Without one nobody answers who subscribes. */
+  /** If false, SUBSCRIBE calls get no response. */
   hasMaster = true;
-  /** Agents that the master does not reach: it offers nothing of them. */
+  /** The ids of unreachable agents. The master does not offer their resources. */
   readonly away = new Set<string>();
   readonly calls: scheduler.Call[] = [];
   readonly published: { type: string; data: Json; about: readonly string[] }[] = [];
-  /** Who sends requests, where somebody has to log in. */
+  /** The principal of API requests, for tests with authentication. */
   principal: string | undefined;
-  /** What closes secrets: `x` becomes `<name>:x` backwards. */
+  /** Fake encryption for secrets: `x` becomes `<name>:x` reversed. */
   seal: SecretSeal | undefined = {
     keyId: "k1",
     close: (value, name) => encodeUtf8(`${name}:${decodeUtf8(value)}`).reverse(),
   };
   readonly logs: string[] = [];
-  /** What becomes of a launched task; TASK_RUNNING unless a story says otherwise. */
+  /** The states that a launched task goes through. By default it ends up in TASK_RUNNING. */
   outcome: (info: TaskInfo) => readonly TaskState[] = () => ["TASK_STARTING", "TASK_RUNNING"];
-  /** Whether the master can be asked for a dry run. */
-  tellsWhatIsFree = true;
+  /** Whether the master reports its available capacity for dry runs. */
+  reportsCapacity = true;
   #clusterFacts: ClusterFacts = {};
   /** Whether the master responds to a request for the reservations on all agents. */
   listsReservations = true;
-  /** Whether a KILL ends the task at once. */
+  /** Whether a KILL terminates the task immediately. */
   obeysKills = true;
   probe: (probe: ProbeEffect) => ProbeResult | undefined = () => ({ kind: "http", status: 200 });
-  /** Called after every event: for invariants over time. */
+  /** Called after every event, so that tests can check invariants continuously. */
   afterEach: () => void = () => {};
-  /** Called with each event that a timer brings as time advances. */
+  /** Called with each timer event that fires as time advances. */
   afterTimer: (event: MarathonEvent) => void = () => {};
   readonly #timers = new Map<string, { atMs: number; event: MarathonEvent }>();
   readonly #inbox: MarathonEvent[] = [];
   readonly #replies = new Map<string, ReplyEffect>();
   readonly #offers = new Map<string, { agent: FakeAgent; role: string; resources: readonly Resource[] }>();
-  /** By agent and role: so much, or less, is not offered until then. */
+  /** Decline filters by agent and role. These resources, or fewer, are not offered again before `untilMs`. */
   readonly #refused = new Map<string, { untilMs: number; resources: readonly Resource[] }>();
   #roles: readonly string[] = [];
   #suppressed = new Set<string>();
@@ -126,7 +127,7 @@ export class FakeCluster {
     return this;
   }
 
-  /** The process dies and comes back: memory, timers and connection are lost, the store and the tasks are not. */
+  /** Simulates a crash and restart. Memory, timers and the connection are lost, but the store and the tasks survive. */
   restart(seed = 2): void {
     this.#timers.clear();
     this.#offers.clear();
@@ -148,7 +149,7 @@ export class FakeCluster {
     }
   }
 
-  /** Lets time pass: timers fire in order, and the master offers free resources every second. */
+  /** Advances the clock. Timers fire in order, and the master offers free resources every second. */
   advance(ms: number): void {
     const endMs = this.nowMs + ms;
     for (;;) {
@@ -168,7 +169,7 @@ export class FakeCluster {
   }
 
   /** Sends a request. Every response must match the OpenAPI document. */
-  http(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): HttpAnswer {
+  http(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): HttpResponse {
     const [plain = "", queryText = ""] = path.split("?");
     const query: Record<string, string[]> = {};
     for (const pair of queryText.split("&").filter((part) => part !== "")) {
@@ -203,7 +204,7 @@ export class FakeCluster {
     if (result.kind === "dryRun") {
       const { roles, answer } = runToCompletion(result.work);
       return runToCompletion(
-        answer(this.tellsWhatIsFree ? roles.map((role) => this.prospects(role)) : { code: "notRegistered" }),
+        answer(this.reportsCapacity ? roles.map((role) => this.availableCapacity(role)) : { code: "notRegistered" }),
       );
     }
     this.dispatch(result.event);
@@ -212,8 +213,8 @@ export class FakeCluster {
     return { ...reply, headers: { ...reply.headers, ...result.headers } };
   }
 
-  /** The answer to a request that was dispatched. */
-  replyTo(requestId: string): HttpAnswer {
+  /** Returns the response to a request that was dispatched directly. */
+  replyTo(requestId: string): HttpResponse {
     return toHttp(this.#replyTo(requestId));
   }
 
@@ -227,7 +228,10 @@ export class FakeCluster {
     return [...this.#replies.keys()];
   }
 
-  /** Fires one timer that is due at this very moment. @returns false when there is none */
+  /**
+   * Fires one timer that is already due.
+   * @returns false if no timer is due
+   */
   fireDue(): boolean {
     const due = [...this.#timers].find(([, { atMs }]) => atMs <= this.nowMs);
     if (!due) return false;
@@ -243,7 +247,7 @@ export class FakeCluster {
     );
   }
 
-  /** A status update from an agent. */
+  /** Sends a status update from an agent. */
   update(taskId: string, state: TaskState, extra: Partial<TaskStatus> = {}): void {
     const task = this.tasks.get(taskId);
     if (task) {
@@ -279,14 +283,14 @@ export class FakeCluster {
     return value && JSON.parse(decodeUtf8(value));
   }
 
-  /** Offers what is free on each agent that has no offer out, to a role that wants some. */
+  /** Offers the free resources of each agent that has no outstanding offer to a role that is not suppressed. */
   offerFree(): void {
     if (!this.#connected) return;
     const offers: Offer[] = [];
     for (const agent of this.agents) {
       for (const role of this.#roles.filter((candidate) => !this.#suppressed.has(candidate))) {
         const isOut = [...this.#offers.values()].some((out) => out.agent === agent);
-        if (this.away.has(agent.id)) this.#refused.delete(`${agent.id}/${role}`); // The master forgets what it loses.
+        if (this.away.has(agent.id)) this.#refused.delete(`${agent.id}/${role}`); // The master drops the filters of an agent that it loses.
         if (isOut || this.away.has(agent.id)) continue;
         const resources = this.#free(agent, role);
         if (resources.length === 0 || this.#isRefused(agent, role, resources)) continue;
@@ -316,7 +320,7 @@ export class FakeCluster {
   }
 
   /** Explains an app as if the master had reported this capacity. */
-  explainWith(appId: string, capacity: ClusterCapacity): HttpAnswer["json"] {
+  explainWith(appId: string, capacity: ClusterCapacity): HttpResponse["json"] {
     const offers = { role: "*", text: "", share: 0, roleShare: 0, summary: [], agents: [] };
     this.#clusterFacts = { master: { offers, capacity, atMs: this.nowMs } };
     const { json } = this.http("GET", `/v2/apps/${appId}/explain`);
@@ -324,8 +328,8 @@ export class FakeCluster {
     return json;
   }
 
-  /** What the master says that it could offer. */
-  prospects(role: string): AvailableCapacity {
+  /** Returns the capacity that the master could offer to a role. */
+  availableCapacity(role: string): AvailableCapacity {
     const agents = this.agents
       .filter(({ id }) => !this.away.has(id))
       .map((agent) => ({
@@ -408,7 +412,7 @@ export class FakeCluster {
         return this.#subscribe(effect.frameworkInfo.roles ?? [], effect.suppressedRoles);
       case "callScheduler":
         this.calls.push(overTheWire(effect.call));
-        return this.#call(overTheWire(withSecretValues(this.marathon.state, effect.call, openSecret)));
+        return this.#call(overTheWire(withSecretValues(this.marathon.state, effect.call, decryptSecret)));
       case "probe": {
         const result = this.probe(effect);
         if (result) this.#inbox.push({ kind: "probeFinished", probeId: effect.probeId, result });
@@ -435,7 +439,7 @@ export class FakeCluster {
   }
 
   /** The roles that the master makes offers to. */
-  get askingRoles(): readonly string[] {
+  get unsuppressedRoles(): readonly string[] {
     return this.#roles.filter((role) => !this.#suppressed.has(role));
   }
 
@@ -510,7 +514,7 @@ export class FakeCluster {
     for (const state of this.outcome(task.info)) this.#later(taskId, state);
   }
 
-  /** The executor of a group ends the others when one fails or is killed. */
+  /** The executor of a task group kills the other tasks when one fails or is killed. */
   #endGroup({ group, state }: FakeTask): void {
     if (!ended.has(state) || state === "TASK_FINISHED") return;
     for (const id of group?.taskIds ?? []) if (!ended.has(this.tasks.get(id)?.state ?? state)) this.#later(id, "TASK_KILLED");
@@ -560,7 +564,7 @@ export function portsOfTask(info: Pick<TaskInfo, "resources">): number[] {
   return ranges.flatMap(({ begin, end }) => Array.from({ length: end - begin + 1 }, (_, i) => begin + i));
 }
 
-/** What a master would read: a call that lacks a required field fails here. */
+/** Encodes and decodes a call as the master would receive it, so that a missing required field fails the test. */
 function overTheWire(call: scheduler.Call): scheduler.Call {
   return scheduler.Call.decode(scheduler.Call.encode(call));
 }

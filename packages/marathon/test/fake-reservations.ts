@@ -13,40 +13,40 @@ import {
 } from "@mesolite/resources";
 import type { Offer_Operation, Resource } from "@mesolite/wire";
 
-/** What the agents of a fake cluster keep for roles: reservations, and volumes with their data. */
+/** The reservations and persistent volumes on the agents of a fake cluster. */
 export class FakeReservations {
-  readonly #kept = new Map<string, Resources>();
+  readonly #reserved = new Map<string, Resources>();
 
   of(agentId: string): Resources {
-    return this.#kept.get(agentId) ?? [];
+    return this.#reserved.get(agentId) ?? [];
   }
 
   volumes(): readonly Resource[] {
-    return [...this.#kept.values()].flat().filter(isPersistentVolume);
+    return [...this.#reserved.values()].flat().filter(isPersistentVolume);
   }
 
-  /** An agent comes back under another id. */
+  /** Simulates an agent that reregisters with a new id. */
   renamed(from: string, to: string): void {
-    this.#kept.set(to, this.of(from));
-    this.#kept.delete(from);
+    this.#reserved.set(to, this.of(from));
+    this.#reserved.delete(from);
   }
 
-  /** An agent comes back that had not heard of what was applied since. */
+  /** Simulates an agent that returns with an earlier state, having missed the operations applied since. */
   missed(agentId: string, kept: Resources): void {
-    this.#kept.set(agentId, kept);
+    this.#reserved.set(agentId, kept);
   }
 
-  /** Throws at what a master would refuse. */
+  /** Applies an offer operation. Throws if a real master would reject it. */
   apply(agentId: string, operation: Offer_Operation): void {
     const kept = this.of(agentId);
     const { reserve, unreserve, create, destroy } = operation;
-    if (reserve) this.#kept.set(agentId, addResources(kept, unallocate(reserve.resources)));
+    if (reserve) this.#reserved.set(agentId, addResources(kept, unallocate(reserve.resources)));
     if (unreserve) this.#take(agentId, unallocate(unreserve.resources));
     if (create) this.#convert(agentId, must(createConversion(unallocate(create.volumes))));
     if (destroy) this.#convert(agentId, must(destroyConversion(unallocate(destroy.volumes))));
   }
 
-  /** What nobody uses, as an offer to a role has it. */
+  /** Returns the unused reserved resources, as they appear in an offer to the role. */
   free(agentId: string, role: string, used: Resources): Resource[] {
     const left = subtractResources(this.of(agentId), unallocate(used));
     return left.filter((one) => reservationRole(one) === role).map((one) => ({ ...one, allocation_info: { role } }));
@@ -54,13 +54,13 @@ export class FakeReservations {
 
   #convert(agentId: string, { consumed, converted }: Conversion): void {
     this.#take(agentId, consumed);
-    this.#kept.set(agentId, addResources(this.of(agentId), converted));
+    this.#reserved.set(agentId, addResources(this.of(agentId), converted));
   }
 
   #take(agentId: string, resources: Resources): void {
     const wanted = sumResources([resources]);
     if (!containsResources(this.of(agentId), wanted)) throw new Error(`${agentId} does not have ${JSON.stringify(wanted)}`);
-    this.#kept.set(agentId, subtractResources(this.of(agentId), wanted));
+    this.#reserved.set(agentId, subtractResources(this.of(agentId), wanted));
   }
 }
 

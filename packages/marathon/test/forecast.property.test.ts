@@ -1,4 +1,4 @@
-/** What a dry run says is what happens then: the same steps, and on a calm cluster a place for as many instances as it found one for. */
+/** A dry run predicts the real change: the same steps and, on a quiescent cluster, the same number of placed instances. */
 import { Random } from "@mesolite/base";
 import { expect, it } from "vitest";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
@@ -14,7 +14,7 @@ function anyApp(random: Random, id: string): Json {
   });
 }
 
-/** A change of one app: of several, it may be luck which of them gets the last place. */
+/** Changes a single app. With several apps, it could be a matter of chance which one gets the last free capacity. */
 function anyChange(random: Random, ids: readonly string[]): readonly [method: string, path: string, body?: unknown] {
   const path = `/v2/apps/${random.pick(ids)}`;
   switch (random.int(6)) {
@@ -56,9 +56,9 @@ it.each(Array.from({ length: 40 }, (_, i) => seed * 1000 + i))("seed %i", (own) 
       const context = `${method} ${path} ${JSON.stringify(body)} ${JSON.stringify(app)}`;
       const placed = (app.placement ?? []).reduce((sum: number, { instances }: Json) => sum + instances, 0);
       expect(placed + (app.waiting ?? 0), context).toBe(app.start);
-      // Where old ones give way to larger or smaller ones, it depends on who goes first which gaps are left.
+      // If instances are replaced by larger or smaller ones, the remaining gaps depend on the order of replacement.
       if (app.restarts && app.differences.some((one: Json) => one.path === "/cpus")) continue;
-      // A restart that gets stuck leaves old ones running.
+      // A stuck restart leaves old instances running.
       if (!app.restarts) expect(now.length, context).toBe((after?.instances ?? 0) - (app.waiting ?? 0));
       expect(now.filter(({ info }) => !running.has(info.task_id.value)).length, context).toBe(placed);
       for (const { agentId, instances } of app.restarts ? [] : (app.placement ?? []))

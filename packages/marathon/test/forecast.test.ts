@@ -1,4 +1,4 @@
-/** `?dryRun=true`: what a change would do. */
+/** `?dryRun=true` returns the plan for a change. */
 import { inspect } from "node:util";
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
@@ -87,14 +87,14 @@ describe("a dry run", () => {
     ["DELETE", "/v2/apps//none", undefined],
     ["POST", "/v2/apps//none/restart", undefined],
     ["PUT", "/v2/groups//g", { apps: [{ id: "a" }] }],
-  ])("refuses what is refused otherwise: %s %s %j", (method, path, body) => {
+  ])("rejects the same requests as a real change: %s %s %j", (method, path, body) => {
     const c = withWeb();
     const [dry, real] = [c.http(method, `${path}?dryRun=true`, body), c.http(method, path, body)];
     expect(real.status).toBeGreaterThan(399);
     expect([dry.status, dry.json]).toEqual([real.status, real.json]);
   });
 
-  it("changes nothing, stores nothing and tells nobody", () => {
+  it("changes nothing, stores nothing and publishes no events", () => {
     const c = withWeb();
     const seen = (): string => {
       const { state } = c.marathon;
@@ -106,14 +106,14 @@ describe("a dry run", () => {
     expect(seen()).toBe(before);
   });
 
-  it("names the deployments that are in the way", () => {
+  it("names the conflicting deployments", () => {
     const c = withWeb();
     const { deploymentId } = c.http("PUT", "/v2/apps//web", { instances: 500 }).json;
     const dry = c.http("PUT", "/v2/apps//web?dryRun=true", { instances: 1 });
     expect(dry.json.deployments).toEqual([{ id: deploymentId }]);
   });
 
-  it("is refused where there is no change to show", () => {
+  it("is rejected for a request that has no plan", () => {
     const c = withWeb();
     expect(c.http("DELETE", "/v2/apps//web/tasks?dryRun=true").status).toBe(400);
     expect(c.running("/web")).toHaveLength(2);
@@ -121,10 +121,10 @@ describe("a dry run", () => {
   });
 });
 
-describe("where it would run", () => {
+describe("the predicted placement", () => {
   const placement = (answer: Json): Json => answer.json.apps.map((app: Json) => [app.id, app.placement, app.waiting]);
 
-  it("is what is free now: of 4 cpus on each agent", () => {
+  it("is based on the current free capacity, with 4 CPUs per agent", () => {
     const c = withWeb();
     const dry = c.http("POST", "/v2/apps?dryRun=true", sleepApp("/big", 7, { cpus: 1.5 }));
     const [[, places, waiting]] = placement(dry);
@@ -136,7 +136,7 @@ describe("where it would run", () => {
     });
   });
 
-  it("counts what the change itself frees", () => {
+  it("includes resources that the change itself frees", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", sleepApp("/a", 1, { cpus: 3 }));
     c.advance(20_000);
@@ -159,15 +159,15 @@ describe("where it would run", () => {
     expect(dry.json.apps[0].agents[0].mismatches).toMatchObject([{ reason: "UnfulfilledConstraint" }]);
   });
 
-  it("is unknown without a master, and that is said", () => {
+  it("is reported as unknown without a master", () => {
     const c = withWeb();
-    c.tellsWhatIsFree = false;
+    c.reportsCapacity = false;
     const { problem, apps } = c.http("PUT", "/v2/apps//web?dryRun=true", { instances: 3 }).json;
     expect([problem, apps[0].placement, apps[0].start]).toEqual(["Marathon is not registered with a master", undefined, 1]);
   });
 });
 
-it("a dry run lists the groups whose change no app shows", () => {
+it("a dry run lists group changes that no app change reflects", () => {
   const c = cluster(1);
   const groups = (method: string, id: string, body?: unknown) => c.http(method, `/v2/groups${id}?dryRun=true`, body).json.groups;
   const enforced = [{ path: "/enforceRole", before: false, after: true }];

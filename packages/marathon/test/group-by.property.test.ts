@@ -21,8 +21,8 @@ function spread(tasks: readonly FakeTask[], groups: number): number[] {
   return sizes;
 }
 
-it("keeps GROUP_BY groups within one of each other, up and down", () => {
-  const story = fc.record({
+it("keeps GROUP_BY groups within one instance of each other when scaling up and down", () => {
+  const scenario = fc.record({
     groups: fc.integer({ min: 1, max: 4 }),
     agentsEach: fc.integer({ min: 1, max: 3 }),
     instances: fc.integer({ min: 1, max: 14 }),
@@ -30,7 +30,7 @@ it("keeps GROUP_BY groups within one of each other, up and down", () => {
     seed: fc.nat(),
   });
   fc.assert(
-    fc.property(story, ({ groups, agentsEach, instances, fewer, seed }) => {
+    fc.property(scenario, ({ groups, agentsEach, instances, fewer, seed }) => {
       const c = new FakeCluster(racks(groups, agentsEach)).start(seed);
       c.http("POST", "/v2/apps", sleepApp("/a", instances, { constraints: [["rack", "GROUP_BY", String(groups)]] }));
       c.advance(200_000);

@@ -38,7 +38,7 @@ describe("groups", () => {
     expect(c.http("GET", "/v2/groups//shop").status).toBe(404);
   });
 
-  it("the root is changed, restored and emptied as any other group", () => {
+  it("the root group can be changed, restored and emptied like any other group", () => {
     const c = cluster(1);
     const appIds = (): unknown => c.http("GET", "/v2/apps").json.apps.map(({ id }: Json) => id);
     const { version } = c.http("PUT", "/v2/groups", { id: "/", apps: [sleepApp("a")] }).json;
@@ -55,7 +55,7 @@ describe("groups", () => {
     expect([appIds(), c.running()]).toEqual([[], []]);
   });
 
-  it("are given with what is asked to be embedded", () => {
+  it("include the requested embeds", () => {
     const c = cluster(3);
     c.http("POST", "/v2/groups", shop);
     c.advance(20_000);
@@ -84,14 +84,14 @@ describe("groups", () => {
       "Groups and Applications may not have the same identifier.",
     ],
     [{ id: "/G" }, "/id", expect.stringMatching(/^must fully match regular expression '/)],
-  ])("refuse %j", (body, path, error) => {
+  ])("reject %j", (body, path, error) => {
     const refused = cluster().http("POST", "/v2/groups", body);
     expect([refused.status, refused.json.message]).toEqual([422, "Object is not valid"]);
     expect(refused.json.details).toContainEqual({ path, errors: [error] });
   });
 });
 
-it("refuses an app that is wrong in a hundred thousand places with some of them", () => {
+it("reports only some of the errors of an app that has over 100,000 of them", () => {
   const c = cluster(1);
   const wrong = Array.from({ length: 200_000 }, () => 1);
   for (const app of [
@@ -104,7 +104,7 @@ it("refuses an app that is wrong in a hundred thousand places with some of them"
   }
 });
 
-describe("a change of a group", () => {
+describe("a group update", () => {
   function twoApps(): FakeCluster {
     const c = cluster(0);
     c.http("PUT", "/v2/groups//g?force=true", { apps: [sleepApp("one")] });
@@ -120,7 +120,7 @@ describe("a change of a group", () => {
     ["a version beside an id", { id: "/g" }, "version"],
     ["a factor beside apps", { apps: [], scaleBy: 2 }, "scaleBy"],
     ["a factor beside an id", { id: "/g", scaleBy: 2 }, "scaleBy"],
-  ] as const)("refuses %s, and changes nothing", (_, rest, path) => {
+  ] as const)("rejects %s and changes nothing", (_, rest, path) => {
     const c = twoApps();
     const [, first] = c.http("GET", "/v2/groups//g/versions").json;
     const version = path === "version" ? first : undefined;
@@ -133,12 +133,12 @@ describe("a change of a group", () => {
     ]);
   });
 
-  it("refuses a version that a group inside has", () => {
+  it("rejects a version on a nested group", () => {
     const refused = twoApps().http("PUT", "/v2/groups//g?force=true", { groups: [{ id: "sub", version: "x" }] });
     expect(refused.json.details).toEqual([{ path: "/groups(0)/version", errors: [only] }]);
   });
 
-  it("is not made by a POST to what exists: the root always does", () => {
+  it("cannot be made by a POST to an existing group, including the root", () => {
     const c = twoApps();
     for (const id of [undefined, "/", "."]) {
       const refused = c.http("POST", "/v2/groups?force=true", { id, apps: [], groups: [] });
@@ -148,7 +148,7 @@ describe("a change of a group", () => {
     expect(apps(c)).toHaveLength(2);
   });
 
-  it("is one of the group that its id names, seen from the path", () => {
+  it("applies to the group named by its id, relative to the path", () => {
     const c = twoApps();
     const put = c.http("PUT", "/v2/groups//g?force=true", { id: "sub", apps: [sleepApp("three")] });
     expect([put.status, put.headers["Location"]]).toEqual([201, "/v2/groups//g/sub"]);
@@ -166,7 +166,7 @@ describe("a change of a group", () => {
 });
 
 describe("roles", () => {
-  it("follow the top-level group where it enforces its name", () => {
+  it("follow the top-level group if it has enforceRole", () => {
     const c = cluster(2);
     c.http("PUT", "/v2/groups//team", { enforceRole: true });
     const created = c.http("POST", "/v2/apps", sleepApp("/team/a"));
@@ -187,7 +187,7 @@ describe("roles", () => {
   });
 });
 
-it("reads relative dependencies from the group that is being changed", () => {
+it("resolves relative dependencies against the group that is being changed", () => {
   const c = cluster(0);
   const put = c.http("PUT", "/v2/groups//a?force=true", {
     apps: [sleepApp("one", 1, { dependencies: ["b/two"] })],

@@ -5,7 +5,7 @@ import { type FakeCluster, portsOfTask, sleepApp } from "./fake-cluster.ts";
 describe("health", () => {
   const check = { protocol: "HTTP", path: "/health", gracePeriodSeconds: 30, intervalSeconds: 10, maxConsecutiveFailures: 3 };
 
-  it("holds a deployment until the task is healthy, and kills it after too many failures", () => {
+  it("blocks a deployment until the task is healthy, and kills the task after too many failures", () => {
     const c = cluster(1);
     let status = 500;
     const probes: string[] = [];
@@ -32,7 +32,7 @@ describe("health", () => {
     expect(task?.state).toBe("TASK_KILLED");
   });
 
-  it("does not ask an instance for checks that its own definition does not have", () => {
+  it("does not run checks against an instance whose own version lacks them", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", sleepApp("/a"));
     c.advance(1000);
@@ -49,7 +49,7 @@ describe("health", () => {
     expect(c.running("/a")).toHaveLength(2);
   });
 
-  it("never has more probes under way than allowed", () => {
+  it("never exceeds the limit of concurrent probes", () => {
     const c = cluster(3, { maxConcurrentHealthChecks: 2 });
     let open = 0;
     c.probe = () => {
@@ -62,7 +62,7 @@ describe("health", () => {
     expect(open).toBe(2);
   });
 
-  it("takes the executor's word for MESOS_HTTP checks", () => {
+  it("uses the executor's results for MESOS_HTTP checks", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", sleepApp("/a", 1, { healthChecks: [{ ...check, protocol: "MESOS_HTTP" }] }));
     c.advance(1000);
@@ -101,12 +101,12 @@ describe("health", () => {
   it.each([
     ["tasks that were launched outside any deployment", (c: FakeCluster) => c.update(taskOf(c), "TASK_FAILED")],
     ["tasks that another Marathon has launched", (c: FakeCluster) => c.restart()],
-  ])("asks %s whether they are ready when a rollback counts on them", (_, befall) => {
+  ])("checks the readiness of %s when a rollback relies on them", (_, disrupt) => {
     const c = cluster(2);
     const readinessChecks = [{ name: "up", portName: "http", intervalSeconds: 5, timeoutSeconds: 2 }];
     c.http("POST", "/v2/apps", sleepApp("/a", 1, { portDefinitions: [{ port: 0, name: "http" }], readinessChecks }));
     c.advance(10_000);
-    befall(c);
+    disrupt(c);
     c.advance(60_000);
     const kept = taskOf(c);
     c.outcome = () => ["TASK_STAGING"];
@@ -124,7 +124,7 @@ function taskOf(c: FakeCluster): string {
   return c.running("/a")[0]?.info.task_id.value ?? "";
 }
 
-describe("a task that is killed for failing health checks is a failure that people see", () => {
+describe("a task that is killed for failing health checks is reported as a failure", () => {
   const checks = { gracePeriodSeconds: 0, intervalSeconds: 5, maxConsecutiveFailures: 2 };
 
   function expectSeen(c: FakeCluster, taskId: string, reason: string): void {
@@ -148,7 +148,7 @@ describe("a task that is killed for failing health checks is a failure that peop
     expectSeen(c, killed, "HTTP status 500 for /");
   });
 
-  it("by Marathon, once, however long the task takes to end", () => {
+  it("by Marathon, only once, however long the task takes to stop", () => {
     const c = cluster(1);
     c.probe = () => ({ kind: "http", status: 500 });
     c.obeysKills = false;
@@ -175,7 +175,7 @@ describe("a task that is killed for failing health checks is a failure that peop
   });
 });
 
-it("a task that somebody kills is no failure, unhealthy or not", () => {
+it("a task that an operator kills is not a failure, even if it is unhealthy", () => {
   const c = cluster(1);
   c.http("POST", "/v2/apps", sleepApp("/a", 1, { healthChecks: [{ protocol: "COMMAND", command: { value: "false" } }] }));
   c.advance(1_000);
@@ -188,7 +188,7 @@ it("a task that somebody kills is no failure, unhealthy or not", () => {
   expect(c.types()).not.toContain("unhealthy_instance_kill_event");
 });
 
-it("counts a failure of an executor's check once, however often its status comes", () => {
+it("counts a failure of an executor's check once, however often the status is repeated", () => {
   const c = cluster(1);
   c.http("POST", "/v2/apps", sleepApp("/a", 1, { healthChecks: [{ protocol: "COMMAND", command: { value: "false" } }] }));
   c.advance(1_000);
@@ -199,12 +199,12 @@ it("counts a failure of an executor's check once, however often its status comes
   expect(task.healthCheckResults).toMatchObject([{ alive: false, consecutiveFailures: 1 }]);
 });
 
-it("asks a starting service often, and a running one as often as its check says", () => {
+it("probes a starting service frequently, and a running one at the configured interval", () => {
   const c = cluster(1);
-  const askedAtMs: number[] = [];
+  const probedAtMs: number[] = [];
   let isUp = false;
   c.probe = () => {
-    askedAtMs.push(c.nowMs);
+    probedAtMs.push(c.nowMs);
     return isUp ? { kind: "tcp" } : { kind: "failed", message: "connection refused" };
   };
   c.http("POST", "/v2/apps", sleepApp("/a", 1, { healthChecks: [{ protocol: "TCP", intervalSeconds: 60 }] }));
@@ -212,14 +212,14 @@ it("asks a starting service often, and a running one as often as its check says"
   isUp = true;
   c.advance(130_000);
   expect(c.http("GET", "/v2/deployments").json).toEqual([]);
-  expect(askedAtMs.slice(1).map((ms, i) => (ms - (askedAtMs[i] ?? 0)) / 1000)).toEqual([5, 5, 5, 60, 60]);
+  expect(probedAtMs.slice(1).map((ms, i) => (ms - (probedAtMs[i] ?? 0)) / 1000)).toEqual([5, 5, 5, 60, 60]);
 });
 
-it("does not count an answer about a former task against the present one", () => {
+it("does not count a probe result for a previous task against the current one", () => {
   const c = cluster(1);
-  const asked: string[] = [];
+  const probeIds: string[] = [];
   c.probe = (probe) => {
-    asked.push(probe.probeId);
+    probeIds.push(probe.probeId);
     return undefined;
   };
   c.http(
@@ -231,9 +231,9 @@ it("does not count an answer about a former task against the present one", () =>
   const [first] = c.running("/a");
   c.update(first?.info.task_id.value ?? "", "TASK_FAILED");
   c.advance(10_000);
-  c.dispatch({ kind: "probeFinished", probeId: asked[0] ?? "", result: { kind: "failed", message: "timeout" } });
+  c.dispatch({ kind: "probeFinished", probeId: probeIds[0] ?? "", result: { kind: "failed", message: "timeout" } });
   expect(c.types()).not.toContain("unhealthy_instance_kill_event");
   expect(c.http("GET", "/v2/apps//a").json.app.tasks[0].healthCheckResults).toEqual([]);
-  c.dispatch({ kind: "probeFinished", probeId: asked[1] ?? "", result: { kind: "failed", message: "timeout" } });
+  c.dispatch({ kind: "probeFinished", probeId: probeIds[1] ?? "", result: { kind: "failed", message: "timeout" } });
   expect(c.types()).toContain("unhealthy_instance_kill_event");
 });

@@ -1,4 +1,4 @@
-/** "What would help": what can be done, what is enough by itself, and each thing once. */
+/** The advice in an explanation: each suggestion is feasible, sufficient on its own, and listed once. */
 import type { ClusterCapacity } from "@mesolite/api";
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
@@ -6,19 +6,19 @@ import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
 import type { Json } from "./http-answer.ts";
 import { adviceFor } from "../src/explain/advice.ts";
 
-/** The explanation as a master completes it that knows the agents, of 4 cpus and 4096 MiB each. */
+/** Returns the explanation, completed with the master's data about the agents, which have 4 CPUs and 4096 MiB each. */
 function explained(c: FakeCluster, id: string, more: Partial<ClusterCapacity> = {}): Json {
   const answer = c.http("GET", `/v2/apps/${id}/explain`).json;
   const total = { cpus: 4, mem: 4096, disk: 10_000 };
-  const room = c.agents.map(({ id: agentId, hostname }) => ({ agentId, hostname, total }));
-  const largeEnough = answer.needs.cpus <= 4 && answer.needs.mem <= 4096 ? room.length : 0;
-  return c.explainWith(id, { largeEnough, nearest: room[0]!, agents: room, ...more });
+  const capacities = c.agents.map(({ id: agentId, hostname }) => ({ agentId, hostname, total }));
+  const largeEnough = answer.needs.cpus <= 4 && answer.needs.mem <= 4096 ? capacities.length : 0;
+  return c.explainWith(id, { largeEnough, nearest: capacities[0]!, agents: capacities, ...more });
 }
 
 const texts = ({ help }: Json): string[] => help.map(({ text }: Json) => text);
 
-describe("what would help", () => {
-  it("an app larger than any agent: make it smaller, or get a larger agent; once for all agents", () => {
+describe("advice", () => {
+  it("suggests shrinking an app that is larger than any agent or adding a larger agent, once for all agents", () => {
     const c = cluster(3);
     c.http("POST", "/v2/apps", sleepApp("/big", 1, { cpus: 15 }));
     c.advance(1000);
@@ -28,7 +28,7 @@ describe("what would help", () => {
     ]);
   });
 
-  it("full agents: less of it, or what others hold; the change that a page offers does help", () => {
+  it("suggests requesting less or freeing resources when agents are full, and the suggested patch works", () => {
     const c = cluster(2);
     c.http("POST", "/v2/apps", sleepApp("/full", 2, { cpus: 3.5 }));
     c.advance(20_000);
@@ -47,7 +47,7 @@ describe("what would help", () => {
   it.each([
     ["cannot be replaced where it is", {}, "scale the app to 4: there is no capacity for more instances", 4],
     ["may stop old ones first", { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 }, "lower cpus from 1.5 to 1", 6],
-  ])("an app of which some instances run, and which %s", (_what, upgradeStrategy, advice, running) => {
+  ])("covers a partly running app that %s", (_what, upgradeStrategy, advice, running) => {
     const c = cluster(2);
     c.http("POST", "/v2/apps", sleepApp("/six", 6, { cpus: 1.5, upgradeStrategy }));
     c.advance(30_000);
@@ -59,7 +59,7 @@ describe("what would help", () => {
     expect([c.running("/six").length, c.http("GET", "/v2/deployments").json]).toEqual([running, []]);
   });
 
-  it("constraints that contradict each other", () => {
+  it("covers contradictory constraints", () => {
     const racks = agents(2).map((agent, i) => ({
       ...agent,
       attributes: [{ name: "rack", type: "TEXT" as const, text: { value: `r${i}` } }],
@@ -81,7 +81,7 @@ describe("what would help", () => {
     expect(c.running("/torn")).toHaveLength(1);
   });
 
-  it("a host for each instance: let two share one, or get another", () => {
+  it("suggests sharing a host or adding one when UNIQUE leaves no host", () => {
     const c = cluster(2);
     c.http("POST", "/v2/apps", sleepApp("/spread", 3, { constraints: [["hostname", "UNIQUE"]] }));
     c.advance(30_000);
@@ -92,7 +92,7 @@ describe("what would help", () => {
     ]);
   });
 
-  it("a delay after failures: wait, and nothing else", () => {
+  it("suggests only waiting during a backoff", () => {
     const c = cluster(1);
     c.outcome = () => ["TASK_RUNNING", "TASK_FAILED"];
     c.http("POST", "/v2/apps", sleepApp("/loop", 1, { backoffSeconds: 8 }));
@@ -100,7 +100,7 @@ describe("what would help", () => {
     expect(explained(c, "/loop").help).toMatchObject([{ kind: "wait", text: expect.stringMatching(/^wait [\d.]+ s: /) }]);
   });
 
-  it("quota: no agent has to free what the role may not have", () => {
+  it("suggests raising the quota, not freeing resources that the role may not use", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", sleepApp("/a", 1, { cpus: 5 }));
     c.advance(1000);
@@ -112,7 +112,7 @@ describe("what would help", () => {
     ]);
   });
 
-  it("a port that is taken", () => {
+  it("covers a port that is in use", () => {
     const c = cluster(1);
     const port = { requirePorts: true, portDefinitions: [{ port: 31_005 }] };
     c.http("POST", "/v2/apps", sleepApp("/first", 1, port));
@@ -124,7 +124,7 @@ describe("what would help", () => {
     ]);
   });
 
-  it("several at once are one change that does", () => {
+  it("combines several obstacles into one sufficient change", () => {
     const c = cluster(2);
     const constraints = [["hostname", "IS", "elsewhere"]];
     c.http("POST", "/v2/apps", sleepApp("/both", 1, { cpus: 5, constraints }));

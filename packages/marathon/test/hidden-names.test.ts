@@ -20,7 +20,7 @@ function withHiddenApp(members?: object): Teams {
   return t;
 }
 
-it("refusals of changes to groups and deployments do not name them", () => {
+it("errors for changes to groups and deployments do not name them", () => {
   const { ann, olga } = withHiddenApp();
   const { version } = olga("GET", "/v2/groups").json;
   const apps = ["/eng/web", hidden].map((id) => ({ id, cpus: 100 }));
@@ -82,7 +82,7 @@ it("an explanation does not name the app that a deployment waits for", () => {
   expect(text).not.toContain("takeover");
 });
 
-it("the event of a refused change does not name them", () => {
+it("the event for a rejected change does not name them", () => {
   const { c, otto } = withHiddenApp({ delete_apps: [] });
   expect(otto("DELETE", "/v2/groups/ops").json.message).toContain(hidden);
   const sees = viewOf(c.marathon.state, { principal: "ann" });

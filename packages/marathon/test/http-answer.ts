@@ -1,8 +1,8 @@
-/** Parsed JSON of an answer: tests look into it freely, a wrong path fails the test. */
+/** The parsed JSON of a response. It is untyped for convenience, because a wrong path fails the test anyway. */
 // oxlint-disable-next-line typescript/no-explicit-any -- unknown would need a cast at every step into a document
 export type Json = any;
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly json: Json;
@@ -13,7 +13,7 @@ export function toHttp(answer: {
   status: number;
   headers?: Readonly<Record<string, string>>;
   body?: string | Iterable<string>;
-}): HttpAnswer {
+}): HttpResponse {
   const body = answer.body;
   const text = body === undefined ? "" : typeof body === "string" ? body : [...body].join("");
   return {

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
 
-/** @returns a cluster whose tasks are noted with the numbers that they are told */
+/** @returns a cluster, and a list that records the instance number passed to each launched task */
 function numbering(instances = 3): { readonly c: FakeCluster; readonly launched: string[] } {
   const c = cluster(3);
   const launched: string[] = [];
@@ -19,7 +19,7 @@ function numbering(instances = 3): { readonly c: FakeCluster; readonly launched:
 const numbers = (c: FakeCluster): (number | undefined)[] =>
   [...c.marathon.state.instances.ofApp("/db")].map(({ number }) => number).toSorted();
 
-test("instances are numbered from 0, and scaling down ends the highest", () => {
+test("instances are numbered from 0, and scaling down stops the highest numbers", () => {
   const { c, launched } = numbering();
   expect(launched.toSorted()).toEqual(["0", "1", "2"]);
   c.http("PUT", "/v2/apps//db", { instances: 1 });
@@ -30,7 +30,7 @@ test("instances are numbered from 0, and scaling down ends the highest", () => {
   expect([numbers(c), launched.at(-1)]).toEqual([[0, 1], "1"]);
 });
 
-test("an upgrade gives each number to one new instance, when the old one has gone", () => {
+test("an upgrade gives each number to one new instance after the old one has stopped", () => {
   const { c, launched } = numbering();
   c.http("PUT", "/v2/apps//db", { cmd: "sleep 2000" });
   for (let second = 0; second < 200; second++) {
@@ -44,7 +44,7 @@ test("an upgrade gives each number to one new instance, when the old one has gon
   ]);
 });
 
-test("other apps are told nothing", () => {
+test("other apps get no instance number", () => {
   const { c, launched } = numbering(0);
   c.http("POST", "/v2/apps", sleepApp("/web"));
   c.advance(10_000);

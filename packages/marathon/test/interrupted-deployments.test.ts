@@ -1,4 +1,4 @@
-/** What may come between a deployment and its end: another leader, another change, the end of its app. */
+/** A kind of deployment. The tests interrupt deployments with a leader failover, another change, or the deletion of the app. */
 import { expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
@@ -6,11 +6,11 @@ import type { Json } from "./http-answer.ts";
 
 interface Kind {
   readonly name: string;
-  /** What runs before. */
+  /** Sets up the state before the change. */
   readonly before?: (c: FakeCluster) => void;
   readonly change: (c: FakeCluster) => void;
-  /** So many tasks of `/a` run at any time. */
-  readonly least?: number;
+  /** The minimum number of `/a` tasks that must run at all times. */
+  readonly minRunning?: number;
 }
 
 const two = (c: FakeCluster): void => void c.http("POST", "/v2/apps", sleepApp("/a", 2));
@@ -23,16 +23,16 @@ const pod = (shell: string, instances: number) => ({
 
 const kinds: readonly Kind[] = [
   { name: "a new app", change: two },
-  { name: "more instances", before: two, change: (c) => c.http("PUT", "/v2/apps//a", { instances: 4 }), least: 2 },
-  { name: "fewer instances", before: two, change: (c) => c.http("PUT", "/v2/apps//a", { instances: 1 }), least: 1 },
-  { name: "another command", before: two, change: (c) => c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" }), least: 2 },
-  { name: "a restart", before: two, change: (c) => c.http("POST", "/v2/apps//a/restart"), least: 2 },
+  { name: "more instances", before: two, change: (c) => c.http("PUT", "/v2/apps//a", { instances: 4 }), minRunning: 2 },
+  { name: "fewer instances", before: two, change: (c) => c.http("PUT", "/v2/apps//a", { instances: 1 }), minRunning: 1 },
+  { name: "another command", before: two, change: (c) => c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" }), minRunning: 2 },
+  { name: "a restart", before: two, change: (c) => c.http("POST", "/v2/apps//a/restart"), minRunning: 2 },
   {
     name: "an upgrade without room for more",
     before: (c) =>
       c.http("POST", "/v2/apps", sleepApp("/a", 2, { upgradeStrategy: { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 } })),
     change: (c) => c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" }),
-    least: 1,
+    minRunning: 1,
   },
   { name: "the end of an app", before: two, change: (c) => c.http("DELETE", "/v2/apps//a") },
   {
@@ -44,16 +44,16 @@ const kinds: readonly Kind[] = [
     before: two,
     change: (c) => {
       const { deploymentId } = c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" }).json;
-      c.advance(1500); // Instances of the new one run by then.
+      c.advance(1500); // Instances of the new version are running by then.
       c.http("DELETE", `/v2/deployments/${deploymentId}`);
     },
-    least: 2,
+    minRunning: 2,
   },
   {
     name: "an app with data",
     before: (c) => c.http("POST", "/v2/apps", sleepApp("/a", 2, data)),
     change: (c) => c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" }),
-    least: 1,
+    minRunning: 1,
   },
   {
     name: "a pod",
@@ -65,11 +65,11 @@ const kinds: readonly Kind[] = [
     before: (c) =>
       c.http("POST", "/v2/apps", sleepApp("/a", 2, { upgradeStrategy: { canary: { instances: 1, pauseSeconds: 5 } } })),
     change: (c) => c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" }),
-    least: 2,
+    minRunning: 2,
   },
 ];
 
-/** What a deployment has come to. */
+/** Summarizes the state after a deployment. */
 function outcome(c: FakeCluster): unknown {
   const tasks = c.running().map(({ info }) => `${info.name}: ${info.command?.value}`);
   const apps = c
@@ -85,22 +85,26 @@ function outcome(c: FakeCluster): unknown {
 }
 
 /**
- * @param takeoverAt the moment at which another Marathon goes on, of those at which this one has told or asked something; 0: never
- * @returns how many such moments there were
+ * @param takeoverAt the step at which a new leader takes over, counting only steps that sent a call or published an event; 0
+ * means never
+ * @returns the number of such steps
  */
-function deploy({ before, change, least = 0 }: Kind, takeoverAt: number): { readonly c: FakeCluster; readonly moments: number } {
+function deploy(
+  { before, change, minRunning = 0 }: Kind,
+  takeoverAt: number,
+): { readonly c: FakeCluster; readonly moments: number } {
   const c = cluster(3);
   before?.(c);
   c.advance(40_000);
-  let [moments, said] = [0, c.calls.length + c.published.length];
+  let [moments, outputs] = [0, c.calls.length + c.published.length];
   c.afterEach = () => {
-    expect(c.running("/a").length).toBeGreaterThanOrEqual(least);
+    expect(c.running("/a").length).toBeGreaterThanOrEqual(minRunning);
     const saying = c.calls.length + c.published.length;
-    if (saying === said) return;
-    said = saying;
+    if (saying === outputs) return;
+    outputs = saying;
     if (++moments === takeoverAt) c.restart(takeoverAt + 1);
   };
-  c.obeysKills = false; // Tasks take their time to end.
+  c.obeysKills = false; // Tasks are slow to stop.
   change(c);
   c.advance(3000);
   c.obeysKills = true;
@@ -110,7 +114,7 @@ function deploy({ before, change, least = 0 }: Kind, takeoverAt: number): { read
 }
 
 it.each(kinds.map((kind) => [kind.name, kind] as const))(
-  "%s ends as if nothing had happened when another Marathon takes over, at whichever moment",
+  "%s has the same outcome whenever a new leader takes over",
   (_name, kind) => {
     const { c, moments } = deploy(kind, 0);
     const expected = outcome(c);
@@ -120,7 +124,7 @@ it.each(kinds.map((kind) => [kind.name, kind] as const))(
   },
 );
 
-it("whom two change at once is changed by one; the other is told what is in the way, or takes its place with what he wants alone", () => {
+it("of two concurrent changes, the second gets a conflict that names the first, or replaces it if forced", () => {
   const c = cluster(3);
   two(c);
   c.advance(10_000);

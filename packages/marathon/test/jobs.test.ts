@@ -1,4 +1,4 @@
-/** Jobs from their definition to their history. */
+/** The job lifecycle, from definition to history. */
 import type { TaskState } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
@@ -10,7 +10,7 @@ function job(id: string, more: Record<string, unknown> = {}, run: Record<string,
   return { id, run: { cmd: "make report", cpus: 0.1, mem: 32, disk: 0, ...run }, ...more };
 }
 
-/** A cluster whose tasks end as told, one after the other; the last state is that of all that follow. */
+/** Returns a cluster whose tasks reach the given states in launch order. The last state applies to all later tasks. */
 function withOutcomes(...ends: TaskState[]): FakeCluster {
   const c = cluster();
   let launched = 0;
@@ -23,7 +23,7 @@ function historyOf(c: FakeCluster, id: string) {
 }
 
 describe("a run", () => {
-  it("ends with its task, and is found in the history", () => {
+  it("finishes with its task and appears in the history", () => {
     const c = withOutcomes("TASK_FINISHED");
     expect(c.http("POST", "/v1/jobs", job("prod.report")).status).toBe(201);
     const started = c.http("POST", "/v1/jobs/prod.report/runs");
@@ -35,13 +35,13 @@ describe("a run", () => {
     expect(history).toMatchObject({ successCount: 1, failureCount: 0, successfulFinishedRuns: [{ id: started.json.id }] });
     const [taskId] = history.successfulFinishedRuns[0].tasks;
     expect(taskId).toMatch(new RegExp(`^prod_report_${started.json.id}\\.instance-.*\\._app\\.1$`));
-    // Nothing of it is left but the history.
+    // Only the history entry remains.
     c.advance(hour);
     expect([...c.store.keys()].filter((key) => key.includes(started.json.id))).toEqual([]);
     expect(c.tasks.size).toBe(1);
   });
 
-  it("that fails is over, unless its job says to try again", () => {
+  it("that fails is not retried unless its job has a restart policy", () => {
     const c = withOutcomes("TASK_FAILED");
     c.http("POST", "/v1/jobs", job("once"));
     c.http("POST", "/v1/jobs/once/runs");
@@ -49,7 +49,7 @@ describe("a run", () => {
     expect([historyOf(c, "once").failureCount, c.tasks.size]).toEqual([1, 1]);
   });
 
-  it("is tried again, later and later, until it succeeds", () => {
+  it("is retried with increasing backoff until it succeeds", () => {
     const c = withOutcomes("TASK_FAILED", "TASK_FAILED", "TASK_FINISHED");
     c.http("POST", "/v1/jobs", job("stubborn", {}, { restart: { policy: "ON_FAILURE" } }));
     const { id } = c.http("POST", "/v1/jobs/stubborn/runs").json;
@@ -59,7 +59,7 @@ describe("a run", () => {
     expect(run.tasks.map((task: string) => task.split(".").at(-1))).toEqual(["1", "2", "3"]);
   });
 
-  it("is not tried again when its time is over", () => {
+  it("is not retried after its deadline", () => {
     const c = withOutcomes("TASK_FAILED");
     c.http("POST", "/v1/jobs", job("j", {}, { restart: { policy: "ON_FAILURE", activeDeadlineSeconds: 20 } }));
     c.http("POST", "/v1/jobs/j/runs");
@@ -70,7 +70,7 @@ describe("a run", () => {
     expect(Date.parse(failedFinishedRuns[0].finishedAt) - Date.parse(failedFinishedRuns[0].createdAt)).toBeLessThan(60_000);
   });
 
-  it("that is stopped is over when its task is", () => {
+  it("that is stopped finishes when its task terminates", () => {
     const c = cluster();
     c.obeysKills = false;
     c.http("POST", "/v1/jobs", job("long"));
@@ -91,7 +91,7 @@ describe("a run", () => {
     expect(c.tasks.size).toBe(1);
   });
 
-  it("that waits for a place is stopped at once", () => {
+  it("that waits for an offer is stopped immediately", () => {
     const c = cluster(0);
     c.http("POST", "/v1/jobs", job("j"));
     const { id } = c.http("POST", "/v1/jobs/j/runs").json;
@@ -103,7 +103,7 @@ describe("a run", () => {
   it.each([
     ["NEVER", 1],
     ["ON_FAILURE", 2],
-  ])("whose agent is lost obeys its policy %s", (policy, launches) => {
+  ])("whose agent is lost follows its restart policy %s", (policy, launches) => {
     const c = cluster();
     c.http("POST", "/v1/jobs", job("j", {}, { restart: { policy } }));
     c.http("POST", "/v1/jobs/j/runs");
@@ -113,12 +113,12 @@ describe("a run", () => {
     c.advance(30_000);
     expect(c.tasks.size).toBe(launches);
     expect(historyOf(c, "j").failureCount).toBe(2 - launches);
-    // Whatever comes back of it has no place any more.
+    // If the lost task comes back, it is killed.
     c.update(task, "TASK_RUNNING");
     expect(c.calls.filter((call) => call.kill?.task_id.value === task)).toHaveLength(1);
   });
 
-  it("that never began is launched again, whatever its policy", () => {
+  it("that never started is relaunched regardless of its policy", () => {
     const c = cluster();
     let launched = 0;
     c.outcome = () => (launched++ === 0 ? ["TASK_DROPPED"] : ["TASK_RUNNING", "TASK_FINISHED"]);
@@ -129,11 +129,11 @@ describe("a run", () => {
   });
 });
 
-/** FakeCluster begins at 8:00:00 UTC. */
+/** The clock of FakeCluster starts at 8:00:00 UTC. */
 describe("a schedule", () => {
   const schedule = { id: "often", cron: "*/10 * * * *" };
 
-  /** When the runs of a job were due, oldest first. */
+  /** Returns the scheduled times of a job's runs, oldest first. */
   function dueTimes(c: FakeCluster, id: string): string[] {
     const { successfulFinishedRuns, failedFinishedRuns } = historyOf(c, id);
     const finished = [...successfulFinishedRuns, ...failedFinishedRuns] as { dueAt: string }[];
@@ -141,7 +141,7 @@ describe("a schedule", () => {
     return [...finished, ...active].map(({ dueAt }) => dueAt.slice(11, 16)).sort();
   }
 
-  it("starts runs when they are due, and says when the next one is", () => {
+  it("starts runs when they are due, and reports the next run time", () => {
     const c = withOutcomes("TASK_FINISHED");
     const created = c.http("POST", "/v1/jobs", job("j", { schedules: [schedule] }));
     expect(created.json.schedules).toEqual([
@@ -158,7 +158,7 @@ describe("a schedule", () => {
     expect(dueTimes(c, "j")).toEqual(["08:10", "08:20", "08:30"]);
   });
 
-  it("and a run that is under way go on under the next leader", () => {
+  it("and an active run both continue under the next leader", () => {
     const c = cluster();
     c.http("POST", "/v1/jobs", job("j"));
     const { id } = c.http("POST", "/v1/jobs/j/runs").json;
@@ -171,13 +171,13 @@ describe("a schedule", () => {
     expect([historyOf(c, "j").successCount, c.tasks.size]).toEqual([1, 1]);
   });
 
-  it("goes on under the next leader, with no run twice and none left out", () => {
+  it("continues under the next leader without duplicating or skipping a run", () => {
     const c = withOutcomes("TASK_FINISHED");
     c.http("POST", "/v1/jobs", job("j", { schedules: [schedule] }));
     c.advance(hour / 6);
     c.restart();
     c.advance(hour / 6);
-    c.nowMs += 25 * 60_000; // Nobody leads from 8:20 to 8:45: 8:30 is within the deadline.
+    c.nowMs += 25 * 60_000; // There is no leader from 8:20 to 8:45, so the 8:30 run is still within its deadline.
     c.restart(3);
     c.advance(1_000);
     expect(dueTimes(c, "j")).toEqual(["08:10", "08:20", "08:30", "08:40"]);
@@ -188,7 +188,7 @@ describe("a schedule", () => {
     expect(c.http("GET", "/v1/jobs/j").json.lastSkipped).toEqual({ dueAt: "2026-01-31T08:50:00.000+0000", reason: "missed" });
   });
 
-  it("that forbids it starts no run beside another", () => {
+  it("with the FORBID policy starts no concurrent run", () => {
     const c = cluster();
     c.http("POST", "/v1/jobs", job("j", { schedules: [{ ...schedule, concurrencyPolicy: "FORBID" }] }));
     c.advance(hour / 2);
@@ -196,7 +196,7 @@ describe("a schedule", () => {
     expect(c.http("GET", "/v1/jobs/j").json.lastSkipped).toMatchObject({ reason: "forbidden" });
   });
 
-  it("of every minute does not pile up runs without end", () => {
+  it("that fires every minute does not accumulate unlimited runs", () => {
     const c = cluster(3, { launchTokens: 1000 });
     c.http("POST", "/v1/jobs", job("j", { schedules: [{ id: "all", cron: "* * * * *" }] }, { cpus: 0.01 }));
     c.advance(2 * hour);
@@ -205,37 +205,37 @@ describe("a schedule", () => {
     expect(c.http("POST", "/v1/jobs/j/runs").status).toBe(409);
   });
 
-  it("gives up a run that finds no place until its deadline", () => {
+  it("fails a run that is not placed before its deadline", () => {
     const c = cluster(0);
     c.http("POST", "/v1/jobs", job("j", { schedules: [{ id: "hourly", cron: "@hourly", startingDeadlineSeconds: 60 }] }));
     c.advance(hour + 61_000);
     expect(historyOf(c, "j").failedFinishedRuns).toMatchObject([{ reason: "startedTooLate", tasks: [] }]);
   });
 
-  it("goes by the machine's clock, also when that is set or the machine has slept", () => {
+  it("follows the system clock, even when it is adjusted or the machine was suspended", () => {
     const c = withOutcomes("TASK_FINISHED");
     c.http("POST", "/v1/jobs", job("j", { schedules: [schedule] }));
     const set = (minutes: number): void => c.dispatch({ kind: "clockSet", aheadMs: minutes * 60_000 });
-    set(65); // 9:05 instead of 8:00: the times of the last quarter of an hour are made up for.
+    set(65); // The clock jumps from 8:00 to 9:05. Runs that were due in the last 15 minutes are caught up.
     c.advance(60_000);
     expect(dueTimes(c, "j")).toEqual(["08:50", "09:00"]);
     expect(c.http("GET", "/v1/jobs/j").json.schedules[0].nextRunAt).toMatch("T09:10");
     c.advance(5 * 60_000);
     expect(dueTimes(c, "j")).toEqual(["08:50", "09:00", "09:10"]);
-    set(35); // Back to 8:41: what has run does not run twice.
+    set(35); // The clock goes back to 8:41. Completed runs are not repeated.
     c.advance(30 * 60_000);
     expect(dueTimes(c, "j")).toEqual(["08:50", "09:00", "09:10"]);
     c.advance(10 * 60_000);
     expect(dueTimes(c, "j")).toEqual(["08:50", "09:00", "09:10", "09:20"]);
     set(60 * 24 * 365 * 10);
     c.advance(60_000);
-    set(0); // It was wrong by ten years: nobody wants to wait as long.
+    set(0); // The clock was ten years ahead. The schedule must not wait that long for its next run.
     c.advance(11 * 60_000);
     expect(c.http("GET", "/v1/jobs/j").json.schedules[0].nextRunAt).toMatch("2026-01-31T09:00");
     expect(dueTimes(c, "j").filter((time) => time === "08:50")).toHaveLength(2);
   });
 
-  it("that is changed or enabled starts nothing of before", () => {
+  it("that is changed or enabled starts no runs for past times", () => {
     const c = withOutcomes("TASK_FINISHED");
     const daily = { id: "daily", cron: "0 12 * * *", enabled: false };
     c.http("POST", "/v1/jobs", job("j", { schedules: [daily] }));
@@ -252,7 +252,7 @@ describe("a schedule", () => {
 });
 
 describe("a job that depends on others", () => {
-  it("runs when each of them has succeeded since", () => {
+  it("runs when all of them have succeeded since its last run", () => {
     const c = withOutcomes("TASK_FINISHED");
     for (const id of ["a", "b"]) c.http("POST", "/v1/jobs", job(id));
     c.http("POST", "/v1/jobs", job("sum", { dependencies: [{ id: "a" }, { id: "b" }] }));
@@ -289,7 +289,7 @@ describe("a job that depends on others", () => {
 });
 
 describe("a job that is deleted", () => {
-  it("takes its runs and all that is known of it along, when that is said", () => {
+  it("has its runs stopped and all its data removed with stopCurrentJobRuns", () => {
     const c = cluster();
     c.http("POST", "/v1/jobs", job("j", { schedules: [{ id: "s", cron: "@hourly" }] }));
     c.http("POST", "/v1/jobs/j/runs");
@@ -302,7 +302,7 @@ describe("a job that is deleted", () => {
     expect(c.http("GET", "/v1/jobs/j").status).toBe(404);
   });
 
-  it("leaves no failures behind, neither earlier ones nor that of a task that fails as it ends", () => {
+  it("leaves no failure records, neither earlier ones nor one for a task that fails while stopping", () => {
     const c = withOutcomes("TASK_FAILED", "TASK_RUNNING");
     c.obeysKills = false;
     c.http("POST", "/v1/jobs", job("j", {}, { restart: { policy: "ON_FAILURE" } }));
@@ -345,11 +345,11 @@ describe("a definition", () => {
     ["a volume of no kind", job("j", {}, { volumes: [{ containerPath: "a" }] }), "/run/volumes(0)"],
     ["secrets", job("j", {}, { env: { A: { secret: "s" } } }), "/run/env/A"],
     ["no object", "[]", "/"],
-  ])("with %s is refused", (_, body, path) => {
+  ])("with %s is rejected", (_, body, path) => {
     expect(refused(body)).toEqual([422, path]);
   });
 
-  it("answers as Metronome does: with all defaults, and IS for EQ", () => {
+  it("is returned as by Metronome, with all defaults and IS for EQ", () => {
     const constraint = { attribute: "rack", operator: "EQ", value: "r1" };
     const { json } = cluster().http(
       "POST",
@@ -379,7 +379,7 @@ describe("a definition", () => {
     });
   });
 
-  it("whose secret nobody has set says so when it is planned", () => {
+  it("with an unset secret reports that in a dry run", () => {
     const c = cluster();
     const run = { env: { P: { secret: "s" } }, secrets: { s: { source: "shop/db" } } };
     const { apps } = c.http("PUT", "/v0/scheduled-jobs/j?mayCreate=true&dryRun=true", job("j", {}, run)).json;
@@ -388,7 +388,7 @@ describe("a definition", () => {
     ]);
   });
 
-  it("is planned with dryRun, and changes nothing", () => {
+  it("can be planned with dryRun without changing anything", () => {
     const c = cluster();
     const planned = (path: string, body: unknown) => c.http("PUT", `/v0/scheduled-jobs/${path}dryRun=true`, body);
     expect(planned("j?mayCreate=true&", job("j")).json.apps).toMatchObject([{ id: "j", isJob: true, change: "create" }]);
@@ -401,7 +401,7 @@ describe("a definition", () => {
     expect(planned("j?", job("j", {}, { mem: 1 })).status).toBe(422);
   });
 
-  it("with a field that nobody knows is taken, and the field is named", () => {
+  it("with an unknown field is accepted with a warning that names the field", () => {
     const { status, headers } = cluster().http("POST", "/v1/jobs", { ...job("j"), cmd: "x", historySummary: {}, nextRunAt: "" });
     expect([status, headers["Warning"]]).toEqual([
       201,
@@ -409,7 +409,7 @@ describe("a definition", () => {
     ]);
   });
 
-  it("can be sent as it was answered, with all that is embedded", () => {
+  it("can be sent back as it was returned, including embeds", () => {
     const c = withOutcomes("TASK_FINISHED");
     c.http("POST", "/v0/scheduled-jobs", job("old", { schedules: [{ id: "nightly", cron: "30 2 * * *" }] }));
     c.http("POST", "/v1/jobs/old/runs");
@@ -424,7 +424,7 @@ describe("a definition", () => {
     expect([status, headers["Warning"], json]).toEqual([200, undefined, definition]);
   });
 
-  it("that is changed keeps its schedules, but for /v0/scheduled-jobs", () => {
+  it("that is updated keeps its schedules, except through /v0/scheduled-jobs", () => {
     const c = cluster();
     const schedules = [{ id: "s", cron: "@daily" }];
     expect(c.http("POST", "/v0/scheduled-jobs", job("j", { schedules })).status).toBe(201);
@@ -439,10 +439,10 @@ describe("a definition", () => {
   });
 });
 
-describe("many runs that are due at once", () => {
+describe("many runs that are due at the same time", () => {
   const starting = ({ marathon }: FakeCluster): number => marathon.state.jobs.runs.size;
 
-  it("are started a few in a step, each once", () => {
+  it("are started in small batches, each exactly once", () => {
     const c = cluster(0);
     for (let i = 0; i < 50; i++) c.http("POST", "/v1/jobs", job(`j${i}`, { schedules: [{ id: "s", cron: "0 9 * * *" }] }));
     c.nowMs += hour;
@@ -456,11 +456,11 @@ describe("many runs that are due at once", () => {
     expect(starting(c)).toBe(50);
   });
 
-  it("are compared in several steps with an offer that fits none of them", () => {
+  it("are matched over several steps against an offer that fits none of them", () => {
     const c = cluster(0);
     const schedules = [{ id: "s", cron: "* * * * *", startingDeadlineSeconds: 7200 }];
     for (let i = 0; i < 11; i++) c.http("POST", "/v1/jobs", job(`j${i}`, { schedules }));
-    c.nowMs += 1.7 * hour; // Each has 100 runs to catch up with.
+    c.nowMs += 1.7 * hour; // Each job has 100 runs to catch up on.
     while (c.fireDue());
     c.agents.push({ id: "small", hostname: "small", cpus: 0.01, mem: 10 });
     c.offerFree();
@@ -475,7 +475,7 @@ describe("explain", () => {
   const explained = (c: FakeCluster, id = "j") => c.http("GET", `/v1/jobs/${id}/explain`).json;
   const texts = (c: FakeCluster): string[] => explained(c).causes.map(({ text }: { text: string }) => text);
 
-  it("says of a run that waits what an app would be told", () => {
+  it("diagnoses a waiting run like an app", () => {
     const c = cluster(1);
     c.http("POST", "/v1/jobs", job("j", {}, { cpus: 6 }));
     const { id } = c.http("POST", "/v1/jobs/j/runs").json;
@@ -492,7 +492,7 @@ describe("explain", () => {
     expect(c.http("GET", "/v2/queue").json).toEqual({ queue: [] });
   });
 
-  it("says how the last run ended, and what starts the next one", () => {
+  it("reports the outcome of the last run and what triggers the next one", () => {
     const c = withOutcomes("TASK_FAILED");
     c.http("POST", "/v1/jobs", job("j"));
     expect(texts(c)).toEqual(['the job has no schedule: start it with "mesolite job run j"']);
@@ -506,7 +506,7 @@ describe("explain", () => {
   });
 });
 
-it("clients of Marathon see nothing of jobs that they did not ask for", () => {
+it("Marathon clients see no job tasks or events unless they request them", () => {
   const c = withOutcomes("TASK_RUNNING");
   c.http("POST", "/v1/jobs", job("j"));
   c.http("POST", "/v1/jobs/j/runs");

@@ -4,7 +4,7 @@ import { sleepApp } from "./fake-cluster.ts";
 import type { Json } from "./http-answer.ts";
 
 describe("offers", () => {
-  it("declines for long what it cannot use, says why, and asks again for new work", () => {
+  it("declines unusable offers for a long time, reports why, and revives offers for new work", () => {
     const c = cluster(2);
     c.http("POST", "/v2/apps", sleepApp("/big", 1, { cpus: 100, constraints: [["rack", "CLUSTER", "r1"]] }));
     c.advance(1000);
@@ -27,7 +27,7 @@ describe("offers", () => {
     expect(c.running("/small")).toHaveLength(1);
   });
 
-  it("suppresses offers when nothing is to be launched, and never has more launches out than tokens", () => {
+  it("suppresses offers when there is nothing to launch, and never has more pending launches than tokens", () => {
     const c = cluster(3, { launchTokens: 3 });
     expect(c.http("GET", "/v2/queue").json).toEqual({ queue: [] });
     c.outcome = () => ["TASK_STAGING"];
@@ -40,18 +40,18 @@ describe("offers", () => {
     expect(c.calls.filter((call) => call.type === "SUPPRESS").at(-1)?.suppress?.roles).toEqual(["*"]);
   });
 
-  it("asks for offers again as soon as a task that runs has given its token back", () => {
+  it("revives offers as soon as a running task releases its token", () => {
     const c = cluster(1, { launchTokens: 2, minReviveOffersIntervalMs: 100 });
     c.outcome = () => ["TASK_STAGING"];
     c.http("POST", "/v2/apps", sleepApp("/a", 6, { cpus: 0.1, mem: 1 }));
-    c.advance(1000); // An offer that went back for want of tokens stays away for five seconds, unless it is asked for.
+    c.advance(1000); // An offer that was declined for lack of tokens is filtered for five seconds, unless offers are revived.
     expect(c.tasks.size).toBe(2);
     for (const taskId of c.tasks.keys()) c.update(taskId, "TASK_RUNNING");
     c.advance(200);
     expect(c.tasks.size).toBe(4);
   });
 
-  it("spreads an app over agents one each", () => {
+  it("places at most one instance per agent with hostname UNIQUE", () => {
     const c = cluster(3);
     c.http("POST", "/v2/apps", sleepApp("/a", 4, { constraints: [["hostname", "UNIQUE"]] }));
     c.advance(20_000);

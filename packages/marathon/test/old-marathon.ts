@@ -1,12 +1,9 @@
 /**
- * What an original Marathon of some release has in ZooKeeper, written by hand from the description
- * of its format: nothing here is shared with what reads it.
+ * Builds the ZooKeeper state of a given release of the original Marathon. It is written by hand from the format description and
+ * shares no code with the importer.
  */
 
-/**
- * A field of a protobuf message: its number, and text, a whole number, bytes, fields of a message
- * inside, or a double.
- */
+/** A protobuf field: its number, and a string, an integer, bytes, the fields of a nested message, or a double. */
 export type Field = readonly [number, string | number | Uint8Array | readonly Field[] | { readonly double: number }];
 
 export function message(...fields: readonly Field[]): Uint8Array {
@@ -32,7 +29,7 @@ function varint(value: number): Buffer {
   }
 }
 
-/** As Java's ISO_OFFSET_DATE_TIME writes it: without zeros at the end of the fraction. */
+/** Formats a time like Java's ISO_OFFSET_DATE_TIME, which omits trailing zeros in the fraction. */
 export function nodeTime(ms: number): string {
   return new Date(ms).toISOString().replace(/\.?0+Z$/, "Z");
 }
@@ -110,7 +107,7 @@ interface StoredApp {
 interface StoredPod {
   readonly id: string;
   readonly versionMs: number;
-  /** But for its id and version. */
+  /** The pod's definition without its id and version. */
   readonly json: object;
 }
 
@@ -122,7 +119,7 @@ export interface OldTaskOptions {
   readonly hostPorts?: readonly number[];
   readonly condition?: string;
   readonly goal?: string;
-  /** Of a resident task: container path and uuid. */
+  /** The container path and UUID of a resident task's volume. */
   readonly volume?: readonly [string, string];
   readonly reservationState?: string;
   readonly incarnation?: number;
@@ -131,7 +128,7 @@ export interface OldTaskOptions {
 }
 
 export class OldMarathon {
-  /** By path below `state`. */
+  /** The nodes, by path relative to `state`. */
   readonly nodes = new Map<string, Uint8Array>();
   readonly #release: Release;
   #uuids = 0;
@@ -156,7 +153,7 @@ export class OldMarathon {
     this.nodes.set(version === undefined ? path : `${path}/${version}`, bytes);
   }
 
-  /** A root group with these apps and pods, each directly in its group; also their definitions. */
+  /** Stores a root group that has these apps and pods in their parent groups, and stores their definitions. */
   root(versionMs: number, apps: readonly (StoredApp | StoredPod)[], more: readonly Field[] = []): void {
     for (const app of apps) {
       const { id, versionMs: ownMs } = app;
@@ -194,14 +191,16 @@ export class OldMarathon {
   }
 
   /**
-   * An instance with a task, in the form and with the ids of the release. @returns the task's id
+   * Stores an instance with one task, using the release's format and ids.
+   * @returns the task's id
    */
   task(options: OldTaskOptions): string {
     return this.tasks(options)[0] ?? "";
   }
 
   /**
-   * An instance with all of its tasks: a pod's has one for each container. @returns the tasks' ids
+   * Stores an instance with all of its tasks. A pod instance has one task per container.
+   * @returns the tasks' ids
    */
   tasks(options: OldTaskOptions): string[] {
     const uuid = `${(++this.#uuids).toString(16).padStart(8, "0")}-7714-11e7-a55c-5ecf1c4671f6`;
@@ -259,7 +258,7 @@ function base64(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString("base64");
 }
 
-/** Java's String.hashCode, modulo 16, without its sign, in hexadecimal digits. */
+/** The absolute value of Java's String.hashCode modulo 16, in hexadecimal. */
 export function bucketOf(id: string): string {
   let hash = 0;
   for (let i = 0; i < id.length; i++) hash = (Math.imul(31, hash) + id.charCodeAt(i)) | 0;

@@ -4,7 +4,7 @@ import type { Json } from "./http-answer.ts";
 
 const unreachableStrategy = { inactiveAfterSeconds: 5, expungeAfterSeconds: 600 };
 const upgradeStrategy = { minimumHealthCapacity: 0, maximumOverCapacity: 0 };
-/** Of an agent's 4 cpus: a second one needs another agent. */
+/** Takes 3 of an agent's 4 CPUs, so a second instance needs another agent. */
 const big = { cpus: 3, unreachableStrategy, upgradeStrategy };
 
 function cluster(count: number): FakeCluster {
@@ -12,7 +12,7 @@ function cluster(count: number): FakeCluster {
   return new FakeCluster(agents(count), config).start();
 }
 
-/** Tasks that an agent would say are there. */
+/** Returns the app's tasks that are alive from the agents' point of view. */
 function alive(c: FakeCluster, appId: string): string[] {
   const isAlive = new Set(["TASK_STAGING", "TASK_STARTING", "TASK_RUNNING"]);
   const tasks = [...c.tasks.values()].filter(({ info, state }) => info.name === appId.slice(1) && isAlive.has(state));
@@ -28,7 +28,10 @@ function kinds(c: FakeCluster, id: string): string[] {
   return c.http("GET", `/v2/apps/${id}/explain`).json.causes.map(({ kind }: Json) => kind);
 }
 
-/** Its agents have been out of reach for so long that other instances wait for offers. @returns the lost tasks, in the order of launch */
+/**
+ * Makes the app's tasks unreachable for long enough that their replacements wait for offers.
+ * @returns the lost tasks, in launch order
+ */
 function loseAll(c: FakeCluster, id: string): string[] {
   c.advance(2000);
   const lost = alive(c, id);
@@ -37,7 +40,7 @@ function loseAll(c: FakeCluster, id: string): string[] {
   return lost;
 }
 
-it("an instance that comes back during a restart gives way before its replacement is launched", () => {
+it("an instance that comes back during a restart is stopped before its replacement is launched", () => {
   const c = cluster(1);
   c.http("POST", "/v2/apps", sleepApp("/a", 1, big));
   const [lost = ""] = loseAll(c, "/a");
@@ -54,7 +57,7 @@ it("an instance that comes back during a restart gives way before its replacemen
   expect(c.http("GET", "/v2/deployments").json).toEqual([]);
 });
 
-it("a new instance that fails during a restart is not launched again beside an old one that has come back", () => {
+it("a new instance that fails during a restart is not relaunched alongside an old one that has come back", () => {
   const c = cluster(2);
   const half = { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 };
   c.http("POST", "/v2/apps", sleepApp("/a", 2, { ...big, upgradeStrategy: half }));
@@ -76,7 +79,7 @@ it("a new instance that fails during a restart is not launched again beside an o
   expect(c.http("GET", "/v2/deployments").json).toEqual([]);
 });
 
-it("an app that waits for its deployment launches as many as there is room for beside what has come back, says so, and goes on when room appears", () => {
+it("an app that waits for its deployment launches only what its capacity limit allows after instances come back, reports that, and continues when the limit permits", () => {
   const c = cluster(2);
   c.http("POST", "/v2/apps", sleepApp("/b", 2, big));
   const [back = "", other = ""] = loseAll(c, "/b");

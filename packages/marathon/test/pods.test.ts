@@ -50,7 +50,7 @@ function amounts(all: readonly Resource[] = []) {
 const status = (c: FakeCluster) => c.http("GET", "/v2/pods/pod::status").json;
 
 describe("a pod", () => {
-  it("is launched as a group: a task for each container, with what it asks for, and its executor's part beside them", () => {
+  it("is launched as a task group, with one task per container and separate resources for the executor", () => {
     const c = withPod();
     expect(running(c)).toEqual(["web", "writer"]);
     const { executor, task_group } = lastGroup(c) ?? {};
@@ -67,7 +67,7 @@ describe("a pod", () => {
     ]);
   });
 
-  it("says how each instance and container is", () => {
+  it("reports the status of each instance and container", () => {
     const c = withPod({ containers: [{ ...web, healthCheck: { http: { endpoint: "http" } } }, writer] });
     c.update(c.running()[0]?.info.task_id.value ?? "", "TASK_RUNNING", { healthy: true });
     expect(status(c)).toMatchObject({ id: "/pod", status: "STABLE", spec: { id: "/pod" } });
@@ -95,7 +95,7 @@ describe("a pod", () => {
     ]);
   });
 
-  it("ends and starts as a whole when one of its containers fails, after the delay", () => {
+  it("is stopped and restarted as a whole after the backoff when one of its containers fails", () => {
     const c = withPod();
     const [first] = c.running();
     c.update(first?.info.task_id.value ?? "", "TASK_FAILED", { message: "Command exited with status 3" });
@@ -110,7 +110,7 @@ describe("a pod", () => {
     expect(c.running().map(({ info }) => info.task_id.value.split(".").at(-1))).toEqual(["2", "2"]);
   });
 
-  it("goes on with the rest when a container finishes", () => {
+  it("keeps its other containers running when one finishes", () => {
     const c = withPod();
     c.update(c.running()[1]?.info.task_id.value ?? "", "TASK_FINISHED");
     c.advance(60_000);
@@ -145,7 +145,7 @@ describe("a pod", () => {
     ]);
   });
 
-  it("goes on after a restart of Marathon, with its health learnt anew", () => {
+  it("keeps running after a Marathon restart, and its health is determined again", () => {
     const c = withPod({ containers: [{ ...web, healthCheck: { exec: { command: { shell: "true" } } } }] });
     const [task] = c.running();
     c.update(task?.info.task_id.value ?? "", "TASK_RUNNING", { healthy: true });
@@ -159,7 +159,7 @@ describe("a pod", () => {
     expect(c.marathon.state.instances.ofApp("/pod")[0]?.healthy).toBe(true);
   });
 
-  it("is killed by its instance, and replaced", () => {
+  it("can have an instance killed, which is then replaced", () => {
     const rack = { name: "rack", type: "TEXT" as const, text: { value: "a" } };
     const c = new FakeCluster(agents(2).map((agent) => ({ ...agent, attributes: [rack] }))).start();
     c.http("POST", "/v2/pods", pod(scaled(2)));
@@ -188,7 +188,7 @@ describe("a pod", () => {
     expect(c.http("POST", "/v2/pods/none/restart").json.message).toBe("Pod '/none' does not exist");
   });
 
-  it("keeps its data where it is", () => {
+  it("keeps its persistent volume across restarts", () => {
     const c = withPod({ volumes: [{ name: "shared", persistent: { size: 10 } }] }, { mesosRole: "pods" });
     const volumesOf = () => lastGroup(c)?.executor.resources?.flatMap(({ disk }) => disk?.persistence?.id ?? []);
     const before = volumesOf();
@@ -198,7 +198,7 @@ describe("a pod", () => {
     expect([running(c), volumesOf()]).toEqual([["web", "writer"], before]);
   });
 
-  it("tells its containers where their endpoints are", () => {
+  it("passes the endpoint ports to its containers", () => {
     const c = withPod({ environment: { A: "pod", B: "pod" }, containers: [web, { ...writer, environment: { B: "own" } }] });
     const [, task] = lastGroup(c)?.task_group.tasks ?? [];
     const variables = Object.fromEntries((task?.command?.environment?.variables ?? []).map(({ name, value }) => [name, value]));
@@ -208,8 +208,8 @@ describe("a pod", () => {
   });
 });
 
-describe("beside apps", () => {
-  it("a pod has an id of its own, and is not an app", () => {
+describe("together with apps", () => {
+  it("a pod cannot share an id with an app, and is not treated as one", () => {
     const c = withPod();
     c.http("POST", "/v2/apps", sleepApp("/app"));
     c.advance(10_000);
@@ -223,7 +223,7 @@ describe("beside apps", () => {
     expect(c.http("GET", "/v2/tasks").json.tasks).toHaveLength(1);
   });
 
-  it("a group has both, takes both, and may be sent back as it was read", () => {
+  it("a group can contain both, and can be sent back as it was read", () => {
     const c = new FakeCluster(agents(2)).start();
     const group = { id: "/g", apps: [sleepApp("app", 1, { dependencies: ["/g/pod"] })], pods: [pod({ id: "pod" })] };
     expect(c.http("PUT", "/v2/groups", { id: "/", groups: [group] }).status).toBe(200);
@@ -254,7 +254,7 @@ describe("beside apps", () => {
     expect(running(c)).toEqual([]);
   });
 
-  it("a plan tells what would become of a pod", () => {
+  it("a dry run shows the plan for a pod", () => {
     const c = withPod();
     const { json } = c.http("PUT", "/v2/pods/pod?dryRun=true", pod(scaled(3)));
     expect(json).toMatchObject({

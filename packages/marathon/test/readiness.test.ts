@@ -6,14 +6,14 @@ import type { Json } from "./http-answer.ts";
 const readinessChecks = [{ name: "up", portName: "http", intervalSeconds: 2, timeoutSeconds: 1 }];
 const withCheck = { portDefinitions: [{ port: 0, name: "http" }], readinessChecks };
 
-/** A cluster whose services are ready so long after their first question. */
+/** Returns a cluster whose services become ready the given time after their first probe. */
 function slowCluster(readyAfterMs: number): FakeCluster {
   const c = cluster(2);
-  const firstAskedMs = new Map<string, number>();
+  const firstProbeMs = new Map<string, number>();
   c.probe = ({ host, port }) => {
     const service = `${host}:${port}`;
-    const sinceMs = firstAskedMs.get(service) ?? c.nowMs;
-    firstAskedMs.set(service, sinceMs);
+    const sinceMs = firstProbeMs.get(service) ?? c.nowMs;
+    firstProbeMs.set(service, sinceMs);
     return { kind: "http", status: c.nowMs - sinceMs >= readyAfterMs ? 200 : 503 };
   };
   return c;
@@ -26,7 +26,7 @@ function results(c: FakeCluster, id: string): Json[] {
 const isDeploying = (c: FakeCluster): boolean => c.http("GET", "/v2/deployments").json.length > 0;
 
 describe("a deployment waits until the tasks that it launches are ready", () => {
-  it("of a new app", () => {
+  it("for a new app", () => {
     const c = slowCluster(12_000);
     c.http("POST", "/v2/apps", sleepApp("/a", 2, withCheck));
     c.advance(11_000);
@@ -44,7 +44,7 @@ describe("a deployment waits until the tasks that it launches are ready", () => 
     expect(isDeploying(c)).toBe(false);
   });
 
-  it("of an app that grows; the old ones are not asked", () => {
+  it("for an app that is scaled up, without probing the old tasks", () => {
     const c = slowCluster(12_000);
     c.http("POST", "/v2/apps", sleepApp("/a", 1, withCheck));
     c.advance(20_000);
@@ -60,7 +60,7 @@ describe("a deployment waits until the tasks that it launches are ready", () => 
     expect(isDeploying(c)).toBe(false);
   });
 
-  it("although they are healthy", () => {
+  it("even if they are healthy", () => {
     const c = slowCluster(12_000);
     const healthChecks = [{ protocol: "COMMAND", command: { value: "true" } }];
     c.http("POST", "/v2/apps", sleepApp("/a", 1, { ...withCheck, healthChecks }));
@@ -73,7 +73,7 @@ describe("a deployment waits until the tasks that it launches are ready", () => 
     expect(isDeploying(c)).toBe(false);
   });
 
-  it("of an app that another one depends on", () => {
+  it("for an app that another app depends on", () => {
     const c = slowCluster(12_000);
     const apps = [sleepApp("/g/db", 1, withCheck), sleepApp("/g/web", 1, { dependencies: ["/g/db"] })];
     c.http("PUT", "/v2/groups//g", { id: "/g", apps });
@@ -85,7 +85,7 @@ describe("a deployment waits until the tasks that it launches are ready", () => 
     expect(c.running("/g/web")).toHaveLength(1);
   });
 
-  it("when another Marathon takes over, and asks the new ones only", () => {
+  it("after a leader failover, probing only the new tasks", () => {
     const c = slowCluster(12_000);
     c.http("POST", "/v2/apps", sleepApp("/a", 1, withCheck));
     c.advance(20_000);
@@ -99,7 +99,7 @@ describe("a deployment waits until the tasks that it launches are ready", () => 
     expect(isDeploying(c)).toBe(false);
   });
 
-  it("when a forced change takes the deployment's place", () => {
+  it("after a forced change replaces the deployment", () => {
     const c = slowCluster(12_000);
     c.http("POST", "/v2/apps", sleepApp("/a", 1, withCheck));
     c.advance(9_000);
@@ -111,8 +111,8 @@ describe("a deployment waits until the tasks that it launches are ready", () => 
   });
 });
 
-describe("results of readiness checks end with their deployment", () => {
-  it("that finishes", () => {
+describe("readiness results are discarded with their deployment", () => {
+  it("when it finishes", () => {
     const c = slowCluster(0);
     c.http("POST", "/v2/apps", sleepApp("/a", 1, withCheck));
     c.advance(5_000);
@@ -127,7 +127,7 @@ describe("results of readiness checks end with their deployment", () => {
     expect(deployment.currentActions[0].readinessCheckResults).toEqual([]);
   });
 
-  it("and there are none of a task that is launched between two", () => {
+  it("and none exist for a task that is launched between deployments", () => {
     const c = slowCluster(12_000);
     c.http("POST", "/v2/apps", sleepApp("/a", 1, withCheck));
     c.advance(20_000);
@@ -137,7 +137,7 @@ describe("results of readiness checks end with their deployment", () => {
     expect(results(c, "/a")).toEqual([]);
   });
 
-  it("that is cancelled, also for a question that is still open", () => {
+  it("when it is cancelled, including the result of a pending probe", () => {
     const c = slowCluster(60_000);
     c.http("POST", "/v2/apps", sleepApp("/a", 1, withCheck));
     c.advance(5_000);

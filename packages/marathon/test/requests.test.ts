@@ -1,4 +1,4 @@
-/** Requests as people and old clients send them. */
+/** Handling of imperfect requests from users and old clients. */
 import { describe, expect, it } from "vitest";
 import { defaultConfig, handleApi } from "../src/index.ts";
 import { cluster } from "./cluster.ts";
@@ -7,7 +7,7 @@ import { sleepApp } from "./fake-cluster.ts";
 describe("a body", () => {
   const text = JSON.stringify(sleepApp("/a", 0, { env: { PASSWORD: "clé" } }));
 
-  it("is read in UTF-16, and in Latin-1 when it says so", () => {
+  it("is decoded from UTF-16, and from Latin-1 if the content type says so", () => {
     const c = cluster();
     const latin1 = { "content-type": "application/json; charset=ISO-8859-1" };
     const sent: [Uint8Array, Record<string, string>][] = [
@@ -25,13 +25,13 @@ describe("a body", () => {
     ["a comma too many", '{\n  "id": "/a",\n}', /^line 3, column 1: extra comma/],
     ["the name of a file", "nginx.json", /use -d @nginx\.json$/],
     ["nothing", "", /the request has no body/],
-  ])("that is %s is refused with a sentence that helps", (_name, body, sentence) => {
+  ])("that is %s is rejected with a helpful message", (_name, body, message) => {
     const refused = cluster().http("POST", "/v2/apps", body);
-    expect([refused.status, refused.json.details]).toEqual([400, expect.stringMatching(sentence)]);
+    expect([refused.status, refused.json.details]).toEqual([400, expect.stringMatching(message)]);
   });
 });
 
-describe("a field that nobody knows", () => {
+describe("an unknown field", () => {
   const warning = (method: string, path: string, body: unknown): string | undefined =>
     cluster().http(method, path, body).headers["Warning"];
 
@@ -48,11 +48,11 @@ describe("a field that nobody knows", () => {
       { healthChecks: [{ protocol: "TCP", interval: 5 }] },
       "unknown field /healthChecks(0)/interval is ignored: did you mean intervalSeconds?",
     ],
-  ])("is named in a header: %j", (more, sentence) => {
-    expect(warning("POST", "/v2/apps", sleepApp("/a", 0, more))).toBe(`299 - "${sentence}"`);
+  ])("is named in a header: %j", (more, message) => {
+    expect(warning("POST", "/v2/apps", sleepApp("/a", 0, more))).toBe(`299 - "${message}"`);
   });
 
-  it("is found in updates, lists, groups and plans, and when the definition is refused", () => {
+  it("is reported for updates, lists, groups and dry runs, and when the definition is rejected", () => {
     const app = sleepApp("/a", 0, { memory: 1 });
     expect(warning("PUT", "/v2/apps//a", { ...app, id: undefined })).toMatch(/ \/memory /);
     expect(warning("PUT", "/v2/apps", [app])).toMatch(/ \(0\)\/memory /);
@@ -63,7 +63,7 @@ describe("a field that nobody knows", () => {
     expect(warning("POST", "/v2/apps", { id: "/a", command: "x" })).toMatch(/ \/command /);
   });
 
-  it("is not what Marathon itself adds, nor a name of the user's own", () => {
+  it("is not reported for fields that Marathon adds or for user-defined keys", () => {
     const c = cluster();
     c.http("POST", "/v2/apps", sleepApp("/a", 0, { env: { memory: "1" }, labels: { memory: "1" } }));
     const saved = c.http("GET", "/v2/apps//a?embed=app.taskStats&embed=app.readiness").json.app;
@@ -72,14 +72,14 @@ describe("a field that nobody knows", () => {
     expect([created.status, created.headers["Warning"]]).toEqual([201, undefined]);
   });
 
-  it("is named a few times when there are thousands", () => {
+  it("is reported only a few times when there are thousands", () => {
     const many = Object.fromEntries(Array.from({ length: 5000 }, (_, i) => [`x${i}`, 1]));
     expect(warning("POST", "/v2/apps", sleepApp("/a", 0, many))?.split("299 - ")).toHaveLength(6);
   });
 });
 
-describe("as Marathon", () => {
-  it("an empty boolean is its default", () => {
+describe("Marathon compatibility", () => {
+  it("an empty boolean parameter means its default", () => {
     const c = cluster();
     c.http("POST", "/v2/apps", sleepApp("/a", 2));
     c.advance(20_000);
@@ -87,7 +87,7 @@ describe("as Marathon", () => {
     expect(c.http("DELETE", `/v2/apps//a/tasks/${task.id}?scale=`).json.task.id).toBe(task.id);
     expect(c.http("GET", "/v2/apps//a").json.app.instances).toBe(2);
     expect(c.http("PUT", "/v2/apps//a?force", { instances: 1 }).status).toBe(200);
-    c.http("PUT", "/v2/apps//a", { instances: 500 }); // Holds the app: there is not that much room.
+    c.http("PUT", "/v2/apps//a", { instances: 500 }); // Locks the app: the cluster lacks the capacity to finish this deployment.
     expect(c.http("PUT", "/v2/apps//a?force=", { instances: 3 }).status).toBe(409);
     expect(c.http("DELETE", "/v2/apps//a?force=").status).toBe(200);
   });
@@ -98,14 +98,14 @@ describe("as Marathon", () => {
     ["application/json", "application/json", '"pong"'],
     ["application/json, text/plain, */*", "application/json", '"pong"'],
     ["text/html,application/xhtml+xml", "text/html", "pong"],
-  ])("/ping answers in the client's type: %s", (accept, type, body) => {
+  ])("/ping responds in the media type that the client accepts: %s", (accept, type, body) => {
     const { marathon } = cluster();
     const headers = accept === undefined ? {} : { accept };
     const request = { requestId: "r", method: "GET", path: "/ping", query: {}, headers, remoteAddress: "::1" };
     expect(handleApi(marathon.state, request, 0)).toMatchObject({ answer: { contentType: type, body } });
   });
 
-  it("a query may mix up capitals and prefixes", () => {
+  it("query values may vary in case and prefix", () => {
     const c = cluster();
     c.http("POST", "/v2/apps", sleepApp("/a", 1));
     c.advance(20_000);
@@ -117,12 +117,12 @@ describe("as Marathon", () => {
       expect(c.http("GET", `/v2/apps?embed=${embed}`).json.apps[0].tasks).toHaveLength(1);
   });
 
-  it("a version is a time, in any spelling of ISO-8601", () => {
+  it("a version is a timestamp in any ISO 8601 format", () => {
     const c = cluster();
     const { version } = c.http("POST", "/v2/apps", sleepApp("/a", 0)).json;
     const elsewhere = version.replace("Z", "+00:00");
     expect(c.http("GET", `/v2/apps//a/versions/${elsewhere}`).json.version).toBe(version);
-    const sentence = "Invalid timestamp provided 'abc'. Expecting ISO-8601 datetime string.";
+    const message = "Invalid timestamp provided 'abc'. Expecting ISO-8601 datetime string.";
     for (const [method, path, body] of [
       ["GET", "/v2/apps//a/versions/abc"],
       ["GET", "/v2/groups/versions/abc"],
@@ -130,40 +130,40 @@ describe("as Marathon", () => {
       ["PUT", "/v2/groups", { version: "abc" }],
     ] as const) {
       const refused = c.http(method, path, body);
-      expect([refused.status, refused.json.message]).toEqual([422, sentence]);
+      expect([refused.status, refused.json.message]).toEqual([422, message]);
     }
     expect(c.http("GET", "/v2/apps//a/versions/2001-01-01T00:00:00Z").status).toBe(404);
   });
 
-  it("the version of a saved definition does not count when its app is new", () => {
+  it("the version in a saved definition is ignored when the app is new", () => {
     const put = cluster().http("PUT", "/v2/apps//a", { ...sleepApp("/a", 0), version: "2016-02-10T08:05:09.250Z" });
     expect(put.status).toBe(201);
   });
 
-  it("the version of a saved definition does not count when it replaces the whole of its app", () => {
+  it("the version in a saved definition is ignored when it replaces the whole app", () => {
     const c = cluster();
     const saved = c.http("POST", "/v2/apps", sleepApp("/a", 0)).json;
     expect(c.http("PUT", "/v2/apps//a?partialUpdate=false", saved).status).toBe(200);
     expect(c.http("PUT", "/v2/apps//a", saved).status).toBe(422);
   });
 
-  it("a group that does not exist is scaled in vain", () => {
+  it("scaling a group that does not exist succeeds without effect", () => {
     const c = cluster();
     expect(c.http("PUT", "/v2/groups/none", { scaleBy: 2 }).status).toBe(200);
     expect(c.http("GET", "/v2/groups/none").status).toBe(404);
   });
 
-  it("/v2/info tells where the leading master's page is, unless a flag says so", () => {
-    const told = { mesos_leader_ui_url: "http://pages/" };
-    const [c, other] = [cluster(), cluster(1, { info: { ...defaultConfig.info, marathon: told } })];
+  it("/v2/info reports the web UI URL of the leading master, unless a flag overrides it", () => {
+    const flags = { mesos_leader_ui_url: "http://pages/" };
+    const [c, other] = [cluster(), cluster(1, { info: { ...defaultConfig.info, marathon: flags } })];
     const master_info = { id: "m", ip: 0, port: 5050, address: { hostname: "m1", port: 5051 } };
     const subscribed = { framework_id: { value: "framework-1" }, master_info };
     for (const each of [c, other]) each.dispatch({ kind: "schedulerEvent", event: { type: "SUBSCRIBED", subscribed } });
     expect(c.http("GET", "/v2/info").json.marathon_config.mesos_leader_ui_url).toBe("http://m1:5051/");
-    expect(other.http("GET", "/v2/info").json.marathon_config).toMatchObject(told);
+    expect(other.http("GET", "/v2/info").json.marathon_config).toMatchObject(flags);
   });
 
-  it("metrics are there for Prometheus", () => {
+  it("metrics are available in Prometheus format", () => {
     const answer = cluster().http("GET", "/metrics/prometheus");
     expect(answer.text).toMatch(/^# TYPE marathon_apps_active_gauge gauge\nmarathon_apps_active_gauge 0\n/);
     expect(answer.text).toMatch(/^marathon_uptime_gauge_seconds 0$/m);
@@ -171,7 +171,7 @@ describe("as Marathon", () => {
     expect(off.status).toBe(404);
   });
 
-  it("metrics have the names that alerts on Marathon ask for", () => {
+  it("metrics have the names that existing Marathon alerts use", () => {
     const c = cluster();
     c.http("POST", "/v2/apps", sleepApp("/a", 2));
     c.advance(10_000);
@@ -188,12 +188,12 @@ describe("as Marathon", () => {
       "marathon.mesos.task-updates.task-running.counter": { count: 2 },
       "marathon.mesos.task-updates.task-failed.counter": { count: 0 },
     });
-    // As the first release of Mesolite called them.
+    // The names that the first Mesolite release used.
     expect(gauges["marathon.uptime.seconds.gauge"]).toEqual({ value: 10 });
     expect(counters["marathon.deployments.started.counter"]).toEqual({ count: 1 });
   });
 
-  it("a fixed port beside an open one starts", () => {
+  it("an app with one fixed and one dynamic port starts", () => {
     const c = cluster();
     c.http("POST", "/v2/apps", sleepApp("/a", 1, { ports: [31_005, 0], requirePorts: true }));
     c.advance(20_000);
@@ -201,7 +201,7 @@ describe("as Marathon", () => {
     expect([task.state, task.ports[0], task.ports.length]).toEqual(["TASK_RUNNING", 31_005, 2]);
   });
 
-  it("a healthy first command makes an app with two commands healthy", () => {
+  it("an app with two command checks is healthy if the first one passes", () => {
     const c = cluster();
     const check = { protocol: "COMMAND", command: { value: "true" } };
     c.http("POST", "/v2/apps", sleepApp("/a", 1, { healthChecks: [check, check] }));
@@ -211,7 +211,7 @@ describe("as Marathon", () => {
     expect(c.http("GET", "/v2/deployments").json).toEqual([]);
   });
 
-  it("a change that changes nothing is no line of the log", () => {
+  it("a no-op change is not logged", () => {
     const c = cluster();
     c.http("POST", "/v2/apps", sleepApp("/a", 0));
     const before = c.logs.length;

@@ -8,7 +8,7 @@ export function resident(id: string, instances = 1, more: Record<string, unknown
   return sleepApp(id, instances, { container, disk: 10, ...more });
 }
 
-/** The names of the volumes that running tasks of an app write to, on which agent. */
+/** Returns the agent id and the volume names of each running task of an app. */
 export function places(c: FakeCluster, id: string): string[] {
   return c
     .running(id)

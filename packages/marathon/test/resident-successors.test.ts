@@ -1,10 +1,10 @@
-// Which data an app goes on with, when it has more of it than instances, or some of it can't be reached.
+// Tests which volumes an app keeps using when it has more volumes than instances, or when some are unreachable.
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import type { FakeCluster, FakeTask } from "./fake-cluster.ts";
 import { places, resident } from "./resident-app.ts";
 
-/** With an agent for each instance. */
+/** Starts a resident app in a cluster with one agent per instance. */
 function running(instances: number, more: Record<string, unknown> = {}): FakeCluster {
   const c = cluster(instances);
   c.http("POST", "/v2/apps", resident("/pg", instances, { constraints: [["hostname", "UNIQUE"]], ...more }));
@@ -26,7 +26,7 @@ function lose(c: FakeCluster, { agent, info }: FakeTask): void {
 
 const settled = (c: FakeCluster): unknown[] => [places(c, "/pg"), c.http("GET", "/v2/deployments").json];
 
-describe("an instance is waited for, too, when its agent was lost before anybody knew, and it had to end", () => {
+describe("Marathon also waits for an instance whose agent was lost unnoticed when the instance had to stop", () => {
   it.each<[string, (c: FakeCluster) => void, (c: FakeCluster) => void]>([
     ["for an update", (c) => c.http("PUT", "/v2/apps//pg", { env: { A: "1" } }), () => {}],
     ["for a restart", (c) => c.http("POST", "/v2/apps//pg/restart"), () => {}],
@@ -41,7 +41,7 @@ describe("an instance is waited for, too, when its agent was lost before anybody
     c.advance(30_000);
     const home = places(c, "/pg");
     const [task] = c.running("/pg");
-    c.obeysKills = false; // They don't arrive.
+    c.obeysKills = false; // The kills do not arrive.
     c.away.add(task!.agent.id);
     before(c);
     c.advance(10_000);
@@ -57,7 +57,7 @@ describe("an instance is waited for, too, when its agent was lost before anybody
   });
 });
 
-describe("instances that can't be reached, and that the app does without, hold nothing up", () => {
+describe("unreachable instances that the app does not need block nothing", () => {
   it.each([
     ["when an update has fewer instances", [{ instances: 1, env: { A: "1" } }]],
     ["when an update follows", [{ instances: 1 }, { env: { A: "1" } }]],
@@ -70,7 +70,7 @@ describe("instances that can't be reached, and that the app does without, hold n
     expect(c.reservations.volumes(), "their data stays").toHaveLength(3);
   });
 
-  it("when they turn out to be lost only after an update with fewer instances has ended all", () => {
+  it("when they turn out to be lost only after a scale-down update has stopped all instances", () => {
     const c = running(2);
     const [reached, lost] = c.running("/pg");
     c.obeysKills = false;
@@ -82,7 +82,7 @@ describe("instances that can't be reached, and that the app does without, hold n
     expect(c.running("/pg").map(({ agent }) => agent)).toEqual([reached!.agent]);
   });
 
-  it("and those that it needs are waited for", () => {
+  it("but the instances that it needs are waited for", () => {
     const c = running(3);
     for (const task of c.running("/pg")) lose(c, task);
     change(c, { instances: 1, env: { A: "1" } });
@@ -92,7 +92,7 @@ describe("instances that can't be reached, and that the app does without, hold n
 });
 
 describe.each(["YOUNGEST_FIRST", "OLDEST_FIRST"])(
-  "what was suspended long ago (%s) does not take the place of",
+  "an instance that was suspended long ago (%s) does not replace",
   (killSelection) => {
     /** The second instance is the younger one. */
     function withSpare(): FakeCluster {
@@ -110,7 +110,7 @@ describe.each(["YOUNGEST_FIRST", "OLDEST_FIRST"])(
       expect(settled(c)).toEqual([home, []]);
     });
 
-    it("an instance that was not wanted for a while", () => {
+    it("an instance that was briefly suspended", () => {
       const c = withSpare();
       const home = places(c, "/pg");
       for (const instances of [0, 1]) change(c, { instances });
@@ -128,7 +128,7 @@ describe.each(["YOUNGEST_FIRST", "OLDEST_FIRST"])(
   },
 );
 
-it("instances with numbers go on in the order of these, whichever ended last", () => {
+it("numbered instances resume in number order, whichever stopped last", () => {
   const c = running(3, { instanceNumbers: true });
   const tasks = c.running("/pg");
   const home = places(c, "/pg");

@@ -19,7 +19,7 @@ function taskOf(c: FakeCluster, id: string): string {
 }
 
 describe("the first launch", () => {
-  it("reserves, creates and launches in one call, with the labels of Marathon", () => {
+  it("reserves, creates and launches in one call, with Marathon's labels", () => {
     const c = cluster(1, { principal: "p" });
     const { json } = c.http("POST", "/v2/apps", resident("/db/pg"));
     expect(json).toMatchObject({
@@ -64,7 +64,7 @@ describe("the first launch", () => {
     expect(places(c, "/db/pg")).toEqual([`agent-0 ${volume.persistenceId}`]);
   });
 
-  it("has the keys that strict clients know", () => {
+  it("returns only the keys that strict clients know", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", resident("/pg"));
     c.advance(10_000);
@@ -73,7 +73,7 @@ describe("the first launch", () => {
     expect(tasks(c, "/pg").flatMap((task) => mismatches(task, taskShape))).toEqual([]);
   });
 
-  it("that came to nothing is made again, on the volume that was created all the same", () => {
+  it("is retried after it is dropped, on the volume that was still created", () => {
     const c = cluster(1);
     c.outcome = () => ["TASK_DROPPED"];
     c.http("POST", "/v2/apps", resident("/pg"));
@@ -85,7 +85,7 @@ describe("the first launch", () => {
   });
 });
 
-describe("the same instance with the same data", () => {
+describe("an instance keeps its data", () => {
   function running(instances = 1, agents = 3): { readonly c: FakeCluster; readonly before: string[] } {
     const c = cluster(agents);
     c.http("POST", "/v2/apps", resident("/pg", instances, { constraints: [["hostname", "UNIQUE"]] }));
@@ -94,7 +94,7 @@ describe("the same instance with the same data", () => {
     return { c, before: places(c, "/pg") };
   }
 
-  it("after a failure, at the same ports", () => {
+  it("and its ports after a failure", () => {
     const { c, before } = running();
     const first = c.running("/pg")[0]!.info;
     c.update(first.task_id.value, "TASK_FAILED");
@@ -105,7 +105,7 @@ describe("the same instance with the same data", () => {
     expect(c.calls.filter(({ accept }) => accept?.operations?.some(({ type }) => type === "RESERVE"))).toHaveLength(1);
   });
 
-  it("whose agent no other instance takes that must not share it, not even while an update ends its task", () => {
+  it("and its UNIQUE agent, even while an update stops its task", () => {
     const { c, before } = running(1, 1);
     c.obeysKills = false;
     c.http("PUT", "/v2/apps//pg", { cmd: "new", instances: 2, upgradeStrategy: { minimumHealthCapacity: 0 } });
@@ -116,7 +116,7 @@ describe("the same instance with the same data", () => {
     expect(places(c, "/pg")).toEqual(before);
   });
 
-  it("which counts once, while it goes on and afterwards", () => {
+  it("and counts once towards constraints, during and after a relaunch", () => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", resident("/pg", 1, { constraints: [["hostname", "MAX_PER", "2"]] }));
     c.advance(30_000);
@@ -126,7 +126,7 @@ describe("the same instance with the same data", () => {
     expect(c.running("/pg")).toHaveLength(2);
   });
 
-  it("that is no hindrance to itself, when something else is missing where its data is", () => {
+  it("and does not conflict with itself when its agent lacks another resource", () => {
     const { c } = running(1, 1);
     c.http("PUT", "/v2/apps//pg", { mem: 1e6 });
     c.advance(60_000);
@@ -154,18 +154,18 @@ describe("the same instance with the same data", () => {
     }
   });
 
-  it("is never beside itself: an update runs no more than the app is to have", () => {
+  it("and never runs twice: an update does not exceed the instance count", () => {
     const { c } = running(2);
-    let most = 0;
+    let max = 0;
     c.afterEach = () => {
-      most = Math.max(most, c.running("/pg").length);
+      max = Math.max(max, c.running("/pg").length);
     };
     c.http("PUT", "/v2/apps//pg", { upgradeStrategy: { minimumHealthCapacity: 1, maximumOverCapacity: 0 }, env: { A: "1" } });
     c.advance(60_000);
-    expect([most, c.http("GET", "/v2/deployments").json]).toEqual([2, []]);
+    expect([max, c.http("GET", "/v2/deployments").json]).toEqual([2, []]);
   });
 
-  it("after less was wanted for a while: its data stayed", () => {
+  it("after a temporary scale-down", () => {
     const { c, before } = running(3);
     c.http("PUT", "/v2/apps//pg", { instances: 1 });
     c.advance(30_000);
@@ -180,7 +180,7 @@ describe("the same instance with the same data", () => {
     expect(places(c, "/pg")).toEqual(before);
   });
 
-  it("when its agent is back: nothing takes its place, also not by a restart", () => {
+  it("until its agent returns, and is not replaced even by a restart", () => {
     const { c, before } = running();
     const [task] = c.running("/pg");
     c.away.add(task!.agent.id);
@@ -199,7 +199,7 @@ describe("the same instance with the same data", () => {
   });
 });
 
-it("gives way to another instance when its agent has been away for as long as the app says", () => {
+it("but is replaced once its agent has been unreachable for relaunchEscalationTimeoutSeconds", () => {
   const c = cluster(2);
   const residency = { taskLostBehavior: "RELAUNCH_AFTER_TIMEOUT", relaunchEscalationTimeoutSeconds: 600 };
   c.http("POST", "/v2/apps", resident("/pg", 1, { residency }));
@@ -222,7 +222,7 @@ it("gives way to another instance when its agent has been away for as long as th
   expect(places(c, "/pg").map((place) => place.split(" ")[1])).toEqual(expect.arrayContaining(before));
 });
 
-it("keeps its data when the master has removed the framework, and Marathon begins as another one", () => {
+it("when the master has removed the framework and Marathon registers with a new id", () => {
   const c = cluster(3);
   c.http("POST", "/v2/apps", resident("/pg"));
   c.http("POST", "/v2/apps", sleepApp("/plain"));
@@ -236,7 +236,7 @@ it("keeps its data when the master has removed the framework, and Marathon begin
   expect([places(c, "/pg"), c.running("/plain").length]).toEqual([before, 1]);
 });
 
-it("has more, less and again what it is to have, on the same data", () => {
+it("when its resources grow, shrink or have to be reserved again", () => {
   const c = cluster(1);
   c.http("POST", "/v2/apps", resident("/pg"));
   c.advance(30_000);
@@ -254,7 +254,7 @@ it("has more, less and again what it is to have, on the same data", () => {
     c.advance(60_000);
     expect([places(c, "/pg"), kept()]).toEqual([before, wanted]);
   }
-  // Somebody takes what is kept between two tasks.
+  // Another client unreserves the CPUs between two tasks.
   c.obeysKills = false;
   c.http("DELETE", "/v2/apps//pg/tasks");
   c.away.add("agent-0");
@@ -266,7 +266,7 @@ it("has more, less and again what it is to have, on the same data", () => {
   expect([places(c, "/pg"), kept()]).toEqual([before, [0.5, 64, 150]]);
 });
 
-describe("explain says where the data is of an instance that cannot start", () => {
+describe("explain reports where the data of an instance that cannot start is", () => {
   const causes = (c: FakeCluster): string[] =>
     c.http("GET", "/v2/apps//pg/explain").json.causes.map(({ kind, text }: Json) => `${kind}: ${text}`);
 
@@ -279,13 +279,13 @@ describe("explain says where the data is of an instance that cannot start", () =
     return { c, host: task!.agent.hostname, agentId: task!.agent.id };
   }
 
-  it("unreachable", () => {
+  it("when the agent is unreachable", () => {
     const { c, host } = ended();
     c.update(taskOf(c, "/pg"), "TASK_UNREACHABLE");
     expect(causes(c)[0]).toBe(`waitsForData: the data of 1 instance is on agent ${host}, which is unreachable`);
   });
 
-  it("not offered, whatever else is", () => {
+  it("when the volume is not offered, although other resources are", () => {
     const { c, host } = ended();
     c.update(taskOf(c, "/pg"), "TASK_KILLED");
     c.advance(60_000);
@@ -298,7 +298,7 @@ describe("explain says where the data is of an instance that cannot start", () =
     });
   });
 
-  it("offered, and too small for what the app wants by now", () => {
+  it("when the volume is offered but the agent is too small for the current definition", () => {
     const { c, host } = ended();
     c.away.clear();
     c.http("PUT", "/v2/apps//pg", { cpus: 6 });
@@ -309,7 +309,7 @@ describe("explain says where the data is of an instance that cannot start", () =
   });
 });
 
-it("ends what is not wanted any more also when Marathon was restarted over it", () => {
+it("stops surplus instances even if Marathon restarts in the meantime", () => {
   const c = cluster(3);
   c.http("POST", "/v2/apps", resident("/pg", 2));
   c.advance(30_000);
@@ -322,7 +322,7 @@ it("ends what is not wanted any more also when Marathon was restarted over it", 
   expect([c.running("/pg").length, names(c).length, c.http("GET", "/v2/deployments").json]).toEqual([1, 2, []]);
 });
 
-it("goes on when its agent has come back as another one", () => {
+it("resumes an instance when its agent reregisters with a new id", () => {
   const c = cluster(1);
   c.http("POST", "/v2/apps", resident("/pg"));
   c.advance(30_000);
@@ -339,8 +339,8 @@ it("goes on when its agent has come back as another one", () => {
   expect(taskOf(c, "/pg")).toMatch(/_app\.2$/);
 });
 
-describe("data goes", () => {
-  it("with its app, whose role is wanted until all is given back", () => {
+describe("data is deleted", () => {
+  it("with its app, whose role stays subscribed until everything is unreserved", () => {
     const c = cluster(3);
     c.http("POST", "/v2/apps", resident("/db/pg", 2));
     c.advance(30_000);
@@ -354,7 +354,7 @@ describe("data goes", () => {
     expect(c.calls.findLast(({ type }) => type === "UPDATE_FRAMEWORK")?.update_framework?.framework_info.roles).toEqual(["*"]);
   });
 
-  it.each([5, 50])("also when the agent did not hear of it, and comes back after %i minutes", (minutes) => {
+  it.each([5, 50])("even if the agent missed the operation and returns after %i minutes", (minutes) => {
     const c = cluster(1);
     c.http("POST", "/v2/apps", resident("/pg"));
     c.advance(30_000);
@@ -366,11 +366,11 @@ describe("data goes", () => {
     c.advance(minutes * 60_000);
     c.away.clear();
     c.reservations.missed("agent-0", kept);
-    c.advance(11 * 60_000); // The role has stopped asking for offers, so it takes the next poll of the master.
+    c.advance(11 * 60_000); // The role no longer requests offers, so the cleanup waits for the next poll of the master.
     expect(c.reservations.of("agent-0")).toEqual([]);
   });
 
-  it("with wipe=true, and a new instance begins without", () => {
+  it("with wipe=true, and a new instance starts on an empty volume", () => {
     const c = cluster(3);
     c.http("POST", "/v2/apps", resident("/pg"));
     c.advance(30_000);
@@ -382,7 +382,7 @@ describe("data goes", () => {
     expect(names(c)).not.toContain(old);
   });
 
-  it("of a suspended instance by its task's id, of an unreachable one when its agent is back", () => {
+  it("by task id for a suspended instance, and for an unreachable one when its agent returns", () => {
     const c = cluster(3);
     c.http("POST", "/v2/apps", resident("/pg", 2, { constraints: [["hostname", "UNIQUE"]] }));
     c.advance(30_000);
@@ -404,7 +404,7 @@ describe("data goes", () => {
     expect(places(c, "/pg").map((place) => place.split(" ")[1])).toEqual(names(c));
   });
 
-  it("with an agent that an operator has given up", () => {
+  it("with an agent that an operator has marked as gone", () => {
     const c = cluster(2);
     c.http("POST", "/v2/apps", resident("/pg"));
     c.advance(30_000);
@@ -417,7 +417,7 @@ describe("data goes", () => {
   });
 });
 
-it("leaves what another Marathon has reserved alone, and takes nothing that is kept for an instance", () => {
+it("ignores the reservations of another Marathon, and does not use resources reserved for an instance", () => {
   const c = cluster(1);
   const labels = [
     { key: "marathon_framework_id", value: "framework-0" },

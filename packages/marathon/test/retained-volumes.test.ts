@@ -48,7 +48,7 @@ describe("a group update that removes a resident app", () => {
         retainedBecause: "appRemoved",
       }),
     ]);
-    expect([onAgents(c), reserved(c), c.askingRoles]).toEqual([[persistenceId], [], []]);
+    expect([onAgents(c), reserved(c), c.unsuppressedRoles]).toEqual([[persistenceId], [], []]);
   });
 
   it.each([
@@ -344,14 +344,14 @@ describe("deleted resident apps", () => {
 
   it("stop requesting offers when their volumes are destroyed, also after a failover", () => {
     const c = deleted();
-    expect([onAgents(c), c.askingRoles]).toEqual([[], []]);
+    expect([onAgents(c), c.unsuppressedRoles]).toEqual([[], []]);
     c.restart();
-    expect(c.askingRoles).toEqual([]);
+    expect(c.unsuppressedRoles).toEqual([]);
   });
 
   it("do not request offers while their agent is unreachable", () => {
     const c = deleted(({ away }) => away.add("agent-0"));
-    expect([states(c), c.askingRoles]).toEqual([["/a deleting", "/b deleting"], []]);
+    expect([states(c), c.unsuppressedRoles]).toEqual([["/a deleting", "/b deleting"], []]);
     c.advance(3600_000);
     c.away.clear();
     c.advance(11 * 60_000);
@@ -366,7 +366,7 @@ describe("deleted resident apps", () => {
     c.advance(3600_000);
     c.away.clear();
     c.advance(11 * 60_000);
-    expect([onAgents(c), c.askingRoles]).toEqual([[], []]);
+    expect([onAgents(c), c.unsuppressedRoles]).toEqual([[], []]);
   });
 
   it("start on a new volume when they are created again", () => {

@@ -7,7 +7,7 @@ import { expect, it } from "vitest";
 import { affectedApps } from "../src/model/deployment.ts";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { HttpAnswer } from "./http-answer.ts";
+import type { HttpResponse } from "./http-answer.ts";
 import fc from "fast-check";
 
 const of = (name: string, ...values: string[]) => ({ principals: { values: [name] }, apps: { values } });
@@ -36,7 +36,7 @@ const request = fc.oneof(
 );
 type Request = typeof request extends fc.Arbitrary<infer T> ? T : never;
 
-function send(c: FakeCluster, asked: Request): HttpAnswer {
+function send(c: FakeCluster, asked: Request): HttpResponse {
   const { state } = c.marathon;
   switch (asked.kind) {
     case "put":

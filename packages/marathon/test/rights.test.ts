@@ -5,7 +5,7 @@ import { routes } from "../src/api/routes.ts";
 import { forbiddenFile, canViewStatistics } from "../src/permissions/agent-files.ts";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { HttpAnswer, Json } from "./http-answer.ts";
+import type { HttpResponse, Json } from "./http-answer.ts";
 
 const olga = { principals: { values: ["olga"] }, apps: { type: "ANY" } };
 const ann = { principals: { values: ["ann"] }, apps: { values: ["/eng/%"] } };
@@ -40,7 +40,7 @@ function clusterWithAcls(changed: object = {}): FakeCluster {
   return c;
 }
 
-function as(c: FakeCluster, principal: string | undefined, method: string, path: string, body?: unknown): HttpAnswer {
+function as(c: FakeCluster, principal: string | undefined, method: string, path: string, body?: unknown): HttpResponse {
   c.principal = principal;
   return c.http(method, path, body);
 }

@@ -2,7 +2,7 @@
 import { parseAcls } from "@mesolite/http-api";
 import { cluster } from "./cluster.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
-import type { HttpAnswer } from "./http-answer.ts";
+import type { HttpResponse } from "./http-answer.ts";
 
 export function allow(principal: string, ...values: string[]): object {
   return { principals: { values: [principal] }, apps: { values } };
@@ -10,7 +10,7 @@ export function allow(principal: string, ...values: string[]): object {
 
 export const teamRules: readonly object[] = [allow("olga", "/", "/%"), allow("ann", "/eng/%"), allow("otto", "/ops/%")];
 
-type Send = (method: string, path: string, body?: unknown) => HttpAnswer;
+type Send = (method: string, path: string, body?: unknown) => HttpResponse;
 
 export interface Teams extends Readonly<Record<"ann" | "otto" | "olga", Send>> {
   readonly c: FakeCluster;

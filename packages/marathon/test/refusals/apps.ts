@@ -2,7 +2,7 @@ import type { Refusal } from "./refusal.ts";
 
 const ok = { id: "/a", cmd: "x" };
 
-/** An app with an external volume that is as it should be, but for what is given. */
+/** An app with a valid external volume, with the given fields overridden. */
 function external(more: object): Record<string, unknown> {
   const volume = { name: "data", provider: "dvdi", options: { "dvdi/driver": "rexray" }, ...more };
   const volumes = [{ containerPath: "/data", mode: "RW", external: volume }];

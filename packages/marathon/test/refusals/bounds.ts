@@ -1,4 +1,4 @@
-/** What Marathon's schema says of numbers, texts and names: just beyond it a value is refused, at its end it is taken. */
+/** The schema limits for numbers, strings and enums. A value at the limit is accepted, and one just beyond it is rejected. */
 
 const amounts = "number";
 const whole = "integer";
@@ -7,7 +7,7 @@ const natural = [whole, 0] as const;
 const seconds = natural;
 const share = [amounts, 0, 1] as const;
 
-export type Bounds = readonly [kind: "number" | "integer", least: number, most?: number];
+export type Bounds = readonly [kind: "number" | "integer", min: number, max?: number];
 
 export const numbersOfApps: Readonly<Record<string, Bounds>> = {
   "/instances": natural,
@@ -71,7 +71,7 @@ export const numbersOfPods: Readonly<Record<string, Bounds>> = {
   "/containers(0)/lifecycle/killGracePeriodSeconds": [amounts, 0],
 };
 
-/** Least and most characters. */
+/** The minimum and maximum string lengths. */
 export const lengths: Readonly<Record<string, readonly [number, number?]>> = {
   "/cmd": [1],
   "/role": [1],
@@ -90,7 +90,7 @@ export const lengths: Readonly<Record<string, readonly [number, number?]>> = {
   "/secrets/key/source": [1],
 };
 
-/** Fields that take one of a few names, in any case. */
+/** Enum fields, which are case-insensitive. */
 export const names: Readonly<Record<string, readonly string[]>> = {
   "/killSelection": ["YOUNGEST_FIRST", "OLDEST_FIRST"],
   "/container/type": ["MESOS", "DOCKER"],

@@ -46,7 +46,7 @@ export const refusedDatabases: readonly Refusal[] = given.map(([name, volume, mo
   path,
 ]);
 
-/** PUT /v2/apps//db, where the database runs */
+/** PUT /v2/apps//db, for an existing `database` app. */
 export const refusedChanges: readonly Refusal[] = [
   ["the size", { container: { volumes: [{ ...data, persistent: { size: 11 } }] } }, "/container/volumes"],
   ["the place", { container: { volumes: [{ ...data, containerPath: "other" }] } }, "/container/volumes"],

@@ -4,7 +4,7 @@ const main = { name: "main", exec: { command: { shell: "run" } }, resources: {} 
 const http = { name: "http", hostPort: 0 };
 const container = (more = {}) => ({ containers: [{ ...main, ...more }] });
 
-/** POST /v2/pods, beside an id and a container that is as it should be. */
+/** POST /v2/pods. Each case is merged into a pod with a valid id and container. */
 const given: readonly Refusal[] = [
   ["without containers", { containers: undefined }, "/containers"],
   ["with none", { containers: [] }, "/containers"],

@@ -1,2 +1,2 @@
-/** What is wrong, what is sent, the path that the answer names, and what it says there. */
+/** A test case: its name, the request body, and the path and error message expected in the response. */
 export type Refusal = readonly [name: string, json: Readonly<Record<string, unknown>>, path: string, error?: string | RegExp];
