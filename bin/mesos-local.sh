@@ -1,3 +1,3 @@
 #!/bin/sh
-# What people who built Mesos themselves start it by.
+# The launcher name that a source build of Apache Mesos uses.
 exec "$(dirname "$(readlink -f "$0")")/mesos-local" "$@"

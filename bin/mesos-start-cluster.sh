@@ -1,6 +1,7 @@
 #!/bin/sh
-# Starts or stops daemons on the machines of the lists `masters` and `slaves`, over ssh. The name that it is called by says which:
-# mesos-start-cluster.sh, mesos-stop-cluster.sh, and -masters.sh, -agents.sh or -slaves.sh instead of -cluster.sh.
+# Starts or stops daemons over ssh on the machines listed in the files `masters` and `slaves`. The script name selects the
+# action: mesos-start-cluster.sh or mesos-stop-cluster.sh, or the same with -masters.sh, -agents.sh or -slaves.sh instead of
+# -cluster.sh.
 name=$(basename "$0" .sh)
 [ "$1" != --version ] || exec "$(dirname "$(readlink -f "$0")")/mesos-master" --version
 
@@ -18,7 +19,7 @@ while getopts hs option; do
   esac
 done
 
-# Where Mesos's own installation keeps the lists.
+# Look for the lists in the directories that an Apache Mesos installation uses.
 dir=${MESOS_DEPLOY_DIR:-/etc/mesos}
 for place in /usr/local/etc/mesos /usr/local/var/mesos/deploy; do
   [ -n "$MESOS_DEPLOY_DIR" ] || [ -e "$dir/masters" ] || [ ! -e "$place/masters" ] || dir=$place
@@ -27,10 +28,10 @@ done
 sudo=
 [ "$DEPLOY_WITH_SUDO" != 1 ] || sudo="sudo "
 
-# on_machines LIST PROGRAM: one machine a line; a line that begins with # is passed over.
+# on_machines LIST PROGRAM: the list has one machine per line. Lines that start with # are skipped.
 on_machines() {
   if [ ! -e "$dir/$1" ]; then
-    echo "There is no list of machines $dir/$1: write one name or address on each line" >&2
+    echo "Machine list $dir/$1 not found. Create it with one host name or address per line." >&2
     exit 1
   fi
   for machine in $(tr '\r' '\n' <"$dir/$1" | grep -v '^#'); do
@@ -44,7 +45,7 @@ on_machines() {
       command="${sudo}pkill -x $2"
       ;;
     esac
-    # The options are several words.
+    # SSH_OPTS is unquoted because it holds several arguments.
     ssh $SSH_OPTS "$machine" "$command" </dev/null &
   done
   wait

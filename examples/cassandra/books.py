@@ -6,7 +6,7 @@ from cassandra.cluster import Cluster
 
 def connect(place):
     host, port = place.split(":")
-    # A machine that does other things takes its time.
+    # The timeouts are long because the machine may be busy.
     session = Cluster([host], port=int(port), connect_timeout=60).connect()
     session.default_timeout = 60
     return session

@@ -1,11 +1,11 @@
 #!/bin/sh
-# One node of Cassandra, as a task of Marathon's: start.sh seed, or start.sh node, which joins the seed.
+# Runs one Cassandra node as a Marathon task. `start.sh seed` starts the seed, and `start.sh node` joins it.
 set -eu
 export CLASSPATH=".:/tmp/mesolite-examples/cassandra/*"
 
 seed=$HOST:$PORT_STORAGE
 if [ "$1" = node ]; then
-  # Marathon's list has a line with the app, the port of the definition, and HOST:PORT of each task.
+  # Each line of Marathon's task list has the app, the service port and the HOST:PORT of each task.
   seed=$(curl -sf -H "Accept: text/plain" "$MARATHON/v2/apps//cassandra/seed/tasks" | awk '$2 == 7000 { print $3 }')
 fi
 
@@ -33,14 +33,15 @@ cat > logback.xml << END
 </configuration>
 END
 
-# Cassandra reaches into these packages of Java 17, which are closed otherwise.
+# Cassandra uses the internals of these packages, which Java 17 encapsulates by default.
 for package in java.io java.lang java.lang.reflect java.nio java.util java.util.concurrent java.util.concurrent.atomic \
   jdk.internal.loader jdk.internal.misc jdk.internal.module jdk.internal.ref jdk.internal.reflect sun.nio.ch; do
   set -- "$@" --add-opens "java.base/$package=ALL-UNNAMED"
 done
-shift # seed or node
+shift # Drop the `seed` or `node` argument.
 
-# Two nodes need not wait as long as a large ring for what others know. Java 21 has a security manager, which Cassandra wants, only when asked to.
+# Two nodes need less time for gossip to settle than a large ring. Cassandra needs a security manager, which Java 21 allows only
+# on request.
 exec java -Xmx384m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError "$@" \
   -Dcassandra.config="file://$PWD/cassandra.yaml" \
   -Dcassandra.skip_wait_for_gossip_to_settle=0 \

@@ -10,7 +10,7 @@
       <version>2.4.6</version>
       <type>zip</type>
       <exclusions>
-        <!-- The archive has them. -->
+        <!-- The archive already contains the dependencies. -->
         <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
     </dependency>

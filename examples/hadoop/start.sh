@@ -1,9 +1,9 @@
 #!/bin/sh
-# One of Hadoop's servers, as a task of Marathon's: start.sh namenode|datanode|resourcemanager|nodemanager
-# Each listens on the ports that the task has, and asks Marathon where the others are.
+# Runs one Hadoop server as a Marathon task: start.sh namenode|datanode|resourcemanager|nodemanager
+# Each server listens on the task's ports and looks up the other servers in Marathon.
 set -eu
 export CLASSPATH=".:/tmp/mesolite-examples/hadoop/*"
-# Temporary files go with the task.
+# Keep temporary files in the sandbox, so that they are removed with the task.
 export JDK_JAVA_OPTIONS="-Xmx128m -XX:+UseSerialGC \"-Djava.io.tmpdir=$MESOS_SANDBOX\""
 cat > log4j.properties << END
 log4j.rootLogger=WARN, stderr
@@ -12,15 +12,15 @@ log4j.appender.stderr.target=System.err
 log4j.appender.stderr.layout=org.apache.log4j.PatternLayout
 log4j.appender.stderr.layout.ConversionPattern=%d{ISO8601} %p %c{1}: %m%n
 END
-# Some settings are read from files only. On one machine datanodes differ by their names, not by their addresses.
+# Some settings are read only from files. On a single machine, datanodes differ by host name rather than by address.
 property() { echo "<configuration><property><name>$1</name><value>$2</value></property></configuration>"; }
 property dfs.client.use.datanode.hostname true > hdfs-site.xml
 property yarn.scheduler.minimum-allocation-mb 128 > yarn-site.xml
 
-# The jars lack the web pages, and the servers don't start without their folders.
+# The jars lack the web apps, but the servers do not start without these directories.
 mkdir -p webapps/hdfs webapps/datanode
 
-# address APP SERVICE-PORT: Marathon's list has a line with the app, the port of the definition, and HOST:PORT of each task.
+# address APP SERVICE-PORT: each line of Marathon's task list has the app, the service port and the HOST:PORT of each task.
 address() {
   curl -sf -H "Accept: text/plain" "$MARATHON/v2/apps//hadoop/$1/tasks" | awk -v port="$2" '$2 == port { print $3 }'
 }
@@ -57,8 +57,8 @@ case $1 in
       -D yarn.nm.liveness-monitor.expiry-interval-ms=30000
     ;;
   nodemanager)
-    # Jobs name their class path by this variable. A resource manager that is gone comes back at another port, for which Marathon is to be asked
-    # again: this server then ends, and is started anew.
+    # Jobs use this variable in their class path. A restarted resource manager has a new port, so the node manager exits when it
+    # cannot reconnect. Marathon restarts it, and it looks up the new address.
     export HADOOP_COMMON_HOME=/tmp/mesolite-examples/hadoop
     set -- org.apache.hadoop.yarn.server.nodemanager.NodeManager \
       -D yarn.resourcemanager.resource-tracker.address="$(address resourcemanager 8031)" \

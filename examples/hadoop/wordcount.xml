@@ -1,10 +1,10 @@
 <?xml version="1.0"?>
-<!-- A job that counts words, of Hadoop's own classes. "hadoop run" hands it to YARN. -->
+<!-- A word count job built from Hadoop's own classes. "hadoop run" submits it to YARN. -->
 <configuration>
   <property><name>mapreduce.job.name</name><value>word count</value></property>
   <property><name>mapreduce.input.fileinputformat.inputdir</name><value>/docs</value></property>
   <property><name>mapreduce.input.fileinputformat.input.dir.recursive</name><value>true</value></property>
-  <!-- Small files together, so that a map task has 100 KB of them and not one. -->
+  <!-- Combine small files, so that a map task gets 100 KB of input rather than a single file. -->
   <property>
     <name>mapreduce.job.inputformat.class</name>
     <value>org.apache.hadoop.mapreduce.lib.input.CombineTextInputFormat</value>

@@ -1,7 +1,7 @@
 #!/bin/sh
-# make-base.sh FOLDER NODE NPM: puts a Debian 12 there (disk, vmlinuz, initrd), with this Node and the npm in the folder NPM.
-# Needs root and debootstrap. At its start the machine runs start.sh of its second disk, writes what that says to its second serial line,
-# and goes off.
+# make-base.sh DIR NODE NPM: builds a Debian 12 image (disk, vmlinuz, initrd) in DIR, with the Node binary NODE and the npm
+# directory NPM. Needs root and debootstrap.
+# On boot, the machine runs start.sh from its second disk, writes the output to its second serial port and powers off.
 set -eu
 cd "$1"
 trap 'rm -rf --one-file-system root' EXIT
@@ -35,7 +35,7 @@ WantedBy=multi-user.target
 UNIT
 in_root systemctl --quiet enable start.service
 in_root systemctl --quiet set-default multi-user.target
-# A login that nobody needs would wait for its device, which a slow machine finds late.
+# The unused login service would wait for its device, which a slow machine detects late.
 in_root systemctl --quiet mask serial-getty@ttyS0.service
 
 cp root/boot/vmlinuz-* vmlinuz

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs in the machine: installs the package as docs/operations/install.md says, on a single one, and runs the checks.
+# Runs inside the VM. Installs the package on a single machine as docs/operations/install.md describes, and runs the checks.
 cd /mnt || exit
 npm install --global --offline --loglevel=error --no-progress ./mesolite-0.1.0.tgz
 units=$(npm root --global)/mesolite/systemd

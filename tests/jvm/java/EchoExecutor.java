@@ -5,7 +5,7 @@ import org.apache.mesos.ExecutorDriver;
 import org.apache.mesos.MesosExecutorDriver;
 import org.apache.mesos.Protos.*;
 
-/** Runs each of its tasks until it is killed, or until somebody sends a message with its name; sends back every message. */
+/** Runs each task until it is killed or a message with its name arrives. Echoes every message. */
 public class EchoExecutor implements Executor {
   private final Set<String> tasks = ConcurrentHashMap.newKeySet();
 

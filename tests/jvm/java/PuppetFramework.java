@@ -14,7 +14,7 @@ import org.apache.mesos.Protos.*;
 import org.apache.mesos.Scheduler;
 import org.apache.mesos.SchedulerDriver;
 
-/** A framework that does what the lines of its standard input say, and prints a line for each callback. */
+/** A framework that executes commands from its standard input, and prints a line for each callback. */
 public class PuppetFramework implements Scheduler {
   private final Deque<Offer> offers = new ArrayDeque<>();
   private final List<TaskStatus> updates = new ArrayList<>();
@@ -26,7 +26,10 @@ public class PuppetFramework implements Scheduler {
     this.info = info;
   }
 
-  /** Takes MASTER, and any of `explicit` acknowledgements, `id=FRAMEWORK`, `role=ROLE`, which may be `suppressed`, `secret=SECRET`. */
+  /**
+   * The arguments are MASTER and any of `explicit` (acknowledgements), `id=FRAMEWORK`, `role=ROLE`, `suppressed` and
+   * `secret=SECRET`.
+   */
   public static void main(String[] args) throws Exception {
     MesosNativeLibrary.load();
     List<String> options = Arrays.asList(args).subList(1, args.length);
@@ -54,7 +57,7 @@ public class PuppetFramework implements Scheduler {
     return null;
   }
 
-  /** A driver of later jars, whose framework has asked for no offers yet. */
+  /** Creates a driver that starts with its role suppressed. Only newer jars have this constructor. */
   private static MesosSchedulerDriver suppressed(PuppetFramework puppet, String master) throws Exception {
     return MesosSchedulerDriver.class
         .getConstructor(Scheduler.class, FrameworkInfo.class, Collection.class, String.class, boolean.class)
@@ -75,7 +78,7 @@ public class PuppetFramework implements Scheduler {
     } catch (Throwable e) {
       e.printStackTrace();
     }
-    Runtime.getRuntime().halt(0); // The test is gone.
+    Runtime.getRuntime().halt(0); // The test has exited.
   }
 
   private void obey(MesosSchedulerDriver driver, String command, String name, String rest) throws Exception {
@@ -83,7 +86,7 @@ public class PuppetFramework implements Scheduler {
       case "launch":
         launch(driver, task(name).setCommand(CommandInfo.newBuilder().setValue(rest)));
         break;
-      case "execute": // The rest is the command of an executor, which gets the task's name.
+      case "execute": // The rest of the line is the command of the task's executor.
         launch(driver, task(name).setExecutor(ExecutorInfo.newBuilder()
             .setExecutorId(ExecutorID.newBuilder().setValue("echo"))
             .setCommand(CommandInfo.newBuilder().setValue(rest))));
@@ -109,7 +112,7 @@ public class PuppetFramework implements Scheduler {
       case "revive":
         driver.reviveOffers();
         break;
-      case "rename": // Only drivers of later jars can do that.
+      case "rename": // Only newer jars support this.
         FrameworkInfo renamed = info.toBuilder().setId(id).setName(name).build();
         Method update = driver.getClass().getMethod("updateFramework", FrameworkInfo.class, Collection.class);
         update.invoke(driver, renamed, Collections.emptyList());

@@ -5,7 +5,10 @@ import org.apache.mesos.state.State;
 import org.apache.mesos.state.Variable;
 import org.apache.mesos.state.ZooKeeperState;
 
-/** Takes SERVERS CREDENTIALS, which may be empty, and then any of `NAME` to print a variable, `NAME=VALUE` to store it, `-NAME`, and `?` for all names. */
+/**
+ * The arguments are SERVERS, CREDENTIALS (which may be empty) and any of these commands: `NAME` prints a variable, `NAME=VALUE`
+ * stores it, `-NAME` expunges it, and `?` lists all names.
+ */
 public class StateKeeper {
   public static void main(String[] args) throws Exception {
     State state = args[1].isEmpty()
@@ -27,7 +30,7 @@ public class StateKeeper {
     return names;
   }
 
-  /** Somebody else has fetched the same, and comes too late. */
+  /** Also simulates a second client that fetched the same value and stores it too late. */
   private static void store(State state, String[] pair) throws Exception {
     Variable ours = state.fetch(pair[0]).get();
     Variable theirs = state.fetch(pair[0]).get();

@@ -3,7 +3,7 @@ package mesolite.driver;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where a server listens. */
+/** The host and port of a server. */
 public final class Address {
   private static final Pattern TEXT = Pattern.compile("(?:https?://)?(?:[^@/]+@)?(\\[[0-9A-Fa-f:.]+]|[^\\s:/@\\[\\]]+)(?::(\\d{1,5}))?/?");
 
@@ -19,9 +19,9 @@ public final class Address {
   }
 
   /**
-   * Reads `host`, `host:port`, a URL of these, or the pid of a process: `master@host:port`.
+   * Parses `host`, `host:port`, a URL with these, or a libprocess PID such as `master@host:port`.
    *
-   * @throws IllegalArgumentException with the text, when it is something else
+   * @throws IllegalArgumentException if the text has none of these forms
    */
   public static Address parse(String text, int defaultPort) {
     Matcher match = TEXT.matcher(text.trim());

@@ -3,7 +3,7 @@ package mesolite.driver;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** Tells a framework, or an executor, one thing after the other, on one thread, and only while its driver runs. */
+/** Runs the callbacks of a scheduler or executor in order on one thread, and only while the driver is running. */
 final class Callbacks {
   interface Callback {
     void run() throws Exception;
@@ -12,24 +12,24 @@ final class Callbacks {
   private static final Logger log = Logger.getLogger("org.apache.mesos.MesosDriver");
 
   private final Worker worker;
-  private final DriverLife life;
+  private final DriverLifecycle lifecycle;
   private final Runnable abort;
 
-  /** @param abort ends the driver, as libmesos does, when a callback throws */
-  Callbacks(String name, DriverLife life, Runnable abort) {
+  /** @param abort aborts the driver when a callback throws, as libmesos does */
+  Callbacks(String name, DriverLifecycle lifecycle, Runnable abort) {
     worker = new Worker(name);
-    this.life = life;
+    this.lifecycle = lifecycle;
     this.abort = abort;
   }
 
-  /** @param bytes what it holds in memory: when too much waits, the caller has to wait too, unless this is 0 */
+  /** @param bytes the memory that the callback holds. The caller blocks while too much is queued, unless this is 0. */
   void add(int bytes, Callback callback) {
     worker.add(bytes, () -> {
-      if (life.isRunning()) call(callback);
+      if (lifecycle.isRunning()) call(callback);
     });
   }
 
-  /** What is to be heard although the driver has just been aborted. */
+  /** Queues a callback that must run even though the driver has just been aborted. */
   void addLast(Callback callback) {
     worker.add(0, () -> call(callback));
   }
@@ -37,8 +37,8 @@ final class Callbacks {
   private void call(Callback callback) {
     try {
       callback.run();
-    } catch (Throwable bug) { // Errors too: on this thread nobody else would see them.
-      log.log(Level.SEVERE, "A callback threw: the driver is aborted", bug);
+    } catch (Throwable bug) { // Catch Errors too, because nothing else on this thread would report them.
+      log.log(Level.SEVERE, "Aborting the driver because a callback threw", bug);
       abort.run();
     }
   }

@@ -15,11 +15,11 @@ import org.apache.mesos.Protos.Status;
 import org.apache.mesos.Protos.TaskID;
 import org.apache.mesos.Protos.TaskInfo;
 
-/** What goes on between an executor of the old Java API and its agent, over the v1 executor API. */
+/** Connects an executor that uses the v0 Java API to its agent over the v1 executor API. */
 public final class ExecutorSession implements Subscriber {
   private static final Logger log = Logger.getLogger("org.apache.mesos.MesosExecutorDriver");
 
-  // Types of calls.
+  // Call types.
   private static final int SUBSCRIBE = 1;
   private static final int UPDATE = 2;
   private static final int MESSAGE = 3;
@@ -28,16 +28,16 @@ public final class ExecutorSession implements Subscriber {
   private final ExecutorDriver driver;
   private final Executor executor;
   private final Map<String, String> variables;
-  private final DriverLife life = new DriverLife();
-  private final Callbacks callbacks = new Callbacks("mesos-executor-callbacks", life, this::abort);
+  private final DriverLifecycle lifecycle = new DriverLifecycle();
+  private final Callbacks callbacks = new Callbacks("mesos-executor-callbacks", lifecycle, this::abort);
   private final Unacknowledged unacknowledged = new Unacknowledged();
-  private ExecutorEnvironment environment; // From here on there when the driver was started.
+  private ExecutorEnvironment environment; // This and the next field are set in start().
   private Subscription subscription;
 
-  // Only the thread that listens has to do with these.
+  // Only the listener thread uses these fields.
   private boolean hasRegistered;
   private boolean isShuttingDown;
-  private long aloneSince;
+  private long disconnectedSince;
 
   public ExecutorSession(ExecutorDriver driver, Executor executor, Map<String, String> variables) {
     this.driver = driver;
@@ -45,48 +45,48 @@ public final class ExecutorSession implements Subscriber {
     this.variables = variables;
   }
 
-  // --- The driver's life ---
+  // --- Lifecycle ---
 
   public Status start() {
-    if (!life.start()) return life.status();
+    if (!lifecycle.start()) return lifecycle.status();
     try {
       environment = new ExecutorEnvironment(variables);
     } catch (IllegalArgumentException e) {
       fail(e.getMessage());
-      return life.status();
+      return lifecycle.status();
     }
     String authorization = environment.token == null ? null : "Bearer " + environment.token;
-    // An agent that comes back waits for its executors as long as the longest pause: half of it leaves time to answer.
-    int longestPauseMs = (int) Math.max(2, environment.longestPauseMs / 2);
-    subscription = new Subscription("mesos-executor", this, environment.path, authorization, longestPauseMs);
-    aloneSince = System.nanoTime();
+    // A restarted agent waits for its executors only as long as the maximum backoff. Using half of it leaves time to respond.
+    int maxBackoffMs = (int) Math.max(2, environment.maxBackoffMs / 2);
+    subscription = new Subscription("mesos-executor", this, environment.path, authorization, maxBackoffMs);
+    disconnectedSince = System.nanoTime();
     subscription.start();
-    return life.status();
+    return lifecycle.status();
   }
 
-  /** Waits until the agent has been told what the executor has said. */
+  /** Waits until the executor's pending calls have been sent to the agent. */
   public Status stop() {
-    Status before = life.stop();
+    Status before = lifecycle.stop();
     if (before != Status.DRIVER_RUNNING && before != Status.DRIVER_ABORTED) return before;
     if (subscription != null) subscription.finish();
-    life.left();
+    lifecycle.left();
     return before == Status.DRIVER_ABORTED ? before : Status.DRIVER_STOPPED;
   }
 
   public Status abort() {
-    if (life.abort() && subscription != null) subscription.hangUp();
-    return life.status();
+    if (lifecycle.abort() && subscription != null) subscription.hangUp();
+    return lifecycle.status();
   }
 
   public Status join() {
-    return life.join();
+    return lifecycle.join();
   }
 
   // --- Calls ---
 
-  /** @param status a TaskStatus. What the driver knows better replaces what it has. */
+  /** @param status a TaskStatus. The driver overwrites the agent ID, executor ID, timestamp, source and UUID. */
   public Status update(byte[] status) {
-    if (!life.isRunning()) return life.status();
+    if (!lifecycle.isRunning()) return lifecycle.status();
     UUID uuid = UUID.randomUUID();
     byte[] whole = MessageWriter.copyOf(status)
         .message(5, new MessageWriter().text(1, environment.agentId))
@@ -96,24 +96,24 @@ public final class ExecutorSession implements Subscriber {
         .bytes(11, ByteBuffer.allocate(16).putLong(uuid.getMostSignificantBits()).putLong(uuid.getLeastSignificantBits()).array())
         .toBytes();
     if (unacknowledged.add(uuid, whole)) sendUpdate(uuid, whole);
-    else log.warning("An update is dropped: too many wait for the agent");
-    return life.status();
+    else log.warning("Dropped a status update: too many updates are waiting for the agent");
+    return lifecycle.status();
   }
 
-  /** What does not arrive is said again with the next SUBSCRIBE. */
+  /** An update that does not arrive is resent with the next SUBSCRIBE. */
   private void sendUpdate(UUID uuid, byte[] status) {
     subscription.call(call(UPDATE, 5, new MessageWriter().bytes(1, status)), (outcome, reason) -> {
       if (outcome != Outcome.REFUSED) return;
-      log.warning("The agent does not take an update: " + reason);
+      log.warning("The agent rejected a status update: " + reason);
       unacknowledged.forget(uuid);
     });
   }
 
   public Status message(byte[] data) {
-    if (life.isRunning()) subscription.call(call(MESSAGE, 6, new MessageWriter().bytes(2, data)), (outcome, reason) -> {
-      if (outcome != Outcome.ACCEPTED) log.fine("A message to the scheduler got lost: " + reason);
+    if (lifecycle.isRunning()) subscription.call(call(MESSAGE, 6, new MessageWriter().bytes(2, data)), (outcome, reason) -> {
+      if (outcome != Outcome.ACCEPTED) log.fine("A message to the scheduler was lost: " + reason);
     });
-    return life.status();
+    return lifecycle.status();
   }
 
   private byte[] call(int type, int field, MessageWriter contents) {
@@ -125,10 +125,10 @@ public final class ExecutorSession implements Subscriber {
         .toBytes();
   }
 
-  // --- What the subscription asks and tells ---
+  // --- Subscriber implementation ---
 
   @Override
-  public Address whereTo() {
+  public Address findServer() {
     return environment.agent;
   }
 
@@ -166,25 +166,25 @@ public final class ExecutorSession implements Subscriber {
         fail(event.message(7).text(1));
         break;
       case 7: // SHUTDOWN
-        shutDown("The agent ends this executor");
+        shutDown("The agent is shutting down this executor");
         break;
       default: // Heartbeats.
     }
   }
 
-  /** Tasks outlive their agent's process when they are checkpointed. Others end with it, as nobody will ask for them again. */
+  /** Checkpointed tasks survive an agent restart. Other tasks are shut down, because no agent will recover them. */
   @Override
   public void disconnected(String reason, boolean wasSubscribed) {
-    if (wasSubscribed) aloneSince = System.nanoTime();
-    long aloneMs = (System.nanoTime() - aloneSince) / 1_000_000;
+    if (wasSubscribed) disconnectedSince = System.nanoTime();
+    long disconnectedMs = (System.nanoTime() - disconnectedSince) / 1_000_000;
     if (isShuttingDown) {
       subscription.hangUp();
     } else if (hasRegistered && !environment.isCheckpointed) {
-      shutDown("The agent is gone, and without checkpoints its tasks end: " + reason);
-    } else if (aloneMs > environment.recoveryMs) {
-      shutDown("The agent did not come back within " + environment.recoveryMs / 1_000 + " s");
+      shutDown("Shutting down because the agent disconnected and checkpointing is disabled: " + reason);
+    } else if (disconnectedMs > environment.recoveryMs) {
+      shutDown("The agent did not recover within " + environment.recoveryMs / 1_000 + " s");
     } else if (wasSubscribed) {
-      log.warning("The agent is away: " + reason);
+      log.warning("Disconnected from the agent: " + reason);
       callbacks.add(0, () -> executor.disconnected(driver));
     }
   }
@@ -195,13 +195,13 @@ public final class ExecutorSession implements Subscriber {
   }
 
   private void subscribed(MessageReader event) throws IOException {
-    subscription.allowSilence(0); // Agents say something every 30 minutes.
+    subscription.setReadTimeout(0); // Agents send a heartbeat only every 30 minutes.
     byte[] agent = event.bytes(3);
     if (hasRegistered) callbacks.add(0, () -> executor.reregistered(driver, SlaveInfo.parseFrom(agent)));
     else callbacks.add(0, () -> executor.registered(
           driver, ExecutorInfo.parseFrom(event.bytes(1)), FrameworkInfo.parseFrom(event.bytes(2)), SlaveInfo.parseFrom(agent)));
     hasRegistered = true;
-    // Those that were made while SUBSCRIBE was on its way are not in it. The agent knows the others by their uuids.
+    // SUBSCRIBE lacks the updates created while it was in flight, so resend all. The agent deduplicates them by UUID.
     unacknowledged.updates().forEach(this::sendUpdate);
   }
 
@@ -211,8 +211,8 @@ public final class ExecutorSession implements Subscriber {
   }
 
   /**
-   * The executor ends its tasks, says so, and stops the driver, or ends the process. One that does not within its grace period is ended: an
-   * agent does that itself, but there may be none any more.
+   * Asks the executor to kill its tasks, report that, and stop the driver or exit. If it does not within the grace period, the
+   * process is halted. The agent normally does that, but it may be gone.
    */
   private void shutDown(String reason) {
     if (isShuttingDown) return;
@@ -226,14 +226,14 @@ public final class ExecutorSession implements Subscriber {
     try {
       Thread.sleep(environment.shutdownGraceMs);
     } catch (InterruptedException e) {
-      // Nobody does that.
+      // This thread is never interrupted.
     }
     Runtime.getRuntime().halt(1);
   }
 
   private void fail(String reason) {
-    if (!life.abort()) return;
-    log.severe("The driver is aborted: " + reason);
+    if (!lifecycle.abort()) return;
+    log.severe("Aborting the driver: " + reason);
     if (subscription != null) subscription.hangUp();
     callbacks.addLast(() -> executor.error(driver, reason));
   }

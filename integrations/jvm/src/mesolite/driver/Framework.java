@@ -10,7 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What a scheduler subscribes with: its FrameworkInfo, the roles that it wants no offers for now, and its constraints of offers. */
+/** The data that a scheduler subscribes with: its FrameworkInfo, its suppressed roles and its offer constraints. */
 public final class Framework {
   // Fields of FrameworkInfo.
   private static final int USER = 1;
@@ -24,16 +24,16 @@ public final class Framework {
   private byte[] info;
   private MessageReader fields;
   private Set<String> suppressedRoles = new LinkedHashSet<>();
-  private byte[] offerConstraints; // Null: none.
+  private byte[] offerConstraints; // Null if there are none.
   private int changes;
 
-  /** @param info a FrameworkInfo. Without a user or a host name it gets those of this process, as libmesos has it. */
+  /** @param info a FrameworkInfo. The user and host name default to those of this process, as in libmesos. */
   public Framework(byte[] info, Collection<String> suppressedRoles) {
     set(info);
     this.suppressedRoles.addAll(suppressedRoles);
   }
 
-  /** @return null when the master has not given it one yet */
+  /** @return null if the master has not assigned an ID yet */
   public synchronized String id() {
     String id = fields.message(ID).text(1);
     return id.isEmpty() ? null : id;
@@ -51,24 +51,24 @@ public final class Framework {
     changes++;
   }
 
-  /** How often the scheduler has changed it. */
+  /** Returns the number of changes that the scheduler has made. */
   public synchronized int changes() {
     return changes;
   }
 
-  /** @param roles none: all */
+  /** @param roles empty for all roles */
   public synchronized void suppress(Collection<String> roles) {
     suppressedRoles.addAll(roles.isEmpty() ? roles() : roles);
     changes++;
   }
 
-  /** @param roles none: all */
+  /** @param roles empty for all roles */
   public synchronized void revive(Collection<String> roles) {
     suppressedRoles.removeAll(roles.isEmpty() ? roles() : roles);
     changes++;
   }
 
-  /** The contents of SUBSCRIBE and of UPDATE_FRAMEWORK. */
+  /** Returns the payload of SUBSCRIBE and UPDATE_FRAMEWORK. */
   public synchronized MessageWriter toCall() {
     MessageWriter call = new MessageWriter().bytes(1, info).texts(2, suppressedRoles);
     return offerConstraints == null ? call : call.bytes(3, offerConstraints);
@@ -92,7 +92,7 @@ public final class Framework {
     return Collections.singletonList(fields.has(ROLE) ? fields.text(ROLE) : "*");
   }
 
-  /** @return its number where it has no name, as in containers with made-up ids */
+  /** @return the user name, or the UID if the user has no name, as in containers with arbitrary UIDs */
   private static String ownUser() {
     String name = System.getProperty("user.name", "?");
     try {
@@ -105,7 +105,7 @@ public final class Framework {
   private static String ownHost() {
     try {
       return InetAddress.getLocalHost().getHostName();
-    } catch (IOException e) { // Its own name is unknown to it.
+    } catch (IOException e) { // The local host name does not resolve.
       return "localhost";
     }
   }

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
- * One connection to a server, for requests one after the other. Unlike the JDK's own client, it never sends a request twice, and `close`
- * by another thread at once ends whatever waits on it.
+ * A single HTTP connection for sequential requests. Unlike the JDK's client, it never resends a request, and `close` from another
+ * thread immediately unblocks any pending operation.
  */
 public final class HttpConnection implements Closeable {
   private static final int CONNECT_MS = 5_000;
@@ -34,9 +34,9 @@ public final class HttpConnection implements Closeable {
     this.address = address;
   }
 
-  /** @param silenceMs the longest time without a byte before an answer, and within it; 0: none is too long */
-  public void open(int silenceMs) throws IOException {
-    connect(silenceMs);
+  /** @param readTimeoutMs the read timeout before and during a response; 0 disables it */
+  public void open(int readTimeoutMs) throws IOException {
+    connect(readTimeoutMs);
     Socket stream = socket;
     if (address.isSecure || TLS.isEnabled()) {
       try {
@@ -44,11 +44,11 @@ public final class HttpConnection implements Closeable {
       } catch (SSLHandshakeException e) {
         throw new IOException(address + " can't be trusted: " + e.getMessage(), e);
       } catch (IOException e) {
-        // A server without TLS answers with something else, or hangs up.
+        // A server without TLS sends something else or closes the connection.
         if (!TLS.supportsDowngrade() || isClosed) throw e;
         socket.close();
         socket = new Socket();
-        connect(silenceMs);
+        connect(readTimeoutMs);
         stream = socket;
       }
     }
@@ -56,23 +56,23 @@ public final class HttpConnection implements Closeable {
     out = stream.getOutputStream();
   }
 
-  private void connect(int silenceMs) throws IOException {
-    if (isClosed) socket.close(); // It was too late for `close` to see this one.
+  private void connect(int readTimeoutMs) throws IOException {
+    if (isClosed) socket.close(); // `close` ran before this socket was created.
     socket.connect(new InetSocketAddress(host(), address.port), CONNECT_MS);
     socket.setTcpNoDelay(true);
-    allowSilence(silenceMs);
+    setReadTimeout(readTimeoutMs);
   }
 
   private String host() {
     return address.host.replaceAll("[\\[\\]]", "");
   }
 
-  public void allowSilence(int silenceMs) throws IOException {
-    socket.setSoTimeout(silenceMs);
+  public void setReadTimeout(int readTimeoutMs) throws IOException {
+    socket.setSoTimeout(readTimeoutMs);
   }
 
-  /** The body of the answer before must have been read to its end. */
-  public Answer post(String path, Map<String, String> headers, byte[] body) throws IOException {
+  /** The body of the previous response must have been read completely. */
+  public Response post(String path, Map<String, String> headers, byte[] body) throws IOException {
     StringBuilder head = new StringBuilder("POST " + path + " HTTP/1.1\r\nHost: " + address + "\r\n");
     headers.forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
     head.append("Content-Length: ").append(body.length).append("\r\n\r\n");
@@ -81,7 +81,7 @@ public final class HttpConnection implements Closeable {
     System.arraycopy(start, 0, request, 0, start.length);
     System.arraycopy(body, 0, request, start.length, body.length);
     out.write(request);
-    return readAnswer();
+    return readResponse();
   }
 
   @Override
@@ -90,11 +90,11 @@ public final class HttpConnection implements Closeable {
     try {
       socket.close();
     } catch (IOException e) {
-      // It is of no more use either way.
+      // The socket is unusable either way.
     }
   }
 
-  private Answer readAnswer() throws IOException {
+  private Response readResponse() throws IOException {
     String status = readLine();
     if (!status.matches("HTTP/1\\.\\d \\d{3}( .*)?")) throw new IOException(address + " does not speak HTTP");
     Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -102,59 +102,62 @@ public final class HttpConnection implements Closeable {
     for (String line = readLine(); !line.isEmpty(); line = readLine()) {
       int colon = line.indexOf(':');
       if (colon > 0) headers.put(line.substring(0, colon).trim(), line.substring(colon + 1).trim());
-      if (++lines > MAX_HEADERS) throw new IOException(address + " sends headers without end");
+      if (++lines > MAX_HEADERS) throw new IOException(address + " sent too many headers");
     }
-    return new Answer(Integer.parseInt(status.substring(9, 12)), headers, new Body(headers));
+    return new Response(Integer.parseInt(status.substring(9, 12)), headers, new Body(headers));
   }
 
   private String readLine() throws IOException {
     StringBuilder line = new StringBuilder();
     for (int next = in.read(); next != '\n'; next = in.read()) {
       if (next < 0) throw new EOFException(address + " closed the connection");
-      if (line.length() == MAX_LINE_BYTES) throw new IOException(address + " sends a line without end");
+      if (line.length() == MAX_LINE_BYTES) throw new IOException(address + " sent a line that is too long");
       if (next != '\r') line.append((char) next);
     }
     return line.toString();
   }
 
-  /** What a server said. */
-  public static final class Answer {
+  /** An HTTP response. */
+  public static final class Response {
     private static final int KEPT_BYTES = 4_096;
-    private static final int MAX_BYTES = 1_000_000; // Refusals are sentences.
+    private static final int MAX_BYTES = 1_000_000; // Error responses are short.
 
     public final int status;
     public final Map<String, String> headers;
     public final InputStream body;
 
-    private Answer(int status, Map<String, String> headers, InputStream body) {
+    private Response(int status, Map<String, String> headers, InputStream body) {
       this.status = status;
       this.headers = headers;
       this.body = body;
     }
 
-    /** Whether the server takes no further request on this connection. */
+    /** Whether the server accepts no further requests on this connection. */
     public boolean isLast() {
       boolean hasEnd = headers.containsKey("Content-Length") || headers.containsKey("Transfer-Encoding");
       return !hasEnd || "close".equalsIgnoreCase(headers.get("Connection"));
     }
 
-    /** Reads the body to its end, which is where the next answer begins. @return its beginning; its status when it says nothing */
+    /**
+     * Reads the whole body, so that the next response can be read.
+     * @return the start of the body, or the status if the body is empty
+     */
     public String text() throws IOException {
       byte[] kept = new byte[KEPT_BYTES];
       int length = 0;
       for (int next = body.read(); next >= 0; next = body.read(), length++) {
         if (length < KEPT_BYTES) kept[length] = (byte) next;
-        if (length > MAX_BYTES) throw new IOException("an answer without end");
+        if (length > MAX_BYTES) throw new IOException("the response body is too large");
       }
       String text = new String(kept, 0, Math.min(length, KEPT_BYTES), StandardCharsets.UTF_8).trim();
       return text.isEmpty() ? "HTTP " + status : text;
     }
   }
 
-  /** The body of an answer: chunks, a length that was told, or all until the server closes. */
+  /** A response body, delimited by chunks, by Content-Length or by the end of the connection. */
   private final class Body extends InputStream {
     private final boolean isChunked;
-    private long left; // Of the chunk, or of the whole.
+    private long left; // The bytes left in the chunk, or in the whole body.
     private boolean isFirstChunk = true;
     private boolean isOver;
 
@@ -184,12 +187,12 @@ public final class HttpConnection implements Closeable {
     }
 
     private void nextChunk() throws IOException {
-      if (!isFirstChunk) readLine(); // The end of the last one's line.
+      if (!isFirstChunk) readLine(); // Skip the line break after the previous chunk.
       isFirstChunk = false;
       left = parseLength(readLine().replaceAll("\\s*;.*", ""), 16);
       if (left > 0) return;
       isOver = true;
-      readLine(); // Mesos has no trailers after its last chunk.
+      readLine(); // Mesos sends no trailers after the last chunk.
     }
 
     private long parseLength(String text, int radix) throws IOException {
@@ -197,9 +200,9 @@ public final class HttpConnection implements Closeable {
         long length = Long.parseLong(text.trim(), radix);
         if (length >= 0) return length;
       } catch (NumberFormatException e) {
-        // The same as a negative one.
+        // Handled like a negative length.
       }
-      throw new IOException(address + " sends a body of the length \"" + text + "\"");
+      throw new IOException(address + " sent the invalid body length \"" + text + "\"");
     }
   }
 }

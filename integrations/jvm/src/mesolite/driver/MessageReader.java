@@ -10,20 +10,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The fields of a protobuf message by their numbers. What is absent reads as protobuf's default: "", 0, no bytes. */
+/** Reads the fields of a protobuf message by number. An absent field returns protobuf's default: "", 0 or no bytes. */
 public final class MessageReader {
   private static final byte[] NOTHING = {};
 
   private final Map<Integer, Long> numbers = new HashMap<>();
   private final Map<Integer, List<byte[]>> pieces = new HashMap<>();
 
-  /** @throws IllegalArgumentException when it is none */
+  /** @throws IllegalArgumentException if the bytes are not a valid protobuf message */
   public MessageReader(byte[] message) {
     ByteBuffer in = ByteBuffer.wrap(message).order(ByteOrder.LITTLE_ENDIAN);
     try {
       while (in.hasRemaining()) readField(in);
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("a protobuf message ends within a field", e);
+      throw new IllegalArgumentException("truncated protobuf message", e);
     }
   }
 
@@ -48,7 +48,7 @@ public final class MessageReader {
     return new String(bytes(field), StandardCharsets.UTF_8);
   }
 
-  /** @return a message that is a field of this one; an empty one when it is absent */
+  /** @return the nested message, or an empty one if the field is absent */
   public MessageReader message(int field) {
     return new MessageReader(bytes(field));
   }
@@ -59,7 +59,7 @@ public final class MessageReader {
     return texts;
   }
 
-  /** Every value of a repeated field. */
+  /** Returns every value of a repeated field. */
   public List<byte[]> all(int field) {
     return pieces.getOrDefault(field, Collections.emptyList());
   }

@@ -4,8 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes a protobuf message field by field. The driver names no class of the protobuf library, since every Mesos jar has it elsewhere:
- * messages of the jar's own classes come in as their bytes.
+ * Writes a protobuf message field by field. The driver references no protobuf library class, because their packages differ
+ * between Mesos jars. Messages of the jar's own classes are passed in as bytes.
  */
 public final class MessageWriter {
   private static final int VARINT = 0;
@@ -14,14 +14,14 @@ public final class MessageWriter {
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-  /** Begins with all fields of a message. A field that is written again replaces the one it has. */
+  /** Starts with a copy of a message. A field that is written again overrides the copied value. */
   public static MessageWriter copyOf(byte[] message) {
     MessageWriter writer = new MessageWriter();
     writer.out.write(message, 0, message.length);
     return writer;
   }
 
-  /** An integer that is not negative, an enum's number, or a bool as 0 and 1. */
+  /** Writes a non-negative integer, an enum number, or a bool as 0 or 1. */
   public MessageWriter number(int field, long value) {
     tag(field, VARINT);
     varint(value);
@@ -44,7 +44,7 @@ public final class MessageWriter {
     return this;
   }
 
-  /** A message within this one, or a field of bytes. */
+  /** Writes a nested message or a bytes field. */
   public MessageWriter bytes(int field, byte[] value) {
     tag(field, LENGTH_DELIMITED);
     varint(value.length);

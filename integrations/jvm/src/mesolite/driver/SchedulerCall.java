@@ -1,6 +1,6 @@
 package mesolite.driver;
 
-/** What a scheduler may say to the master: the number of the call's type in Mesos's scheduler.proto, and of the field with its contents. */
+/** The scheduler calls, each with its type number in Mesos's scheduler.proto and the field number of its payload. */
 public enum SchedulerCall {
   SUBSCRIBE(1, 3),
   TEARDOWN(2, 0),
@@ -25,7 +25,7 @@ public enum SchedulerCall {
 
   /**
    * @param frameworkId null before the first SUBSCRIBE
-   * @param contents null for a call that has none
+   * @param contents null for a call without a payload
    */
   public byte[] toBytes(String frameworkId, MessageWriter contents) {
     MessageWriter call = new MessageWriter();

@@ -21,16 +21,16 @@ import org.apache.mesos.Protos.TaskStatus;
 import org.apache.mesos.Scheduler;
 import org.apache.mesos.SchedulerDriver;
 
-/** What goes on between a scheduler of the old Java API and the master, over the v1 scheduler API. */
+/** Connects a scheduler that uses the v0 Java API to the master over the v1 scheduler API. */
 public final class SchedulerSession implements Subscriber {
   private static final Logger log = Logger.getLogger("org.apache.mesos.MesosSchedulerDriver");
 
-  private static final int MAX_PAUSE_MS = 15_000;
+  private static final int MAX_BACKOFF_MS = 15_000;
   private static final int LAST_STREAM_MS = 5_000;
-  /** Mesos's own client takes a stream for broken after so many. */
+  /** The Mesos client treats a stream as broken after this many missed heartbeats. */
   private static final int MISSED_HEARTBEATS = 5;
-  private static final double USUAL_HEARTBEAT_SECONDS = 15;
-  // Numbers of TaskState, and of a reason in TaskStatus.
+  private static final double DEFAULT_HEARTBEAT_SECONDS = 15;
+  // Values of the TaskState and TaskStatus.Reason enums.
   private static final int TASK_LOST = 5;
   private static final int TASK_DROPPED = 9;
   private static final int REASON_MASTER_DISCONNECTED = 7;
@@ -41,17 +41,17 @@ public final class SchedulerSession implements Subscriber {
   private final MasterFinder master;
   private final boolean implicitAcknowledgements;
   private final Subscription subscription;
-  private final DriverLife life = new DriverLife();
-  private final Callbacks callbacks = new Callbacks("mesos-scheduler-callbacks", life, this::abort);
-  /** Tasks whose launch may have got lost on its way: what RECONCILE says of them, by their ids. */
-  private final Map<String, MessageWriter> doubtful = new LinkedHashMap<>();
+  private final DriverLifecycle lifecycle = new DriverLifecycle();
+  private final Callbacks callbacks = new Callbacks("mesos-scheduler-callbacks", lifecycle, this::abort);
+  /** The RECONCILE entries of tasks whose launch may have been lost in transit, by task ID. */
+  private final Map<String, MessageWriter> unconfirmed = new LinkedHashMap<>();
 
-  // Only the thread that listens has to do with these.
+  // Only the listener thread uses these fields.
   private boolean hasRegistered;
   private int subscribedWith;
   private String lastReason;
 
-  /** @param authorization the header of that name; null without credentials */
+  /** @param authorization the Authorization header, or null without credentials */
   public SchedulerSession(
       SchedulerDriver driver,
       Scheduler scheduler,
@@ -64,98 +64,98 @@ public final class SchedulerSession implements Subscriber {
     this.framework = framework;
     this.master = master;
     this.implicitAcknowledgements = implicitAcknowledgements;
-    subscription = new Subscription("mesos-scheduler", this, "/api/v1/scheduler", authorization, MAX_PAUSE_MS);
+    subscription = new Subscription("mesos-scheduler", this, "/api/v1/scheduler", authorization, MAX_BACKOFF_MS);
   }
 
-  // --- The driver's life ---
+  // --- Lifecycle ---
 
   public Status start() {
-    if (life.start()) subscription.start();
-    return life.status();
+    if (lifecycle.start()) subscription.start();
+    return lifecycle.status();
   }
 
   public Status stop(boolean failover) {
-    Status before = stopLife();
+    Status before = stopLifecycle();
     if (before != Status.DRIVER_RUNNING && before != Status.DRIVER_ABORTED) return before;
     if (before == Status.DRIVER_ABORTED) subscription.awaitStream(LAST_STREAM_MS); // See abort.
     if (!failover) send(SchedulerCall.TEARDOWN, null);
     subscription.finish();
-    life.left();
+    lifecycle.left();
     return before == Status.DRIVER_ABORTED ? before : Status.DRIVER_STOPPED;
   }
 
   /**
-   * The framework hears nothing more, and gets no offers: it subscribes once more, with all its roles suppressed. So a later `stop` can
-   * still tear it down.
+   * Stops all callbacks and offers. The driver resubscribes with all roles suppressed, so that a later `stop` can still tear the
+   * framework down.
    */
   public synchronized Status abort() {
-    if (life.abort()) {
+    if (lifecycle.abort()) {
       framework.suppress(Collections.emptyList());
       subscription.renew();
     }
-    return life.status();
+    return lifecycle.status();
   }
 
-  /** After an abort that has begun, and with it the last stream. */
-  private synchronized Status stopLife() {
-    return life.stop();
+  /** Synchronized so that it waits for an abort in progress, which starts the last stream. */
+  private synchronized Status stopLifecycle() {
+    return lifecycle.stop();
   }
 
   public Status join() {
-    return life.join();
+    return lifecycle.join();
   }
 
   // --- Calls ---
 
-  /** @param contents null for a call that has none */
+  /** @param contents null for a call without a payload */
   public Status call(SchedulerCall type, MessageWriter contents) {
-    if (life.isRunning()) send(type, contents);
-    return life.status();
+    if (lifecycle.isRunning()) send(type, contents);
+    return lifecycle.status();
   }
 
   /**
-   * Accepts offers. Of tasks that can't be launched, because there is no master or it refuses, the framework hears at once.
+   * Accepts offers. If there is no master or it rejects the call, the framework immediately gets a terminal update for each task.
    *
    * @param tasks every TaskInfo that the operations launch
    */
   public Status accept(MessageWriter contents, List<byte[]> tasks) {
-    if (!life.isRunning()) return life.status();
+    if (!lifecycle.isRunning()) return lifecycle.status();
     subscription.call(
         SchedulerCall.ACCEPT.toBytes(framework.id(), contents),
         (outcome, reason) -> {
-          if (outcome == Outcome.UNKNOWN) doubt(tasks);
-          else if (outcome != Outcome.ACCEPTED) tellLost(tasks, reason);
+          if (outcome == Outcome.UNKNOWN) markUnconfirmed(tasks);
+          else if (outcome != Outcome.ACCEPTED) reportLost(tasks, reason);
         });
-    return life.status();
+    return lifecycle.status();
   }
 
   public Status revive(Collection<String> roles) {
-    if (life.isRunning()) framework.revive(roles);
+    if (lifecycle.isRunning()) framework.revive(roles);
     return call(SchedulerCall.REVIVE, new MessageWriter().texts(1, roles));
   }
 
   public Status suppress(Collection<String> roles) {
-    if (life.isRunning()) framework.suppress(roles);
+    if (lifecycle.isRunning()) framework.suppress(roles);
     return call(SchedulerCall.SUPPRESS, new MessageWriter().texts(1, roles));
   }
 
   /** @param offerConstraints null for none */
   public Status update(byte[] info, Collection<String> suppressedRoles, byte[] offerConstraints) {
-    if (!life.isRunning()) return life.status();
+    if (!lifecycle.isRunning()) return lifecycle.status();
     String id = new MessageReader(info).message(Framework.ID).text(1);
     if (!id.equals(framework.id())) {
       fail("updateFramework needs the framework's own id, " + framework.id() + ", in FrameworkInfo, not \"" + id + "\"");
-      return life.status();
+      return lifecycle.status();
     }
     framework.update(info, suppressedRoles, offerConstraints);
     return call(SchedulerCall.UPDATE_FRAMEWORK, framework.toCall());
   }
 
-  /** Only updates from agents are to be acknowledged: others have no uuid. */
+  /** Only updates from agents are acknowledged. Other updates have no UUID. */
   public Status acknowledge(byte[] status) {
     MessageReader update = new MessageReader(status);
     byte[] uuid = update.bytes(11);
-    if (uuid.length == 0 || !update.has(5)) return life.status();
+    if (uuid.length == 0 || !update.has(5)) return lifecycle.status();
     return call(SchedulerCall.ACKNOWLEDGE, new MessageWriter().bytes(1, update.bytes(5)).bytes(2, update.bytes(1)).bytes(3, uuid));
   }
 
@@ -163,15 +163,15 @@ public final class SchedulerSession implements Subscriber {
     subscription.call(
         type.toBytes(framework.id(), contents),
         (outcome, reason) -> {
-          Level level = type == SchedulerCall.TEARDOWN ? Level.WARNING : Level.FINE; // Its tasks may go on, and nobody else says so.
-          if (outcome != Outcome.ACCEPTED) log.log(level, type + " got lost: " + reason);
+          Level level = type == SchedulerCall.TEARDOWN ? Level.WARNING : Level.FINE; // A lost TEARDOWN can leave tasks running.
+          if (outcome != Outcome.ACCEPTED) log.log(level, type + " was lost: " + reason);
         });
   }
 
-  // --- What the subscription asks and tells ---
+  // --- Subscriber implementation ---
 
   @Override
-  public Address whereTo() throws IOException {
+  public Address findServer() throws IOException {
     return master.find();
   }
 
@@ -211,17 +211,17 @@ public final class SchedulerSession implements Subscriber {
         fail(event.message(8).text(1));
         break;
       case 8: // HEARTBEAT
-        askForDoubtful();
+        reconcileUnconfirmed();
         break;
-      default: // Inverse offers, and what happened to operations: the old interface has no callbacks for them.
+      default: // The v0 API has no callbacks for inverse offers and operation updates.
     }
   }
 
   @Override
   public void disconnected(String reason, boolean wasSubscribed) {
-    if (!life.isRunning()) return;
+    if (!lifecycle.isRunning()) return;
     if (wasSubscribed) callbacks.add(0, () -> scheduler.disconnected(driver));
-    if (wasSubscribed || !reason.equals(lastReason)) log.warning("No master: " + reason + "; trying again");
+    if (wasSubscribed || !reason.equals(lastReason)) log.warning("No master: " + reason + "; retrying");
     lastReason = reason;
   }
 
@@ -233,18 +233,18 @@ public final class SchedulerSession implements Subscriber {
   private void subscribed(MessageReader event) throws IOException {
     String id = event.message(1).text(1);
     framework.setId(id);
-    double heartbeatSeconds = event.has(2) ? event.real(2) : USUAL_HEARTBEAT_SECONDS;
-    subscription.allowSilence((int) (heartbeatSeconds * 1_000 * MISSED_HEARTBEATS));
+    double heartbeatSeconds = event.has(2) ? event.real(2) : DEFAULT_HEARTBEAT_SECONDS;
+    subscription.setReadTimeout((int) (heartbeatSeconds * 1_000 * MISSED_HEARTBEATS));
     Address server = subscription.server();
-    log.info("Framework " + id + " is subscribed at the master " + server);
+    log.info("Framework " + id + " subscribed to the master " + server);
     byte[] frameworkId = event.bytes(1);
-    // Masters before 1.0 don't say who they are.
+    // Masters before 1.0 send no MasterInfo.
     byte[] info = event.has(3) ? event.bytes(3) : new MessageWriter().text(1, "").number(2, 0).number(3, server.port).toBytes();
     if (hasRegistered) callbacks.add(0, () -> scheduler.reregistered(driver, MasterInfo.parseFrom(info)));
     else callbacks.add(0, () -> scheduler.registered(driver, FrameworkID.parseFrom(frameworkId), MasterInfo.parseFrom(info)));
     hasRegistered = true;
     if (framework.changes() != subscribedWith) send(SchedulerCall.UPDATE_FRAMEWORK, framework.toCall());
-    askForDoubtful();
+    reconcileUnconfirmed();
   }
 
   private static List<Offer> parseOffers(List<byte[]> offers) throws IOException {
@@ -254,8 +254,8 @@ public final class SchedulerSession implements Subscriber {
   }
 
   private void updated(byte[] status) {
-    synchronized (doubtful) {
-      if (!doubtful.isEmpty()) doubtful.remove(new MessageReader(status).message(1).text(1));
+    synchronized (unconfirmed) {
+      if (!unconfirmed.isEmpty()) unconfirmed.remove(new MessageReader(status).message(1).text(1));
     }
     callbacks.add(status.length, () -> {
       scheduler.statusUpdate(driver, TaskStatus.parseFrom(status));
@@ -263,7 +263,7 @@ public final class SchedulerSession implements Subscriber {
     });
   }
 
-  /** Of an executor, or of a whole agent. */
+  /** Handles the failure of an executor or of a whole agent. */
   private void failed(MessageReader failure) {
     byte[] agent = failure.bytes(1);
     if (!failure.has(2)) callbacks.add(0, () -> scheduler.slaveLost(driver, SlaveID.parseFrom(agent)));
@@ -271,17 +271,17 @@ public final class SchedulerSession implements Subscriber {
           driver, ExecutorID.parseFrom(failure.bytes(2)), SlaveID.parseFrom(agent), (int) failure.number(3)));
   }
 
-  /** The master does not want this framework, or somebody else has it now: to subscribe again would only throw that one out. */
+  /** The master rejected this framework, or another scheduler took it over. Resubscribing would only displace that scheduler. */
   private void fail(String reason) {
-    if (!life.abort()) return;
-    log.severe("The driver is aborted: " + reason);
+    if (!lifecycle.abort()) return;
+    log.severe("Aborting the driver: " + reason);
     subscription.hangUp();
     callbacks.addLast(() -> scheduler.error(driver, reason));
   }
 
-  // --- Launches that did not get through ---
+  // --- Launches that did not reach the master ---
 
-  private void tellLost(List<byte[]> tasks, String reason) {
+  private void reportLost(List<byte[]> tasks, String reason) {
     for (byte[] one : tasks) {
       MessageReader task = new MessageReader(one);
       byte[] status = new MessageWriter()
@@ -290,28 +290,28 @@ public final class SchedulerSession implements Subscriber {
           .text(4, "Not launched: " + reason)
           .bytes(5, task.bytes(3))
           .real(6, System.currentTimeMillis() / 1_000.0)
-          .number(9, 0) // SOURCE_MASTER, as libmesos has it.
+          .number(9, 0) // SOURCE_MASTER, as in libmesos.
           .number(10, REASON_MASTER_DISCONNECTED)
           .toBytes();
       callbacks.add(0, () -> scheduler.statusUpdate(driver, TaskStatus.parseFrom(status)));
     }
   }
 
-  private void doubt(List<byte[]> tasks) {
-    synchronized (doubtful) {
+  private void markUnconfirmed(List<byte[]> tasks) {
+    synchronized (unconfirmed) {
       for (byte[] one : tasks) {
         MessageReader task = new MessageReader(one);
-        doubtful.put(task.message(2).text(1), new MessageWriter().bytes(1, task.bytes(2)).bytes(2, task.bytes(3)));
+        unconfirmed.put(task.message(2).text(1), new MessageWriter().bytes(1, task.bytes(2)).bytes(2, task.bytes(3)));
       }
     }
   }
 
-  /** Asks for them at each heartbeat until the master has said something: one that has just been started waits for its agents first. */
-  private void askForDoubtful() {
+  /** Reconciles these tasks on every heartbeat until an update arrives, because a new master first waits for its agents. */
+  private void reconcileUnconfirmed() {
     MessageWriter reconcile = new MessageWriter();
-    synchronized (doubtful) {
-      if (doubtful.isEmpty()) return;
-      for (MessageWriter task : doubtful.values()) reconcile.message(1, task);
+    synchronized (unconfirmed) {
+      if (unconfirmed.isEmpty()) return;
+      for (MessageWriter task : unconfirmed.values()) reconcile.message(1, task);
     }
     send(SchedulerCall.RECONCILE, reconcile);
   }

@@ -2,24 +2,24 @@ package mesolite.driver;
 
 import java.io.IOException;
 
-/** What a subscription needs to know, and whom it tells. All of this is called by its own thread, one after the other. */
+/** The callbacks of a subscription. The subscription's listener thread calls them one at a time. */
 public interface Subscriber {
-  /** @throws IOException with a sentence, when there is nowhere to subscribe now */
-  Address whereTo() throws IOException;
+  /** @throws IOException if no server is currently available */
+  Address findServer() throws IOException;
 
-  /** The call SUBSCRIBE as it is to be said now. */
+  /** Returns the SUBSCRIBE call for the current state. */
   byte[] subscribeCall();
 
-  /** @param event as it came; the first one of a stream is SUBSCRIBED, or ERROR */
+  /** @param event the raw event. The first event of a stream is SUBSCRIBED or ERROR. */
   void received(byte[] event) throws IOException;
 
   /**
-   * There is no stream: the one that was there broke, or none could be had. Another attempt follows, unless this closes the subscription.
+   * Called when the stream breaks or cannot be opened. The subscription retries unless this method closes it.
    *
-   * @param wasSubscribed whether there was one
+   * @param wasSubscribed whether a stream had been open
    */
   void disconnected(String reason, boolean wasSubscribed);
 
-  /** The server does not want this subscriber. No attempt follows. */
+  /** Called when the server rejects the subscriber. The subscription does not retry. */
   void refused(String reason);
 }

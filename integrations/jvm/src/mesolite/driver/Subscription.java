@@ -9,78 +9,79 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
-import mesolite.driver.HttpConnection.Answer;
+import mesolite.driver.HttpConnection.Response;
 
 /**
- * A subscription to one of Mesos's v1 APIs, at the master or at an agent: a stream of events on one connection, and calls on another, which
- * are sent in the order in which they were made. When the stream breaks, it subscribes again. A call that does not get through ends the
- * stream too, so that whoever called learns that something may be missing.
+ * A subscription to the v1 API of a master or an agent. It receives events on one connection and sends calls in order on another,
+ * and resubscribes when the stream breaks. A failed call also closes the stream, so that the caller learns that something may be
+ * missing.
  */
 public final class Subscription {
-  /** What became of a call. */
+  /** The outcome of a call. */
   public enum Outcome {
     ACCEPTED,
-    /** The server said no. */
+    /** The server rejected the call. */
     REFUSED,
-    /** There was no stream, and so no server that would take it. */
+    /** The call was not sent because there was no stream. */
     NOT_SENT,
-    /** Nobody knows whether it arrived. */
+    /** The call may or may not have arrived. */
     UNKNOWN
   }
 
   public interface Reply {
-    /** @param reason a sentence; null when the call was accepted */
-    void answered(Outcome outcome, String reason);
+    /** @param reason an error message, or null if the call was accepted */
+    void completed(Outcome outcome, String reason);
   }
 
-  private static final int ANSWER_MS = 15_000;
-  /** Servers close connections on which nothing happens, perhaps just when the next call is on its way. Node's do so after 5 s. */
+  private static final int RESPONSE_TIMEOUT_MS = 15_000;
+  /** Servers close idle connections, possibly just as the next call is sent. Node does so after 5 s. */
   private static final long MAX_IDLE_NANOS = 2_000_000_000L;
   private static final int MAX_REDIRECTS = 5;
-  private static final int FIRST_PAUSE_MS = 100;
+  private static final int INITIAL_BACKOFF_MS = 100;
   private static final int MAX_EVENT_BYTES = 512 * 1024 * 1024; // The offers of 10,000 agents take about 20 MB.
   private static final int LAST_CALLS_MS = 5_000;
 
   private final Subscriber subscriber;
   private final String path;
   private final Map<String, String> headers = new LinkedHashMap<>();
-  private final int maxPauseMs;
+  private final int maxBackoffMs;
   private final Worker calls;
   private final Thread listener;
 
   private volatile boolean isClosed;
   private volatile boolean isFinishing;
-  private volatile HttpConnection events; // Also while it is being opened.
+  private volatile HttpConnection events; // Set already while it is being opened.
   private volatile Stream stream; // Null while not subscribed.
-  private Address asked; // By the listener, last.
+  private Address contacted; // The server that the listener contacted last.
 
-  // The connection for calls belongs to their worker. The listener closes it with the stream, also while a write hangs on it.
+  // The worker thread owns the connection for calls. The listener closes it together with the stream, even if a write is blocked
+  // on it.
   private volatile HttpConnection outgoing;
   private Stream outgoingOf;
   private long idleSince;
 
-  /** What one SUBSCRIBE led to. */
+  /** The result of one successful SUBSCRIBE. */
   private static final class Stream {
     final Address server;
     final HttpConnection connection;
-    final Answer answer;
+    final Response response;
 
-    Stream(Address server, HttpConnection connection, Answer answer) {
+    Stream(Address server, HttpConnection connection, Response response) {
       this.server = server;
       this.connection = connection;
-      this.answer = answer;
+      this.response = response;
     }
   }
 
   /**
-   * @param name of its threads
-   * @param authorization the header of that name, or null
-   * @param maxPauseMs the longest pause between two attempts to subscribe
+   * @param name the prefix of the thread names
+   * @param authorization the Authorization header, or null
+   * @param maxBackoffMs the maximum backoff between attempts to subscribe
    */
-  public Subscription(String name, Subscriber subscriber, String path, String authorization, int maxPauseMs) {
+  public Subscription(String name, Subscriber subscriber, String path, String authorization, int maxBackoffMs) {
     this.subscriber = subscriber;
     this.path = path;
-    this.maxPauseMs = maxPauseMs;
+    this.maxBackoffMs = maxBackoffMs;
     headers.put("Content-Type", "application/x-protobuf");
     if (authorization != null) headers.put("Authorization", authorization);
     calls = new Worker(name + "-calls");
@@ -91,42 +92,42 @@ public final class Subscription {
     listener.start();
   }
 
-  /** Sends a call after those before it. The reply comes on the thread that sends. */
+  /** Queues a call behind the earlier ones. The reply callback runs on the sender thread. */
   public void call(byte[] call, Reply reply) {
     calls.add(call.length, () -> send(call, reply));
   }
 
-  /** The server that the stream comes from; null while there is none. */
+  /** Returns the server of the current stream, or null if there is no stream. */
   public Address server() {
     Stream now = stream;
     return now == null ? null : now.server;
   }
 
-  /** Waits until there is a stream, if there is ever to be one. */
-  public void awaitStream(long patienceMs) {
-    long deadline = System.nanoTime() + patienceMs * 1_000_000;
+  /** Waits until a stream is open, the subscription is closed or the timeout expires. */
+  public void awaitStream(long timeoutMs) {
+    long deadline = System.nanoTime() + timeoutMs * 1_000_000;
     while (stream == null && !isClosed && System.nanoTime() < deadline) LockSupport.parkNanos(10_000_000);
   }
 
-  /** From now on the stream counts as broken when nothing came for so long; 0: never. */
-  public void allowSilence(int silenceMs) throws IOException {
-    events.allowSilence(silenceMs);
+  /** Sets the read timeout after which the stream counts as broken. 0 disables it. */
+  public void setReadTimeout(int readTimeoutMs) throws IOException {
+    events.setReadTimeout(readTimeoutMs);
   }
 
-  /** Ends the stream, so that another one begins. What is said from now on is for that one. */
+  /** Closes the stream so that the listener opens a new one. Later calls use the new stream. */
   public void renew() {
     close(events);
     stream = null;
   }
 
-  /** Ends the stream, at once and for good. */
+  /** Closes the stream immediately and permanently. */
   public void hangUp() {
     isClosed = true;
     listener.interrupt();
     close(events);
   }
 
-  /** Waits until the calls that were made have been sent, and hangs up. */
+  /** Waits until the queued calls have been sent, then closes the subscription. */
   public void finish() {
     isFinishing = true;
     calls.end(LAST_CALLS_MS);
@@ -134,7 +135,7 @@ public final class Subscription {
     close(outgoing);
   }
 
-  // --- The thread that listens ---
+  // --- Listener thread ---
 
   private void listen() {
     for (int failures = 0; !isClosed; failures++) {
@@ -143,7 +144,7 @@ public final class Subscription {
         stream = null;
         follow(subscribe());
         return;
-      } catch (Refusal e) {
+      } catch (RejectedException e) {
         if (!isClosed) subscriber.refused(e.getMessage());
         return;
       } catch (IOException | RuntimeException e) {
@@ -152,127 +153,127 @@ public final class Subscription {
       boolean wasSubscribed = stream != null;
       stream = null;
       close(events);
-      if (isFinishing) return; // The server may end the stream before it has answered the last call.
+      if (isFinishing) return; // The server may close the stream before it has responded to the last call.
       close(outgoing);
       if (isClosed) return;
       if (wasSubscribed) failures = 0;
       subscriber.disconnected(reason, wasSubscribed);
-      pause(Math.min((long) FIRST_PAUSE_MS << Math.min(failures, 20), maxPauseMs));
+      pause(Math.min((long) INITIAL_BACKOFF_MS << Math.min(failures, 20), maxBackoffMs));
     }
   }
 
-  /** The JDK's own messages don't say whose connection it was. */
+  /** Adds the server's address, which the JDK's messages omit. */
   private String reasonOf(Exception e) {
-    String server = String.valueOf(asked);
-    String message = e instanceof UnknownHostException ? "the host's name is not known" : String.valueOf(e.getMessage());
-    return asked == null || message.contains(server) ? message : server + ": " + message;
+    String server = String.valueOf(contacted);
+    String message = e instanceof UnknownHostException ? "unknown host" : String.valueOf(e.getMessage());
+    return contacted == null || message.contains(server) ? message : server + ": " + message;
   }
 
   private Stream subscribe() throws IOException {
-    asked = null;
-    Address server = subscriber.whereTo();
+    contacted = null;
+    Address server = subscriber.findServer();
     for (int redirects = 0; ; redirects++) {
-      asked = server;
+      contacted = server;
       HttpConnection connection = new HttpConnection(server);
       events = connection;
-      if (isClosed) connection.close(); // It was too late for hangUp to see it.
-      connection.open(ANSWER_MS);
-      Map<String, String> ofSubscribe = new LinkedHashMap<>(headers);
-      ofSubscribe.put("Accept", "application/x-protobuf");
-      Answer answer = connection.post(path, ofSubscribe, subscriber.subscribeCall());
-      if (answer.status == 200) return new Stream(server, connection, answer);
-      if (answer.status != 307 || redirects == MAX_REDIRECTS) throw refusal(server, answer);
+      if (isClosed) connection.close(); // hangUp ran before this connection was created.
+      connection.open(RESPONSE_TIMEOUT_MS);
+      Map<String, String> subscribeHeaders = new LinkedHashMap<>(headers);
+      subscribeHeaders.put("Accept", "application/x-protobuf");
+      Response response = connection.post(path, subscribeHeaders, subscriber.subscribeCall());
+      if (response.status == 200) return new Stream(server, connection, response);
+      if (response.status != 307 || redirects == MAX_REDIRECTS) throw refusal(server, response);
       connection.close();
-      server = leaderOf(answer, server);
+      server = leaderOf(response, server);
     }
   }
 
-  /** Masters redirect to `//HOST:PORT/PATH`, which has the scheme of the one that was asked; older ones have theirs before it. */
-  private static Address leaderOf(Answer answer, Address asked) throws IOException {
-    String location = answer.headers.getOrDefault("Location", "");
+  /** Masters redirect to `//HOST:PORT/PATH`, which keeps the scheme of the request. Older masters include the scheme. */
+  private static Address leaderOf(Response response, Address contacted) throws IOException {
+    String location = response.headers.getOrDefault("Location", "");
     URI leader = URI.create(location);
-    if (leader.getAuthority() == null) throw new IOException("a redirect to \"" + location + "\"");
-    boolean isSecure = leader.getScheme() == null ? asked.isSecure : leader.getScheme().equals("https");
+    if (leader.getAuthority() == null) throw new IOException("invalid redirect to \"" + location + "\"");
+    boolean isSecure = leader.getScheme() == null ? contacted.isSecure : leader.getScheme().equals("https");
     return Address.parse((isSecure ? "https://" : "") + leader.getAuthority(), MasterFinder.DEFAULT_PORT);
   }
 
-  private static final class Refusal extends IOException {
+  private static final class RejectedException extends IOException {
     private static final long serialVersionUID = 1;
 
-    Refusal(String message) {
+    RejectedException(String message) {
       super(message);
     }
   }
 
-  /** A server that has just been started may not know the path yet (404), or not be ready (503): it is asked again. */
-  private static IOException refusal(Address server, Answer answer) throws IOException {
-    String message = server + " refuses the subscription: " + answer.status + " " + answer.text();
-    boolean isPassing = answer.status == 404 || (answer.status >= 500 && answer.status != 501);
-    return isPassing ? new IOException(message) : new Refusal(message);
+  /** A server that has just started may not serve the path yet (404) or not be ready (503), so these errors are retried. */
+  private static IOException refusal(Address server, Response response) throws IOException {
+    String message = server + " rejected the subscription: " + response.status + " " + response.text();
+    boolean isTransient = response.status == 404 || (response.status >= 500 && response.status != 501);
+    return isTransient ? new IOException(message) : new RejectedException(message);
   }
 
   private void follow(Stream opened) throws IOException {
     byte[] first = readRecord(opened);
-    stream = opened; // The server takes calls only now.
+    stream = opened; // The server accepts calls only from this point on.
     subscriber.received(first);
     while (!isClosed) subscriber.received(readRecord(opened));
   }
 
-  /** A record is its length in decimal digits, a line feed, and so many bytes. */
+  /** A record consists of its length in decimal digits, a line feed and that many bytes. */
   private static byte[] readRecord(Stream from) throws IOException {
-    InputStream in = from.answer.body;
+    InputStream in = from.response.body;
     long length = 0;
     for (int next = in.read(); next != '\n'; next = in.read()) {
-      if (next < 0) throw new EOFException(from.server + " ended the stream");
+      if (next < 0) throw new EOFException(from.server + " closed the stream");
       length = length * 10 + next - '0';
-      if (next < '0' || next > '9' || length > MAX_EVENT_BYTES) throw new IOException(from.server + " sends no events");
+      if (next < '0' || next > '9' || length > MAX_EVENT_BYTES) throw new IOException(from.server + " sent an invalid event stream");
     }
     byte[] record = new byte[(int) length];
     for (int at = 0, count; at < record.length; at += count) {
       count = in.read(record, at, record.length - at);
-      if (count < 0) throw new EOFException(from.server + " ended the stream within an event");
+      if (count < 0) throw new EOFException(from.server + " closed the stream in the middle of an event");
     }
     return record;
   }
 
-  /** Between half of that time and all of it, so that not everybody comes back at once. */
-  private static void pause(long longestMs) {
+  /** Sleeps for 50 to 100 % of the time. The jitter keeps clients from all reconnecting together. */
+  private static void pause(long maxMs) {
     try {
-      Thread.sleep(longestMs / 2 + ThreadLocalRandom.current().nextLong(longestMs / 2 + 1));
+      Thread.sleep(maxMs / 2 + ThreadLocalRandom.current().nextLong(maxMs / 2 + 1));
     } catch (InterruptedException e) {
       // The subscription was closed.
     }
   }
 
-  // --- The thread that sends ---
+  // --- Sender thread ---
 
   private void send(byte[] call, Reply reply) {
     Stream now = stream;
     if (now == null) {
-      reply.answered(Outcome.NOT_SENT, "not connected");
+      reply.completed(Outcome.NOT_SENT, "not connected");
       return;
     }
     try {
-      Answer answer = connectionFor(now).post(path, headersOf(now), call);
-      String text = answer.text();
-      // 403: the server does not know of the stream any more.
-      if (answer.status >= 500 || answer.status == 403) throw new IOException(now.server + " answers " + answer.status + " " + text);
-      idleSince = answer.isLast() ? System.nanoTime() - MAX_IDLE_NANOS : System.nanoTime();
-      if (answer.status < 300) reply.answered(Outcome.ACCEPTED, null);
-      else reply.answered(Outcome.REFUSED, now.server + " refuses a call: " + answer.status + " " + text);
+      Response response = connectionFor(now).post(path, headersOf(now), call);
+      String text = response.text();
+      // A 403 means that the server no longer knows the stream.
+      if (response.status >= 500 || response.status == 403) throw new IOException(now.server + " responded with " + response.status + " " + text);
+      idleSince = response.isLast() ? System.nanoTime() - MAX_IDLE_NANOS : System.nanoTime();
+      if (response.status < 300) reply.completed(Outcome.ACCEPTED, null);
+      else reply.completed(Outcome.REFUSED, now.server + " rejected a call: " + response.status + " " + text);
     } catch (IOException e) {
       close(outgoing);
       outgoing = null;
-      close(now.connection); // The listener notices, tells the subscriber, and subscribes again.
-      reply.answered(Outcome.UNKNOWN, e.getMessage());
+      close(now.connection); // The listener detects this, notifies the subscriber and resubscribes.
+      reply.completed(Outcome.UNKNOWN, e.getMessage());
     }
   }
 
   private Map<String, String> headersOf(Stream now) {
-    Map<String, String> ofCall = new LinkedHashMap<>(headers);
-    String id = now.answer.headers.get("Mesos-Stream-Id"); // Agents have none.
-    if (id != null) ofCall.put("Mesos-Stream-Id", id);
-    return ofCall;
+    Map<String, String> callHeaders = new LinkedHashMap<>(headers);
+    String id = now.response.headers.get("Mesos-Stream-Id"); // Agents do not send this header.
+    if (id != null) callHeaders.put("Mesos-Stream-Id", id);
+    return callHeaders;
   }
 
   private HttpConnection connectionFor(Stream now) throws IOException {
@@ -280,7 +281,7 @@ public final class Subscription {
     close(outgoing);
     outgoing = new HttpConnection(now.server);
     outgoingOf = now;
-    outgoing.open(ANSWER_MS);
+    outgoing.open(RESPONSE_TIMEOUT_MS);
     return outgoing;
   }
 

@@ -31,7 +31,10 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/** TLS as the process's variables `LIBPROCESS_SSL_…` have it, which libmesos reads too. Files are read for each connection: they may change. */
+/**
+ * TLS as configured by the `LIBPROCESS_SSL_…` variables, which libmesos also reads. The files are reread for each connection
+ * because they may change.
+ */
 final class Tls {
   private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN CERTIFICATE-----([^-]+)-----END");
   private static final Pattern KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END");
@@ -43,34 +46,34 @@ final class Tls {
     this.variables = variables;
   }
 
-  /** Whether masters and agents speak it, where an address does not say so. */
+  /** Whether to use TLS for addresses without a scheme. */
   boolean isEnabled() {
     return isOn("ENABLED", false);
   }
 
-  /** Whether those that don't are asked in the clear. */
+  /** Whether to fall back to plain text for servers without TLS. */
   boolean supportsDowngrade() {
     return isEnabled() && isOn("SUPPORT_DOWNGRADE", false);
   }
 
-  /** @param socket connected to the host, and closed with what is returned */
+  /** @param socket a connected socket. Closing the returned socket closes it too. */
   SSLSocket over(Socket socket, String host, int port) throws IOException {
     // As in libmesos, requiring client certificates implies verifying servers.
     boolean requiresCertificates = isOn("REQUIRE_CLIENT_CERT", false) || isOn("REQUIRE_CERT", false);
     boolean verifies = requiresCertificates || isOn("VERIFY_SERVER_CERT", isOn("VERIFY_CERT", !isEnabled()));
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(ownKeys(), verifies ? trusted() : new TrustManager[] {new Anybody()}, null);
+      context.init(ownKeys(), verifies ? trusted() : new TrustManager[] {new TrustAll()}, null);
       SSLSocket secure = (SSLSocket) context.getSocketFactory().createSocket(socket, host, port, true);
       if (verifies) {
         SSLParameters parameters = secure.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS"); // The certificate has the name, or address, that was asked for.
+        parameters.setEndpointIdentificationAlgorithm("HTTPS"); // The certificate must match the requested host name or address.
         secure.setSSLParameters(parameters);
       }
       secure.startHandshake();
       return secure;
     } catch (GeneralSecurityException e) {
-      throw new SSLException("these certificates can't be used: " + e.getMessage(), e);
+      throw new SSLException("invalid TLS certificate or key: " + e.getMessage(), e);
     }
   }
 
@@ -78,7 +81,7 @@ final class Tls {
     TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     String file = pathOf("CA_FILE");
     if (file == null) file = variables.get("MESOLITE_CA_FILE");
-    factory.init(file == null || file.isEmpty() ? null : storeOf(certificatesIn(file))); // Null: whom this Java trusts.
+    factory.init(file == null || file.isEmpty() ? null : storeOf(certificatesIn(file))); // Null selects the JVM's trust store.
     return factory.getTrustManagers();
   }
 
@@ -103,15 +106,15 @@ final class Tls {
   private static Certificate[] certificatesIn(String file) throws IOException, GeneralSecurityException {
     CertificateFactory factory = CertificateFactory.getInstance("X.509");
     List<Certificate> found = new ArrayList<>();
-    for (Matcher pem = CERTIFICATE.matcher(textOf(file)); pem.find(); ) // Their key may stand beside them.
+    for (Matcher pem = CERTIFICATE.matcher(textOf(file)); pem.find(); ) // The file may also contain the key.
       found.add(factory.generateCertificate(new ByteArrayInputStream(Base64.getMimeDecoder().decode(pem.group(1)))));
-    if (found.isEmpty()) throw new GeneralSecurityException(file + " has no certificate in PEM");
+    if (found.isEmpty()) throw new GeneralSecurityException(file + " contains no PEM certificate");
     return found.toArray(new Certificate[0]);
   }
 
   private static PrivateKey keyIn(String file) throws IOException, GeneralSecurityException {
     Matcher pem = KEY.matcher(textOf(file));
-    if (!pem.find()) throw new GeneralSecurityException(file + " has no key in PKCS #8; `openssl pkcs8 -topk8 -nocrypt` makes one");
+    if (!pem.find()) throw new GeneralSecurityException(file + " contains no PKCS #8 key; convert it with `openssl pkcs8 -topk8 -nocrypt`");
     PKCS8EncodedKeySpec key = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(1)));
     try {
       return KeyFactory.getInstance("EC").generatePrivate(key);
@@ -129,13 +132,13 @@ final class Tls {
     return path == null || path.isEmpty() ? null : path;
   }
 
-  private boolean isOn(String name, boolean usual) {
+  private boolean isOn(String name, boolean defaultValue) {
     String text = variables.get("LIBPROCESS_SSL_" + name);
-    return text == null || text.isEmpty() ? usual : text.equals("1") || text.equalsIgnoreCase("true");
+    return text == null || text.isEmpty() ? defaultValue : text.equals("1") || text.equalsIgnoreCase("true");
   }
 
-  /** Nobody has to prove who he is, as in the original unless it is told otherwise. */
-  private static final class Anybody implements X509TrustManager {
+  /** Accepts any certificate, as Apache Mesos does unless verification is enabled. */
+  private static final class TrustAll implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) {}
 

@@ -7,16 +7,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 
-/** The tasks and updates of an executor that its agent may not have stored yet: an agent that comes back is told of them. */
+/** The tasks and updates of an executor that its agent may not have stored yet. They are resent when the agent restarts. */
 final class Unacknowledged {
-  /** Everything here goes into one SUBSCRIBE, of which agents take 64 MiB, tasks included. */
+  /** All of this goes into one SUBSCRIBE call, which agents limit to 64 MiB including the tasks. */
   private static final int MAX_BYTES = 16 * 1024 * 1024;
   /** FINISHED, FAILED, KILLED, LOST, ERROR, DROPPED, GONE, GONE_BY_OPERATOR. */
   private static final Set<Long> TERMINAL = new HashSet<>(Arrays.asList(2L, 3L, 4L, 5L, 7L, 9L, 11L, 12L));
 
-  /** TaskInfos by the tasks' ids. */
+  /** TaskInfo messages by task ID. */
   private final Map<String, byte[]> tasks = new LinkedHashMap<>();
-  /** TaskStatuses by their uuids, in the order in which they were made. */
+  /** TaskStatus messages by UUID, in creation order. */
   private final Map<UUID, byte[]> updates = new LinkedHashMap<>();
   private long updateBytes;
 
@@ -24,7 +24,10 @@ final class Unacknowledged {
     tasks.put(new MessageReader(task).message(2).text(1), task);
   }
 
-  /** @return whether there was room for it: for a task's last update there always is, as nobody would learn of its end otherwise */
+  /**
+   * @return false if the update exceeds the limit. Terminal updates are always added, because otherwise the task's exit would
+   * never be reported.
+   */
   synchronized boolean add(UUID uuid, byte[] status) {
     if (updateBytes + status.length > MAX_BYTES && !TERMINAL.contains(new MessageReader(status).number(2))) return false;
     updates.put(uuid, status);
@@ -32,7 +35,7 @@ final class Unacknowledged {
     return true;
   }
 
-  /** The agent has stored the update, and so knows the task. */
+  /** Called when the agent has stored the update, which implies that it knows the task. */
   synchronized void acknowledged(String taskId, UUID uuid) {
     tasks.remove(taskId);
     forget(uuid);
@@ -47,7 +50,7 @@ final class Unacknowledged {
     return new LinkedHashMap<>(updates);
   }
 
-  /** The contents of SUBSCRIBE. */
+  /** Returns the payload of SUBSCRIBE. */
   synchronized MessageWriter toCall() {
     MessageWriter subscribe = new MessageWriter();
     for (byte[] task : tasks.values()) subscribe.bytes(1, task);

@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** ZooKeeper servers that are asked something now and then: each time any of them, in a session of its own. */
+/** A ZooKeeper ensemble for occasional operations. Each operation uses a new session on a random server. */
 public final class ZooKeeperEnsemble {
   private static final int DEFAULT_PORT = 2181;
 
-  public interface Question<T> {
-    T ask(ZooKeeperSession session) throws IOException;
+  public interface Operation<T> {
+    T execute(ZooKeeperSession session) throws IOException;
   }
 
   private final List<Address> servers = new ArrayList<>();
@@ -26,15 +26,15 @@ public final class ZooKeeperEnsemble {
     this.credentials = credentials;
   }
 
-  /** Goes on to the next server when one does not answer. */
-  public <T> T ask(Question<T> question) throws IOException {
+  /** Tries the next server when one does not respond. */
+  public <T> T execute(Operation<T> operation) throws IOException {
     List<Address> order = new ArrayList<>(servers);
     Collections.shuffle(order);
     IOException last = null;
     for (Address server : order) {
       try (ZooKeeperSession session = new ZooKeeperSession(server, credentials, security)) {
-        return question.ask(session);
-      } catch (ZooKeeperSession.Refusal e) {
+        return operation.execute(session);
+      } catch (ZooKeeperSession.RejectedException e) {
         throw e;
       } catch (IOException e) {
         last = e;

@@ -6,12 +6,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Masters that elect their leader in ZooKeeper. A driver looks there only while it has no master, and each look is a session of its own:
- * a master that is deposed ends its streams itself, and one that is cut off is missed by its heartbeats.
+ * Finds the leading master in ZooKeeper. The driver queries ZooKeeper only while it has no master, each time in a new session. It
+ * needs no watch, because a deposed master closes its streams and a partitioned master is detected by missed heartbeats.
  */
 final class ZooKeeperMasters implements MasterFinder {
   private static final Pattern URL = Pattern.compile("zk://(?:([^@/]*)@)?([^@/]+)(/[^\\s]*)?");
-  /** What a master publishes about itself is JSON; its pid stands in it once. */
+  /** A master publishes its info as JSON, which contains its PID once. */
   private static final Pattern PID = Pattern.compile("\"pid\"\\s*:\\s*\"master@([^\"]+)\"");
   private static final Pattern MEMBER = Pattern.compile("json\\.info_(\\d{10})");
 
@@ -29,18 +29,18 @@ final class ZooKeeperMasters implements MasterFinder {
 
   @Override
   public Address find() throws IOException {
-    return ensemble.ask(this::leader);
+    return ensemble.execute(this::leader);
   }
 
-  /** The one that has been there for the longest time. */
+  /** The leader is the member with the lowest sequence number. */
   private Address leader(ZooKeeperSession session) throws IOException {
     String first = null;
     for (String name : session.children(path))
       if (MEMBER.matcher(name).matches() && (first == null || name.compareTo(first) < 0)) first = name;
-    if (first == null) throw new IOException("no master leads at " + path + " in ZooKeeper");
+    if (first == null) throw new IOException("no leading master at " + path + " in ZooKeeper");
     String info = new String(session.read((path.equals("/") ? "" : path) + "/" + first).data, StandardCharsets.UTF_8);
     Matcher pid = PID.matcher(info);
-    if (!pid.find()) throw new IOException("the master at " + path + "/" + first + " in ZooKeeper does not say where it is");
+    if (!pid.find()) throw new IOException("the master at " + path + "/" + first + " in ZooKeeper has no pid");
     return Address.parse(pid.group(1), DEFAULT_PORT);
   }
 }

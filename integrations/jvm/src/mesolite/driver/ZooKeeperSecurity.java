@@ -17,13 +17,13 @@ import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 
 /**
- * How ZooKeeper's servers and this process prove to each other who they are: by the variables `MESOS_ZK_SSL_…` and `MESOS_ZK_SASL_CREDENTIAL`,
- * named like the flags of the daemons. Files are read for each connection: they may change.
+ * Mutual authentication with ZooKeeper, configured by the variables `MESOS_ZK_SSL_…` and `MESOS_ZK_SASL_CREDENTIAL`, which are
+ * named after the daemon flags. The files are reread for each connection because they may change.
  */
 final class ZooKeeperSecurity {
   private static final String[] FILES = {"CA_FILE", "CERT_FILE", "KEY_FILE"};
   private static final String[] MECHANISMS = {"DIGEST-MD5"};
-  /** ZooKeeper's clients and servers name it so, whatever their hosts are called. */
+  /** ZooKeeper clients and servers use these names regardless of their host names. */
   private static final String SERVICE = "zookeeper";
   private static final String SERVER = "zk-sasl-md5";
 
@@ -37,12 +37,12 @@ final class ZooKeeperSecurity {
       if (path != null) files.put("LIBPROCESS_SSL_" + name, path);
     }
     if (files.containsKey("LIBPROCESS_SSL_CERT_FILE") != files.containsKey("LIBPROCESS_SSL_KEY_FILE"))
-      throw new IllegalArgumentException("MESOS_ZK_SSL_CERT_FILE and MESOS_ZK_SSL_KEY_FILE belong together, and one is missing");
+      throw new IllegalArgumentException("MESOS_ZK_SSL_CERT_FILE and MESOS_ZK_SSL_KEY_FILE must be set together");
     tls = files.isEmpty() ? null : new Tls(files);
     credential = pathOf(variables, "MESOS_ZK_SASL_CREDENTIAL");
   }
 
-  /** @param socket connected to the server, and closed with what is returned */
+  /** @param socket a connected socket. Closing the returned socket closes it too. */
   Socket over(Socket socket, Address server) throws IOException {
     return tls == null ? socket : tls.over(socket, server.host, server.port);
   }
@@ -52,18 +52,18 @@ final class ZooKeeperSecurity {
   }
 
   interface Exchange {
-    /** Sends a step of the login, and returns the server's. */
+    /** Sends one SASL token and returns the server's response. */
     byte[] with(byte[] token) throws IOException;
   }
 
-  /** The password stays here, and the server has to show that it knows it, too. */
+  /** The password is never sent, and the server must prove that it knows it too. */
   void logIn(Exchange exchange) throws IOException {
     String[] login = readCredential();
-    SaslClient client = Sasl.createSaslClient(MECHANISMS, login[0], SERVICE, SERVER, null, wanted -> answer(wanted, login));
-    if (client == null) throw new SaslException("this Java has no DIGEST-MD5");
+    SaslClient client = Sasl.createSaslClient(MECHANISMS, login[0], SERVICE, SERVER, null, wanted -> handleCallbacks(wanted, login));
+    if (client == null) throw new SaslException("this JVM does not support DIGEST-MD5");
     try {
       byte[] challenge = exchange.with(new byte[0]);
-      if (challenge.length == 0) throw new SaslException("it has no SASL: its jaas.conf has no DigestLoginModule");
+      if (challenge.length == 0) throw new SaslException("SASL is not enabled: the server's jaas.conf has no DigestLoginModule");
       while (!client.isComplete()) {
         byte[] token = client.evaluateChallenge(challenge);
         if (!client.isComplete()) challenge = exchange.with(token);
@@ -73,7 +73,7 @@ final class ZooKeeperSecurity {
     }
   }
 
-  private static void answer(Callback[] wanted, String[] login) throws UnsupportedCallbackException {
+  private static void handleCallbacks(Callback[] wanted, String[] login) throws UnsupportedCallbackException {
     for (Callback one : wanted) {
       if (one instanceof NameCallback) ((NameCallback) one).setName(login[0]);
       else if (one instanceof PasswordCallback) ((PasswordCallback) one).setPassword(login[1].toCharArray());

@@ -13,10 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A session at one ZooKeeper server that lasts for a few questions: too short to need pings. */
+/** A session with one ZooKeeper server. It lasts for only a few requests, so it needs no pings. */
 public final class ZooKeeperSession implements Closeable {
   private static final int TIMEOUT_MS = 10_000;
-  private static final int MAX_ANSWER_BYTES = 4 * 1024 * 1024; // ZooKeeper's own limit is 1 MiB.
+  private static final int MAX_RESPONSE_BYTES = 4 * 1024 * 1024; // ZooKeeper's own limit is 1 MiB.
   private static final int CREATE = 1;
   private static final int DELETE = 2;
   private static final int GET_DATA = 4;
@@ -29,8 +29,8 @@ public final class ZooKeeperSession implements Closeable {
   private static final int READ = 1;
   private static final int ALL = 31;
 
-  /** The server has understood, and says no. */
-  public static final class Refusal extends IOException {
+  /** An error code returned by the server. */
+  public static final class RejectedException extends IOException {
     public static final int NO_NODE = -101;
     public static final int BAD_VERSION = -103;
     public static final int NODE_EXISTS = -110;
@@ -39,13 +39,13 @@ public final class ZooKeeperSession implements Closeable {
 
     public final int code;
 
-    Refusal(int code, String message) {
+    RejectedException(int code, String message) {
       super(message);
       this.code = code;
     }
   }
 
-  /** What a node holds. */
+  /** The data and version of a node. */
   public static final class Node {
     public final byte[] data;
     public final int version;
@@ -74,27 +74,27 @@ public final class ZooKeeperSession implements Closeable {
       if (credentials != null) authenticate(credentials);
     } catch (IOException e) {
       socket.close();
-      throw e instanceof Refusal ? e : new IOException("ZooKeeper at " + server + ": " + e.getMessage(), e);
+      throw e instanceof RejectedException ? e : new IOException("ZooKeeper at " + server + ": " + e.getMessage(), e);
     }
   }
 
   public List<String> children(String path) throws IOException {
-    DataInputStream answer = ask(GET_CHILDREN, path, out -> out.writeBoolean(false)); // No watch.
+    DataInputStream response = execute(GET_CHILDREN, path, out -> out.writeBoolean(false)); // No watch.
     List<String> names = new ArrayList<>();
-    for (int left = answer.readInt(); left > 0; left--) names.add(new String(readBytes(answer), StandardCharsets.UTF_8));
+    for (int left = response.readInt(); left > 0; left--) names.add(new String(readBytes(response), StandardCharsets.UTF_8));
     return names;
   }
 
   public Node read(String path) throws IOException {
-    DataInputStream answer = ask(GET_DATA, path, out -> out.writeBoolean(false)); // No watch.
-    byte[] data = readBytes(answer);
-    for (int i = 0; i < 4; i++) answer.readLong(); // Transactions and times of its making and its last change.
-    return new Node(data, answer.readInt());
+    DataInputStream response = execute(GET_DATA, path, out -> out.writeBoolean(false)); // No watch.
+    byte[] data = readBytes(response);
+    for (int i = 0; i < 4; i++) response.readLong(); // Skip czxid, mzxid, ctime and mtime.
+    return new Node(data, response.readInt());
   }
 
-  /** A node that stays. When this session has credentials, everybody may read it, and only they may change it. */
+  /** Creates a persistent node. If the session has credentials, the node is world-readable and only its creator can change it. */
   public void create(String path, byte[] data) throws IOException {
-    ask(CREATE, path, out -> {
+    execute(CREATE, path, out -> {
       writeBytes(out, data);
       out.writeInt(isAuthenticated ? 2 : 1);
       if (isAuthenticated) writePermission(out, READ, "world", "anyone");
@@ -104,20 +104,20 @@ public final class ZooKeeperSession implements Closeable {
     });
   }
 
-  /** @param version that the node must have */
+  /** @param version the expected version of the node */
   public void write(String path, byte[] data, int version) throws IOException {
-    ask(SET_DATA, path, out -> {
+    execute(SET_DATA, path, out -> {
       writeBytes(out, data);
       out.writeInt(version);
     });
   }
 
-  /** @param version that the node must have */
+  /** @param version the expected version of the node */
   public void delete(String path, int version) throws IOException {
-    ask(DELETE, path, out -> out.writeInt(version));
+    execute(DELETE, path, out -> out.writeInt(version));
   }
 
-  /** Ends the session too, which the server would otherwise keep until it times out. */
+  /** Also closes the session, which the server would otherwise keep until it times out. */
   @Override
   public void close() {
     try {
@@ -131,31 +131,31 @@ public final class ZooKeeperSession implements Closeable {
         socket.close();
       }
     } catch (IOException e) {
-      // What was asked has been answered.
+      // All requests have already completed.
     }
   }
 
   private void begin() throws IOException {
     send(out -> {
-      out.writeInt(0); // The protocol's version.
+      out.writeInt(0); // The protocol version.
       out.writeLong(0); // The last transaction that this client has seen.
       out.writeInt(TIMEOUT_MS);
-      out.writeLong(0); // A new session,
-      writeBytes(out, new byte[16]); // which has no password yet.
+      out.writeLong(0); // Session ID 0 requests a new session.
+      writeBytes(out, new byte[16]); // A new session has no password yet.
     });
     receive();
   }
 
-  /** A step of a SASL login. It comes before all requests, so that its number is free. */
+  /** Performs one SASL step. The login precedes all requests, so xid 0 is unused. */
   private byte[] logIn(byte[] token) throws IOException {
     send(out -> {
       out.writeInt(0);
       out.writeInt(SASL);
       writeBytes(out, token);
     });
-    DataInputStream answer = receive();
-    readHeader(answer, "the SASL login");
-    return readBytes(answer);
+    DataInputStream response = receive();
+    readHeader(response, "the SASL login");
+    return readBytes(response);
   }
 
   private void authenticate(byte[] credentials) throws IOException {
@@ -169,26 +169,26 @@ public final class ZooKeeperSession implements Closeable {
     readHeader(receive(), "the credentials");
   }
 
-  private DataInputStream ask(int type, String path, Body rest) throws IOException {
+  private DataInputStream execute(int type, String path, Body rest) throws IOException {
     send(out -> {
       out.writeInt(++xid);
       out.writeInt(type);
       writeBytes(out, path.getBytes(StandardCharsets.UTF_8));
       rest.write(out);
     });
-    DataInputStream answer = receive();
-    readHeader(answer, path);
-    return answer;
+    DataInputStream response = receive();
+    readHeader(response, path);
+    return response;
   }
 
-  private void readHeader(DataInputStream answer, String what) throws IOException {
-    answer.readInt(); // The request's number: there is only one at a time.
-    answer.readLong(); // The transaction.
-    int code = answer.readInt();
-    if (code == Refusal.NO_NODE) throw new Refusal(code, "ZooKeeper at " + server + " has no " + what);
-    if (code == Refusal.AUTHENTICATION_FAILED)
-      throw new Refusal(code, "ZooKeeper at " + server + " refuses " + what + ": the user or the password is wrong");
-    if (code != 0) throw new Refusal(code, "ZooKeeper at " + server + " refuses " + what + " (error " + code + ")");
+  private void readHeader(DataInputStream response, String what) throws IOException {
+    response.readInt(); // The xid. Only one request is in flight at a time.
+    response.readLong(); // The zxid.
+    int code = response.readInt();
+    if (code == RejectedException.NO_NODE) throw new RejectedException(code, "ZooKeeper at " + server + " has no " + what);
+    if (code == RejectedException.AUTHENTICATION_FAILED)
+      throw new RejectedException(code, "ZooKeeper at " + server + " rejected " + what + ": wrong user or password");
+    if (code != 0) throw new RejectedException(code, "ZooKeeper at " + server + " rejected " + what + " (error " + code + ")");
   }
 
   private interface Body {
@@ -208,7 +208,7 @@ public final class ZooKeeperSession implements Closeable {
   private DataInputStream receive() throws IOException {
     DataInputStream in = new DataInputStream(socket.getInputStream());
     int length = in.readInt();
-    if (length < 0 || length > MAX_ANSWER_BYTES) throw new IOException(server + " does not speak ZooKeeper's protocol");
+    if (length < 0 || length > MAX_RESPONSE_BYTES) throw new IOException(server + " does not speak ZooKeeper's protocol");
     byte[] packet = new byte[length];
     in.readFully(packet);
     return new DataInputStream(new ByteArrayInputStream(packet));

@@ -3,8 +3,8 @@ package org.apache.mesos;
 import java.io.IOException;
 
 /**
- * What the driver uses of the Mesos jar, for the compiler alone: nothing in this folder gets into the driver's jar. So it is built without
- * a Mesos jar, and runs with each, wherever that has its protobuf library.
+ * Compile-time stubs for the parts of the Mesos jar that the driver uses. Nothing in this directory goes into the driver's jar.
+ * The driver therefore builds without a Mesos jar and runs with any of them, whether or not its protobuf library is shaded.
  */
 public final class Protos {
   public enum Status {

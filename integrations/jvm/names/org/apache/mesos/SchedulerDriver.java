@@ -1,4 +1,4 @@
 package org.apache.mesos;
 
-/** Its methods differ from jar to jar; the driver has all of them. */
+/** The methods differ between Mesos jar versions. The driver implements all of them. */
 public interface SchedulerDriver {}

@@ -5,8 +5,8 @@ import org.apache.mesos.Protos.Status;
 import org.apache.mesos.Protos.TaskStatus;
 
 /**
- * The executor driver of Mesos's Java API without libmesos: it takes the place of the class of that name in the Mesos jar that an executor
- * brings, and talks to the agent that has started the process.
+ * The executor driver of the Mesos Java API, without libmesos. It replaces the class of the same name in the executor's Mesos
+ * jar, and connects to the agent that started the process.
  */
 public class MesosExecutorDriver implements ExecutorDriver {
   private final ExecutorSession session;
@@ -37,12 +37,12 @@ public class MesosExecutorDriver implements ExecutorDriver {
     return status == Status.DRIVER_RUNNING ? join() : status;
   }
 
-  /** The agent gets it also when it is away now, and the scheduler gets it from the agent. */
+  /** If the agent is down, the update is delivered when it returns. The agent forwards it to the scheduler. */
   public Status sendStatusUpdate(TaskStatus status) {
     return session.update(status.toByteArray());
   }
 
-  /** The scheduler gets it if nothing is in the way. */
+  /** Delivery to the scheduler is best effort. */
   public Status sendFrameworkMessage(byte[] data) {
     return session.message(data);
   }

@@ -1,8 +1,8 @@
 package org.apache.mesos;
 
-/** Frameworks load libmesos before they make a driver. This driver needs none, so there is nothing to load. */
+/** Frameworks load libmesos before they create a driver. This driver does not need it, so loading is a no-op. */
 public class MesosNativeLibrary {
-  /** Of the Mesos whose driver this one stands in for. */
+  /** The Mesos version whose driver this one replaces. */
   public static final String VERSION = "1.11.0";
 
   public static void load() {}
@@ -28,7 +28,7 @@ public class MesosNativeLibrary {
 
     public Version(long major, long minor, long patch) {
       if (major < 0 || minor < 0 || patch < 0)
-        throw new IllegalArgumentException("a version of negative numbers: " + major + "." + minor + "." + patch);
+        throw new IllegalArgumentException("version numbers must not be negative: " + major + "." + minor + "." + patch);
       this.major = major;
       this.minor = minor;
       this.patch = patch;

@@ -27,10 +27,10 @@ import org.apache.mesos.Protos.TaskStatus;
 import org.apache.mesos.scheduler.Protos.OfferConstraints;
 
 /**
- * The scheduler driver of Mesos's Java API without libmesos: it takes the place of the class of that name in the Mesos jar that a framework
- * brings. Only the methods that the jar's `SchedulerDriver` has are there to be called; newer ones do no harm to older jars.
+ * The scheduler driver of the Mesos Java API, without libmesos. It replaces the class of the same name in the framework's Mesos
+ * jar. A framework can call only the methods of its jar's `SchedulerDriver`. The newer methods are harmless with older jars.
  *
- * <p>All that this class does is to put the jar's messages into calls, as their bytes: the v1 API has the same ones.
+ * <p>This class only wraps the jar's serialized messages in calls, because the v1 API uses the same messages.
  */
 public class MesosSchedulerDriver implements SchedulerDriver {
   private static final byte[] NO_FILTERS = {};
@@ -45,7 +45,7 @@ public class MesosSchedulerDriver implements SchedulerDriver {
     this(scheduler, framework, master, true);
   }
 
-  /** @param credential sent to the master as HTTP's basic authentication, in the clear */
+  /** @param credential sent to the master with HTTP basic authentication, which does not encrypt it */
   public MesosSchedulerDriver(Scheduler scheduler, FrameworkInfo framework, String master, Credential credential) {
     this(scheduler, framework, master, true, credential);
   }
@@ -60,7 +60,7 @@ public class MesosSchedulerDriver implements SchedulerDriver {
     this(scheduler, framework, Collections.<String>emptyList(), master, implicitAcknowledgements, credential);
   }
 
-  /** @param suppressedRoles roles that get no offers until they are revived */
+  /** @param suppressedRoles the roles that get no offers until they are revived */
   public MesosSchedulerDriver(
       Scheduler scheduler,
       FrameworkInfo framework,
@@ -104,12 +104,12 @@ public class MesosSchedulerDriver implements SchedulerDriver {
   }
 
   private static String basicAuthorization(Credential credential) {
-    MessageReader fields = new MessageReader(credential.toByteArray()); // The secret has been bytes, and is text in later jars.
+    MessageReader fields = new MessageReader(credential.toByteArray()); // The secret is bytes in older jars and a string in newer ones.
     String pair = fields.text(1) + ":" + fields.text(2);
     return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
   }
 
-  // --- The life of the driver ---
+  // --- Lifecycle ---
 
   public Status start() {
     return session.start();
@@ -119,7 +119,7 @@ public class MesosSchedulerDriver implements SchedulerDriver {
     return stop(false);
   }
 
-  /** @param failover whether tasks go on, for another scheduler that comes within the framework's failover timeout */
+  /** @param failover whether to keep the tasks running for another scheduler that subscribes within the failover timeout */
   public Status stop(boolean failover) {
     return session.stop(failover);
   }
@@ -155,7 +155,7 @@ public class MesosSchedulerDriver implements SchedulerDriver {
     return launch(offerIds, tasks, filters.toByteArray());
   }
 
-  /** Without tasks the offers are declined. */
+  /** An empty task list declines the offers. */
   private Status launch(Collection<OfferID> offerIds, Collection<TaskInfo> tasks, byte[] filters) {
     List<byte[]> infos = new ArrayList<>();
     MessageWriter launch = new MessageWriter();
@@ -177,7 +177,7 @@ public class MesosSchedulerDriver implements SchedulerDriver {
       accept.bytes(2, bytes);
       MessageReader operation = new MessageReader(bytes);
       if (operation.has(12))
-        throw new IllegalArgumentException("an operation with an id asks for feedback, which this driver has no callback for");
+        throw new IllegalArgumentException("operation IDs are not supported: this driver has no callback for operation feedback");
       if (operation.number(1) == LAUNCH) tasks.addAll(operation.message(2).all(1));
       if (operation.number(1) == LAUNCH_GROUP) tasks.addAll(operation.message(7).message(2).all(1));
     }
@@ -228,11 +228,11 @@ public class MesosSchedulerDriver implements SchedulerDriver {
 
   public Status acknowledgeStatusUpdate(TaskStatus status) {
     if (implicitAcknowledgements)
-      throw new IllegalStateException("this driver acknowledges updates itself: make it with implicitAcknowledgements = false");
+      throw new IllegalStateException("this driver acknowledges updates implicitly; create it with implicitAcknowledgements = false");
     return session.acknowledge(status.toByteArray());
   }
 
-  /** @param statuses tasks to be told the states of; none: all of the framework */
+  /** @param statuses the tasks to reconcile; empty for all tasks of the framework */
   public Status reconcileTasks(Collection<TaskStatus> statuses) {
     MessageWriter contents = new MessageWriter();
     for (TaskStatus one : statuses) {
@@ -248,7 +248,7 @@ public class MesosSchedulerDriver implements SchedulerDriver {
     return session.call(SchedulerCall.MESSAGE, contents);
   }
 
-  // --- The framework itself ---
+  // --- Framework updates ---
 
   public Status updateFramework(FrameworkInfo framework, Collection<String> suppressedRoles) {
     return session.update(framework.toByteArray(), suppressedRoles, null);

@@ -1,6 +1,6 @@
 package org.apache.mesos.scheduler;
 
-/** See org.apache.mesos.Protos beside it. */
+/** A compile-time stub. See org.apache.mesos.Protos. */
 public final class Protos {
   public static class OfferConstraints {
     public native byte[] toByteArray();

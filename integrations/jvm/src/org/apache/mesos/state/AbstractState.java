@@ -1,4 +1,6 @@
 package org.apache.mesos.state;
 
-/** What frameworks may call a state that they keep. The class of that name in the Mesos jar has its methods in libmesos. */
+/**
+ * The base class that frameworks may refer to. The class of the same name in the Mesos jar implements its methods in libmesos.
+ */
 public abstract class AbstractState implements State {}

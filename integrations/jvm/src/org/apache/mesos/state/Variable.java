@@ -1,9 +1,9 @@
 package org.apache.mesos.state;
 
-/** A value as it was when it was fetched or stored. Nothing changes before it is stored. */
+/** A snapshot of a value when it was fetched or stored. Changes take effect only when the variable is stored. */
 public class Variable {
   final String name;
-  /** Of the stored value that this one comes from: it may be replaced only while that is there. */
+  /** The UUID of the stored value that this variable derives from. A store succeeds only while that value is current. */
   final byte[] uuid;
   private final byte[] value;
 

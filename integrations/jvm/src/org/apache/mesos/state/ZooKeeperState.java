@@ -13,28 +13,28 @@ import mesolite.driver.MessageReader;
 import mesolite.driver.MessageWriter;
 import mesolite.driver.Worker;
 import mesolite.driver.ZooKeeperEnsemble;
-import mesolite.driver.ZooKeeperEnsemble.Question;
+import mesolite.driver.ZooKeeperEnsemble.Operation;
 import mesolite.driver.ZooKeeperSession;
 import mesolite.driver.ZooKeeperSession.Node;
-import mesolite.driver.ZooKeeperSession.Refusal;
+import mesolite.driver.ZooKeeperSession.RejectedException;
 
 /**
- * What a framework remembers in ZooKeeper, a node for each variable, in the original's form: {name = 1, uuid = 2, value = 3}. So it finds
- * what it stored by libmesos.
+ * Stores a framework's state in ZooKeeper, one node per variable. It uses the libmesos format, {name = 1, uuid = 2, value = 3},
+ * so it can read data that libmesos stored.
  */
 public class ZooKeeperState extends AbstractState {
-  private static final int MAX_BYTES = 1024 * 1024; // What a node of ZooKeeper may hold.
-  private static final int PAUSE_MS = 500;
+  private static final int MAX_BYTES = 1024 * 1024; // The size limit of a ZooKeeper node.
+  private static final int RETRY_DELAY_MS = 500;
 
   private final ZooKeeperEnsemble ensemble;
-  private final long patienceMs;
-  private final String folder;
+  private final long timeoutMs;
+  private final String root;
   private final Worker worker = new Worker("mesos-state");
 
   /**
    * @param servers `HOST:PORT,HOST:PORT`
-   * @param timeout how long ZooKeeper may be away before an operation fails
-   * @param znode below which the variables lie; it is made when it is needed
+   * @param timeout how long ZooKeeper may be unreachable before an operation fails
+   * @param znode the parent node of the variables. It is created on demand.
    */
   public ZooKeeperState(String servers, long timeout, TimeUnit unit, String znode) {
     this(servers, timeout, unit, znode, null, null);
@@ -44,92 +44,92 @@ public class ZooKeeperState extends AbstractState {
   public ZooKeeperState(String servers, long timeout, TimeUnit unit, String znode, String scheme, byte[] credentials) {
     if (scheme != null && !scheme.equals("digest")) throw new IllegalArgumentException("expected the scheme digest, got " + scheme);
     ensemble = new ZooKeeperEnsemble(servers, credentials);
-    patienceMs = unit.toMillis(timeout);
-    folder = znode.replaceAll("/+$", "");
+    timeoutMs = unit.toMillis(timeout);
+    root = znode.replaceAll("/+$", "");
   }
 
-  /** A variable that nobody has stored has an empty value. */
+  /** A variable that has never been stored has an empty value. */
   @Override
   public Future<Variable> fetch(String name) {
-    return soon(session -> {
-      Node node = readIfThere(session, name);
+    return submit(session -> {
+      Node node = readIfExists(session, name);
       if (node == null) return new Variable(name, newUuid(), new byte[0]);
       MessageReader entry = new MessageReader(node.data);
       return new Variable(name, entry.bytes(2), entry.bytes(3));
     });
   }
 
-  /** @return the variable to change next; null when somebody else has stored another value since this one was fetched */
+  /** @return the stored variable, or null if another client has stored a value since this one was fetched */
   @Override
   public Future<Variable> store(Variable variable) {
     Variable stored = new Variable(variable.name, newUuid(), variable.value());
     byte[] entry = new MessageWriter().text(1, stored.name).bytes(2, stored.uuid).bytes(3, variable.value()).toBytes();
-    if (entry.length > MAX_BYTES) throw new IllegalArgumentException(variable.name + " is larger than the 1 MiB that ZooKeeper takes");
-    return soon(session -> replace(session, variable, stored, entry) ? stored : null);
+    if (entry.length > MAX_BYTES) throw new IllegalArgumentException(variable.name + " exceeds ZooKeeper's limit of 1 MiB");
+    return submit(session -> replace(session, variable, stored, entry) ? stored : null);
   }
 
-  /** @return whether it was there, as it was fetched */
+  /** @return true if the variable existed and had not changed since it was fetched */
   @Override
   public Future<Boolean> expunge(Variable variable) {
-    return soon(session -> {
-      Node node = readIfThere(session, variable.name);
+    return submit(session -> {
+      Node node = readIfExists(session, variable.name);
       if (node == null || !Arrays.equals(uuidOf(node), variable.uuid)) return false;
-      return unlessLate(() -> session.delete(pathOf(variable.name), node.version));
+      return unlessConflict(() -> session.delete(pathOf(variable.name), node.version));
     });
   }
 
   @Override
   public Future<Iterator<String>> names() {
-    return soon(session -> {
+    return submit(session -> {
       try {
-        return session.children(folder.isEmpty() ? "/" : folder).iterator();
-      } catch (Refusal e) {
-        if (e.code == Refusal.NO_NODE) return Collections.emptyIterator();
+        return session.children(root.isEmpty() ? "/" : root).iterator();
+      } catch (RejectedException e) {
+        if (e.code == RejectedException.NO_NODE) return Collections.emptyIterator();
         throw e;
       }
     });
   }
 
   private boolean replace(ZooKeeperSession session, Variable old, Variable stored, byte[] entry) throws IOException {
-    Node node = readIfThere(session, old.name);
+    Node node = readIfExists(session, old.name);
     if (node == null) {
-      for (int end = folder.indexOf('/', 1); !folder.isEmpty(); end = folder.indexOf('/', end + 1)) {
-        String parent = end < 0 ? folder : folder.substring(0, end);
-        unlessLate(() -> session.create(parent, new byte[0]));
+      for (int end = root.indexOf('/', 1); !root.isEmpty(); end = root.indexOf('/', end + 1)) {
+        String parent = end < 0 ? root : root.substring(0, end);
+        unlessConflict(() -> session.create(parent, new byte[0]));
         if (end < 0) break;
       }
-      return unlessLate(() -> session.create(pathOf(old.name), entry));
+      return unlessConflict(() -> session.create(pathOf(old.name), entry));
     }
-    if (Arrays.equals(uuidOf(node), stored.uuid)) return true; // An attempt whose answer was not heard.
-    return Arrays.equals(uuidOf(node), old.uuid) && unlessLate(() -> session.write(pathOf(old.name), entry, node.version));
+    if (Arrays.equals(uuidOf(node), stored.uuid)) return true; // An earlier attempt succeeded, but its response was lost.
+    return Arrays.equals(uuidOf(node), old.uuid) && unlessConflict(() -> session.write(pathOf(old.name), entry, node.version));
   }
 
   private interface Change {
     void make() throws IOException;
   }
 
-  /** @return false when somebody else was first */
-  private static boolean unlessLate(Change change) throws IOException {
+  /** @return false if another client changed the node first */
+  private static boolean unlessConflict(Change change) throws IOException {
     try {
       change.make();
       return true;
-    } catch (Refusal e) {
-      if (e.code == Refusal.NODE_EXISTS || e.code == Refusal.BAD_VERSION || e.code == Refusal.NO_NODE) return false;
+    } catch (RejectedException e) {
+      if (e.code == RejectedException.NODE_EXISTS || e.code == RejectedException.BAD_VERSION || e.code == RejectedException.NO_NODE) return false;
       throw e;
     }
   }
 
-  private Node readIfThere(ZooKeeperSession session, String name) throws IOException {
+  private Node readIfExists(ZooKeeperSession session, String name) throws IOException {
     try {
       return session.read(pathOf(name));
-    } catch (Refusal e) {
-      if (e.code == Refusal.NO_NODE) return null;
+    } catch (RejectedException e) {
+      if (e.code == RejectedException.NO_NODE) return null;
       throw e;
     }
   }
 
   private String pathOf(String name) {
-    return folder + "/" + name;
+    return root + "/" + name;
   }
 
   private static byte[] uuidOf(Node node) {
@@ -141,12 +141,12 @@ public class ZooKeeperState extends AbstractState {
     return ByteBuffer.allocate(16).putLong(uuid.getMostSignificantBits()).putLong(uuid.getLeastSignificantBits()).array();
   }
 
-  /** One operation after the other. Each is tried again while no server answers. */
-  private <T> Future<T> soon(Question<T> question) {
+  /** Runs operations sequentially. Each is retried until the timeout while no server responds. */
+  private <T> Future<T> submit(Operation<T> operation) {
     CompletableFuture<T> future = new CompletableFuture<>();
     worker.add(0, () -> {
       try {
-        future.complete(ask(question));
+        future.complete(execute(operation));
       } catch (Throwable e) {
         future.completeExceptionally(e);
       }
@@ -154,16 +154,16 @@ public class ZooKeeperState extends AbstractState {
     return future;
   }
 
-  private <T> T ask(Question<T> question) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + patienceMs * 1_000_000;
+  private <T> T execute(Operation<T> operation) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + timeoutMs * 1_000_000;
     while (true) {
       try {
-        return ensemble.ask(question);
-      } catch (Refusal e) {
+        return ensemble.execute(operation);
+      } catch (RejectedException e) {
         throw e;
       } catch (IOException e) {
         if (System.nanoTime() > deadline) throw e;
-        Thread.sleep(PAUSE_MS);
+        Thread.sleep(RETRY_DELAY_MS);
       }
     }
   }

@@ -2,8 +2,8 @@ package mesolite.driver;
 
 import org.apache.mesos.Protos.Status;
 
-/** The life of a driver: it is started once, and then stopped or aborted, or both. */
-public final class DriverLife {
+/** The lifecycle of a driver: it is started once, and then stopped, aborted or both. */
+public final class DriverLifecycle {
   private Status status = Status.DRIVER_NOT_STARTED;
   private boolean isLeaving;
 
@@ -15,14 +15,14 @@ public final class DriverLife {
     return status == Status.DRIVER_RUNNING;
   }
 
-  /** @return whether the driver is to start now */
+  /** @return true if the driver had not been started before */
   public synchronized boolean start() {
     if (status != Status.DRIVER_NOT_STARTED) return false;
     status = Status.DRIVER_RUNNING;
     return true;
   }
 
-  /** @return whether it was running until now */
+  /** @return true if the driver was running */
   public synchronized boolean abort() {
     if (status != Status.DRIVER_RUNNING) return false;
     status = Status.DRIVER_ABORTED;
@@ -31,9 +31,9 @@ public final class DriverLife {
   }
 
   /**
-   * Stops a driver that was started. Whoever joined it goes on only after `left`, since the process may end then.
+   * Stops a started driver. Threads in `join` resume only after `left`, because the process may exit as soon as they do.
    *
-   * @return what it was before
+   * @return the previous status
    */
   public synchronized Status stop() {
     Status before = status;
@@ -43,13 +43,13 @@ public final class DriverLife {
     return before;
   }
 
-  /** The last words of a stopped driver have been sent. */
+  /** Signals that a stopped driver has sent its final calls. */
   public synchronized void left() {
     isLeaving = false;
     notifyAll();
   }
 
-  /** Waits while the driver runs. */
+  /** Blocks while the driver is running. */
   public synchronized Status join() {
     while (status == Status.DRIVER_RUNNING || isLeaving) {
       try {
