@@ -130,7 +130,7 @@ test.for<Release>(["1.4", "1.11"])(
     // The two must not run concurrently if the old Marathon is restarted.
     const again = await zk.create(latch, Buffer.from("old:8080"), { mode: "ephemeralSequential" });
     const early = startMarathon(address, port);
-    await early.says("an original Marathon is also running at old:8080");
+    await early.says("Apache Marathon is also running at old:8080");
     expect(await early.exited()).not.toBe(0);
     await zk.delete(again);
 

@@ -180,15 +180,19 @@ test("the advertised name and address follow the flags", () => {
 });
 
 test.each<[string, readonly string[], object]>([
-  ["answers are packed", ["--disable_http_compression"], { gzip: false }],
-  ["requests wait", ["--http_max_concurrent_requests", "9"], { maxRequests: 9 }],
-  ["pages may ask", ["--access_control_allow_origin", "http://a, http://b"], { allowOrigins: ["http://a", "http://b"] }],
+  ["responses are compressed", ["--disable_http_compression"], { gzip: false }],
+  ["concurrent requests are limited", ["--http_max_concurrent_requests", "9"], { maxRequests: 9 }],
+  [
+    "cross-origin requests are allowed",
+    ["--access_control_allow_origin", "http://a, http://b"],
+    { allowOrigins: ["http://a", "http://b"] },
+  ],
   [
     "a standby waits for the leader",
     ["--leader_proxy_connection_timeout", "7", "--leader_proxy_read_timeout", "8"],
     { proxyTimeouts: { connectTimeoutMs: 7, readTimeoutMs: 8 } },
   ],
-  ["events wait for a client", ["--event_stream_max_outstanding_messages", "3"], { eventStreamFrames: 3 }],
+  ["events are buffered for a client", ["--event_stream_max_outstanding_messages", "3"], { eventStreamFrames: 3 }],
   [
     "events are posted",
     [
@@ -209,7 +213,11 @@ test.each<[string, readonly string[], object]>([
       core: { info: { zookeeper: { zk_session_timeout: 9000 } } },
     },
   ],
-  ["who asks for a password", ["--http_credentials", "a:b", "--http_realm", "Here"], { credentials: { realm: "Here" } }],
+  [
+    "the authentication realm is named",
+    ["--http_credentials", "a:b", "--http_realm", "Here"],
+    { credentials: { realm: "Here" } },
+  ],
 ])("the flags control how %s", (_what, flags, options) => {
   expect(optionsOf(...flags)).toMatchObject(options);
 });

@@ -42,14 +42,14 @@ test.each<[string, ExecutorHandlers["launch"], string[]]>([
     ["TASK_FAILED"],
   ],
   ["rejects", () => Promise.reject(new Error("no such page")), ["TASK_RUNNING", "TASK_FAILED"]],
-  ["says so", (run) => void setImmediate(() => run.failed("no such page")), ["TASK_RUNNING", "TASK_FAILED"]],
+  ["calls failed()", (run) => void setImmediate(() => run.failed("no such page")), ["TASK_RUNNING", "TASK_FAILED"]],
 ])("a function that %s fails the task with its message", async (_how, launch, states) => {
   const stderr = vi.spyOn(console, "error").mockReturnValue();
   const agent = await agentWith({ launch });
   const failing = agent.launch(task({ name: "t" }));
   expect(await failing.reaches("TASK_FAILED")).toMatchObject({ message: "no such page" });
   expect(failing.states).toEqual(states);
-  expect(stderr).toHaveBeenCalledTimes(_how === "says so" ? 0 : 1);
+  expect(stderr).toHaveBeenCalledTimes(_how === "calls failed()" ? 0 : 1);
 });
 
 test("truncates a long exception message", async () => {

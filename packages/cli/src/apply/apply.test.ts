@@ -23,18 +23,18 @@ async function marathon(given: Readonly<Record<string, () => Answer>>) {
   const answers: typeof given = { [probe]: () => [200, { steps: [] }], ...given };
   const requests: string[] = [];
   const url = await serve((request, response) => {
-    const question = `${request.method} ${request.url}`;
-    requests.push(question);
-    const [status, body, headers] = answers[question]?.() ?? [404, { message: "unknown" }];
+    const route = `${request.method} ${request.url}`;
+    requests.push(route);
+    const [status, body, headers] = answers[route]?.() ?? [404, { message: "unknown" }];
     request.resume().on("end", () => response.writeHead(status, headers).end(JSON.stringify(body)));
   });
-  return { url, asked: requests };
+  return { url, requests };
 }
 
 function file(text: string | Uint8Array): string {
-  const folder = mkdtempSync(join(tmpdir(), "mesolite-apply-"));
-  cleanups.push(() => rmSync(folder, { recursive: true }));
-  const path = join(folder, "app.json");
+  const directory = mkdtempSync(join(tmpdir(), "mesolite-apply-"));
+  cleanups.push(() => rmSync(directory, { recursive: true }));
+  const path = join(directory, "app.json");
   writeFileSync(path, text);
   return path;
 }
@@ -52,10 +52,10 @@ const task = { state: "TASK_RUNNING", host: "node-a", ports: [31_000, 31_001] };
 
 test.each([
   ["the deployment", "d"],
-  ["another one of the same app", "e"],
+  ["another deployment of the same app", "e"],
 ])("waits until %s finishes, then prints where the app runs and which field was misspelled", async (_what, id) => {
   let left = 1;
-  const { url, asked: requests } = await marathon({
+  const { url, requests } = await marathon({
     [put]: () => [200, { deploymentId: "d" }, { Warning: '299 - "unknown field /memory is ignored: did you mean mem?"' }],
     "GET /v2/deployments?embed=waitsFor": () => [
       200,
@@ -71,9 +71,9 @@ test.each([
       },
     ],
   });
-  const [told, warned] = [output("stdout"), output("stderr")];
+  const [printedErrors, warned] = [output("stdout"), output("stderr")];
   await apply([file(web)], { ...options, marathon: url });
-  expect(told()).toBe("/web runs at node-a:31000,31001\n");
+  expect(printedErrors()).toBe("/web runs at node-a:31000,31001\n");
   expect(warned()).toContain("did you mean mem?");
   expect(requests).toEqual([
     probe,
@@ -97,9 +97,9 @@ test("sends a pod to the pods endpoint and prints where its instances run", asyn
     ],
     "GET /v2/pods/::status": () => [200, [{ id: "/web", spec: { scaling: { instances: 1 } }, instances: [instance] }]],
   });
-  const told = output("stdout");
+  const printedErrors = output("stdout");
   await apply([file('{"id":"web","containers":[]}')], { ...options, marathon: url });
-  expect(told()).toBe("/web runs at node-a:31000\n");
+  expect(printedErrors()).toBe("/web runs at node-a:31000\n");
 });
 
 test("fails if another client cancels the deployment", async () => {
@@ -133,41 +133,41 @@ test("fails if instances still run an earlier definition", async () => {
 
 test("reports the errors of all files and sends nothing", async () => {
   const dry = (id: string) => `PUT /v2/apps/${id}?partialUpdate=false&dryRun=true`;
-  const { url, asked: requests } = await marathon({
+  const { url, requests } = await marathon({
     [probe]: () => [200, { apps: [], steps: [] }],
     [dry("web")]: () => [200, { apps: [], steps: [], deployments: [] }],
     [dry("a")]: () => [422, { message: "first" }],
     [dry("b")]: () => [422, { message: "second" }],
   });
-  const told = output("stdout");
+  const printedErrors = output("stdout");
   const files = ["web", "a", "b"].map((id) => file(JSON.stringify({ id: `/${id}` })));
   await expect(apply(files, { ...options, marathon: url })).rejects.toThrow(
     /app\.json: first\n.*app\.json: second\nNone of the files were applied\.$/,
   );
-  expect([told(), requests.filter((question) => !question.includes("dryRun"))]).toEqual(["", []]);
+  expect([printedErrors(), requests.filter((route) => !route.includes("dryRun"))]).toEqual(["", []]);
 });
 
 test("times out without cancelling the deployment", async () => {
-  const { url, asked: requests } = await marathon({
+  const { url, requests } = await marathon({
     [put]: () => [200, { deploymentId: "d" }],
     "GET /v2/deployments?embed=waitsFor": () => [200, [{ id: "d", affectedApps: ["/web"], currentActions: [] }]],
   });
   await expect(apply([file(web)], { ...options, marathon: url, timeout: 600 })).rejects.toThrow(
     /^Timed out after 0\.6 s\. The deployment continues\. Run "mesolite explain \/web"/,
   );
-  expect(requests.filter((question) => question.startsWith("DELETE"))).toEqual([]);
+  expect(requests.filter((route) => route.startsWith("DELETE"))).toEqual([]);
 });
 
 test.each<[string, string, string, Answer, RegExp]>([
   [
-    "a wrong field is named",
+    "names an invalid field",
     web,
     put,
     [422, { message: "Object is not valid", details: [{ path: "/cpus", errors: ["must be a number"] }] }],
     /app\.json: Object is not valid\n {2}\/cpus: must be a number$/,
   ],
   [
-    "Marathon's codes are put in words",
+    "translates Marathon's error codes",
     web,
     put,
     [
@@ -180,22 +180,22 @@ test.each<[string, string, string, Answer, RegExp]>([
     /Invalid JSON\n {2}\/cpus: is missing$/,
   ],
   [
-    "what is no JSON goes to Marathon, which says on which line",
+    "sends invalid JSON to Marathon, which reports the line",
     '{"id":',
     "POST /v2/apps",
     [400, { message: "Invalid JSON", details: "line 1, column 7: it ends too early" }],
     /app\.json: Invalid JSON: line 1, column 7/,
   ],
-  ["another deployment is in the way", web, put, [409, { message: "App is locked" }], /--force to replace it/],
-  ["Marathon wants credentials", web, put, [401, {}], /--marathon http:\/\/NAME:PASSWORD@HOST:PORT/],
-])("%s", async (_what, text, question, answer, message) => {
-  const { url } = await marathon({ [question]: () => answer });
+  ["reports a conflicting deployment", web, put, [409, { message: "App is locked" }], /--force to replace it/],
+  ["reports that Marathon requires credentials", web, put, [401, {}], /--marathon http:\/\/NAME:PASSWORD@HOST:PORT/],
+])("%s", async (_what, text, route, answer, message) => {
+  const { url } = await marathon({ [route]: () => answer });
   await expect(apply([file(text)], { ...options, marathon: url })).rejects.toThrow(message);
 });
 
 test("sends none of the files if another deployment locks the apps of one", async () => {
   const plan = { steps: [], deployments: [], apps: [] };
-  const { url, asked: requests } = await marathon({
+  const { url, requests } = await marathon({
     [probe]: () => [200, plan],
     [`${put}&dryRun=true`]: () => [200, plan],
     "PUT /v2/apps/db?partialUpdate=false&dryRun=true": () => [200, { ...plan, deployments: [{ id: "d" }] }],
@@ -204,12 +204,12 @@ test("sends none of the files if another deployment locks the apps of one", asyn
   await expect(apply(files, { ...options, marathon: url })).rejects.toThrow(
     /another deployment is changing these apps.*\nNone of the files were applied/,
   );
-  expect(requests.every((question) => question.endsWith("dryRun=true"))).toBe(true);
+  expect(requests.every((route) => route.endsWith("dryRun=true"))).toBe(true);
 });
 
 test("reads a UTF-16 file from Windows, and rejects a legacy encoding instead of corrupting it", async () => {
   const json = '{"id":"/web","env":{"PASSWORD":"clé"}}';
-  const { url, asked: requests } = await marathon({ [put]: () => [200, { deploymentId: "d" }] });
+  const { url, requests } = await marathon({ [put]: () => [200, { deploymentId: "d" }] });
   output("stdout");
   await apply([file(Buffer.from(`\uFEFF${json}`, "utf16le"))], { ...options, wait: false, marathon: url });
   expect(requests).toEqual([probe, put]);
@@ -254,12 +254,12 @@ test("shows the changes of all files before sending any, and sends none if one i
     [probe]: () => [200, { ...forecast, apps: [] }] as const,
     [`${put}&dryRun=true`]: () => [200, forecast] as const,
   };
-  const { url, asked: requests } = await marathon({ ...plans, [put]: () => [200, { deploymentId: "d" }] });
-  const told = output("stdout");
+  const { url, requests } = await marathon({ ...plans, [put]: () => [200, { deploymentId: "d" }] });
+  const printedErrors = output("stdout");
   await apply([file(web)], { ...options, wait: false, marathon: url });
-  expect(told()).toMatch(/^\/web: new, 1 instance started\n\n.*deployment d started\n$/s);
+  expect(printedErrors()).toMatch(/^\/web: new, 1 instance started\n\n.*deployment d started\n$/s);
   await expect(apply([file(web), file('{"id":"/bad"}')], { ...options, marathon: url })).rejects.toThrow("unknown");
-  expect(requests.filter((question) => question === put)).toHaveLength(1);
+  expect(requests.filter((route) => route === put)).toHaveLength(1);
 });
 
 test.each([
@@ -267,7 +267,7 @@ test.each([
   ["Apache Marathon gets no dry run", 404, false],
 ])("for a caller who may not change the root group, %s", async (_, status, isPlanned) => {
   output("stdout");
-  const { url, asked: requests } = await marathon({
+  const { url, requests } = await marathon({
     [probe]: () => [403, { message: "not authorized" }],
     "GET /v2/openapi.json": () => [status, { paths: {} }],
     [`${put}&dryRun=true`]: () => [200, { steps: [], deployments: [], apps: [] }],

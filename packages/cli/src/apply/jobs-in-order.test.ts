@@ -19,8 +19,8 @@ test("reports a dependency that exists neither in the files nor in Marathon", as
   const url = await serve((request, response) => {
     response.writeHead(request.url === "/v1/jobs/there" ? 200 : 404).end("{}");
   });
-  expect(await jobProblems([app, job("a", "b", "there", "nobody"), job("b")], url)).toEqual([
-    "a.json: the job depends on job nobody, which does not exist",
+  expect(await jobProblems([app, job("a", "b", "there", "missing"), job("b")], url)).toEqual([
+    "a.json: the job depends on job missing, which does not exist",
   ]);
 });
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { readDefinitions } from "./read-definitions.ts";
 
-function folder(files: Readonly<Record<string, string>>): string {
+function directoryWith(files: Readonly<Record<string, string>>): string {
   const path = mkdtempSync(join(tmpdir(), "mesolite-definitions-"));
   onTestFinished(() => rmSync(path, { recursive: true }));
   for (const [name, text] of Object.entries(files)) {
@@ -16,7 +16,7 @@ function folder(files: Readonly<Record<string, string>>): string {
 
 test("reads a directory recursively, sorted by name", async () => {
   const files = { "b.json": '{"id":"b"}', "a/z.yml": "id: z", "a/notes.txt": "x", ".git/c.json": "{}", "c.YAML": "id: c" };
-  const path = folder(files);
+  const path = directoryWith(files);
   const found = await readDefinitions([path]);
   expect(found.map(({ file, text }) => [file.slice(path.length), text])).toEqual([
     ["/a/z.yml", '{"id":"z"}'],
@@ -27,7 +27,7 @@ test("reads a directory recursively, sorted by name", async () => {
 
 test("routes YAML like the equivalent JSON, including files with several documents", async () => {
   const text = "# two\n---\nid: /web\ncmd: sleep 1\nenv: { A: 'yes' }\n---\nid: /shop\napps:\n  - id: a\n---\n";
-  const path = join(folder({ "x.yaml": text.replaceAll("\n", "\r\n") }), "x.yaml");
+  const path = join(directoryWith({ "x.yaml": text.replaceAll("\n", "\r\n") }), "x.yaml");
   expect(await readDefinitions([path])).toMatchObject([
     {
       file: `${path}, document 1`,
@@ -43,33 +43,33 @@ const laughs = Array.from({ length: 9 }, (_, i) => `a${i + 1}: &a${i + 1} [${Arr
 
 test.each([
   ["no file", undefined, /^Specify a file or directory/],
-  ["an empty folder", {}, /contains no \.json, \.yaml or \.yml files$/],
-  ["a mistake in YAML", { "x.yaml": "id: web\n cmd: x" }, /x\.yaml, line 1: invalid YAML: /],
-  ["a sentence", { "x.yaml": "start the web" }, /x\.yaml: expected a definition, got "start the web"$/],
-  ["only a remark", { "x.yaml": "# later" }, /x\.yaml contains no definitions$/],
-  ["aliases of aliases", { "x.yaml": `a0: &a0 [x]\n${laughs}` }, /x\.yaml, line \d+: aliases expand to more than/],
+  ["an empty directory", {}, /contains no \.json, \.yaml or \.yml files$/],
+  ["invalid YAML", { "x.yaml": "id: web\n cmd: x" }, /x\.yaml, line 1: invalid YAML: /],
+  ["plain text", { "x.yaml": "start the web" }, /x\.yaml: expected a definition, got "start the web"$/],
+  ["a file with only a comment", { "x.yaml": "# later" }, /x\.yaml contains no definitions$/],
+  ["deeply nested aliases", { "x.yaml": `a0: &a0 [x]\n${laughs}` }, /x\.yaml, line \d+: aliases expand to more than/],
 ])("rejects %s with an error message", async (_what, files, errorMessage) => {
-  await expect(readDefinitions(files === undefined ? [] : [folder(files)])).rejects.toThrow(errorMessage);
+  await expect(readDefinitions(files === undefined ? [] : [directoryWith(files)])).rejects.toThrow(errorMessage);
 });
 
 test("splits a list of jobs, and rejects a job whose ID has the format of an app ID", async () => {
-  const path = folder({ "jobs.yaml": "- id: a\n  run: { cmd: x }\n- id: b\n  run: { cmd: y }\n" });
+  const path = directoryWith({ "jobs.yaml": "- id: a\n  run: { cmd: x }\n- id: b\n  run: { cmd: y }\n" });
   expect((await readDefinitions([path])).map(({ route }) => route?.path)).toEqual([
     "/v0/scheduled-jobs/a?mayCreate=true",
     "/v0/scheduled-jobs/b?mayCreate=true",
   ]);
-  const wrong = folder({ "job.json": '{"id":"/shop/clean","run":{"cmd":"x"}}' });
+  const wrong = directoryWith({ "job.json": '{"id":"/shop/clean","run":{"cmd":"x"}}' });
   await expect(readDefinitions([wrong])).rejects.toThrow("/shop/clean is not a valid job ID; use shop.clean");
 });
 
 async function valueOf(text: string, name = "x.yaml"): Promise<unknown> {
-  const [definition] = await readDefinitions([folder({ [name]: text })]);
+  const [definition] = await readDefinitions([directoryWith({ [name]: text })]);
   return JSON.parse(definition?.text ?? "");
 }
 
 test.each<[string, string, unknown]>([
   [
-    "a merge key: the mapping's own keys win wherever they stand",
+    "a merge key: the mapping's own keys win in any position",
     "- &base {mem: 512, user: nobody, env: {A: a}}\n- mem: 64\n  <<: *base\n  env: {B: b}",
     [expect.anything(), { mem: 64, user: "nobody", env: { B: "b" } }],
   ],
@@ -163,12 +163,12 @@ test.each([
   ["id: 7\ncontainers: []\n", 'a pod needs an "id" that is a string'],
   ["id:\npods: []\n", 'a group needs an "id" that is a string'],
 ])("%j is rejected before anything is sent", async (text, message) => {
-  const path = join(folder({ "x.yaml": text }), "x.yaml");
+  const path = join(directoryWith({ "x.yaml": text }), "x.yaml");
   await expect(readDefinitions([path])).rejects.toThrow(`${path}: ${message}`);
 });
 
 test("splits a list into its definitions unless it contains only apps", async () => {
-  const path = join(folder({ "x.yaml": "- id: a\n- {id: p, containers: []}\n- {id: j, run: {}}\n" }), "x.yaml");
+  const path = join(directoryWith({ "x.yaml": "- id: a\n- {id: p, containers: []}\n- {id: j, run: {}}\n" }), "x.yaml");
   expect((await readDefinitions([path])).map(({ file, route }) => [file.slice(path.length), route?.path])).toEqual([
     [", app 1", "/v2/apps/a?partialUpdate=false"],
     [", pod 2", "/v2/pods/p"],

@@ -9,7 +9,7 @@ import { makeCa } from "@mesolite/net/make-certificates";
 import { expect, onTestFinished, test } from "vitest";
 import { writeCertificates } from "./certs.ts";
 
-function emptyFolder(): string {
+function emptyDirectory(): string {
   const dir = mkdtempSync(join(tmpdir(), "mesolite-certs-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   return dir;
@@ -18,7 +18,7 @@ function emptyFolder(): string {
 const now = Date.parse("2026-05-04T00:00:00Z");
 
 test("creates a CA and a certificate for each daemon, readable only by the owner", () => {
-  const dir = join(emptyFolder(), "new");
+  const dir = join(emptyDirectory(), "new");
   const text = writeCertificates({ dir, hosts: ["node1.lab", "10.0.0.5"], days: 30 }, now);
   expect(text).toContain("until 2026-06-03");
   expect(text).toContain(`. ${dir}/master.env; mesos-master`);
@@ -33,7 +33,7 @@ test("creates a CA and a certificate for each daemon, readable only by the owner
 });
 
 test("a second run renews the certificates and keeps the CA", () => {
-  const dir = emptyFolder();
+  const dir = emptyDirectory();
   writeCertificates({ dir, hosts: [], days: 30 }, now);
   const read = (name: string) => readFileSync(join(dir, name), "utf8");
   const [authority, master] = [read("ca.pem"), read("master.pem")];
@@ -45,7 +45,7 @@ test("a second run renews the certificates and keeps the CA", () => {
 });
 
 test("does not overwrite unrelated files, and rejects a host with a port", () => {
-  const dir = emptyFolder();
+  const dir = emptyDirectory();
   expect(() => writeCertificates({ dir, hosts: ["a:5050"], days: 1 }, now)).toThrow(
     /^--host a:5050: expected a host name or IP address/,
   );
@@ -60,7 +60,7 @@ test("does not overwrite unrelated files, and rejects a host with a port", () =>
 test.each(["a new CA", "the EC CA of an earlier release"])(
   "certificates work with the default ciphers of libmesos: %s",
   async (kind) => {
-    const dir = emptyFolder();
+    const dir = emptyDirectory();
     if (kind !== "a new CA") {
       const old = makeCa({ name: "old", from: new Date(0), until: new Date(Date.now() + 86_400_000), keyType: "ec" });
       writeFileSync(join(dir, "ca.pem"), old.certificate);

@@ -7,13 +7,13 @@ import { remove, restart, scale } from "./change.ts";
  * @returns the write requests it received
  */
 async function marathon(there: Record<string, unknown>) {
-  const asked: string[] = [];
+  const requests: string[] = [];
   const url = await serve((request, response) => {
     const path = request.url?.split("?")[0] ?? "";
     let body = "";
     request.on("data", (part) => (body += part));
     request.on("end", () => {
-      if (request.method !== "GET") asked.push(`${request.method} ${request.url} ${body}`.trim());
+      if (request.method !== "GET") requests.push(`${request.method} ${request.url} ${body}`.trim());
       if (request.method === "DELETE") delete there[path];
       const lists: Record<string, unknown> = { "/v2/deployments": [], "/v2/apps": { apps: [] }, "/v2/pods/::status": [] };
       const found = request.method === "GET" ? (there[path] ?? lists[path]) : { deploymentId: "d" };
@@ -22,7 +22,7 @@ async function marathon(there: Record<string, unknown>) {
   });
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
-  return { asked, options: { marathon: url, master: "", wait: true } };
+  return { requests, options: { marathon: url, master: "", wait: true } };
 }
 
 const there = () => ({
@@ -33,12 +33,12 @@ const there = () => ({
 });
 
 test("scales and restarts apps and pods through their own endpoints", async () => {
-  const { asked, options } = await marathon(there());
+  const { requests, options } = await marathon(there());
   await scale("web", 3, options);
   await scale("/pod/", 0, { ...options, force: true });
   await restart("/web", options);
   await restart("pod", options);
-  expect(asked).toEqual([
+  expect(requests).toEqual([
     'PUT /v2/apps/web {"instances":3}',
     'PUT /v2/pods/pod?force=true {"id":"/pod","containers":[],"scaling":{"kind":"fixed","instances":0}}',
     "POST /v2/apps/web/restart {}",
@@ -47,13 +47,13 @@ test("scales and restarts apps and pods through their own endpoints", async () =
 });
 
 test("removes apps, pods and jobs, and groups only with --recursive", async () => {
-  const { asked, options } = await marathon(there());
+  const { requests, options } = await marathon(there());
   for (const name of ["/web", "pod", "report"]) await remove(name, options);
   await expect(remove("shop", options)).rejects.toThrow(
     "/shop is a group that contains 3 apps. Use --recursive to remove the group and its apps",
   );
   await remove("shop", { ...options, recursive: true });
-  expect(asked).toEqual([
+  expect(requests).toEqual([
     "DELETE /v2/apps/web",
     "DELETE /v2/pods/pod",
     "DELETE /v1/jobs/report?stopCurrentJobRuns=true",
@@ -62,11 +62,11 @@ test("removes apps, pods and jobs, and groups only with --recursive", async () =
 });
 
 test("rejects a missing or unsuitable target with an error message", async () => {
-  const { asked, options } = await marathon(there());
+  const { requests, options } = await marathon(there());
   await expect(scale("nothing", 3, options)).rejects.toThrow("App nothing not found.");
   await expect(restart("shop", options)).rejects.toThrow("/shop is a group. Specify one of its apps");
   await expect(remove("/", options)).rejects.toThrow("Specify an app ID");
   await expect(remove("nothing", options)).rejects.toThrow("App or job nothing not found");
   await expect(remove("/shop/no", options)).rejects.toThrow("App /shop/no not found");
-  expect(asked).toEqual([]);
+  expect(requests).toEqual([]);
 });

@@ -15,9 +15,9 @@ export interface MarathonTasks {
 /** Returns undefined if Marathon cannot be queried. */
 export async function marathonTasks(
   { marathon }: Pick<Addresses, "marathon">,
-  silenceMs?: number,
+  timeoutMs?: number,
 ): Promise<MarathonTasks | undefined> {
-  const client = marathonAt(marathon, silenceMs);
+  const client = marathonAt(marathon, timeoutMs);
   const info = await bestEffort(client.info());
   const apps = info && (await bestEffort(client.apps.list({ embed: ["apps.tasks", "apps.lastTaskFailure"] })));
   if (apps === undefined) return undefined;

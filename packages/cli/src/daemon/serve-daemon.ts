@@ -1,7 +1,7 @@
 import { type Daemon, type LogFlags, openLog, StartError, stopInTime, logUncaughtErrors } from "@mesolite/service";
 import type { DaemonProgram } from "@mesolite/service/define-service";
 import type { Flags, FlagTable, Logger } from "@mesolite/runtime";
-import { ignoreHangup, ignoreOutputErrors } from "./outlive-output.ts";
+import { ignoreHangup, ignoreOutputErrors } from "./ignore-terminal-loss.ts";
 import type { ReadBefore } from "./run-daemon.ts";
 import { writeErr } from "../terminal/print.ts";
 

@@ -31,15 +31,15 @@ type State = Partial<Agent> | undefined;
 
 /**
  * Starts a mock master with two agents.
- * @param looks the state of the first agent at each poll; the last entry repeats
+ * @param states the state of the first agent at each poll; the last entry repeats
  * @param refuse returns the reason to reject the nth call, counted from 1
  */
-async function masterWith(looks: readonly State[], refuse: (nth: number) => string | undefined = () => undefined) {
+async function masterWith(states: readonly State[], refuse: (nth: number) => string | undefined = () => undefined) {
   const calls: master.Call[] = [];
-  let looked = 0;
+  let polls = 0;
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<unknown> => {
     if (request.method === "GET") {
-      const state = looks[Math.min(looked++, looks.length - 1)];
+      const state = states[Math.min(polls++, states.length - 1)];
       const slaves = [...(state ? [{ id, hostname: "node-a", port: 5051, ...state }] : []), other];
       return response.end(JSON.stringify({ slaves }));
     }

@@ -26,9 +26,9 @@ function master(): Promise<string> {
 
 describe("explains a framework although the server on Marathon's port", () => {
   it.each<[string, Answer]>([
-    ["wants credentials", [401, "Unauthorized"]],
+    ["requires credentials", [401, "Unauthorized"]],
     ["has no leader", [503, "Could not determine the current leader"]],
-    ["belongs to another program", [200, "<html>other"]],
+    ["is another program", [200, "<html>other"]],
   ])("%s", async (_, answer) => {
     const addresses = { marathon: `http://${await serverOf(() => answer)}`, master: `http://${await master()}` };
     expect(await findExplanation("spark", addresses)).toEqual({ kind: "frameworks", explanation: frameworks });

@@ -64,17 +64,17 @@ Offer status on the master for role *
   });
 
   it("quotes the last stderr lines of a failed task", () => {
-    const said = (stderr: NonNullable<Explanation["causes"][number]["stderr"]>): string =>
+    const reportWith = (stderr: NonNullable<Explanation["causes"][number]["stderr"]>): string =>
       appReport({ ...app, agents: [], causes: [{ kind: "tasksFail", text: "its last task ended", stderr }] }, nowMs);
-    expect(said({ lines: ["no database", "giving up"] })).toContain(
+    expect(reportWith({ lines: ["no database", "giving up"] })).toContain(
       `  - its last task ended
     last lines of stderr (run "mesolite logs /big" for the full log):
       no database
       giving up
 `,
     );
-    expect(said({ lines: [] })).toContain('    the task\'s stderr is empty; "mesolite logs /big" shows its stdout\n');
-    expect(said({ problem: "its agent is gone" })).toContain("    cannot read the task's stderr: its agent is gone\n");
+    expect(reportWith({ lines: [] })).toContain('    the task\'s stderr is empty; "mesolite logs /big" shows its stdout\n');
+    expect(reportWith({ problem: "its agent is gone" })).toContain("    cannot read the task's stderr: its agent is gone\n");
   });
 
   it("omits declined offers that are already listed as not fitting", () => {

@@ -76,10 +76,10 @@ r0   succeeded  1 h ago   30 s      1      node-a  Command exited with status 3
  * @returns the requests, the output and the exit status
  */
 async function typed(answers: Readonly<Record<string, readonly unknown[]>>, ...args: readonly string[]) {
-  const asked: string[] = [];
+  const requests: string[] = [];
   const left = new Map(Object.entries(answers).map(([question, all]) => [question, [...all]]));
   const reply = (question: string, sent: string, response: ServerResponse): void => {
-    asked.push(sent === "" ? question : `${question} ${sent}`);
+    requests.push(sent === "" ? question : `${question} ${sent}`);
     const all = left.get(question);
     const answer = all && all.length > 1 ? all.shift() : all?.[0];
     response.writeHead(answer === undefined ? 404 : 200).end(JSON.stringify(answer ?? { message: "Job 'x' does not exist" }));
@@ -105,7 +105,7 @@ async function typed(answers: Readonly<Record<string, readonly unknown[]>>, ...a
     () => 0,
     (error: Error) => error.message,
   );
-  return { asked, printed: printed.join(""), status };
+  return { requests, printed: printed.join(""), status };
 }
 
 const whole = "?embed=activeRuns&embed=history";
@@ -133,19 +133,19 @@ test("stop stops all active runs, or the named one", async () => {
     "POST /j/runs/r1/actions/stop": [run],
     "POST /j/runs/r2/actions/stop": [run],
   };
-  expect((await typed(answers, "stop", "j")).asked).toEqual([
+  expect((await typed(answers, "stop", "j")).requests).toEqual([
     "GET /j/runs",
     "POST /j/runs/r1/actions/stop {}",
     "POST /j/runs/r2/actions/stop {}",
   ]);
-  expect((await typed(answers, "stop", "j", "r2")).asked).toEqual(["POST /j/runs/r2/actions/stop {}"]);
+  expect((await typed(answers, "stop", "j", "r2")).requests).toEqual(["POST /j/runs/r2/actions/stop {}"]);
 });
 
 test("schedule updates the existing schedule, or adds the first one", async () => {
   const first = await typed({ [`GET /j${whole}`]: [job("j")], "POST /j/schedules": [nightly] }, "schedule", "j", "30 2 * * *");
-  expect(first.asked[1]).toBe('POST /j/schedules {"id":"default","cron":"30 2 * * *"}');
+  expect(first.requests[1]).toBe('POST /j/schedules {"id":"default","cron":"30 2 * * *"}');
   const answers = { [`GET /j${whole}`]: [job("j", { schedules: [nightly] })], "PUT /j/schedules/nightly": [nightly] };
-  expect((await typed(answers, "schedule", "j", "--off")).asked[1]).toMatch(/^PUT \/j\/schedules\/nightly .*"enabled":false/);
+  expect((await typed(answers, "schedule", "j", "--off")).requests[1]).toMatch(/^PUT \/j\/schedules\/nightly .*"enabled":false/);
   const two = { [`GET /j${whole}`]: [job("j", { schedules: [nightly, { ...nightly, id: "noon" }] })] };
   expect((await typed(two, "schedule", "j", "--off")).printed).toMatch("--schedule nightly or noon");
 });

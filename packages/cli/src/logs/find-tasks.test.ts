@@ -22,12 +22,12 @@ const present = (name: string) => {
 };
 
 test.each([
-  ["an app: what runs", "/shop/web", [other]],
-  ["the same without its slash", "shop/web", [other]],
-  ["a task by its id", first.id, [first]],
-  ["by its short id", "ca76825c.1", [first]],
-  ["an instance by a part: its last task", "ca76825c", [second]],
-  ["a task of another framework by a part", "17", [job]],
+  ["an app ID selects its running tasks", "/shop/web", [other]],
+  ["an app ID without the leading slash", "shop/web", [other]],
+  ["a task ID", first.id, [first]],
+  ["a short task ID", "ca76825c.1", [first]],
+  ["part of an instance ID selects its last task", "ca76825c", [second]],
+  ["part of a task ID of another framework", "17", [job]],
 ])("%s", (_, name, expected) => {
   expect(present(name)).toEqual(expected);
 });
@@ -36,7 +36,7 @@ test("lists the candidates for an ambiguous ID fragment, and finds nothing for a
   expect(present("ca")).toBe(`ca matches the IDs of 2 tasks. Specify one of them:
   ca76825c.1  /shop/web, failed
   ca000000.1  /shop/web, running`);
-  expect(present("nobody")).toBeUndefined();
+  expect(present("unknown")).toBeUndefined();
 });
 
 test("selects the last task of an app that has no running tasks", () => {

@@ -17,9 +17,9 @@ function agentWith(file: ServedFile, prefix = ""): Promise<string> {
     const { pathname, searchParams: query } = new URL(url, "http://agent");
     if (!pathname.startsWith(`${prefix}/files/`) || file.bytes === undefined) return response.writeHead(404).end();
     if (pathname.endsWith("/download")) return response.end(file.bytes);
-    const asked = Number(query.get("offset"));
+    const requested = Number(query.get("offset"));
     const [offset, length] = [
-      asked < 0 ? asked : Math.max(asked, file.first ?? 0),
+      requested < 0 ? requested : Math.max(requested, file.first ?? 0),
       Math.min(65_536, Number(query.get("length"))),
     ];
     const size = file.bytes.length;
@@ -42,10 +42,10 @@ const task: Task = {
   hasEnded: false,
   sinceMs: 0,
 };
-const nobody = "http://127.0.0.1:1";
+const unreachable = "http://127.0.0.1:1";
 
 async function openFile(file: ServedFile): Promise<LogFile> {
-  return logFile(task, "stdout", { master: await agentWith(file, "/agents/S0"), marathon: nobody });
+  return logFile(task, "stdout", { master: await agentWith(file, "/agents/S0"), marathon: unreachable });
 }
 
 async function textFrom(file: LogFile, offset: number): Promise<string> {
@@ -71,8 +71,8 @@ test("reads a binary file to its end exactly once", async () => {
 describe("the last lines", () => {
   const lines = Array.from({ length: 30_000 }, (_, i) => `line ${i} ä€`);
   test.each([
-    ["within one answer", 3],
-    ["of many answers", 12_345],
+    ["within one response", 3],
+    ["across many responses", 12_345],
     ["all", 30_000],
     ["more than there are", 40_000],
   ])("%s", async (_, count) => {
@@ -121,7 +121,9 @@ test("the last lines of a rotated log reach back to the first byte that is kept"
 test("falls back to the agent if the master has no proxy route, and reports if no server responds", async () => {
   const other = await agentWith({ bytes: Buffer.from("x") }, "/elsewhere");
   const agentAddress = (await agentWith({ bytes: Buffer.from("of the agent") })).replace("http://", "");
-  const file = logFile({ ...task, agentAddress }, "stdout", { master: other, marathon: nobody });
+  const file = logFile({ ...task, agentAddress }, "stdout", { master: other, marathon: unreachable });
   expect(await textFrom(file, 0)).toBe("of the agent");
-  await expect(logFile(task, "stdout", { master: nobody, marathon: nobody }).size()).rejects.toThrow("No response from");
+  await expect(logFile(task, "stdout", { master: unreachable, marathon: unreachable }).size()).rejects.toThrow(
+    "No response from",
+  );
 });

@@ -35,10 +35,10 @@ async function planned(first: unknown, second: unknown) {
   const directory = mkdtempSync(join(tmpdir(), "mesolite-plan-"));
   const file = join(directory, "web.json");
   writeFileSync(file, '{"id":"/web"}');
-  const asked: string[] = [];
+  const requests: string[] = [];
   const marathon = await serve((request, response) => {
-    asked.push(`${request.method} ${request.url}`);
-    request.resume().on("end", () => response.end(JSON.stringify(asked.length === 1 ? first : second)));
+    requests.push(`${request.method} ${request.url}`);
+    request.resume().on("end", () => response.end(JSON.stringify(requests.length === 1 ? first : second)));
   });
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   onTestFinished(() => {
@@ -47,12 +47,12 @@ async function planned(first: unknown, second: unknown) {
   });
   const status = plan([file], { marathon, master: "" });
   const settled = await status.catch((error: Error) => error.message);
-  return { status: settled, text: write.mock.calls.map(([text]) => String(text)).join(""), asked };
+  return { status: settled, text: write.mock.calls.map(([text]) => String(text)).join(""), requests };
 }
 
 test("the status is 0 when everything fits, and 2 when something would wait", async () => {
   const fits = await planned(nothing, { ...waits, apps: [{ ...web, waiting: 0 }] });
-  expect([fits.status, fits.asked]).toEqual([
+  expect([fits.status, fits.requests]).toEqual([
     0,
     ["PUT /v2/groups?dryRun=true", "PUT /v2/apps/web?partialUpdate=false&dryRun=true"],
   ]);
@@ -60,8 +60,8 @@ test("the status is 0 when everything fits, and 2 when something would wait", as
 });
 
 test("does not send the definition to a Marathon without dry runs", async () => {
-  const { status, asked } = await planned({ steps: [] }, {});
-  expect([status, asked]).toEqual([
+  const { status, requests } = await planned({ steps: [] }, {});
+  expect([status, requests]).toEqual([
     expect.stringMatching(/does not support dry runs .* nothing was sent/),
     ["PUT /v2/groups?dryRun=true"],
   ]);

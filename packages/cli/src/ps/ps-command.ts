@@ -35,19 +35,19 @@ Pass the value of TASK to "mesolite logs".`,
 }
 
 async function ps(name: string | undefined, { json, all, standalone, ...addresses }: Options): Promise<void> {
-  const [{ tasks: known, problem, hidden }, marathon, alone] = await Promise.all([
+  const [{ tasks: known, problem, hidden }, marathon, containers] = await Promise.all([
     clusterTasks(addresses),
     marathonTasks(addresses, 2_000),
     standalone && standaloneContainers(addresses),
   ]);
-  if (alone && alone.silent.length > 0) writeErr(`These agents did not respond: ${alone.silent.join(", ")}\n`);
+  if (containers && containers.silent.length > 0) writeErr(`These agents did not respond: ${containers.silent.join(", ")}\n`);
   if (problem !== undefined) writeErr(`${problem}\nShowing only Marathon's tasks.\n`);
   if (hidden !== undefined) writeErr(`${hidden}\n`);
   const isChosen = name !== undefined || all === true;
   const merged = marathon === undefined ? known : withMarathon(known, marathon);
   const tasks = marathon === undefined || isChosen ? merged : ofPresentApps(merged, marathon);
   const nowMs = Date.now();
-  const rows = rowsOf([...tasks, ...(alone?.tasks ?? [])], { name, all }, nowMs);
+  const rows = rowsOf([...tasks, ...(containers?.tasks ?? [])], { name, all }, nowMs);
   if (json === true)
     return print(
       `${JSON.stringify(

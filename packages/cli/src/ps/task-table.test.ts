@@ -138,7 +138,7 @@ test("-a includes terminated tasks, and a name filters out other apps", () => {
   expect(ids("/shop", false)).toEqual([instance("aaaaaaaa", 2)]);
   expect(ids("sho", false)).toEqual([]);
   expect(ids("marathon", false)).toHaveLength(3);
-  expect(ids("nobody", true)).toEqual([]);
+  expect(ids("unknown", true)).toEqual([]);
 });
 
 test("prints 1,000 tasks as 1,000 lines that fit the terminal", () => {

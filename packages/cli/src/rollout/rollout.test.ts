@@ -7,7 +7,7 @@ import { promote, rollBack } from "./rollout.ts";
  * @returns the requests it received
  */
 async function marathon(lists: unknown[][], versions: readonly string[] = [], version = versions[0], upgradeStrategy = {}) {
-  const asked: string[] = [];
+  const requests: string[] = [];
   const events: object[] = [];
   const url = await serve((request, response) => {
     const question = `${request.method} ${request.url?.replace("?embed=waitsFor", "")}`;
@@ -15,7 +15,7 @@ async function marathon(lists: unknown[][], versions: readonly string[] = [], ve
     request.on("data", (part) => (body += part));
     request.on("end", () => {
       if (question.includes("/rollback")) return void response.writeHead(405).end("{}");
-      if (request.method !== "GET") asked.push(`${question} ${body}`.trim());
+      if (request.method !== "GET") requests.push(`${question} ${body}`.trim());
       const answers: Record<string, unknown> = {
         "GET /v2/deployments": lists.length > 1 ? lists.shift() : lists[0],
         "GET /v2/apps/web": { app: { version, upgradeStrategy } },
@@ -33,15 +33,15 @@ async function marathon(lists: unknown[][], versions: readonly string[] = [], ve
   });
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
-  return { asked, events, write, options: { marathon: url, master: "", wait: true } };
+  return { requests, events, write, options: { marathon: url, master: "", wait: true } };
 }
 
 const deployment = { id: "d", affectedApps: ["/web"], currentActions: [] };
 
 test("promote resumes a paused deployment, and fails if there is none", async () => {
-  const { asked, options } = await marathon([[{ ...deployment, isPaused: true }], []]);
+  const { requests, options } = await marathon([[{ ...deployment, isPaused: true }], []]);
   await promote("web", options);
-  expect(asked).toEqual(["POST /v2/deployments/d/promote?app=%2Fweb {}"]);
+  expect(requests).toEqual(["POST /v2/deployments/d/promote?app=%2Fweb {}"]);
   await expect(promote("/web", options)).rejects.toThrow("/web has no canaries waiting for promotion.");
 });
 
@@ -52,17 +52,17 @@ test("a command fails if its deployment misses the deadline, although the previo
 });
 
 test("rollback reverts the deployment in progress, or else the last change", async () => {
-  const { asked, options } = await marathon([[deployment], []], ["v3", "v2", "v1"]);
+  const { requests, options } = await marathon([[deployment], []], ["v3", "v2", "v1"]);
   await rollBack("/web/", options);
   await rollBack("/web", options);
-  expect(asked).toEqual(["DELETE /v2/deployments/d", 'PUT /v2/apps/web {"version":"v2"}']);
+  expect(requests).toEqual(["DELETE /v2/deployments/d", 'PUT /v2/apps/web {"version":"v2"}']);
 });
 
 test("rollback restores the complete previous definition of a pod", async () => {
-  const { asked, options } = await marathon([[{ ...deployment, affectedApps: [], affectedPods: ["/pod"] }], []], ["v2", "v1"]);
+  const { requests, options } = await marathon([[{ ...deployment, affectedApps: [], affectedPods: ["/pod"] }], []], ["v2", "v1"]);
   await rollBack("pod", options);
   await rollBack("pod", options);
-  expect(asked).toEqual(["DELETE /v2/deployments/d", 'PUT /v2/pods/pod {"id":"/pod","containers":[]}']);
+  expect(requests).toEqual(["DELETE /v2/deployments/d", 'PUT /v2/pods/pod {"id":"/pod","containers":[]}']);
 });
 
 test("honours --no-wait and --timeout", async () => {
@@ -73,22 +73,22 @@ test("honours --no-wait and --timeout", async () => {
 });
 
 test("a rollback skips the canary pause", async () => {
-  const { asked, options } = await marathon([[], []], ["v2", "v1"], "v2", { canary: { instances: 1 } });
+  const { requests, options } = await marathon([[], []], ["v2", "v1"], "v2", { canary: { instances: 1 } });
   await rollBack("web", options);
-  expect(asked).toEqual(['PUT /v2/apps/web {"version":"v1"}', "POST /v2/deployments/e/promote {}"]);
+  expect(requests).toEqual(['PUT /v2/apps/web {"version":"v1"}', "POST /v2/deployments/e/promote {}"]);
 });
 
 test.each([
   ["was never changed", ["v1"], "v1"],
-  ["has had its only change taken back", ["v2", "v1"], "v1"],
+  ["had its only change rolled back", ["v2", "v1"], "v1"],
 ])("an app that %s has no version to roll back to", async (_what, versions, version) => {
-  const { asked, options } = await marathon([[]], versions, version);
+  const { requests, options } = await marathon([[]], versions, version);
   await expect(rollBack("/web", options)).rejects.toThrow("/web has no earlier version.");
-  expect(asked).toEqual([]);
+  expect(requests).toEqual([]);
 });
 
 test("a deployment of several apps is not rolled back for one of them", async () => {
-  const { asked, options } = await marathon([[{ ...deployment, affectedApps: ["/db", "/web"] }]]);
+  const { requests, options } = await marathon([[{ ...deployment, affectedApps: ["/db", "/web"] }]]);
   await expect(rollBack("/web", options)).rejects.toThrow("also changes other apps");
-  expect(asked).toEqual([]);
+  expect(requests).toEqual([]);
 });

@@ -39,8 +39,8 @@ export function withoutBreak(value: Buffer): Buffer {
 
 const [enter, newLine, erase, backspace, interrupt, endOfInput] = ["\r", "\n", "\x7f", "\b", "\x03", "\x04"];
 
-async function readHidden(question: string, terminal: ReadStream): Promise<Buffer> {
-  writeErr(question);
+async function readHidden(prompt: string, terminal: ReadStream): Promise<Buffer> {
+  writeErr(prompt);
   terminal.setRawMode(true);
   terminal.setEncoding("utf8");
   let typed: string[] = [];

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { services } from "@mesolite/cluster/services";
 import { defaultUpOptions, maxUpAgents, portOptionOf, startAllInOne, type UpOptions, type UpPorts } from "@mesolite/cluster/up";
 import { InvalidArgumentError, Option, type Command } from "commander";
-import { ignoreHangup, ignoreOutputErrors } from "../daemon/outlive-output.ts";
+import { ignoreHangup, ignoreOutputErrors } from "../daemon/ignore-terminal-loss.ts";
 import { showProcessName } from "../daemon/program-name.ts";
 import { report } from "../report.ts";
 import { shutdownMessage, startupMessage } from "./messages.ts";

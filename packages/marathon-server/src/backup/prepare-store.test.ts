@@ -51,9 +51,9 @@ test("backs up the state, and restores a backup in one commit", async () => {
 });
 
 test.each([
-  ["a copy that is not there", { restore: "missing" }],
-  ["a copy that is none", { restore: "foreign" }],
-  ["a copy, when the present state could not be copied before", { backup: "no/folder", restore: "foreign" }],
+  ["a missing backup", { restore: "missing" }],
+  ["an invalid backup", { restore: "foreign" }],
+  ["a backup, if the current state could not be backed up first", { backup: "no/folder", restore: "foreign" }],
 ])("keeps the state instead of restoring %s", async (_, pending) => {
   writeFileSync(join(dir, "foreign"), "apps\n");
   const paths = Object.fromEntries(Object.entries(pending).map(([name, file]) => [name, join(dir, file)]));

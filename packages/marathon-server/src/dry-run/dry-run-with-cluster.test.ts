@@ -10,16 +10,16 @@ import { dryRunWithCluster } from "./dry-run-with-cluster.ts";
  * @returns its address and the requests it received
  */
 async function master(...answers: readonly (readonly [status: number, body: unknown])[]) {
-  const asked: string[] = [];
+  const requests: string[] = [];
   const server = createServer((request, response) => {
-    const [status, body] = answers[asked.length] ?? [500, "asked too often"];
-    asked.push(request.url ?? "");
+    const [status, body] = answers[requests.length] ?? [500, "asked too often"];
+    requests.push(request.url ?? "");
     response.writeHead(status).end(JSON.stringify(body));
   });
   onTestFinished(() => void server.close().closeAllConnections());
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
-  return { masterUrl: `127.0.0.1:${(server.address() as AddressInfo).port}`, frameworkId: "F", asked };
+  return { masterUrl: `127.0.0.1:${(server.address() as AddressInfo).port}`, frameworkId: "F", requests };
 }
 
 function page(agent: string, more = {}) {
@@ -35,9 +35,9 @@ function dryRun(instances: number, roles = ["*"]): DryRun & { readonly received:
     received,
     roles,
     // oxlint-disable-next-line require-yield -- It has nothing to do.
-    *answer(prospects) {
-      received.push(prospects);
-      const agents = "code" in prospects ? [] : (prospects[0]?.agents ?? []);
+    *answer(capacity) {
+      received.push(capacity);
+      const agents = "code" in capacity ? [] : (capacity[0]?.agents ?? []);
       return { status: 200, waiting: Math.max(0, instances - agents.length) };
     },
   };
@@ -46,7 +46,7 @@ function dryRun(instances: number, roles = ["*"]): DryRun & { readonly received:
 test("requests further pages of agents only if the first page lacks capacity", async () => {
   const small = await master([200, page("a", { next: 500 })]);
   await dryRunWithCluster(dryRun(1), small);
-  expect(small.asked).toEqual(["/prospects?framework_id=F&role=*&from=0"]);
+  expect(small.requests).toEqual(["/prospects?framework_id=F&role=*&from=0"]);
   const excluded = [{ kind: "agentInactive", agents: 2, text: "drained" }];
   const first = page("a", { next: 500, excluded });
   const large = await master([200, first], [200, first], [200, page("b", { excluded })]);
@@ -59,12 +59,12 @@ test("requests further pages of agents only if the first page lacks capacity", a
 
 test.each([
   [
-    "Apache Mesos has no such answer",
+    "reports that Apache Mesos has no such route",
     [404, "Not Found"],
     { code: "badStatus", status: 404, url: expect.stringMatching(/\/prospects$/) },
   ],
   [
-    "a master that has just been elected does not know its agents",
+    "reports that a newly elected master is still recovering its agents",
     [200, page("a", { isPaused: true })],
     { code: "masterRecovering" },
   ],

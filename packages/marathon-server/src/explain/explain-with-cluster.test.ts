@@ -53,13 +53,13 @@ const stopping = { kind: "ending", instances: 1, host: "node-a", agentId: "S0" }
 
 describe("the stderr of a failed task", () => {
   test.each([
-    ["its last lines, without what commands a terminal", "\u001b[31mone\u001b[0m\n\n\u0007two\n", ["one", "two"]],
+    ["returns the last lines without control characters", "\u001b[31mone\u001b[0m\n\n\u0007two\n", ["one", "two"]],
     [
-      "five of many",
+      "returns at most five lines",
       Array.from({ length: 5000 }, (_, i) => `line ${i}`).join("\n"),
       [4995, 4996, 4997, 4998, 4999].map((i) => `line ${i}`),
     ],
-    ["a line without end is cut", "x".repeat(100_000), [`${"x".repeat(299)}…`]],
+    ["truncates a very long line", "x".repeat(100_000), [`${"x".repeat(299)}…`]],
     ["nothing", "", []],
   ])("%s", async (_, stderr, lines) => {
     const { causes } = await explained([failed], await agentWith(stderr));
@@ -75,11 +75,11 @@ describe("the stderr of a failed task", () => {
 });
 
 test("finds a health check failure within the grace period in the task's stderr", async () => {
-  const told =
+  const logLine =
     "2026-01-01T00:00:00.000Z mesolite: health check failed: exit status 7 (within the grace period: it does not count)";
   const unknown = { ...failed, kind: "healthUnknown" };
-  const { causes } = await explained([unknown], await agentWith(`own words\n${told}\nmore own words\n`));
-  expect(causes[0].stderr).toEqual({ lines: [told] });
+  const { causes } = await explained([unknown], await agentWith(`own words\n${logLine}\nmore own words\n`));
+  expect(causes[0].stderr).toEqual({ lines: [logLine] });
   expect((await explained([unknown], await agentWith("own words\n"))).causes[0].stderr).toBeUndefined();
 });
 
@@ -91,20 +91,25 @@ test("an app in back-off has the master's reasons, which do not change its cause
 });
 
 test("queries the master only for an app with instances to launch, and reports the closest agent", async () => {
-  const asked: URL[] = [];
+  const requests: URL[] = [];
   const nearest = { agentId: "S0", hostname: "node-a", total: { cpus: 2, mem: 64 } };
   const master = await serve((url) => {
-    asked.push(url);
+    requests.push(url);
     return { frameworks: [{ roles: [{ role: "*" }] }], room: { largeEnough: 0, nearest, agents: [] } };
   });
   expect((await explained([backingOff], undefined, master)).master).toBeUndefined();
-  expect(asked).toEqual([]);
+  expect(requests).toEqual([]);
   const answer = await explained([{ kind: "offersDoNotFit" }], undefined, master);
   expect(answer.master).toEqual({ role: "*" });
   expect(answer.causes[0].text).toMatch(
     /^no agent is large enough: a task needs 64 cpus, and the closest match, node-a, has 2 cpus/,
   );
-  expect(Object.fromEntries(asked[0]?.searchParams ?? [])).toMatchObject({ framework_id: "F", role: "*", cpus: "64", mem: "32" });
+  expect(Object.fromEntries(requests[0]?.searchParams ?? [])).toMatchObject({
+    framework_id: "F",
+    role: "*",
+    cpus: "64",
+    mem: "32",
+  });
 });
 
 test.each([
@@ -130,9 +135,9 @@ test.each([
 });
 
 test.each([
-  ["a filter ends by itself", { kind: "filtered", untilMs: 9_000 }, "wait 8 s: the declined resources are then offered again"],
+  ["a filter expires", { kind: "filtered", untilMs: 9_000 }, "wait 8 s: the declined resources are then offered again"],
   ["a free agent is offered soon", { kind: "wouldBeOffered" }, "wait for the next offer: nothing prevents it"],
-  ["a full agent needs room for the whole task", { kind: "nothingFree" }, "free 64 cpus and 32 mem on node-a"],
+  ["a full agent needs capacity for the whole task", { kind: "nothingFree" }, "free 64 cpus and 32 mem on node-a"],
 ])("suggests a fix for an app that receives no offers: %s", async (_what, reason, text) => {
   const total = { cpus: 64, mem: 64 };
   const agents = [{ agentId: "S0", hostname: "node-a", reason, total }];

@@ -36,7 +36,7 @@ async function get(
   closing: AbortSignal,
 ): Promise<ProbeResult> {
   const url = `${protocol}://${host.includes(":") ? `[${host}]` : host}:${port}${path.startsWith("/") ? path : `/${path}`}`;
-  const ask = async (signal: AbortSignal): Promise<ProbeResult> => {
+  const request = async (signal: AbortSignal): Promise<ProbeResult> => {
     try {
       const keepBytes = wantBody ? bodyBytes : 0;
       const { status, headers, body } = await httpGet(new URL(url), signal, { keepBytes, readToEnd: false });
@@ -52,5 +52,5 @@ async function get(
       return { kind: "failed", message: `GET ${url}: ${getErrorText(error, signal, timeoutMs)}` };
     }
   };
-  return within(timeoutMs, ask, closing);
+  return within(timeoutMs, request, closing);
 }

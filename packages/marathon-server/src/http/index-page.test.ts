@@ -25,7 +25,7 @@ async function pageFor({ path = "/ui/", headers = {}, said = answers, from = dir
   const page = indexPage({
     directory: from,
     plain: () => ({ status: 200, body: "plain" }),
-    ask: (_, asked) => Promise.resolve(said[asked] ?? { status: 404 }),
+    getApi: (_, asked) => Promise.resolve(said[asked] ?? { status: 404 }),
     log: { warn: (message) => void warnings.push(message) },
   });
   const answer = await page({ method: "GET", path, headers } as unknown as HttpRequest);

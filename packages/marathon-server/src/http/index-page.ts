@@ -12,7 +12,7 @@ export interface IndexPageParts {
   /** Serves the static page, in which the browser renders the app list. */
   readonly plain: Handler;
   /** Returns Marathon's response to this caller for an API path. */
-  readonly ask: (request: HttpRequest, path: string) => Promise<HttpResponse>;
+  readonly getApi: (request: HttpRequest, path: string) => Promise<HttpResponse>;
   readonly log: Pick<Log, "warn">;
 }
 
@@ -30,7 +30,7 @@ const sliceMs = 5;
  * Serves Marathon's index page with a pre-rendered app list, so that the rows appear before any script runs. On any failure,
  * serves the static page.
  */
-export function indexPage({ directory, plain, ask, log }: IndexPageParts): Handler {
+export function indexPage({ directory, plain, getApi, log }: IndexPageParts): Handler {
   let hasWarned = false;
   const renderers = new Map<string, Promise<Renderer>>();
   const rendererFor = (language: string): Promise<Renderer> => {
@@ -48,7 +48,7 @@ export function indexPage({ directory, plain, ask, log }: IndexPageParts): Handl
     ]);
     const responses: string[] = [];
     for (const path of renderer.preloadPaths(html)) {
-      const text = await textOf(await ask(request, path));
+      const text = await textOf(await getApi(request, path));
       if (text === undefined) return undefined;
       responses.push(text);
     }

@@ -82,11 +82,11 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
       openRequests--;
     }
   };
-  const ask = (request: HttpRequest, target: string): Promise<HttpResponse> => {
+  const getApi = (request: HttpRequest, target: string): Promise<HttpResponse> => {
     const { pathname: path, searchParams: query } = new URL(target, "http://localhost");
     return read({ ...request, method: "GET", path, query, readBody: () => Promise.resolve(new Uint8Array()) });
   };
-  const page = indexPage({ directory: options.pagesDir, plain: parts.page, ask, log: options.log });
+  const page = indexPage({ directory: options.pagesDir, plain: parts.page, getApi, log: options.log });
   const logging = new LoggingRoute(options.log);
   const refuse = (request: HttpRequest, action: MarathonAction, part: string): HttpResponse | undefined => {
     const refusal = forbidden(parts.state(), caller(request), action, part);
@@ -170,7 +170,7 @@ async function answer(
   if (result.kind === "event") {
     const rejection = rejectionOnFullDisk(result.event, parts.diskShortage());
     if (rejection !== undefined) return errorResponse(503, "diskFull", rejection);
-    const reply = await parts.pending.ask(requestId, request.response, () => parts.dispatch(result.event));
+    const reply = await parts.pending.getApi(requestId, request.response, () => parts.dispatch(result.event));
     return toResponse({ ...reply, headers: { ...reply.headers, ...result.headers } });
   }
   if (result.kind === "dryRun")

@@ -23,10 +23,10 @@ export async function detectOldMarathon(
   const [running] = [...(await read("leader-curator")).values()].map((data) => decodeUtf8(data));
   if (running !== undefined && own && JSON.parse(decodeUtf8(own)) === frameworkId) {
     const why = "both use the same framework ID and would kill each other's tasks";
-    throw new StartError(`an original Marathon is also running at ${running} with --zk=${zk}: ${why}. Stop one of them`);
+    throw new StartError(`Apache Marathon is also running at ${running} with --zk=${zk}: ${why}. Stop one of them`);
   }
   if (!isInUse(recovered.keys()))
     log.warn(
-      `${zk} contains the state of an original Marathon, which is ignored. To import its apps and tasks, stop both Marathons and run: mesolite import marathon --zk=${zk}`,
+      `${zk} contains the state of Apache Marathon, which is ignored. To import its apps and tasks, stop both Marathons and run: mesolite import marathon --zk=${zk}`,
     );
 }

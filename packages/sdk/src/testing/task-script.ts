@@ -12,10 +12,10 @@ const expected = `expected "run", "finish TIME", "fail TIME CODE", "oom TIME", "
  * killed.
  * @throws TypeError if the script is invalid
  */
-export function scriptWords(task: TaskInfo | undefined, chosen: string | undefined): readonly string[] {
+export function scriptOfTask(task: TaskInfo | undefined, chosen: string | undefined): readonly string[] {
   const label = task?.labels?.labels?.find(({ key }) => key === scriptLabel)?.value;
   const script = chosen ?? label;
-  return script === undefined ? commandWords(task?.command?.value ?? "") : parse(script, task);
+  return script === undefined ? scriptOfCommand(task?.command?.value ?? "") : parse(script, task);
 }
 
 function parse(script: string, task: TaskInfo | undefined): readonly string[] {
@@ -28,7 +28,7 @@ function parse(script: string, task: TaskInfo | undefined): readonly string[] {
 
 const argumentCounts: Readonly<Record<string, number>> = { run: 0, finish: 1, fail: 2, oom: 1, stubborn: 0, hang: 0 };
 
-function commandWords(command: string): readonly string[] {
+function scriptOfCommand(command: string): readonly string[] {
   if (command === "true") return ["finish", "0"];
   if (command === "false") return ["fail", "0", "1"];
   const match = /^(?:(?:exec )?sleep (\d+(?:\.\d+)?))?(?:\s*(?:;|&&)\s*)?(?:exit (\d{1,3}))?$/.exec(command.trim());

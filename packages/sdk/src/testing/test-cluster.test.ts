@@ -135,7 +135,7 @@ describe("tasks follow their scripts", () => {
       expected: lived("TASK_FAILED"),
       reason: "REASON_CONTAINER_LIMITATION_MEMORY",
     },
-    { what: "a launch without end", options: { name: "t", labels: { "mesolite.test": "hang" } }, expected: [] },
+    { what: "a launch that hangs", options: { name: "t", labels: { "mesolite.test": "hang" } }, expected: [] },
     { what: "as the test chooses", options: { name: "chosen", command: "sleep 1" }, expected: lived("TASK_FAILED") },
     {
       what: "until they are killed",

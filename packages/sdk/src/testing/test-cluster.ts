@@ -7,7 +7,7 @@ import type { internal, TaskInfo } from "@mesolite/wire";
 import { Scheduler, type SchedulerOptions } from "../scheduler.ts";
 import { InProcessClient } from "./in-process-client.ts";
 import { Quiescence, turn } from "./quiescence.ts";
-import { scriptWords } from "./task-script.ts";
+import { scriptOfTask } from "./task-script.ts";
 import { masterAddress, masterPid, TestMaster } from "./test-master.ts";
 import { testMasterHttp } from "./test-master-http.ts";
 import { type VirtualTime, virtualMs } from "./virtual-time.ts";
@@ -219,8 +219,8 @@ export class TestCluster {
    */
   heal(agent?: TestAgent): void {
     for (const { node } of agent ? [this.#machineOf(agent)] : this.#machines) {
-      this.#network.mend(node.address, masterAddress, "resumes");
-      this.#network.mend(masterAddress, node.address, "resumes");
+      this.#network.heal(node.address, masterAddress, "resumes");
+      this.#network.heal(masterAddress, node.address, "resumes");
     }
   }
 
@@ -297,7 +297,7 @@ export class TestCluster {
       note: (text) => this.#note(text),
       scriptOf: ({ frameworkId, taskId }) => {
         const task = this.#taskInfos.get(`${frameworkId}/${taskId}`);
-        return scriptWords(task, task && this.#options.tasks?.(task));
+        return scriptOfTask(task, task && this.#options.tasks?.(task));
       },
     });
     return new Machine(node);

@@ -128,9 +128,9 @@ function subscribe(
     onClose: () => queueMicrotask(() => master.left(streamId)),
   });
   onResponded.get(response)?.(); // The stream stays open, but the request is complete.
-  const event = (said: scheduler.Event): void => {
-    if (said.type !== "HEARTBEAT") quiescence.stir(); // Frameworks do not react to heartbeats.
-    stream.send(encodeRecord(format === "json" ? encodeUtf8(scheduler.Event.toJsonText(said)) : scheduler.Event.encode(said)));
+  const event = (sent: scheduler.Event): void => {
+    if (sent.type !== "HEARTBEAT") quiescence.stir(); // Frameworks do not react to heartbeats.
+    stream.send(encodeRecord(format === "json" ? encodeUtf8(scheduler.Event.toJsonText(sent)) : scheduler.Event.encode(sent)));
   };
   master.subscribe({ event, closed: () => stream.close() }, { streamId, subscribe: received, frameworkId, principal });
   return taken;
