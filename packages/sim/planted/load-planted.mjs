@@ -12,7 +12,7 @@ export async function load(url, context, nextLoad) {
   const times = text.split(planted.find).length - 1;
   if (times !== 1)
     throw new Error(
-      `${url} holds ${times} times, not once: ${planted.find} (an older build? npm run build; else adapt planted-bugs.json)`,
+      `${url} must contain this text exactly once, but has it ${times} times: ${planted.find} (run npm run build, or update planted-bugs.json)`,
     );
   return { ...loaded, source: text.replace(planted.find, () => planted.replace) };
 }

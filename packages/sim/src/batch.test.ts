@@ -37,7 +37,7 @@ describe("a batch is rejected", () => {
     const { problems } = summarise(batch({ busy: 189, running: 99 }));
     expect(problems).toEqual([
       "only 189 of 200 seeds launched more than 20 tasks",
-      "Marathon ran something in the end in only 99 of 200 seeds",
+      "Marathon had running tasks at the end in only 99 of 200 seeds",
     ]);
   });
 
@@ -46,7 +46,7 @@ describe("a batch is rejected", () => {
     const share = Math.floor(0.94 * cells.length);
     const { problems } = summarise(batch({ cells: inSeeds(50, cells.slice(0, share)) }));
     expect(problems).toEqual([
-      `only ${((100 * share) / cells.length).toFixed(1)} % of the cells were reached; not these: ${cells.slice(share).join("; ")}`,
+      `only ${((100 * share) / cells.length).toFixed(1)} % of the cells were reached; missing: ${cells.slice(share).join("; ")}`,
     ]);
     expect(summarise(batch({ cells: inSeeds(50, cells.slice(0, enough)) })).problems).toEqual([]);
   });
@@ -67,7 +67,7 @@ test("prints the summary line of a passing batch", () => {
 test("the summary line lists cells that were reached although a rule marks them unreachable", () => {
   const { line, problems } = summarise(batch({ cells: inSeeds(50, [...cells, "agent: running x containersRecovered"]) }));
   expect(problems).toEqual([]);
-  expect(line).toMatch(/; reached, though ruled out: agent: running x containersRecovered$/);
+  expect(line).toMatch(/; reached although marked unreachable: agent: running x containersRecovered$/);
 });
 
 test("lists cells reached in at most 1 % of the seeds, rarest first", () => {

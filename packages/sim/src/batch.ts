@@ -105,7 +105,7 @@ export function summarise(batch: Batch): { readonly line: string; readonly probl
   const percent = (part: number): string => `${Math.round(100 * part)} %`;
   const faults = faultKinds.map((kind) => `${kind} ${percent(batch.faults[kind] / Math.max(1, batch.seeds))}`).join(", ");
   // Some cells are ruled out only because they are extremely unlikely. Reaching one is not a failure, but its rule needs review.
-  const wrong = impossible.length > 0 ? `; reached, though ruled out: ${impossible.join("; ")}` : "";
+  const wrong = impossible.length > 0 ? `; reached although marked unreachable: ${impossible.join("; ")}` : "";
   const line =
     `${batch.seeds} seeds, ${batch.failures.length} failed, ${batch.events} events, ` +
     `${(100 * share).toFixed(1)} % of the state x event cells; seeds with faults: ${faults}${wrong}`;
@@ -121,8 +121,8 @@ function problemsOf(batch: Batch, share: number, missing: readonly string[]): st
   if (batch.busy / batch.seeds < minShareOfBusySeeds)
     problems.push(`only ${batch.busy} of ${batch.seeds} seeds launched more than ${busyTasks} tasks`);
   if (batch.running / batch.seeds < minShareOfRunningSeeds)
-    problems.push(`Marathon ran something in the end in only ${batch.running} of ${batch.seeds} seeds`);
+    problems.push(`Marathon had running tasks at the end in only ${batch.running} of ${batch.seeds} seeds`);
   if (share < minShareOfCells)
-    problems.push(`only ${(100 * share).toFixed(1)} % of the cells were reached; not these: ${missing.join("; ")}`);
+    problems.push(`only ${(100 * share).toFixed(1)} % of the cells were reached; missing: ${missing.join("; ")}`);
   return problems;
 }

@@ -29,7 +29,7 @@ export function checkSettled(world: World, upToDate: ReadonlySet<string>): void 
   }));
   checkMachinesSettled(machines, there);
   for (const { name, agent } of machines) if (agent) checkReleased(name, agent);
-  for (const { volumes, agent } of agents) volumes?.checkGivenBack(agent?.state.kept.resources);
+  for (const { volumes, agent } of agents) volumes?.checkReleased(agent?.state.kept.resources);
   const booked = world.leadingMaster?.master?.state ?? { executors: new Map() };
   const keeping = new Set(world.frameworks.filter(({ keepsExecutors }) => keepsExecutors).map(({ frameworkId }) => frameworkId));
   for (const machine of machines) checkExecutorsSettled(machine, booked, (frameworkId) => keeping.has(frameworkId));

@@ -25,7 +25,7 @@ export interface SeedReport {
   readonly traceHash: number;
 }
 
-type Variant = Pick<Shape, "onDrivers" | "isLocked">;
+type Variant = Pick<Shape, "onDrivers" | "requiresAuthentication">;
 
 const faultPhaseMs = 15 * 60_000;
 /**

@@ -38,7 +38,7 @@ export interface Shape {
   /** Whether the batch frameworks use the legacy driver instead of the v1 API. */
   readonly onDrivers?: boolean;
   /** Agents must authenticate. */
-  readonly isLocked?: boolean;
+  readonly requiresAuthentication?: boolean;
   /** A single master runs standalone with a local disk. Several masters elect a leader and keep their state in the ensemble. */
   readonly masters: number;
   /** The number of Marathons, with the same meaning as for masters. */
@@ -88,7 +88,7 @@ export class World {
     this.slowness = new Slowness(this.random);
     const rulesRandom = new Random(seed ^ 0x0b1acc1e);
     this.#masterFlags = { ...drawMasterFlags(this.random), ...drawRareFlags(rulesRandom) };
-    if (shape.isLocked)
+    if (shape.requiresAuthentication)
       Object.assign(this.#masterFlags, {
         mustAuthenticate: { agents: true, frameworks: false },
         authenticationTimeoutMs: 15_000,
@@ -106,7 +106,7 @@ export class World {
     this.masters = Array.from({ length: shape.masters }, (_, index) => this.#newMaster(index, masterGroup));
     this.#leaders = new KnownLeaders({ masters: this.masters, group: masterGroup, queue, random });
     this.schedulers = new ElectedMasters(this.masters, (client) => this.#leaders.knownTo(client), random);
-    this.agents = shape.agents.map((agent, index) => this.#machine(agent, index, shape.isLocked));
+    this.agents = shape.agents.map((agent, index) => this.#machine(agent, index, shape.requiresAuthentication));
     this.frameworks = Array.from(
       { length: shape.frameworks },
       (_, i) =>
@@ -119,8 +119,8 @@ export class World {
           behavior: drawFrameworkBehavior(random),
         }),
     );
-    const ofPods = new Random(seed ^ 0x00009112);
-    const hasPods = ofPods.chance(0.3);
+    const podsRandom = new Random(seed ^ 0x00009112);
+    const hasPods = podsRandom.chance(0.3);
     // Remove the limit, because an agent that reached it with long-lived executors would never be offered again.
     if (hasPods || this.frameworks.some(({ keepsExecutors }) => keepsExecutors)) delete this.#masterFlags.maxExecutorsPerAgent;
     const keeperRandom = new Random(seed ^ 0x0ddd15c0);
@@ -131,7 +131,7 @@ export class World {
     for (const framework of this.frameworks) this.#followLeader(framework, framework.name);
     if (this.keeper) this.#followLeader(this.keeper, this.keeper.name);
     for (const marathon of this.marathons) this.#followLeader(marathon, `${marathon.process.name} as a framework`);
-    this.clients = drawClients(seed, this, { ofRules: rulesRandom, hasRules, ofPods: hasPods ? ofPods : undefined });
+    this.clients = drawClients(seed, this, { rulesRandom, hasRules, podsRandom: hasPods ? podsRandom : undefined });
   }
 
   /** All masters, agents and Marathons. */
@@ -334,7 +334,7 @@ export class World {
       rolledBack: ({ marathon }) => marathon && this.clients.operators.marathon.rolledBack(marathon.state),
       acts: ({ contender }) => contender?.checkLeads(),
       deploying: (node, id) => this.watch.deploying(node, id),
-      jobEventPublished: (event) => this.clients.jobs?.runs.leaderChanged(event),
+      jobEventPublished: (event) => this.clients.jobs?.runs.eventReceived(event),
       acknowledged: ({ task_id, uuid }) => this.watch.acknowledged(task_id, uuid),
     });
   }

@@ -43,9 +43,9 @@ function fieldType(field, imports) {
 
 function fieldDoc(field) {
   const notes = [];
-  if (field.default !== undefined && field.label !== "required") notes.push(`Absent means ${JSON.stringify(field.default)}.`);
+  if (field.default !== undefined && field.label !== "required") notes.push(`Defaults to ${JSON.stringify(field.default)}.`);
   if (field.deprecated) notes.push("Deprecated.");
-  if (field.oneof !== undefined) notes.push(`At most one of \`${field.oneof}\`.`);
+  if (field.oneof !== undefined) notes.push(`Member of the oneof \`${field.oneof}\`.`);
   return notes.length === 0 ? [] : [`  /** ${notes.join(" ")} */`];
 }
 
@@ -54,5 +54,8 @@ function emitDefaults(type) {
   const rows = type.fields.filter((field) => field.default !== undefined && field.label === "optional");
   if (rows.length === 0) return [];
   const list = rows.map((field) => `${field.name}: ${JSON.stringify(field.default)}`).join(", ");
-  return [`/** What absent fields of ${type.name} mean. */`, `export const ${type.name}_defaults = { ${list} } as const;`];
+  return [
+    `/** The default values of optional ${type.name} fields. */`,
+    `export const ${type.name}_defaults = { ${list} } as const;`,
+  ];
 }

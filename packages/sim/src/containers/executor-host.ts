@@ -4,7 +4,7 @@ import type { EventQueue } from "../platform/event-queue.ts";
 import type { SimulatedNetwork } from "../platform/simulated-network.ts";
 import { executorCommand } from "./executor-container.ts";
 import { connectDriver } from "./executor-driver.ts";
-import { drawExecutorBehavior } from "./executor-manners.ts";
+import { drawExecutorBehavior } from "./executor-behavior.ts";
 import { ExecutorProcess } from "./executor-process.ts";
 import { type AgentEndpoint, ExecutorStreams } from "./executor-streams.ts";
 import type { Program, RunningTask } from "./scripted-host.ts";

@@ -2,7 +2,7 @@ import { type Exit, Random } from "@mesolite/base";
 import { encodeUtf8, type TaskStatus } from "@mesolite/wire";
 import { expect, test } from "vitest";
 import { EventQueue } from "../platform/event-queue.ts";
-import type { ExecutorBehavior } from "./executor-manners.ts";
+import type { ExecutorBehavior } from "./executor-behavior.ts";
 import { ExecutorProcess, recoveryTimeoutMs, type Unacknowledged } from "./executor-process.ts";
 
 const good: ExecutorBehavior = {

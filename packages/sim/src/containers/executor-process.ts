@@ -1,7 +1,7 @@
 import { type Exit, type Random, toVersion4Uuid, unreachable } from "@mesolite/base";
 import type { executor, TaskInfo, TaskState, TaskStatus } from "@mesolite/wire";
 import type { EventQueue } from "../platform/event-queue.ts";
-import type { ExecutorBehavior } from "./executor-manners.ts";
+import type { ExecutorBehavior } from "./executor-behavior.ts";
 
 /** The tasks and status updates of an executor that the agent has not acknowledged yet. */
 export interface Unacknowledged {

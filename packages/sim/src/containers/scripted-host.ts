@@ -87,7 +87,7 @@ export class ScriptedHost {
     const known = this.containers.get(spec.containerId);
     if (known) return;
     if (spec.parent !== undefined && !this.#acceptsNested(spec.parent))
-      return this.#queue.after(1, () => this.#listener.launchFailed(spec.containerId, "the container around it does not run"));
+      return this.#queue.after(1, () => this.#listener.launchFailed(spec.containerId, "the parent container is not running"));
     const container: Container = {
       spec,
       phase: "launching",

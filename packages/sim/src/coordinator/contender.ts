@@ -153,7 +153,7 @@ export class Contender {
     const store = (this.#store = new SimStore({ ensemble, session, root, node }));
     store.load((recovered) => {
       if (this.#candidacy !== candidacy || candidacy.leadingNode() !== node || recovered instanceof Error) return;
-      this.#parts.note(`${this.#parts.address} leads by ${node}`);
+      this.#parts.note(`${this.#parts.address} is elected with node ${node}`);
       this.#parts.begin({
         recovered,
         program,
@@ -167,7 +167,7 @@ export class Contender {
     if (this.#candidacy !== candidacy) return;
     this.#candidacy = undefined;
     this.depositions++;
-    this.#parts.note(`${this.#parts.address} leads no more`);
+    this.#parts.note(`${this.#parts.address} lost leadership`);
     this.#parts.end();
     this.#store?.close();
     candidacy.end(() => this.#contend());

@@ -196,11 +196,11 @@ describe("a deposed leader", () => {
     const { ensemble, path: group } = bench.group;
     const old = elect(bench);
     expect(() => checkLeads(ensemble, "old", group, old.node)).not.toThrow();
-    expect(() => checkLeads(ensemble, "nobody", group, undefined)).toThrow("nobody acts as leader by no node");
+    expect(() => checkLeads(ensemble, "other", group, undefined)).toThrow("other acts as leader with no node");
     old.program.stop();
     const next = elect(bench);
     expect(() => checkLeads(ensemble, "old", group, old.node)).toThrow(
-      `old acts as leader by ${old.node}, and ${next.node} leads`,
+      `old acts as leader with ${old.node}, but the leader is ${next.node}`,
     );
   });
 });

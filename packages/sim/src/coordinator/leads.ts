@@ -28,5 +28,5 @@ const leaders = new WeakMap<FakeNode, { readonly path: string | undefined }>();
 export function checkLeads(ensemble: Pick<SimEnsemble, "tree">, who: string, group: string, node: string | undefined): void {
   const leader = leadingNodeOf(ensemble, group);
   if (node === undefined || node !== leader)
-    throw new Violation("leadership", `${who} acts as leader by ${node ?? "no node"}, and ${leader ?? "nobody"} leads`);
+    throw new Violation("leadership", `${who} acts as leader with ${node ?? "no node"}, but the leader is ${leader ?? "none"}`);
 }

@@ -5,7 +5,7 @@ import { launchMoments, type Moment, moments } from "./timed-faults.ts";
 
 /** The fault profile of a world. Each world has its own mix, in which some faults are frequent and others absent. */
 export interface Mix {
-  readonly strokes: readonly PointFault[];
+  readonly faultTypes: readonly PointFault[];
   /** The injector waits for one of these moments and then injects a fault. */
   readonly moments: readonly Moment[];
   /** If set, faults are injected only at those moments. */
@@ -23,23 +23,27 @@ export function drawMix(world: World, draw: Random): Mix {
   const possible: readonly PointFault[] = world.contenders.length > 0 ? [...pointFaults, ...electionFaults] : pointFaults;
   if (draw.chance(0.7)) return drawFocusedMix(world, draw, possible);
   const all = draw.shuffle(Object.keys(moments) as Moment[]);
-  return { strokes: possible.filter(() => draw.chance(0.5)), moments: all.slice(0, 1 + draw.int(3)) };
+  return { faultTypes: possible.filter(() => draw.chance(0.5)), moments: all.slice(0, 1 + draw.int(3)) };
 }
 
 /** Draws a mix that repeats one kind of fault, so that the aftereffects of successive faults interact. */
 function drawFocusedMix(world: World, draw: Random, possible: readonly PointFault[]): Mix {
   if (draw.chance(0.5)) {
     const all = draw.shuffle([...launchMoments]);
-    return { strokes: ["strand", "strand", draw.pick(possible)], moments: all.slice(0, 2), cooldownMs: 2 * world.agentTimeoutMs };
+    return {
+      faultTypes: ["strand", "strand", draw.pick(possible)],
+      moments: all.slice(0, 2),
+      cooldownMs: 2 * world.agentTimeoutMs,
+    };
   }
   if (draw.chance(0.75)) return draw.pick([...themes, overtaking]);
   const all = draw.shuffle(Object.keys(moments) as Moment[]);
-  return { strokes: [draw.pick(lastingFaults), draw.pick(possible)], moments: all.slice(0, 2) };
+  return { faultTypes: [draw.pick(lastingFaults), draw.pick(possible)], moments: all.slice(0, 2) };
 }
 
 /** Lets messages on a new connection overtake delayed ones. Even with this mix, the interesting outcomes are rare. */
 const overtaking: Mix = {
-  strokes: ["breakLink"],
+  faultTypes: ["breakLink"],
   moments: ["firstUpdateIsLate"],
   isStrict: true,
   backgroundFaults: ({ network }, draw) => {
@@ -52,9 +56,9 @@ const overtaking: Mix = {
  * likely.
  */
 const themes: readonly Mix[] = [
-  { strokes: ["lastMinute", "lastMinute", "crashAgent", "reboot"], moments: ["masterGivesUpAgent", "masterGivesUpFramework"] },
+  { faultTypes: ["lastMinute", "lastMinute", "crashAgent", "reboot"], moments: ["masterGivesUpAgent", "masterGivesUpFramework"] },
   {
-    strokes: ["dyingDisk"],
+    faultTypes: ["dyingDisk"],
     moments: ["instanceProvisioned", "instanceProvisioned", "containerLaunches", "containerIsKilled"],
     backgroundFaults: ({ slowness: { maxMs } }, draw) => {
       maxMs.slowRecovery = 5_000 + draw.int(30_000);
@@ -62,7 +66,7 @@ const themes: readonly Mix[] = [
     },
   },
   {
-    strokes: ["freeze", "crashUnseen", "crashMaster"],
+    faultTypes: ["freeze", "crashUnseen", "crashMaster"],
     moments: ["agentRegisters", "agentLooksForMaster", "agentRecovers"],
     backgroundFaults: ({ slowness: { maxMs } }, draw) => {
       maxMs.slowRecovery = 5_000 + draw.int(30_000);
@@ -70,7 +74,7 @@ const themes: readonly Mix[] = [
     },
   },
   {
-    strokes: ["crashAgentMidBatch", "crashAgentMidBatch", "crashAgent", "reboot", "breakExecutor"],
+    faultTypes: ["crashAgentMidBatch", "crashAgentMidBatch", "crashAgent", "reboot", "breakExecutor"],
     moments: ["executorStarts", "executorIsAway", "executorIsKilled", "groupStarts"],
     backgroundFaults: ({ slowness: { maxMs } }, draw) => {
       maxMs.slowRecovery = 500 + draw.int(10_000);

@@ -26,10 +26,10 @@ export function runFaultPhase(world: World, draw: Random, durationMs: number, fa
   const hasLoss = network.faults.loss > 0;
   while (queue.nowMs < endMs) {
     const agent = mix.isStrict || draw.chance(0.5) ? waitForMoment(world, draw, mix) : passTime(world, draw);
-    if (!agent || mix.strokes.length === 0) continue;
+    if (!agent || mix.faultTypes.length === 0) continue;
     // Sometimes inject two faults together, because concurrent faults interact in ways that sequential ones do not.
     for (let left = draw.chance(0.7) ? 1 : 2; left > 0; left--) {
-      const kind = draw.pick(mix.strokes);
+      const kind = draw.pick(mix.faultTypes);
       faults[kind]++;
       world.trace.note(`FAULT ${kind}`);
       injectFault({ world, draw, untilMs: endMs }, kind, agent);
@@ -59,7 +59,7 @@ function drawBackgroundFaults({ network, sessionFaults, slowness }: World, draw:
   if (draw.chance(0.4)) slowness.maxMs.slowCommit = 50 + draw.int(draw.chance(0.2) ? 30_000 : 5_000);
   if (draw.chance(0.6)) slowness.maxMs.slowRecovery = 1_000 + draw.int(60_000);
   if (draw.chance(0.5)) slowness.maxMs.slowLaunch = 1_000 + draw.int(60_000);
-  if (draw.chance(0.4)) slowness.maxMs.slowNews = 1_000 + draw.int(60_000);
+  if (draw.chance(0.4)) slowness.maxMs.slowLeaderDetection = 1_000 + draw.int(60_000);
 }
 
 /**

@@ -9,14 +9,14 @@ describe("acknowledged writes: forged histories", () => {
     const writes = new AcknowledgedWrites("m");
     writes.asked("/a");
     writes.answered("/a", contents({ "/a": "1" }));
-    expect(() => writes.checkRecovered(contents({}))).toThrow(/m acknowledged \/a = 1, and has undefined/);
+    expect(() => writes.checkRecovered(contents({}))).toThrow(/m acknowledged \/a = 1, but has undefined/);
   });
 
   test("detects a key that reverted to an earlier value", () => {
     const writes = new AcknowledgedWrites("m");
     writes.answered("/a", contents({ "/a": "1" }));
     writes.answered("/a", contents({ "/a": "2" }));
-    expect(() => writes.checkRecovered(contents({ "/a": "1" }))).toThrow(/\/a = 2, and has 1/);
+    expect(() => writes.checkRecovered(contents({ "/a": "1" }))).toThrow(/\/a = 2, but has 1/);
   });
 
   test("a recently deleted key may be present or absent, but only at the next recovery", () => {
@@ -26,7 +26,7 @@ describe("acknowledged writes: forged histories", () => {
     writes.checkRecovered(contents({ "/a": "1", "/b": "1" }));
     writes.markUncertain((key) => key === "/a");
     writes.checkRecovered(contents({ "/b": "1" }));
-    expect(() => writes.checkRecovered(contents({}))).toThrow(/m acknowledged \/b = 1, and has undefined/);
+    expect(() => writes.checkRecovered(contents({}))).toThrow(/m acknowledged \/b = 1, but has undefined/);
   });
 
   test("detects an app that was recovered without its health checks", () => {
@@ -43,7 +43,7 @@ describe("acknowledged writes: forged histories", () => {
     const writes = new AcknowledgedWrites("m");
     writes.answered("/a", contents({ "/a": "1", "/b": "1" }));
     writes.asked("/b");
-    expect(() => writes.checkRecovered(contents({ "/a": "2", "/b": "2" }))).toThrow(/\/a = 1, and has 2/);
+    expect(() => writes.checkRecovered(contents({ "/a": "2", "/b": "2" }))).toThrow(/\/a = 1, but has 2/);
   });
 
   test("detects a task that is alive again after its terminal update was acknowledged", () => {

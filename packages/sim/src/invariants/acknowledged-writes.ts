@@ -52,7 +52,7 @@ export class AcknowledgedWrites {
     for (const key of new Set([...this.#known.keys(), ...contents.keys()])) {
       const [before, after] = [this.#known.get(key), contents.get(key)];
       if (before === after || isUncertain(key)) continue;
-      throw new Violation("durability", `${this.#who} acknowledged ${key} = ${before}, and has ${after} after a crash`);
+      throw new Violation("durability", `${this.#who} acknowledged ${key} = ${before}, but has ${after} after a crash`);
     }
     this.#known = contents;
     this.#unanswered.clear();
@@ -75,7 +75,7 @@ export class AcknowledgedTerminalUpdates {
     for (const taskId of live) {
       const state = this.#ended.get(taskId);
       if (state !== undefined)
-        throw new Violation("durability", `${state} of task ${taskId} was acknowledged, and is forgotten after a crash`);
+        throw new Violation("durability", `${state} of task ${taskId} was acknowledged, but was lost in a crash`);
     }
   }
 }

@@ -8,7 +8,7 @@ test("detects a deployment in progress that is lost in a crash", () => {
   const deployments = new AnnouncedDeployments();
   deployments.announced("d", holding("d"));
   deployments.stepped(holding("d"));
-  expect(() => deployments.checkRecovered(stored("e"))).toThrow(/deployment d was under way, and is forgotten/);
+  expect(() => deployments.checkRecovered(stored("e"))).toThrow(/deployment d was in progress, but was lost/);
 });
 
 test("a finished deployment may or may not be in the store", () => {

@@ -26,6 +26,6 @@ export class AnnouncedDeployments {
   checkRecovered(store: ReadonlyMap<string, unknown>): void {
     for (const id of this.#open)
       if (!store.has(`deployments/${id}`))
-        throw new Violation("durability", `deployment ${id} was under way, and is forgotten after a crash`);
+        throw new Violation("durability", `deployment ${id} was in progress, but was lost in a crash`);
   }
 }

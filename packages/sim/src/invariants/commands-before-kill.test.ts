@@ -34,7 +34,7 @@ function killed(fields: Partial<TaskRun["kill"]> = {}): TaskRun {
 
 test("a task must not be terminated before its pre-kill command has run, unless a reason is reported or there was no time", () => {
   const commands = new CommandsBeforeKill();
-  expect(() => commands.checkTerminated(killed(), false)).toThrow("task t is killed without the command");
+  expect(() => commands.checkTerminated(killed(), false)).toThrow("task t was killed without running its pre-kill command");
   commands.checkTerminated(killed(), true);
   commands.checkTerminated(killed({ commandProblem: "it did not end in its time" }), false);
   commands.checkTerminated(killed({ cause: "frameworkRemoved" }), false);

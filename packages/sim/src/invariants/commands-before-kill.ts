@@ -41,7 +41,7 @@ export class CommandsBeforeKill {
     const hasCommand = task.info.labels?.labels?.some(({ key }) => key === beforeKillLabel) ?? false;
     const isOrderly = (kill.cause === "requested" || kill.cause === "unhealthy") && kill.startedAtMs > startedAtMs;
     if (!hasCommand || !isOrderly || isDraining || kill.commandProblem !== undefined || this.#begun.has(containerId)) return;
-    throw new Violation("before the kill", `task ${task.info.task_id.value} is killed without the command that it has for this`);
+    throw new Violation("before the kill", `task ${task.info.task_id.value} was killed without running its pre-kill command`);
   }
 }
 

@@ -25,6 +25,8 @@ test("detects an agent without an instance, unless it lacks capacity or does not
   const others = [agent("b", { cpus: 0.5 }), agent("c", { hostname: "h9" }), agent("d", { gpus: 1 })];
   expect(() => checkCovered(state("a"), [agent("a"), ...others])).not.toThrow();
   expect(() => checkCovered(state("d"), [agent("d", { gpus: 1 })])).not.toThrow(); // Its GPU was in use.
-  expect(() => checkCovered(state("a"), [agent("a"), agent("e")])).toThrow("agent e has room for /all, and no instance of it");
+  expect(() => checkCovered(state("a"), [agent("a"), agent("e")])).toThrow(
+    "agent e has capacity for /all, but no instance of it",
+  );
   expect(() => checkCovered(state("c"), [agent("c", { hostname: "h9" })])).toThrow("which does not match");
 });

@@ -38,7 +38,7 @@ export function checkCovered({ root, instances }: CoverageView, agents: readonly
       if (running.has(agent.id) && !isMeant)
         throw new Violation("every agent", `${app.id} runs on agent ${agent.id}, which does not match`);
       if (!running.has(agent.id) && isOpen && hasCapacity(app, agent))
-        throw new Violation("every agent", `agent ${agent.id} has room for ${app.id}, and no instance of it`);
+        throw new Violation("every agent", `agent ${agent.id} has capacity for ${app.id}, but no instance of it`);
     }
   }
 }

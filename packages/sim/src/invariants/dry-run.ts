@@ -8,7 +8,7 @@ export function checkDryRun(state: MarathonState, request: ApiRequest, nowMs: nu
   if (result.kind !== "dryRun") return;
   const { status } = runToCompletion(runToCompletion(result.work).answer([]));
   const what = `a dry run of ${request.method} ${request.path}`;
-  if (status >= 500) throw new InvariantError(`${what} was answered with ${status}`);
+  if (status >= 500) throw new InvariantError(`${what} returned status ${status}`);
   if (textOf(state) !== before) throw new InvariantError(`${what} changed the state`);
 }
 

@@ -48,11 +48,13 @@ function agent(executors: readonly ExecutorRecord[], runs: readonly TaskRun[]): 
 describe("executors: forged agent states", () => {
   test("detects a task whose executor has terminated", () => {
     const over = agent([executor({ phase: "ended" })], [run("a", "TASK_RUNNING")]);
-    expect(() => checkExecutors("m", over)).toThrow("task a on m goes on without its executor e");
+    expect(() => checkExecutors("m", over)).toThrow("task a on m is still running without its executor e");
   });
 
   test("detects a default executor without a task", () => {
-    expect(() => checkExecutors("m", agent([executor()], [run("a", "TASK_FINISHED")]))).toThrow("e on m goes on without a task");
+    expect(() => checkExecutors("m", agent([executor()], [run("a", "TASK_FINISHED")]))).toThrow(
+      "e on m is still running without a task",
+    );
   });
 
   test("detects a longer grace period than the executor requested", () => {
@@ -62,12 +64,14 @@ describe("executors: forged agent states", () => {
       return agent([executor({ kind: "custom", info, kill })], []);
     };
     checkExecutors("m", killed(3_000));
-    expect(() => checkExecutors("m", killed(3_001))).toThrow("e on m has longer to end than it asked for");
+    expect(() => checkExecutors("m", killed(3_001))).toThrow("e on m has a longer grace period than it requested");
   });
 
   test("detects a task that keeps running after another task of its group has failed", () => {
     const broken = agent([executor()], [run("a", "TASK_FAILED"), run("b", "TASK_RUNNING")]);
-    expect(() => checkExecutors("m", broken)).toThrow("task b on m goes on, though a of its group ended with TASK_FAILED");
+    expect(() => checkExecutors("m", broken)).toThrow(
+      "task b on m is still running, although a of its group terminated with TASK_FAILED",
+    );
   });
 });
 
@@ -90,13 +94,15 @@ describe("executors: forged final states", () => {
 
   test("detects an executor that does not terminate", () => {
     const killed = { ...custom, kill: { cause: "requested", startedAtMs: 0, deadlineMs: 5_000 } } as const;
-    expect(() => checkExecutorsSettled(machine([killed], "c"), booked("e"), () => true)).toThrow("e on m does not end");
-    expect(() => checkExecutorsSettled(machine([custom], "c"), booked("e"), () => false)).toThrow("was shut down, and goes on");
+    expect(() => checkExecutorsSettled(machine([killed], "c"), booked("e"), () => true)).toThrow("e on m has not terminated");
+    expect(() => checkExecutorsSettled(machine([custom], "c"), booked("e"), () => false)).toThrow(
+      "was shut down, but is still running",
+    );
   });
 
   test("detects that master and agent disagree about executors", () => {
-    expect(() => checkExecutorsSettled(machine([custom], "c"), booked(), () => true)).toThrow("[f/e], and its master counts []");
-    expect(() => checkExecutorsSettled(machine([]), booked("e"), () => true)).toThrow("[], and its master counts [f/e]");
+    expect(() => checkExecutorsSettled(machine([custom], "c"), booked(), () => true)).toThrow("[f/e], but its master tracks []");
+    expect(() => checkExecutorsSettled(machine([]), booked("e"), () => true)).toThrow("[], but its master tracks [f/e]");
   });
 
   test("detects an executor that did not survive a restart", () => {

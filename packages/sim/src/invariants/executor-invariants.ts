@@ -32,7 +32,7 @@ export function checkExecutors(name: string, { frameworks }: AgentView): void {
       const { kind, executorId, phase } = executor;
       checkGrace(name, executor);
       if (kind === "default" && phase !== "ended" && !open.some((run) => run.executorId === executorId))
-        throw new Violation("executors", `executor ${executorId} on ${name} goes on without a task`);
+        throw new Violation("executors", `executor ${executorId} on ${name} is still running without a task`);
     }
   }
 }
@@ -41,14 +41,17 @@ export function checkExecutors(name: string, { frameworks }: AgentView): void {
 function checkGrace(name: string, { kill, info, executorId }: ExecutorRecord): void {
   const own = info.shutdown_grace_period;
   if (kill && own && kill.deadlineMs - kill.startedAtMs > own.nanoseconds / 1e6)
-    throw new Violation("executors", `executor ${executorId} on ${name} has longer to end than it asked for`);
+    throw new Violation("executors", `executor ${executorId} on ${name} has a longer grace period than it requested`);
 }
 
 function checkHasExecutor(name: string, { kind, executorId, task }: TaskRun, executors: FrameworkView["executors"]): void {
   if (kind === "command") return;
   const executor = executors.get(executorId);
   if (!executor || !isOpen(executor))
-    throw new Violation("executors", `task ${task.info.task_id.value} on ${name} goes on without its executor ${executorId}`);
+    throw new Violation(
+      "executors",
+      `task ${task.info.task_id.value} on ${name} is still running without its executor ${executorId}`,
+    );
 }
 
 function checkGroups(name: string, runs: readonly TaskRun[]): void {
@@ -59,7 +62,7 @@ function checkGroups(name: string, runs: readonly TaskRun[]): void {
     if (alone)
       throw new Violation(
         "groups",
-        `task ${alone.task.info.task_id.value} on ${name} goes on, though ${ended.task.info.task_id.value} of its group ended with ${ended.task.state}`,
+        `task ${alone.task.info.task_id.value} on ${name} is still running, although ${ended.task.info.task_id.value} of its group terminated with ${ended.task.state}`,
       );
   }
 }
@@ -94,14 +97,14 @@ export function checkExecutorsSettled(
     if (kill || (isIdle && !mayIdle(frameworkId)))
       throw new Violation(
         "executors",
-        `executor ${executorId} on ${name} ${kill ? "does not end" : "was shut down, and goes on"}`,
+        `executor ${executorId} on ${name} ${kill ? "has not terminated" : "was shut down, but is still running"}`,
       );
   }
   const known = [...(booked.executors.get(agent.info.id?.value ?? "")?.values() ?? [])].flatMap((byId) => [...byId.values()]);
   const here = executors.map(({ frameworkId, executorId }) => `${frameworkId}/${executorId}`).sort();
   const there = known.map(({ frameworkId, id }) => `${frameworkId}/${id}`).sort();
   if (here.join() !== there.join())
-    throw new Violation("executors", `${name} has executors [${here.join(", ")}], and its master counts [${there.join(", ")}]`);
+    throw new Violation("executors", `${name} has executors [${here.join(", ")}], but its master tracks [${there.join(", ")}]`);
 }
 
 /** Checks that restarting all daemons at quiescence neither stopped nor started an executor. */
@@ -112,5 +115,8 @@ export function checkExecutorsKept(before: readonly ContainerSpec[], after: read
       .sort()
       .join();
   if (ids(before) !== ids(after))
-    throw new Violation("executors", `${before.length} executors ran before the restart, ${after.length} after it, or others`);
+    throw new Violation(
+      "executors",
+      `the executors changed: ${before.length} executors ran before the restart, ${after.length} after it`,
+    );
 }

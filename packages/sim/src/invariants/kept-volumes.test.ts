@@ -10,7 +10,7 @@ const remove = { kind: "remove", id: "2", path, to: "/sim/volumes/destroyed/2", 
 it("detects a volume that is destroyed without a request", () => {
   const kept = new KeptVolumes(() => false);
   kept.arrange([make]);
-  expect(() => kept.arrange([remove])).toThrow("nobody wanted that");
+  expect(() => kept.arrange([remove])).toThrow("without a request");
 });
 
 it("detects a volume that lost its data, but accepts steps that are repeated after a crash", () => {
@@ -56,15 +56,15 @@ it("detects a volume that is duplicated or allocated to another role", () => {
   expect(() => checkReservations(agentWith({ total: [volume, volume] }))).toThrow("has volume v twice");
   expect(() => checkReservations(agentWith({ info: { hostname: "h", resources: [] } }))).toThrow("and 1 with its volumes");
   const offered = [{ ...volume, allocation_info: { role: "b" } }];
-  expect(() => checkReservations(agentWith({ offered }))).toThrow("disk of a, reserved for a, is given to b");
+  expect(() => checkReservations(agentWith({ offered }))).toThrow("disk of a, reserved for a, is allocated to b");
 });
 
 it("detects leftover volumes and operations", () => {
   const volumes = new KeptVolumes(() => true);
   volumes.arrange([make]);
-  expect(() => volumes.checkGivenBack()).toThrow("its agent does not know it");
+  expect(() => volumes.checkReleased()).toThrow("its agent does not know it");
   volumes.arrange([remove]);
-  expect(() => volumes.checkGivenBack()).not.toThrow();
+  expect(() => volumes.checkReleased()).not.toThrow();
   const kept = { resources: [], steps: [], removing: [] };
   const operations = new Map();
   expect(() => checkReleased("a", { kept, operations })).not.toThrow();

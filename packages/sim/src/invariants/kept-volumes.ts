@@ -30,14 +30,14 @@ export class KeptVolumes {
       this.#done.add(id);
       if (kind === "remove" && this.#there.delete(path)) this.#remove(path);
       if (kind !== "make") continue;
-      if (this.#gone.has(path)) throw new Violation("volumes", `${path} is made anew: its data is lost`);
+      if (this.#gone.has(path)) throw new Violation("volumes", `${path} was recreated: its data is lost`);
       this.#there.add(path);
     }
   }
 
   #remove(path: string): void {
     this.#gone.add(path);
-    if (!this.#isUnwanted(idOf(path), path)) throw new Violation("volumes", `${path} is destroyed, and nobody wanted that`);
+    if (!this.#isUnwanted(idOf(path), path)) throw new Violation("volumes", `${path} was destroyed without a request`);
   }
 
   /**
@@ -45,10 +45,10 @@ export class KeptVolumes {
    * volumes.
    * @param known the agent's checkpointed resources
    */
-  checkGivenBack(known: AgentState["kept"]["resources"] = []): void {
+  checkReleased(known: AgentState["kept"]["resources"] = []): void {
     const ids = new Set(known.map(({ disk }) => disk?.persistence?.id));
     const path = [...this.#there].find((one) => !ids.has(idOf(one)));
-    if (path !== undefined) throw new Violation("volumes", `${path} is there in calm, and its agent does not know it`);
+    if (path !== undefined) throw new Violation("volumes", `${path} exists at quiescence, but its agent does not know it`);
   }
 
   /** Checks that a container never starts without its volumes. */
@@ -76,7 +76,7 @@ export function checkReservations({ agents }: Pick<MasterState, "agents">): void
     for (const { name, reservations, allocation_info } of [...used, ...offered]) {
       const reserved = reservations?.at(-1)?.role;
       if (reserved !== undefined && reserved !== allocation_info?.role)
-        throw new Violation("volumes", `${name} of ${id}, reserved for ${reserved}, is given to ${allocation_info?.role}`);
+        throw new Violation("volumes", `${name} of ${id}, reserved for ${reserved}, is allocated to ${allocation_info?.role}`);
     }
   }
 }
@@ -100,7 +100,7 @@ export function checkReleased(name: string, { kept, operations }: Pick<AgentStat
   const { steps, removing } = kept;
   const resources = kept.resources.filter((resource) => !holderOf(resource));
   if (operations.size > 0)
-    throw new Violation("operations", `${name} still holds ${operations.size} operations whose end nobody acknowledged in calm`);
+    throw new Violation("operations", `${name} still holds ${operations.size} unacknowledged operations at quiescence`);
   if (resources.length + steps.length + removing.length > 0)
     throw new Violation(
       "volumes",

@@ -12,22 +12,22 @@ function framework(agentId: string, ...states: TaskState[]): FrameworkView {
 
 describe("liveness: forged frameworks", () => {
   test("detects a framework that never launched a task", () => {
-    expect(() => checkLiveness({ ...framework("here"), tasks: new Map() }, here, nowMs)).toThrow(/could never launch/);
+    expect(() => checkLiveness({ ...framework("here"), tasks: new Map() }, here, nowMs)).toThrow(/never launched a task/);
   });
 
   test("detects a framework that no longer gets offers", () => {
     const starved = { ...framework("here", "TASK_FINISHED"), lastOfferMs: nowMs - 61_000 };
-    expect(() => checkLiveness(starved, here, nowMs)).toThrow(/was offered nothing for 61 s/);
+    expect(() => checkLiveness(starved, here, nowMs)).toThrow(/received none for 61 s/);
   });
 
   test("detects a task that never terminates", () => {
     expect(() => checkLiveness(framework("here", "TASK_STARTING", "TASK_RUNNING"), here, nowMs)).toThrow(
-      /it was told TASK_RUNNING last/,
+      /its last status is TASK_RUNNING/,
     );
   });
 
   test("detects a task for which the framework never received an update", () => {
-    expect(() => checkLiveness(framework("here"), here, nowMs)).toThrow(/it was told undefined last/);
+    expect(() => checkLiveness(framework("here"), here, nowMs)).toThrow(/its last status is undefined/);
   });
 });
 

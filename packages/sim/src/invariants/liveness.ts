@@ -57,12 +57,12 @@ export function checkLiveness(
   nowMs: number,
   isRemoved: (frameworkId: string) => boolean = () => false,
 ): void {
-  if (tasks.size === 0) throw new Violation("liveness", `${name} could never launch anything`);
+  if (tasks.size === 0) throw new Violation("liveness", `${name} never launched a task`);
   if (lastOfferMs < nowMs - maxOfferWaitMs)
-    throw new Violation("liveness", `${name} is willing, and was offered nothing for ${(nowMs - lastOfferMs) / 1000} s`);
+    throw new Violation("liveness", `${name} wants offers, but received none for ${(nowMs - lastOfferMs) / 1000} s`);
   if (frameworkId !== undefined && isRemoved(frameworkId)) return;
   for (const [id, task] of tasks) {
     if (!isOver(task) && task.frameworkId === frameworkId && agentIds.has(task.agentId))
-      throw new Violation("liveness", `task ${id} of ${name} never came to an end: it was told ${task.states.at(-1)} last`);
+      throw new Violation("liveness", `task ${id} of ${name} never terminated: its last status is ${task.states.at(-1)}`);
   }
 }

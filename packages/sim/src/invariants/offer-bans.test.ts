@@ -18,7 +18,7 @@ test.each([
   ["not on the whitelist", view({}, { whitelist: new Set(["other"]) })],
   ["full of executors", view({}, { flags: { ...defaultMasterFlags, maxExecutorsPerAgent: 1 } })],
 ])("a new offer for an agent that is %s is a violation, but an existing offer is not", (_, state) => {
-  expect(() => checkOfferBans(state, new Set())).toThrow(/offer o is of agent a/);
+  expect(() => checkOfferBans(state, new Set())).toThrow(/offer o is for agent a/);
   expect(() => checkOfferBans(state, new Set(["o"]))).not.toThrow();
 });
 

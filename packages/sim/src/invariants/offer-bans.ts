@@ -19,6 +19,6 @@ export function checkOfferBans(state: BansView, known: ReadonlySet<string>): voi
       agent.deactivated ||
       (state.whitelist !== undefined && !state.whitelist.has(agent.info.hostname)) ||
       count >= (state.flags.maxExecutorsPerAgent ?? Infinity);
-    if (isBanned) throw new Violation("bans", `offer ${id} is of agent ${agentId}, which nobody is to be offered`);
+    if (isBanned) throw new Violation("bans", `offer ${id} is for agent ${agentId}, which must not be offered`);
   }
 }

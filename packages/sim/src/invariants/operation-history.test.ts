@@ -5,21 +5,21 @@ const status = { operation_id: { value: "o" }, state: "OPERATION_FINISHED", uuid
 
 it("detects an operation status that never reaches its framework", () => {
   const history = new OperationHistory();
-  const nobody = (): boolean => false;
+  const never = (): boolean => false;
   history.sent(status, "f");
-  expect(() => history.checkAllDelivered(nobody, nobody)).toThrow("how operation o ended");
-  expect(() => history.checkAllDelivered((id) => id === "f", nobody)).not.toThrow();
-  expect(() => history.checkAllDelivered(nobody, () => true)).not.toThrow();
+  expect(() => history.checkAllDelivered(never, never)).toThrow("status of operation o never reached");
+  expect(() => history.checkAllDelivered((id) => id === "f", never)).not.toThrow();
+  expect(() => history.checkAllDelivered(never, () => true)).not.toThrow();
   history.received(status);
-  expect(() => history.checkAllDelivered(nobody, nobody)).not.toThrow();
+  expect(() => history.checkAllDelivered(never, never)).not.toThrow();
 });
 
 it("expects no delivery to a framework that did not resubscribe to its master in time", () => {
   const history = new OperationHistory();
-  const nobody = (): boolean => false;
+  const never = (): boolean => false;
   history.sent(status, "f");
   history.acknowledged(status.uuid, (id) => id === "f");
-  expect(() => history.checkAllDelivered(nobody, nobody)).toThrow("how operation o ended");
-  history.acknowledged(status.uuid, nobody);
-  expect(() => history.checkAllDelivered(nobody, nobody)).not.toThrow();
+  expect(() => history.checkAllDelivered(never, never)).toThrow("status of operation o never reached");
+  history.acknowledged(status.uuid, never);
+  expect(() => history.checkAllDelivered(never, never)).not.toThrow();
 });

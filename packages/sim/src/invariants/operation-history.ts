@@ -43,7 +43,7 @@ export class OperationHistory {
     for (const [uuid, { id, frameworkId, agent_id }] of this.#sent) {
       const isSettled = this.#received.has(uuid) || this.#abandoned.has(uuid);
       if (!isSettled && !isRemoved(frameworkId) && !isSilent({ agent_id }))
-        throw new Violation("operations", `how operation ${id} ended its framework was never told`);
+        throw new Violation("operations", `the terminal status of operation ${id} never reached its framework`);
     }
   }
 }

@@ -75,23 +75,19 @@ test("accepts events that match the master's state", () => {
 
 describe("detects", () => {
   test.each([
-    ["an agent that nobody heard of", added.slice(1), /agents .* not heard of a/],
-    ["a framework that nobody heard of", [added[0]!, added[2]!], /framework f is active, a subscriber heard undefined/],
-    ["a task that nobody heard of", added.slice(0, 2), /task t is TASK_RUNNING, a subscriber heard undefined/],
-    ["another state of a task", [...added, ended], /task t is TASK_RUNNING, a subscriber heard TASK_FINISHED/],
-    [
-      "a task too many",
-      [...added, { type: "TASK_ADDED", task_added: { task: { ...task, task_id: { value: "u" } } } }],
-      /1 tasks/,
-    ],
+    ["a missing agent", added.slice(1), /list of agents lacks a/],
+    ["a missing framework", [added[0]!, added[2]!], /framework f is active, but a subscriber has undefined/],
+    ["a missing task", added.slice(0, 2), /task t is TASK_RUNNING, but a subscriber has undefined/],
+    ["a wrong task state", [...added, ended], /task t is TASK_RUNNING, but a subscriber has TASK_FINISHED/],
+    ["an extra task", [...added, { type: "TASK_ADDED", task_added: { task: { ...task, task_id: { value: "u" } } } }], /1 tasks/],
   ] as const)("%s", (_, events, message) => {
     expect(() => viewOf(events).check(cluster())).toThrow(message);
   });
 
   test.each([
     ["an update before its task", [ended], /comes before the task/],
-    ["an agent twice", [added[0]!, added[0]!], /added twice/],
-    ["a framework that leaves its tasks behind", [...added, removed()], /is TASK_RUNNING still/],
+    ["an agent that is added twice", [added[0]!, added[0]!], /added twice/],
+    ["a framework that leaves its tasks behind", [...added, removed()], /is still TASK_RUNNING/],
   ] as const)("%s", (_, events, message) => {
     expect(() => viewOf(events)).toThrow(message);
   });

@@ -58,11 +58,11 @@ export class OperatorView {
     for (const framework of state.frameworks.values()) {
       const [received, phase] = [this.#frameworks.get(framework.id), this.#sees(framework.info) ? framework.phase : undefined];
       if (received !== phase)
-        throw new Violation("events", `framework ${framework.id} is ${phase}, a subscriber heard ${received}`);
+        throw new Violation("events", `framework ${framework.id} is ${phase}, but a subscriber has ${received}`);
     }
     for (const id of this.#frameworks.keys())
       if (!state.frameworks.has(id) && !state.leavingFrameworks.has(id))
-        throw new Violation("events", `framework ${id} is gone, and no subscriber heard it`);
+        throw new Violation("events", `framework ${id} is gone, but a subscriber was not notified`);
     this.#checkTasks(state);
   }
 
@@ -78,13 +78,13 @@ export class OperatorView {
       for (const task of unreachable.values()) this.#checkTask(task);
     }
     if (this.#open.size !== open)
-      throw new Violation("events", `${open} tasks are open, a subscriber knows ${[...this.#open].join(", ")}`);
+      throw new Violation("events", `${open} tasks are active, but a subscriber has ${[...this.#open].join(", ")}`);
   }
 
   #checkTask(task: TaskRecord): void {
     const received = this.#tasks.get(keyOf(task));
     if (received !== task.state)
-      throw new Violation("events", `task ${task.id} is ${task.state}, a subscriber heard ${received}`);
+      throw new Violation("events", `task ${task.id} is ${task.state}, but a subscriber has ${received}`);
   }
 
   #begin({ get_agents, get_frameworks, get_tasks }: master.Response_GetState): void {
@@ -103,14 +103,14 @@ export class OperatorView {
 
   #agentRemoved(id: string): void {
     if (!this.#agents.delete(id) && !this.#recovered.delete(id))
-      throw new Violation("events", `agent ${id} is removed, and was not there`);
+      throw new Violation("events", `agent ${id} is removed, but was never added`);
   }
 
   #frameworkRemoved(id: string): void {
     this.#frameworks.delete(id);
     for (const [key, state] of this.#tasks) {
       if (!key.startsWith(`${id}/`)) continue;
-      if (!isTerminal(state)) throw new Violation("events", `framework ${id} is removed, and its task ${key} is ${state} still`);
+      if (!isTerminal(state)) throw new Violation("events", `framework ${id} is removed, but its task ${key} is still ${state}`);
       this.#tasks.delete(key);
       this.#open.delete(key);
     }
@@ -142,7 +142,7 @@ function same(what: string, received: ReadonlySet<string>, there: ReadonlyMap<st
   if (isSame(received, there)) return;
   const missed = [...there.keys()].find((id) => !received.has(id));
   const wrong = [...received].find((id) => !there.has(id));
-  throw new Violation("events", `of the ${what} a subscriber ${missed ? `has not heard of ${missed}` : `still knows ${wrong}`}`);
+  throw new Violation("events", `a subscriber's list of ${what} ${missed ? `lacks ${missed}` : `still contains ${wrong}`}`);
 }
 
 function isSame(received: ReadonlySet<string>, there: ReadonlyMap<string, unknown>): boolean {

@@ -28,7 +28,10 @@ export function checkOverCapacity({ root, instances, deployments }: CapacityView
       ...[...deployments.values()].map(({ plan }) => maxInstancesOf(plan.change.apps[app.id]?.before)),
     );
     if (kept > max)
-      throw new Violation("capacity", `${app.id} wants ${app.instances} instances, at most ${max}; a launch makes it ${kept}`);
+      throw new Violation(
+        "capacity",
+        `${app.id} wants ${app.instances} instances, at most ${max}; a launch raised the count to ${kept}`,
+      );
   }
 }
 

@@ -21,7 +21,7 @@ function watch(state: TermView): () => void {
 }
 
 test("a deployment that runs past its deadline is a violation, unless it has no deadline or has canaries", () => {
-  expect(watch(view({ deadlineSeconds: 60 }))).toThrow("deployment d had 60 s, and goes on");
+  expect(watch(view({ deadlineSeconds: 60 }))).toThrow("deployment d is still running after its deadline of 60 s");
   for (const fine of [view({}), view({ deadlineSeconds: 60, canary: {} }), view({ deadlineSeconds: 60 }, { isReturn: true })])
     expect(watch(fine)).not.toThrow();
   expect(watch({ ...view({ deadlineSeconds: 60 }), startedAtMs: startMs + 290_000 })).not.toThrow();

@@ -31,7 +31,7 @@ export class OverdueDeployments {
       if (nowMs > seen.lastMs) seen.moments++;
       seen.lastMs = nowMs;
       if (seen.moments > graceMoments && nowMs > seen.sinceMs + graceMs)
-        throw new Violation("deadline", `deployment ${plan.id} had ${seconds} s, and goes on`);
+        throw new Violation("deadline", `deployment ${plan.id} is still running after its deadline of ${seconds} s`);
     }
   }
 }

@@ -9,9 +9,9 @@ const task = { taskId: "t", frameworkId: "f" } as ContainerSpec;
 
 describe("quiescence: forged states", () => {
   test("detects an agent that is down or not registered", () => {
-    expect(() => checkMachinesSettled(machine({ agent: undefined }), new Set())).toThrow("m is down in calm");
+    expect(() => checkMachinesSettled(machine({ agent: undefined }), new Set())).toThrow("m is down at quiescence");
     const agent = { phase: "registering", streams: new Map() };
-    expect(() => checkMachinesSettled(machine({ agent }), new Set())).toThrow("m is registering in calm");
+    expect(() => checkMachinesSettled(machine({ agent }), new Set())).toThrow("m is registering at quiescence");
   });
 
   test("detects an unacknowledged update", () => {
@@ -24,13 +24,13 @@ describe("quiescence: forged states", () => {
 
   test("detects a task whose framework is gone", () => {
     expect(() => checkMachinesSettled(machine({ alive: [task] }), new Set(["g"]))).toThrow(
-      /task t still runs on m, and its framework f is gone/,
+      /task t still runs on m, but its framework f is gone/,
     );
   });
 
   test("detects a missing leader, and a request without a response", () => {
-    expect(() => checkAnswered(undefined)).toThrow("no Marathon leads in calm");
-    expect(() => checkAnswered({ openRequests: 2 })).toThrow(/2 requests to Marathon are unanswered/);
+    expect(() => checkAnswered(undefined)).toThrow("there is no Marathon leader at quiescence");
+    expect(() => checkAnswered({ openRequests: 2 })).toThrow(/2 requests to Marathon have no response/);
   });
 });
 

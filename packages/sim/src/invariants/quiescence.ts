@@ -18,21 +18,22 @@ export interface MachineView {
  */
 export function checkMachinesSettled(machines: readonly MachineView[], frameworkIds: ReadonlySet<string>): void {
   for (const { name, agent, alive } of machines) {
-    if (agent?.phase !== "running") throw new Violation("registration", `${name} is ${agent?.phase ?? "down"} in calm`);
+    if (agent?.phase !== "running") throw new Violation("registration", `${name} is ${agent?.phase ?? "down"} at quiescence`);
     // Ignore removed frameworks. An agent that has only updates left for one learns of the removal at its next retry, up to ten
     // minutes later.
     const waiting = [...agent.streams.values()].find(({ frameworkId }) => frameworkIds.has(frameworkId));
-    if (waiting) throw new Violation("updates", `${name} still holds an unacknowledged update of task ${waiting.taskId} in calm`);
+    if (waiting)
+      throw new Violation("updates", `${name} still holds an unacknowledged update of task ${waiting.taskId} at quiescence`);
     for (const { taskId, frameworkId } of alive) {
       if (!frameworkIds.has(frameworkId))
-        throw new Violation("removed", `task ${taskId} still runs on ${name}, and its framework ${frameworkId} is gone`);
+        throw new Violation("removed", `task ${taskId} still runs on ${name}, but its framework ${frameworkId} is gone`);
     }
   }
 }
 
 /** Checks at quiescence that there is a leader and that it has responded to all requests. */
 export function checkAnswered(leader: { readonly openRequests: number } | undefined): void {
-  if (!leader) throw new Violation("wanted", "no Marathon leads in calm");
+  if (!leader) throw new Violation("wanted", "there is no Marathon leader at quiescence");
   if (leader.openRequests > 0)
-    throw new Violation("liveness", `${leader.openRequests} requests to Marathon are unanswered in calm`);
+    throw new Violation("liveness", `${leader.openRequests} requests to Marathon have no response at quiescence`);
 }

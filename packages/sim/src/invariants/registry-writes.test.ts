@@ -19,7 +19,7 @@ function after(seen: RegistryView): RegistryWrites {
 describe("the registry: forged histories", () => {
   test("detects an admitted agent that is lost", () => {
     expect(() => after(view(["a", "b"])).recovered(view(["a"]))).toThrow(
-      /agent b was admitted for all to see, and is unknown after/,
+      /agent b was admitted in externally visible state, but is unknown after/,
     );
   });
 
@@ -30,7 +30,7 @@ describe("the registry: forged histories", () => {
   test("detects a gone agent that returns", () => {
     const writes = after(view([], [], ["a"]));
     writes.stepped(view(["a"]));
-    expect(() => writes.acted(view(["a"]))).toThrow(/agent a was gone for good, and is admitted/);
+    expect(() => writes.acted(view(["a"]))).toThrow(/agent a was marked gone, but is admitted/);
     expect(() => after(view([], [], ["a"])).recovered(view([], ["a"]))).toThrow(
       /agent a was gone .* is unreachable after a crash/,
     );
@@ -60,5 +60,5 @@ test("a gone agent may return after the master has forgotten it", () => {
   writes.stepped(view([], [], ["a"]));
   writes.acted(view([], [], ["a"]));
   writes.stepped(view(["a"]));
-  expect(() => writes.acted(view(["a"]))).toThrow(/agent a was gone for good/);
+  expect(() => writes.acted(view(["a"]))).toThrow(/agent a was marked gone/);
 });

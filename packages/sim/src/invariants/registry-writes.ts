@@ -46,7 +46,7 @@ export class RegistryWrites {
     if (this.#uncertain.size === 0) return;
     const contents = registryOf(view);
     for (const id of this.#uncertain) {
-      if (this.#isBack(id, contents)) throw new Violation("gone", `agent ${id} was gone for good, and is ${contents.get(id)}`);
+      if (this.#isBack(id, contents)) throw new Violation("gone", `agent ${id} was marked gone, but is ${contents.get(id)}`);
     }
     this.#settle(contents);
   }
@@ -57,7 +57,7 @@ export class RegistryWrites {
     for (const id of changed(this.#known, contents)) {
       if (this.#uncertain.has(id) && !this.#isBack(id, contents)) continue;
       const [before, after] = [this.#known.get(id) ?? "unknown", contents.get(id) ?? "unknown"];
-      throw new Violation("durability", `agent ${id} was ${before} for all to see, and is ${after} after a crash`);
+      throw new Violation("durability", `agent ${id} was ${before} in externally visible state, but is ${after} after a crash`);
     }
     this.#settle(contents);
   }

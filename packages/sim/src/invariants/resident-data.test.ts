@@ -56,9 +56,11 @@ it("detects lost, duplicated and leftover reservations", () => {
   expect(() => checkHomes(view(instance), [machine("a")], isGone)).toThrow("the data of i is on no machine");
   expect(() => checkHomes(view(instance), [machine("b", volume)], isGone)).toThrow("the data of i is on b");
   expect(() => checkHomes(view(instance), [machine("a", { ...volume, disk: undefined })], isGone)).toThrow("0 volumes of 1");
-  expect(() => checkHomes(view(instance), [machine("a", volume), machine("b", volume)], isGone)).toThrow("both keep something");
-  expect(() => checkHomes(view(), [machine("a", volume)], isGone)).toThrow("which is no more");
+  expect(() => checkHomes(view(instance), [machine("a", volume), machine("b", volume)], isGone)).toThrow("both hold resources");
+  expect(() => checkHomes(view(), [machine("a", volume)], isGone)).toThrow("which no longer exists");
   retained.set("i", { volumes: [{ uuid: "v" }] });
   checkHomes(view(), [machine("a", volume)], isGone);
-  expect(() => checkHomes(view(), [machine("a", volume, { ...volume, disk: undefined })], isGone)).toThrow("which is no more");
+  expect(() => checkHomes(view(), [machine("a", volume, { ...volume, disk: undefined })], isGone)).toThrow(
+    "which no longer exists",
+  );
 });

@@ -44,7 +44,7 @@ export class ResidentData {
     const instanceId = instanceOf(taskId);
     const home = this.#homes.get(instanceId);
     if (home !== undefined && home !== path)
-      throw new Violation("data", `${taskId} starts on ${path ?? "no volume"}, and its data is in ${home}`);
+      throw new Violation("data", `${taskId} starts on ${path ?? "no volume"}, but its data is in ${home}`);
     if (path === undefined) return;
     this.#homes.set(instanceId, path);
   }
@@ -83,12 +83,12 @@ export function checkHomes(
   for (const machine of machines) {
     for (const instanceId of new Set(machine.resources.flatMap((resource) => holderOf(resource)?.instanceId ?? []))) {
       const other = homes.get(instanceId);
-      if (other) throw new Violation("data", `${other.name} and ${machine.name} both keep something for ${instanceId}`);
+      if (other) throw new Violation("data", `${other.name} and ${machine.name} both hold resources for ${instanceId}`);
       const isRetained = ({ disk }: KeptBy["resources"][number]): boolean =>
         retained.get(instanceId)?.volumes.some(({ uuid }) => disk?.persistence?.id.endsWith(uuid)) === true;
       const held = machine.resources.filter((resource) => holderOf(resource)?.instanceId === instanceId);
       if (!instances.get(instanceId)?.reservation && !held.every(isRetained))
-        throw new Violation("data", `${machine.name} keeps something for ${instanceId}, which is no more`);
+        throw new Violation("data", `${machine.name} holds resources for ${instanceId}, which no longer exists`);
       homes.set(instanceId, machine);
     }
   }
@@ -98,7 +98,7 @@ export function checkHomes(
     if (home?.agentId !== agent?.agentId)
       throw new Violation(
         "data",
-        `the data of ${id} is on ${home?.name ?? "no machine"}, and Marathon believes it on ${agent?.agentId}`,
+        `the data of ${id} is on ${home?.name ?? "no machine"}, but Marathon expects it on ${agent?.agentId}`,
       );
     const volumes = home?.resources.filter((one) => one.disk?.persistence && holderOf(one)?.instanceId === id) ?? [];
     if (volumes.length !== reservation.volumes.length)

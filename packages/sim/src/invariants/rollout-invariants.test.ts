@@ -41,7 +41,7 @@ it.each<[string, MarathonEvent, boolean]>([
   const canaries = new PausedCanaries();
   canaries.stepped(view(["v1", "v1", "v2"], { paused: new Set(["/a"]) }), timer("scaleCheck"), new Set());
   const grow = (): void => canaries.stepped(view(["v1", "v2", "v2"], { paused: new Set() }), event, new Set(["v2.2"]));
-  if (isViolation) expect(grow).toThrow("a launch makes it 2");
+  if (isViolation) expect(grow).toThrow("a launch raised the count to 2");
   else expect(grow).not.toThrow();
 });
 

@@ -23,7 +23,10 @@ export class PausedCanaries {
       const tasks = isSameUpdate ? running(appId, configVersion) : [];
       if (!isSameUpdate) this.#paused.delete(appId);
       if (tasks.length > max && tasks.some((id) => !known.has(id)))
-        throw new Violation("canary", `${appId} was paused with ${max} canaries, and a launch makes it ${tasks.length}`);
+        throw new Violation(
+          "canary",
+          `${appId} was paused with ${max} canaries, and a launch raised the count to ${tasks.length}`,
+        );
     }
     for (const appId of [...deployments.values()].flatMap(({ paused }) => [...paused])) {
       const app = root.apps.get(appId);

@@ -14,7 +14,7 @@ function view(active: readonly object[], successCount = 0): RunsView {
 
 function history(...events: readonly [type: string, runId: string, dueAt?: string][]): ScheduledRuns {
   const runs = new ScheduledRuns();
-  for (const [type, runId, dueAt] of events) runs.heard({ eventType: `job_run_${type}`, jobId: "j", runId, dueAt });
+  for (const [type, runId, dueAt] of events) runs.eventReceived({ eventType: `job_run_${type}`, jobId: "j", runId, dueAt });
   return runs;
 }
 
@@ -24,36 +24,36 @@ test("accepts a due run that starts once and finishes once, even if its event wa
   history([...began], ["finished", "a"]).checkSettled(view([], 1), "j", [noon]);
   const runs = history();
   runs.checkRecovered(view([run("a", noon)]));
-  runs.heard({ eventType: "job_run_finished", jobId: "j", runId: "a" });
+  runs.eventReceived({ eventType: "job_run_finished", jobId: "j", runId: "a" });
   runs.checkSettled(view([], 1), "j", [noon]);
 });
 
 test.each([
   [
-    "a run that is due once begins twice",
+    "a run starts twice for one due time",
     () => history([...began], ["started", "b", "2026-01-01T12:00Z"]),
     /has run twice: a and b/,
   ],
   [
-    "so it does under the next leader",
+    "the next leader starts the same run again",
     () => history([...began]).checkRecovered(view([run("b", noon)])),
     /has run twice: a and b/,
   ],
   ["a run ends in two ways", () => history([...began], ["finished", "a"], ["failed", "a"]), /ended twice/],
-  ["a run ends that never began", () => history(["failed", "a"]), /never begun/],
+  ["a run ends without having started", () => history(["failed", "a"]), /never started/],
   [
-    "a run goes on after its end",
+    "a finished run is active again",
     () => history([...began], ["finished", "a"]).checkRecovered(view([run("a", noon)])),
-    /goes on after a crash/,
+    /active again after a crash/,
   ],
   [
-    "a due run is left out",
+    "a due run is skipped",
     () => history([...began], ["finished", "a"]).checkSettled(view([], 1), "j", [noon, later]),
     /12:05:00.*has not run/,
   ],
-  ["a run never ends", () => history([...began]).checkSettled(view([run("a", noon)]), "j", []), /never came to an end/],
+  ["a run never ends", () => history([...began]).checkSettled(view([run("a", noon)]), "j", []), /never finished/],
   [
-    "an end is not counted",
+    "a finished run is not counted",
     () => history([...began], ["finished", "a"]).checkSettled(view([], 0), "j", [noon]),
     /has run 1 times: 0 succeeded/,
   ],

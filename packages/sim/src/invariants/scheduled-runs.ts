@@ -25,7 +25,7 @@ interface RunSeen {
 export class ScheduledRuns {
   readonly #runs = new Map<string, Map<string, RunSeen>>();
 
-  heard({ eventType, jobId, runId, dueAt }: JobEvent): void {
+  eventReceived({ eventType, jobId, runId, dueAt }: JobEvent): void {
     if (jobId === undefined || runId === undefined) return;
     if (eventType === "job_run_started") this.began(jobId, runId, dueAt === undefined ? undefined : Date.parse(dueAt));
     if (eventType === "job_run_finished" || eventType === "job_run_failed") this.ended(jobId, runId, eventType);
@@ -43,7 +43,7 @@ export class ScheduledRuns {
 
   ended(jobId: string, runId: string, end: NonNullable<RunSeen["end"]>): void {
     const run = this.#ofJob(jobId).get(runId);
-    if (!run) throw new Violation("jobs", `run ${runId} of ${jobId} has ended, and never begun`);
+    if (!run) throw new Violation("jobs", `run ${runId} of ${jobId} ended but never started`);
     if (run.end) throw new Violation("jobs", `run ${runId} of ${jobId} has ended twice: ${run.end}, then ${end}`);
     run.end = end;
   }
@@ -66,7 +66,7 @@ export class ScheduledRuns {
     for (const { run } of jobs.runs.all()) {
       this.began(run.job.id, run.id, run.due?.atMs);
       if (this.#ofJob(run.job.id).get(run.id)?.end)
-        throw new Violation("jobs", `run ${run.id} of ${run.job.id} had ended, and goes on after a crash`);
+        throw new Violation("jobs", `run ${run.id} of ${run.job.id} had ended, but is active again after a crash`);
     }
     for (const { jobId, successful, failed } of jobs.histories.values())
       for (const run of [...successful, ...failed]) this.began(jobId, run.id, run.due?.atMs);
@@ -79,7 +79,7 @@ export class ScheduledRuns {
   checkSettled({ jobs }: RunsView, jobId: string, due: readonly number[]): void {
     const runs = this.#ofJob(jobId);
     const [active] = jobs.runs.ofJob(jobId);
-    if (active) throw new Violation("jobs", `run ${active.run.id} of ${jobId} never came to an end`);
+    if (active) throw new Violation("jobs", `run ${active.run.id} of ${jobId} never finished`);
     const times = new Set([...runs.values()].map(({ dueAtMs }) => dueAtMs));
     const missing = due.find((atMs) => !times.has(atMs));
     if (missing !== undefined) throw new Violation("jobs", `${jobId} was due at ${textOf(missing)}, and has not run`);

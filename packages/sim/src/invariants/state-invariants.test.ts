@@ -59,15 +59,15 @@ const free =
 
 describe("resources of an agent: forged states", () => {
   test("detects overallocation", () => {
-    expect(() => checkResources(forged({ used: 3, offered: 2 }), free(0))).toThrow(/has 4000 cpus, of which 5000 are given out/);
+    expect(() => checkResources(forged({ used: 3, offered: 2 }), free(0))).toThrow(/has 4000 cpus, of which 5000 are allocated/);
   });
 
   test("detects resources that are neither allocated nor free", () => {
-    expect(() => checkResources(forged({}), free(1000))).toThrow(/2000 are given out and 1000 free/);
+    expect(() => checkResources(forged({}), free(1000))).toThrow(/2000 are allocated and 1000 free/);
   });
 
   test("detects resources that are both free and allocated", () => {
-    expect(() => checkResources(forged({}), free(3000))).toThrow(/2000 are given out and 3000 free/);
+    expect(() => checkResources(forged({}), free(3000))).toThrow(/2000 are allocated and 3000 free/);
   });
 
   test("detects task resources that are not counted", () => {
@@ -81,17 +81,17 @@ describe("resources of an agent: forged states", () => {
   test("detects lost GPUs and ports", () => {
     const gpu: Resource = { name: "gpus", type: "SCALAR", scalar: { value: 1 } };
     expect(() => checkResources(forged({ more: [gpu] }), free(2000))).toThrow(
-      /has 1000 gpus, of which 0 are given out and 0 free/,
+      /has 1000 gpus, of which 0 are allocated and 0 free/,
     );
     expect(() => checkResources(forged({ more: [ports([1, 9])] }), free(2000, ports([1, 4], [6, 9])))).toThrow(
-      /a has ports \[1-9\]; given out or free are \[1-4, 6-9\]/,
+      /a has ports \[1-9\]; allocated or free ports are \[1-4, 6-9\]/,
     );
   });
 
   test("detects a port that is both free and allocated", () => {
     const state = forged({ more: [ports([1, 9])], held: [ports([5, 5])] });
     expect(() => checkResources(state, free(2000, ports([1, 9])))).toThrow(
-      /port 5 of a is given out twice, or given out and free/,
+      /port 5 of a is allocated twice, or both allocated and free/,
     );
   });
 
@@ -131,13 +131,13 @@ describe("over-capacity of an app with 2 instances", () => {
 
   test("detects a launch beyond the over-capacity", () => {
     expect(() => checkOverCapacity(view(0, 0.5, "Running", "Running", "Provisioned"), known)).toThrow(
-      /wants 2 instances, at most 2; a launch makes it 3/,
+      /wants 2 instances, at most 2; a launch raised the count to 3/,
     );
   });
 
   test("detects two extra instances when both upgrade limits are equal", () => {
     expect(() => checkOverCapacity(view(0, 1, "Running", "Running", "Running", "Provisioned"), known)).toThrow(
-      /wants 2 instances, at most 3; a launch makes it 4/,
+      /wants 2 instances, at most 3; a launch raised the count to 4/,
     );
   });
 

@@ -94,7 +94,7 @@ function checkScalars(agentId: string, total: Amounts, held: Amounts, free: Free
     if (held[name] + (free.get(name) ?? 0) === total[name]) continue;
     throw new Violation(
       "resources",
-      `${agentId} has ${total[name]} ${name}, of which ${held[name]} are given out and ${free.get(name) ?? 0} free (in thousandths)`,
+      `${agentId} has ${total[name]} ${name}, of which ${held[name]} are allocated and ${free.get(name) ?? 0} free (in thousandths)`,
     );
   }
 }
@@ -102,9 +102,9 @@ function checkScalars(agentId: string, total: Amounts, held: Amounts, free: Free
 function checkPorts(agentId: string, total: readonly Range[], found: readonly Range[]): void {
   const twice = sharedPort(found);
   if (twice !== undefined)
-    throw new Violation("resources", `port ${twice} of ${agentId} is given out twice, or given out and free`);
+    throw new Violation("resources", `port ${twice} of ${agentId} is allocated twice, or both allocated and free`);
   if (portsText(total) !== portsText(found))
-    throw new Violation("resources", `${agentId} has ports ${portsText(total)}; given out or free are ${portsText(found)}`);
+    throw new Violation("resources", `${agentId} has ports ${portsText(total)}; allocated or free ports are ${portsText(found)}`);
 }
 
 function tasksOn(state: ResourcesView, agentId: string): Resources[] {
@@ -264,7 +264,7 @@ export class UpdateHistory {
     for (const { taskId } of alive) {
       const state = this.#gone.get(taskId);
       if (state && !this.#reusable.has(taskId))
-        throw new Violation("gone", `task ${taskId} runs, but its framework was told ${state}`);
+        throw new Violation("gone", `task ${taskId} runs, but its framework received ${state}`);
     }
   }
 

@@ -86,7 +86,7 @@ describe("desired state matches running state: forged clusters", () => {
 
   test("detects a task that Marathon wrongly considers running", () => {
     const view = marathon({ "/a": { instances: 1 } }, { "a.1": "Running" });
-    expect(() => checkWanted(view, [], none)).toThrow(/a\.1 is Running to Marathon, and does not run/);
+    expect(() => checkWanted(view, [], none)).toThrow(/a\.1 is Running in Marathon, but does not run/);
   });
 
   test("detects a container that is unknown to Marathon", () => {
@@ -100,7 +100,7 @@ describe("desired state matches running state: forged clusters", () => {
 
   test("detects a running container that Marathon does not consider running", () => {
     const view = marathon({ "/a": { instances: 1 } }, { "a.1": "Staging" });
-    expect(() => checkWanted(view, [container("a.1")], none)).toThrow(/is Staging to Marathon/);
+    expect(() => checkWanted(view, [container("a.1")], none)).toThrow(/is Staging in Marathon/);
   });
 
   test("detects a container whose command does not match its version", () => {
@@ -115,7 +115,9 @@ describe("desired state matches running state: forged clusters", () => {
 
   test("detects a deployment that never finishes", () => {
     const view = marathon({ "/a": { instances: 1 } }, { "a.1": "Running" }, ["d"]);
-    expect(() => checkWanted(view, [container("a.1")], none)).toThrow(/deployment d is unfinished in calm: ScaleApplication \/a/);
+    expect(() => checkWanted(view, [container("a.1")], none)).toThrow(
+      /deployment d is unfinished at quiescence: ScaleApplication \/a/,
+    );
   });
 });
 

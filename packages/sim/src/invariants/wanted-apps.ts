@@ -33,14 +33,14 @@ export function checkWanted(
     const { appId, runSpecVersion } = instance;
     const app = view.root.apps.get(appId);
     if (!app) throw new Violation("wanted", `task ${taskId} runs and its app is deleted`);
-    if (condition !== "Running") throw new Violation("wanted", `task ${taskId} runs and is ${condition} to Marathon`);
+    if (condition !== "Running") throw new Violation("wanted", `task ${taskId} runs, but is ${condition} in Marathon`);
     const isUpdated = upToDate.has(appId) && !blocked.has(appId);
     checkCommand(taskId, command, isUpdated ? app : view.versions.get(appId)?.get(runSpecVersion), container);
     byTask.delete(taskId);
     if (container === undefined) running.set(appId, (running.get(appId) ?? 0) + 1);
   }
   for (const [taskId, { condition }] of byTask) {
-    if (condition === "Running") throw new Violation("wanted", `task ${taskId} is Running to Marathon, and does not run`);
+    if (condition === "Running") throw new Violation("wanted", `task ${taskId} is Running in Marathon, but does not run`);
   }
   for (const { id, instances, onEveryAgent } of view.root.apps.values()) {
     if (onEveryAgent) continue; // See `checkCovered`.
@@ -106,7 +106,7 @@ function checkDeployments({ deployments }: MarathonView, awaited: ReadonlyMap<st
   const unfinished = [...deployments.values()].find(({ open }) => ![...open.keys()].every((appId) => awaited.has(appId)));
   if (!unfinished) return;
   const open = [...unfinished.open.values()].map(({ action, app }) => `${action} ${app}`).join(", ");
-  throw new Violation("wanted", `deployment ${unfinished.plan.id} is unfinished in calm: ${open}`);
+  throw new Violation("wanted", `deployment ${unfinished.plan.id} is unfinished at quiescence: ${open}`);
 }
 
 /** @param app the definition, or undefined if Marathon no longer keeps it */
@@ -125,9 +125,10 @@ function checkCommand(taskId: string, command: ContainerSpec["command"], app: Ap
 export function checkKept(before: readonly ContainerSpec[], after: readonly ContainerSpec[], stranded = 0): void {
   const ids = (specs: readonly ContainerSpec[]): Set<string> => new Set(specs.map(({ taskId }) => taskId));
   const [old, now] = [ids(before), ids(after)];
-  for (const id of old) if (!now.has(id)) throw new Violation("kept", `task ${id} did not survive restarts in calm`);
+  for (const id of old) if (!now.has(id)) throw new Violation("kept", `task ${id} did not survive restarts at quiescence`);
   const begun = after.filter(({ taskId }) => !old.has(taskId));
   const instances = begun.filter(({ parent }) => parent === undefined).length;
   const [one] = begun;
-  if (one && instances > stranded) throw new Violation("kept", `task ${one.taskId} was launched because of restarts in calm`);
+  if (one && instances > stranded)
+    throw new Violation("kept", `task ${one.taskId} was launched because of restarts at quiescence`);
 }

@@ -200,8 +200,8 @@ export class AgentNode {
 
   /** A check with the `sickCheck` command fails half of the time. */
   #isSick(probe: CheckProbe): boolean {
-    const isSickly = probe.kind === "command" && probe.command.kind === "shell" && probe.command.value === sickCheck;
-    return isSickly && this.#parts.random.chance(0.5);
+    const isUnhealthy = probe.kind === "command" && probe.command.kind === "shell" && probe.command.value === sickCheck;
+    return isUnhealthy && this.#parts.random.chance(0.5);
   }
 
   #checkMs(): number {
@@ -210,7 +210,7 @@ export class AgentNode {
 
   /** Returns the delay of leader detection, which is negligible in an ideal world. */
   #detectionMs(): number {
-    return this.#parts.clockRate === undefined ? 1 : 1 + this.#parts.random.int(5_000) + this.#extraMs("slowNews");
+    return this.#parts.clockRate === undefined ? 1 : 1 + this.#parts.random.int(5_000) + this.#extraMs("slowLeaderDetection");
   }
 
   #extraMs(kind: SlowKind): number {
@@ -288,8 +288,8 @@ export class AgentNode {
       case "measureDisk":
         return process.deliverAfter(5, { kind: "diskUsage", fraction: 0.1, shortage: this.diskShortage });
       case "exit":
-        if (!this.#parts.exited) throw new InvariantError(`${process.name} wants to end: ${effect.message} (at ${queue.nowMs})`);
-        this.#parts.note(`${process.name} ends: ${effect.message}`);
+        if (!this.#parts.exited) throw new InvariantError(`${process.name} tried to exit: ${effect.message} (at ${queue.nowMs})`);
+        this.#parts.note(`${process.name} exits: ${effect.message}`);
         return this.#parts.exited(this);
       case "log":
         return this.#parts.note(`${process.name} ${effect.level}: ${effect.message}`);
@@ -298,7 +298,7 @@ export class AgentNode {
       case "persist":
       case "setTimer":
       case "clearTimer":
-        throw new InvariantError(`${effect.kind} is the driver's`);
+        throw new InvariantError(`${effect.kind} must be handled by the driver`);
       default:
         return unreachable(effect);
     }

@@ -160,13 +160,13 @@ export class MarathonNode implements SchedulerClient {
     const request = { requestId, method, path, query, headers: {}, body: text, remoteAddress: "127.0.0.1", seal: simSeal };
     const finish = (status: number | undefined): void => {
       this.#parts.note(`operator ${method} ${path} ${text ?? ""} -> ${status}`);
-      if (status !== undefined && status >= 500) throw new InvariantError(`${method} ${path} was answered with ${status}`);
+      if (status !== undefined && status >= 500) throw new InvariantError(`${method} ${path} returned status ${status}`);
       onResponse(status);
     };
     const result = handleApi(marathon.state, request, this.#parts.queue.nowMs);
     if (result.kind === "answer") return finish(result.answer.status);
     if (result.kind === "explain") return finish(result.answer({}).status);
-    if (result.kind === "dryRun") throw new InvariantError("only checkDryRun asks for one");
+    if (result.kind === "dryRun") throw new InvariantError("only checkDryRun may request a dry run");
     checkDryRun(marathon.state, request, this.#parts.queue.nowMs);
     if (this.process.isShortOfSpace) return onResponse(503);
     this.#requests.set(requestId, finish);
@@ -289,18 +289,18 @@ export class MarathonNode implements SchedulerClient {
       case "listReservations":
         return this.#listReservations();
       case "exit":
-        throw new InvariantError(`Marathon wants to end: ${effect.message}`);
+        throw new InvariantError(`Marathon tried to exit: ${effect.message}`);
       case "persist":
       case "setTimer":
       case "clearTimer":
-        throw new InvariantError(`${effect.kind} is the driver's`);
+        throw new InvariantError(`${effect.kind} must be handled by the driver`);
       default:
         return unreachable(effect);
     }
   }
 
   #abdicate(): void {
-    if (!this.#isAbdicationRequested) throw new InvariantError("Marathon gave up leadership that nobody asked it to give up");
+    if (!this.#isAbdicationRequested) throw new InvariantError("Marathon abdicated without a request to do so");
     if (this.contender) return this.contender.broken();
     this.crash();
     this.#parts.queue.after(this.#parts.random.int(1000), () => this.start());
@@ -326,7 +326,7 @@ export class MarathonNode implements SchedulerClient {
 
   #reply(requestId: string, status: number): void {
     const answer = this.#requests.get(requestId);
-    if (!answer) throw new InvariantError(`request ${requestId} was answered twice, or never asked`);
+    if (!answer) throw new InvariantError(`request ${requestId} got two responses, or was never sent`);
     this.#requests.delete(requestId);
     answer(status);
   }

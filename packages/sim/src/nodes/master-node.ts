@@ -281,7 +281,7 @@ export class MasterNode {
       case "reply":
         return this.#reply(effect);
       case "exit":
-        throw new InvariantError(`the master wants to end: ${effect.message}`);
+        throw new InvariantError(`the master tried to exit: ${effect.message}`);
       case "log":
         return this.#parts.note(`${this.process.name} ${effect.level}: ${effect.message}`);
       case "logPeer":
@@ -293,7 +293,7 @@ export class MasterNode {
       case "persist":
       case "setTimer":
       case "clearTimer":
-        throw new InvariantError(`${effect.kind} is the driver's`);
+        throw new InvariantError(`${effect.kind} must be handled by the driver`);
       default:
         return unreachable(effect);
     }

@@ -70,7 +70,7 @@ test("a message on a connection to a dead process never reaches its successor", 
 });
 
 test.each([
-  ["a time of loss", (network: SimulatedNetwork) => network.breakAllLinks()],
+  ["a period of message loss", (network: SimulatedNetwork) => network.breakAllLinks()],
   ["a partition that breaks connections", (network: SimulatedNetwork) => network.heal(b, a, "breaks")],
 ])("a pending connection attempt is reported as failed after %s, because messages may have been lost", (_, end) => {
   const { network, broken, pass } = rig({ isLinked: false });

@@ -4,7 +4,7 @@ import type { Random } from "@mesolite/base";
  * The operations that can be slowed down: framework calls and events, disk commits, agent recovery, launches (fetching), and
  * leader detection.
  */
-export const slowKinds = ["slowCall", "slowCommit", "slowRecovery", "slowLaunch", "slowNews"] as const;
+export const slowKinds = ["slowCall", "slowCommit", "slowRecovery", "slowLaunch", "slowLeaderDetection"] as const;
 export type SlowKind = (typeof slowKinds)[number];
 
 /** The probability that an operation is slow, when slowness is enabled for its kind. */
@@ -13,10 +13,16 @@ const shares: Readonly<Record<SlowKind, number>> = {
   slowCommit: 0.3,
   slowRecovery: 0.8,
   slowLaunch: 0.4,
-  slowNews: 0.5,
+  slowLeaderDetection: 0.5,
 };
 
-const none: Readonly<Record<SlowKind, number>> = { slowCall: 0, slowCommit: 0, slowRecovery: 0, slowLaunch: 0, slowNews: 0 };
+const none: Readonly<Record<SlowKind, number>> = {
+  slowCall: 0,
+  slowCommit: 0,
+  slowRecovery: 0,
+  slowLaunch: 0,
+  slowLeaderDetection: 0,
+};
 
 /**
  * Extra delays during the fault phase. Without them, short operations almost never overlap with anything: an agent that recovers

@@ -85,7 +85,7 @@ export function checkContents(found: Contents, acknowledged: Contents, uncertain
   const more = new Map(acknowledged);
   apply(uncertain, more);
   if (isSame(found, more)) return "uncertain";
-  throw new Violation("durability", "a disk holds neither what was acknowledged nor that and the commit under way");
+  throw new Violation("durability", "a disk holds neither the acknowledged commits nor those plus the commit in progress");
 }
 
 /** Returns what reaches the medium of bytes that were not synced: a prefix, possibly with a hole. */

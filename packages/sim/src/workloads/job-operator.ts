@@ -69,7 +69,7 @@ export class JobOperator {
     const again = (): void => this.#queue.after(1_000 + this.#random.int(2_000), () => this.#requestWithRetry(request, done));
     if (!this.#leader().marathon) return again();
     this.#leader().request(request, (status) => {
-      if (status === 422) throw new InvariantError(`${request.method} ${request.path} is refused`);
+      if (status === 422) throw new InvariantError(`${request.method} ${request.path} was rejected`);
       if (status === undefined || status === 503) again();
       else done();
     });

@@ -62,7 +62,7 @@ export class MachineOperator {
     const open = this.#parts.frameworks.find(({ inverseOffers }) => inverseOffers.size > 0);
     if (open) throw new Violation("maintenance", `${open.name} holds an inverse offer, and no maintenance is scheduled`);
     const [agent] = this.#registered(({ drain }) => drain !== undefined);
-    if (agent) throw new Violation("drain", `agent ${agent.id} is still ${agent.drain?.state} in calm`);
+    if (agent) throw new Violation("drain", `agent ${agent.id} is still ${agent.drain?.state} at quiescence`);
   }
 
   #act(): void {
@@ -125,7 +125,7 @@ export class MachineOperator {
     const tasks = this.#parts.agents.find((node) => node.pid === pid)?.host.tasks() ?? [];
     // Ignore tasks of removed frameworks: they have a grace period that the master does not track.
     const left = tasks.find(({ frameworkId }) => frameworks?.has(frameworkId));
-    if (left) throw new Violation("drain", `agent ${id} is drained, and runs task ${left.taskId}`);
+    if (left) throw new Violation("drain", `agent ${id} is drained, but runs task ${left.taskId}`);
   }
 
   #registered(isWanted: (agent: AgentRecord) => boolean): AgentRecord[] {
@@ -137,8 +137,8 @@ export class MachineOperator {
 export function checkDrains({ agents, tasksByAgent, offersByAgent }: MasterState): void {
   for (const { id, drain } of agents.values()) {
     if (!drain) continue;
-    if (offersByAgent.has(id)) throw new Violation("drain", `agent ${id} is ${drain.state}, and offered`);
-    if (drain.state === "DRAINED" && tasksByAgent.has(id)) throw new Violation("drain", `agent ${id} is drained, and has tasks`);
+    if (offersByAgent.has(id)) throw new Violation("drain", `agent ${id} is ${drain.state}, but has offers`);
+    if (drain.state === "DRAINED" && tasksByAgent.has(id)) throw new Violation("drain", `agent ${id} is drained, but has tasks`);
   }
 }
 
@@ -165,8 +165,11 @@ export function checkInverseOffers({ inverseOffers, agents, frameworks }: Master
     const agent = agents.get(agent_id?.value ?? "");
     const isMeant = agent?.unavailability !== undefined && agent.connected && !agent.deactivated;
     if (!isMeant)
-      throw new Violation("maintenance", `inverse offer ${id.value} is about agent ${agent_id?.value}, which has none ahead`);
+      throw new Violation(
+        "maintenance",
+        `inverse offer ${id.value} is for agent ${agent_id?.value}, which is inactive or has no scheduled maintenance`,
+      );
     if (frameworks.get(framework_id.value)?.phase !== "active")
-      throw new Violation("maintenance", `inverse offer ${id.value} is to framework ${framework_id.value}, which is not there`);
+      throw new Violation("maintenance", `inverse offer ${id.value} is for framework ${framework_id.value}, which is not active`);
   }
 }

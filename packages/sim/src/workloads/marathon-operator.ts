@@ -39,12 +39,12 @@ interface PodScript {
   /** One command per container. */
   readonly commands: readonly string[];
   /** Whether the last container fails its health check. */
-  readonly isSickly: boolean;
+  readonly isUnhealthy: boolean;
   /** The deadline and canary settings. */
   readonly upgrade?: Record<string, unknown>;
 }
 
-function podBody({ id, instances, commands, isSickly, upgrade }: PodScript): unknown {
+function podBody({ id, instances, commands, isUnhealthy, upgrade }: PodScript): unknown {
   const check = { exec: { command: { shell: sickCheck } }, gracePeriodSeconds: 5, intervalSeconds: 5, maxConsecutiveFailures: 2 };
   const containers = commands.map((shell, i) => ({
     name: `c${i}`,
@@ -52,7 +52,7 @@ function podBody({ id, instances, commands, isSickly, upgrade }: PodScript): unk
     resources: { cpus: 0.01, mem: 8 }, // The pod's executor already takes as much as an app.
     endpoints: [{ name: `e${i}`, hostPort: 0 }],
     volumeMounts: [{ name: "shared", mountPath: "shared" }],
-    ...(isSickly && i === commands.length - 1 && { healthCheck: check }),
+    ...(isUnhealthy && i === commands.length - 1 && { healthCheck: check }),
   }));
   const scheduling = { backoff: { maxLaunchDelay: 60 }, upgrade };
   return { id, containers, scheduling, volumes: [{ name: "shared" }], scaling: { kind: "fixed", instances } };
@@ -245,17 +245,17 @@ export class MarathonOperator {
           id: app.id,
           instances: app.instances,
           commands: app.pod.containers.map(() => "run"),
-          isSickly: false,
+          isUnhealthy: false,
         });
         this.#write("update", app.id, { method: "PUT", path: `/v2/pods${app.id}`, body, query });
         continue;
       }
       const path = `/v2/apps${app.id}`;
-      const isSickly = JSON.stringify(app.healthChecks).includes(sickCheck);
-      const isFlapping = isSickly || (app.cmd !== "run" && app.cmd !== "stubborn");
+      const isUnhealthy = JSON.stringify(app.healthChecks).includes(sickCheck);
+      const isFlapping = isUnhealthy || (app.cmd !== "run" && app.cmd !== "stubborn");
       const { deadlineSeconds, canary, ...upgradeStrategy } = app.upgradeStrategy;
       const isCautious = deadlineSeconds !== undefined || canary !== undefined;
-      const body = { cmd: "run", ...(isSickly && { healthChecks: [] }), ...(isCautious && { upgradeStrategy }) };
+      const body = { cmd: "run", ...(isUnhealthy && { healthChecks: [] }), ...(isCautious && { upgradeStrategy }) };
       if (isFlapping || isCautious) this.#write("update", app.id, { method: "PUT", path, body, query });
       else if (this.#random.chance(0.5)) this.#write("restart", app.id, { method: "POST", path: `${path}/restart`, query });
       else continue;
@@ -282,12 +282,12 @@ export class MarathonOperator {
   }
 
   /** Draws two or three containers, some of which usually finish or fail on their own. */
-  #containers(random: Random): Pick<PodScript, "commands" | "isSickly"> {
-    const isSickly = random.chance(0.2);
+  #containers(random: Random): Pick<PodScript, "commands" | "isUnhealthy"> {
+    const isUnhealthy = random.chance(0.2);
     const ending = (): string =>
       random.pick([`finish ${random.int(60_000)}`, `fail ${random.int(60_000)} 3`, `oom ${random.int(60_000)}`]);
     const command = (): string => (random.chance(0.6) ? "run" : random.pick([ending(), ending(), "stubborn", "broken"]));
-    return { isSickly, commands: Array.from({ length: 2 + random.int(2) }, command) };
+    return { isUnhealthy, commands: Array.from({ length: 2 + random.int(2) }, command) };
   }
 
   #createPod(random: Random): void {
@@ -436,15 +436,15 @@ export class MarathonOperator {
 
   #change(): Record<string, unknown> {
     const healthChecks = this.#healthChecks();
-    const isSickly = JSON.stringify(healthChecks).includes(sickCheck);
+    const isUnhealthy = JSON.stringify(healthChecks).includes(sickCheck);
     const mem = 32 * (1 + (this.#data?.int(3) ?? 0));
-    return { cpus: 0.1, mem, cmd: this.#command(isSickly), healthChecks };
+    return { cpus: 0.1, mem, cmd: this.#command(isUnhealthy), healthChecks };
   }
 
   /** Draws a command. Unhealthy tasks are often also slow to terminate. */
-  #command(isSickly: boolean): string {
+  #command(isUnhealthy: boolean): string {
     const random = this.#random;
-    if ((isSickly && random.chance(0.5)) || (this.#bias.isStubborn && random.chance(0.6)))
+    if ((isUnhealthy && random.chance(0.5)) || (this.#bias.isStubborn && random.chance(0.6)))
       return random.pick(["stubborn", `drain ${random.int(120_000)}`]);
     if (random.chance(this.#bias.isBrief ? 0.1 : 0.4)) return "run";
     const maxMs = this.#bias.isBrief ? 10_000 : 60_000;

@@ -47,39 +47,39 @@ interface Cluster {
 
 interface Chances {
   /** The generator from which the rare master flags were drawn. */
-  readonly ofRules: Random;
+  readonly rulesRandom: Random;
   /** Whether --acls is set. */
   readonly hasRules: boolean;
   /** Undefined if the world has no pods. */
-  readonly ofPods: Random | undefined;
+  readonly podsRandom: Random | undefined;
 }
 
 /** Draws a world's operators. Each has its own random sequence, so adding one does not affect the others. */
-export function drawClients(seed: number, cluster: Cluster, { ofRules, hasRules, ofPods }: Chances): Clients {
+export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRules, podsRandom }: Chances): Clients {
   const { queue, random, masters, agents, frameworks, marathons, backups } = cluster;
   const leader = (): MarathonNode => cluster.leadingMarathon ?? random.pick(marathons);
-  const whitelister = ofRules.chance(0.2) ? new WhitelistOperator(queue, ofRules, masters, agents) : undefined;
+  const whitelister = rulesRandom.chance(0.2) ? new WhitelistOperator(queue, rulesRandom, masters, agents) : undefined;
   const subscribers = drawSubscribers(seed, cluster, hasRules);
-  const ofData = new Random(seed ^ 0x0da7a524);
-  const ofReleases = new Random(seed ^ 0x0ca4a41e);
-  const ofEnds = new Random(seed ^ 0x0f1a1e11);
-  const ofCovering = new Random(seed ^ 0x0e7e1a6);
-  const ofSecrets = new Random(seed ^ 0x05ec2e7);
-  const secrets = ofSecrets.chance(0.3) ? new SecretOperator(ofSecrets, leader) : undefined;
-  const ofHistory = new Random(seed ^ 0x0b4c2b05);
-  const ofJobs = new Random(seed ^ 0x109f79);
-  const hasJobs = ofJobs.chance(0.4);
+  const dataRandom = new Random(seed ^ 0x0da7a524);
+  const releasesRandom = new Random(seed ^ 0x0ca4a41e);
+  const beforeKillRandom = new Random(seed ^ 0x0f1a1e11);
+  const coveringRandom = new Random(seed ^ 0x0e7e1a6);
+  const secretsRandom = new Random(seed ^ 0x05ec2e7);
+  const secrets = secretsRandom.chance(0.3) ? new SecretOperator(secretsRandom, leader) : undefined;
+  const historyRandom = new Random(seed ^ 0x0b4c2b05);
+  const jobsRandom = new Random(seed ^ 0x109f79);
+  const hasJobs = jobsRandom.chance(0.4);
   const roles = frameworks.map(({ name }) => name);
   const operators = {
     master: new MasterOperator(() => cluster.leadingMaster ?? random.pick(masters), new Random(seed ^ 0x0bea7e11), roles),
     marathon: new MarathonOperator(leader, new Random(seed ^ 0x09e7a708), {
-      data: ofData.chance(0.4) ? ofData : undefined,
-      history: ofHistory.chance(0.5) ? { random: ofHistory, backups: hasJobs ? undefined : backups } : undefined,
-      releases: ofReleases.chance(0.4) ? ofReleases : undefined,
-      pods: ofPods,
+      data: dataRandom.chance(0.4) ? dataRandom : undefined,
+      history: historyRandom.chance(0.5) ? { random: historyRandom, backups: hasJobs ? undefined : backups } : undefined,
+      releases: releasesRandom.chance(0.4) ? releasesRandom : undefined,
+      pods: podsRandom,
       secrets,
-      beforeKill: ofEnds.chance(0.3) ? ofEnds : undefined,
-      covering: ofCovering.chance(0.3) ? ofCovering : undefined,
+      beforeKill: beforeKillRandom.chance(0.3) ? beforeKillRandom : undefined,
+      covering: coveringRandom.chance(0.3) ? coveringRandom : undefined,
     }),
   };
   return {
@@ -88,7 +88,7 @@ export function drawClients(seed: number, cluster: Cluster, { ofRules, hasRules,
     whitelister,
     subscribers,
     machines: drawMachineOperator(seed, cluster, operators.master),
-    jobs: hasJobs ? new JobOperator(queue, ofJobs, leader) : undefined,
+    jobs: hasJobs ? new JobOperator(queue, jobsRandom, leader) : undefined,
   };
 }
 

@@ -39,7 +39,7 @@ export class SecretOperator {
       const { KEY = "" } = environment;
       const value = decodeUtf8(decodeBase64(KEY.slice(secretPrefix.length)) ?? new Uint8Array());
       if (!KEY.startsWith(secretPrefix) || !this.#values.has(value))
-        throw new Violation("secrets", `task ${taskId} runs with the secret '${value}', which nobody has set`);
+        throw new Violation("secrets", `task ${taskId} runs with the secret '${value}', which was never set`);
     }
   }
 }

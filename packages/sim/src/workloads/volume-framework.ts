@@ -52,7 +52,8 @@ export class VolumeFramework implements SchedulerClient {
    */
   checkAnswered(isThere: (agentId: string) => boolean): void {
     const [id] = [...this.#open].find(([, agentId]) => isThere(agentId.value)) ?? [];
-    if (id !== undefined) throw new Violation("operations", `what became of operation ${id} its framework does not know in calm`);
+    if (id !== undefined)
+      throw new Violation("operations", `the framework does not know the outcome of operation ${id} at quiescence`);
   }
 
   #reconcileLater(): void {

@@ -14,7 +14,7 @@ import {
 
 describe("JSON parsing by Mesos's rules", () => {
   it("ignores unknown fields and treats null as unset", () => {
-    expect(scheduler.Call.fromJson({ type: "REVIVE", nobody: { knows: 1 }, revive: null })).toEqual({ type: "REVIVE" });
+    expect(scheduler.Call.fromJson({ type: "REVIVE", unknown: { field: 1 }, revive: null })).toEqual({ type: "REVIVE" });
   });
 
   it("accepts numbers and booleans as strings", () => {

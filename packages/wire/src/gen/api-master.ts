@@ -1116,10 +1116,10 @@ export const Call_StopMaintenance: MessageCodec<Call_StopMaintenance> = /* @__PU
 export interface Call_DrainAgent {
   readonly agent_id: AgentID;
   readonly max_grace_period?: Duration | undefined;
-  /** Absent means false. */
+  /** Defaults to false. */
   readonly mark_gone?: boolean | undefined;
 }
-/** What absent fields of Call_DrainAgent mean. */
+/** The default values of optional Call_DrainAgent fields. */
 export const Call_DrainAgent_defaults = { mark_gone: false } as const;
 
 export function writeCall_DrainAgent(w: Writer, m: Call_DrainAgent): void {

@@ -2322,9 +2322,9 @@ export const AttributeConstraint: MessageCodec<AttributeConstraint> = /* @__PURE
 
 /** mesos.v1.scheduler.AttributeConstraint.Selector */
 export interface AttributeConstraint_Selector {
-  /** At most one of `selector`. */
+  /** Member of the oneof `selector`. */
   readonly pseudoattribute_type?: AttributeConstraint_Selector_PseudoattributeType | undefined;
-  /** At most one of `selector`. */
+  /** Member of the oneof `selector`. */
   readonly attribute_name?: string | undefined;
 }
 
@@ -2387,17 +2387,17 @@ export const namesAttributeConstraint_Selector_PseudoattributeType: ReadonlyMap<
 
 /** mesos.v1.scheduler.AttributeConstraint.Predicate */
 export interface AttributeConstraint_Predicate {
-  /** At most one of `predicate`. */
+  /** Member of the oneof `predicate`. */
   readonly exists?: AttributeConstraint_Predicate_Exists | undefined;
-  /** At most one of `predicate`. */
+  /** Member of the oneof `predicate`. */
   readonly not_exists?: AttributeConstraint_Predicate_NotExists | undefined;
-  /** At most one of `predicate`. */
+  /** Member of the oneof `predicate`. */
   readonly text_equals?: AttributeConstraint_Predicate_TextEquals | undefined;
-  /** At most one of `predicate`. */
+  /** Member of the oneof `predicate`. */
   readonly text_not_equals?: AttributeConstraint_Predicate_TextNotEquals | undefined;
-  /** At most one of `predicate`. */
+  /** Member of the oneof `predicate`. */
   readonly text_matches?: AttributeConstraint_Predicate_TextMatches | undefined;
-  /** At most one of `predicate`. */
+  /** Member of the oneof `predicate`. */
   readonly text_not_matches?: AttributeConstraint_Predicate_TextNotMatches | undefined;
 }
 

@@ -38,11 +38,11 @@ export const ACL: MessageCodec<ACL> = /* @__PURE__ */ messageCodec<ACL>("mesos.A
 
 /** mesos.ACL.Entity */
 export interface ACL_Entity {
-  /** Absent means "SOME". */
+  /** Defaults to "SOME". */
   readonly type?: ACL_Entity_Type | undefined;
   readonly values?: readonly string[] | undefined;
 }
-/** What absent fields of ACL_Entity mean. */
+/** The default values of optional ACL_Entity fields. */
 export const ACL_Entity_defaults = { type: "SOME" } as const;
 
 export function writeACL_Entity(w: Writer, m: ACL_Entity): void {
@@ -2854,7 +2854,7 @@ export const ACL_ViewResourceProvider: MessageCodec<ACL_ViewResourceProvider> = 
 
 /** mesos.ACLs */
 export interface ACLs {
-  /** Absent means true. */
+  /** Defaults to true. */
   readonly permissive?: boolean | undefined;
   readonly register_frameworks?: readonly ACL_RegisterFramework[] | undefined;
   readonly run_tasks?: readonly ACL_RunTask[] | undefined;
@@ -2911,7 +2911,7 @@ export interface ACLs {
   readonly destroy_mount_disks?: readonly ACL_DestroyMountDisk[] | undefined;
   readonly destroy_raw_disks?: readonly ACL_DestroyRawDisk[] | undefined;
 }
-/** What absent fields of ACLs mean. */
+/** The default values of optional ACLs fields. */
 export const ACLs_defaults = { permissive: true } as const;
 
 export function writeACLs(w: Writer, m: ACLs): void {

@@ -247,10 +247,10 @@ export const Registry_Master: MessageCodec<Registry_Master> = /* @__PURE__ */ me
 export interface Registry_Agent {
   readonly info: AgentInfo;
   readonly drain_info?: DrainInfo | undefined;
-  /** Absent means false. */
+  /** Defaults to false. */
   readonly deactivated?: boolean | undefined;
 }
-/** What absent fields of Registry_Agent mean. */
+/** The default values of optional Registry_Agent fields. */
 export const Registry_Agent_defaults = { deactivated: false } as const;
 
 export function writeRegistry_Agent(w: Writer, m: Registry_Agent): void {
@@ -353,10 +353,10 @@ export interface Registry_UnreachableAgent {
   readonly id: AgentID;
   readonly timestamp: TimeInfo;
   readonly drain_info?: DrainInfo | undefined;
-  /** Absent means false. */
+  /** Defaults to false. */
   readonly deactivated?: boolean | undefined;
 }
-/** What absent fields of Registry_UnreachableAgent mean. */
+/** The default values of optional Registry_UnreachableAgent fields. */
 export const Registry_UnreachableAgent_defaults = { deactivated: false } as const;
 
 export function writeRegistry_UnreachableAgent(w: Writer, m: Registry_UnreachableAgent): void {

@@ -304,11 +304,11 @@ export const StatusUpdateAcknowledgementMessage: MessageCodec<StatusUpdateAcknow
 export interface TaskHealthStatus {
   readonly task_id: TaskID;
   readonly healthy: boolean;
-  /** Absent means false. */
+  /** Defaults to false. */
   readonly kill_task?: boolean | undefined;
   readonly consecutive_failures?: number | undefined;
 }
-/** What absent fields of TaskHealthStatus mean. */
+/** The default values of optional TaskHealthStatus fields. */
 export const TaskHealthStatus_defaults = { kill_task: false } as const;
 
 export function writeTaskHealthStatus(w: Writer, m: TaskHealthStatus): void {

@@ -22,10 +22,10 @@ export interface StorageVersion {
   readonly major: number;
   readonly minor: number;
   readonly patch: number;
-  /** Absent means "LEGACY". */
+  /** Defaults to "LEGACY". */
   readonly format?: StorageVersion_Format | undefined;
 }
-/** What absent fields of StorageVersion mean. */
+/** The default values of optional StorageVersion fields. */
 export const StorageVersion_defaults = { format: "LEGACY" } as const;
 
 export function writeStorageVersion(w: Writer, m: StorageVersion): void {
@@ -95,10 +95,10 @@ export interface StateEntry {
   readonly name: string;
   readonly uuid: Uint8Array;
   readonly value: Uint8Array;
-  /** Absent means false. */
+  /** Defaults to false. */
   readonly compressed?: boolean | undefined;
 }
-/** What absent fields of StateEntry mean. */
+/** The default values of optional StateEntry fields. */
 export const StateEntry_defaults = { compressed: false } as const;
 
 export function writeStateEntry(w: Writer, m: StateEntry): void {
@@ -379,15 +379,15 @@ export interface TaskFailure {
   readonly app_id: string;
   readonly task_id: TaskID;
   readonly state: TaskState;
-  /** Absent means "". */
+  /** Defaults to "". */
   readonly message?: string | undefined;
-  /** Absent means "". */
+  /** Defaults to "". */
   readonly host?: string | undefined;
   readonly version: string;
   readonly timestamp: string;
   readonly agent_id?: AgentID | undefined;
 }
-/** What absent fields of TaskFailure mean. */
+/** The default values of optional TaskFailure fields. */
 export const TaskFailure_defaults = { message: "", host: "" } as const;
 
 export function writeTaskFailure(w: Writer, m: TaskFailure): void {
@@ -486,21 +486,21 @@ export interface App {
   readonly resources?: readonly Resource[] | undefined;
   readonly ports?: readonly number[] | undefined;
   readonly constraints?: readonly Constraint[] | undefined;
-  /** Absent means "". */
+  /** Defaults to "". */
   readonly executor?: string | undefined;
   readonly version?: string | undefined;
   readonly health_checks?: readonly HealthCheck[] | undefined;
-  /** Absent means 1000. */
+  /** Defaults to 1000. */
   readonly backoff_ms?: number | undefined;
-  /** Absent means 1.15. */
+  /** Defaults to 1.15. */
   readonly backoff_factor?: number | undefined;
   readonly upgrade_strategy?: UpgradeStrategy | undefined;
   readonly dependencies?: readonly string[] | undefined;
-  /** Absent means false. */
+  /** Defaults to false. */
   readonly require_ports?: boolean | undefined;
   readonly container?: Container | undefined;
   readonly labels?: readonly Parameter[] | undefined;
-  /** Absent means 3600000. */
+  /** Defaults to 3600000. */
   readonly max_launch_delay_ms?: number | undefined;
   readonly accepted_resource_roles?: Roles | undefined;
   readonly last_scaling_at_ms?: number | undefined;
@@ -513,7 +513,7 @@ export interface App {
   readonly secret_variables?: readonly SecretVariable[] | undefined;
   readonly task_kill_grace_period_ms?: number | undefined;
   readonly unreachable_strategy?: UnreachableStrategy | undefined;
-  /** Absent means "YOUNGEST_FIRST". */
+  /** Defaults to "YOUNGEST_FIRST". */
   readonly kill_selection?: App_KillSelection | undefined;
   readonly networks?: readonly Network[] | undefined;
   readonly tty?: TTYInfo | undefined;
@@ -522,7 +522,7 @@ export interface App {
   readonly role?: string | undefined;
   readonly resource_limits?: ResourceLimits | undefined;
 }
-/** What absent fields of App mean. */
+/** The default values of optional App fields. */
 export const App_defaults = { executor: "", backoff_ms: 1000, backoff_factor: 1.15, require_ports: false, max_launch_delay_ms: 3600000, kill_selection: "YOUNGEST_FIRST" } as const;
 
 export function writeApp(w: Writer, m: App): void {
@@ -1004,26 +1004,26 @@ export const namesConstraint_Operator: ReadonlyMap<number, Constraint_Operator> 
 export interface HealthCheck {
   readonly protocol: HealthCheck_Protocol;
   readonly port_index?: number | undefined;
-  /** Absent means 15. */
+  /** Defaults to 15. */
   readonly grace_period_seconds?: number | undefined;
-  /** Absent means 10. */
+  /** Defaults to 10. */
   readonly interval_seconds?: number | undefined;
-  /** Absent means 20. */
+  /** Defaults to 20. */
   readonly timeout_seconds?: number | undefined;
   readonly path?: string | undefined;
-  /** Absent means 3. */
+  /** Defaults to 3. */
   readonly max_consecutive_failures?: number | undefined;
   readonly command?: CommandInfo | undefined;
-  /** Absent means false. */
+  /** Defaults to false. */
   readonly ignore_http_1xx?: boolean | undefined;
   readonly port?: number | undefined;
-  /** Absent means 15. */
+  /** Defaults to 15. */
   readonly delay_seconds?: number | undefined;
   readonly port_name?: string | undefined;
-  /** Absent means "IPv4". */
+  /** Defaults to "IPv4". */
   readonly ip_protocol?: HealthCheck_IpProtocol | undefined;
 }
-/** What absent fields of HealthCheck mean. */
+/** The default values of optional HealthCheck fields. */
 export const HealthCheck_defaults = { grace_period_seconds: 15, interval_seconds: 10, timeout_seconds: 20, max_consecutive_failures: 3, ignore_http_1xx: false, delay_seconds: 15, ip_protocol: "IPv4" } as const;
 
 export function writeHealthCheck(w: Writer, m: HealthCheck): void {
@@ -1171,18 +1171,18 @@ export const namesHealthCheck_IpProtocol: ReadonlyMap<number, HealthCheck_IpProt
 /** mesosphere.marathon.Check */
 export interface Check {
   readonly protocol: Check_Protocol;
-  /** Absent means 60. */
+  /** Defaults to 60. */
   readonly interval_seconds?: number | undefined;
-  /** Absent means 20. */
+  /** Defaults to 20. */
   readonly timeout_seconds?: number | undefined;
-  /** Absent means 15. */
+  /** Defaults to 15. */
   readonly delay_seconds?: number | undefined;
   readonly port_index?: number | undefined;
   readonly port?: number | undefined;
   readonly path?: string | undefined;
   readonly command?: CommandInfo | undefined;
 }
-/** What absent fields of Check mean. */
+/** The default values of optional Check fields. */
 export const Check_defaults = { interval_seconds: 60, timeout_seconds: 20, delay_seconds: 15 } as const;
 
 export function writeCheck(w: Writer, m: Check): void {
@@ -1415,10 +1415,10 @@ export const namesReadinessCheck_Protocol: ReadonlyMap<number, ReadinessCheck_Pr
 /** mesosphere.marathon.UpgradeStrategy */
 export interface UpgradeStrategy {
   readonly minimum_health_capacity: number;
-  /** Absent means 1. */
+  /** Defaults to 1. */
   readonly maximum_over_capacity?: number | undefined;
 }
-/** What absent fields of UpgradeStrategy mean. */
+/** The default values of optional UpgradeStrategy fields. */
 export const UpgradeStrategy_defaults = { maximum_over_capacity: 1 } as const;
 
 export function writeUpgradeStrategy(w: Writer, m: UpgradeStrategy): void {
@@ -2118,12 +2118,12 @@ export interface Container_Docker {
   readonly image: string;
   readonly network?: ContainerInfo_DockerInfo_Network | undefined;
   readonly port_mappings?: readonly Container_OldPortMapping[] | undefined;
-  /** Absent means false. */
+  /** Defaults to false. */
   readonly privileged?: boolean | undefined;
   readonly parameters?: readonly Parameter[] | undefined;
   readonly force_pull_image?: boolean | undefined;
 }
-/** What absent fields of Container_Docker mean. */
+/** The default values of optional Container_Docker fields. */
 export const Container_Docker_defaults = { privileged: false } as const;
 
 export function writeContainer_Docker(w: Writer, m: Container_Docker): void {
@@ -2345,11 +2345,11 @@ export interface Container_PortMapping {
   readonly protocol?: string | undefined;
   readonly name?: string | undefined;
   readonly labels?: readonly Label[] | undefined;
-  /** Absent means 0. */
+  /** Defaults to 0. */
   readonly service_port?: number | undefined;
   readonly network_names?: readonly string[] | undefined;
 }
-/** What absent fields of Container_PortMapping mean. */
+/** The default values of optional Container_PortMapping fields. */
 export const Container_PortMapping_defaults = { service_port: 0 } as const;
 
 export function writeContainer_PortMapping(w: Writer, m: Container_PortMapping): void {
@@ -2449,10 +2449,10 @@ export interface Container_OldPortMapping {
   readonly protocol?: string | undefined;
   readonly name?: string | undefined;
   readonly labels?: readonly Label[] | undefined;
-  /** Absent means 0. */
+  /** Defaults to 0. */
   readonly service_port?: number | undefined;
 }
-/** What absent fields of Container_OldPortMapping mean. */
+/** The default values of optional Container_OldPortMapping fields. */
 export const Container_OldPortMapping_defaults = { service_port: 0 } as const;
 
 export function writeContainer_OldPortMapping(w: Writer, m: Container_OldPortMapping): void {
@@ -2887,10 +2887,10 @@ export interface Volume_External {
   readonly name: string;
   readonly provider: string;
   readonly options?: readonly Label[] | undefined;
-  /** Absent means false. */
+  /** Defaults to false. */
   readonly shared?: boolean | undefined;
 }
-/** What absent fields of Volume_External mean. */
+/** The default values of optional Volume_External fields. */
 export const Volume_External_defaults = { shared: false } as const;
 
 export function writeVolume_External(w: Writer, m: Volume_External): void {

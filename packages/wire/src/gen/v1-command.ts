@@ -18,13 +18,13 @@ import { Resource, readResource, textResource, writeResource } from "./v1-resour
 export interface CommandInfo {
   readonly uris?: readonly CommandInfo_URI[] | undefined;
   readonly environment?: Environment | undefined;
-  /** Absent means true. */
+  /** Defaults to true. */
   readonly shell?: boolean | undefined;
   readonly value?: string | undefined;
   readonly arguments?: readonly string[] | undefined;
   readonly user?: string | undefined;
 }
-/** What absent fields of CommandInfo mean. */
+/** The default values of optional CommandInfo fields. */
 export const CommandInfo_defaults = { shell: true } as const;
 
 export function writeCommandInfo(w: Writer, m: CommandInfo): void {
@@ -117,12 +117,12 @@ export const CommandInfo: MessageCodec<CommandInfo> = /* @__PURE__ */ messageCod
 export interface CommandInfo_URI {
   readonly value: string;
   readonly executable?: boolean | undefined;
-  /** Absent means true. */
+  /** Defaults to true. */
   readonly extract?: boolean | undefined;
   readonly cache?: boolean | undefined;
   readonly output_file?: string | undefined;
 }
-/** What absent fields of CommandInfo_URI mean. */
+/** The default values of optional CommandInfo_URI fields. */
 export const CommandInfo_URI_defaults = { extract: true } as const;
 
 export function writeCommandInfo_URI(w: Writer, m: CommandInfo_URI): void {
@@ -233,12 +233,12 @@ export const Environment: MessageCodec<Environment> = /* @__PURE__ */ messageCod
 /** mesos.v1.Environment.Variable */
 export interface Environment_Variable {
   readonly name: string;
-  /** Absent means "VALUE". */
+  /** Defaults to "VALUE". */
   readonly type?: Environment_Variable_Type | undefined;
   readonly value?: string | undefined;
   readonly secret?: Secret | undefined;
 }
-/** What absent fields of Environment_Variable mean. */
+/** The default values of optional Environment_Variable fields. */
 export const Environment_Variable_defaults = { type: "VALUE" } as const;
 
 export function writeEnvironment_Variable(w: Writer, m: Environment_Variable): void {

@@ -163,17 +163,17 @@ export const namesContainerInfo_Type: ReadonlyMap<number, ContainerInfo_Type> = 
 /** mesos.v1.ContainerInfo.DockerInfo */
 export interface ContainerInfo_DockerInfo {
   readonly image: string;
-  /** Absent means "HOST". */
+  /** Defaults to "HOST". */
   readonly network?: ContainerInfo_DockerInfo_Network | undefined;
   readonly port_mappings?: readonly ContainerInfo_DockerInfo_PortMapping[] | undefined;
-  /** Absent means false. */
+  /** Defaults to false. */
   readonly privileged?: boolean | undefined;
   readonly parameters?: readonly Parameter[] | undefined;
   readonly force_pull_image?: boolean | undefined;
   /** Deprecated. */
   readonly volume_driver?: string | undefined;
 }
-/** What absent fields of ContainerInfo_DockerInfo mean. */
+/** The default values of optional ContainerInfo_DockerInfo fields. */
 export const ContainerInfo_DockerInfo_defaults = { network: "HOST", privileged: false } as const;
 
 export function writeContainerInfo_DockerInfo(w: Writer, m: ContainerInfo_DockerInfo): void {
@@ -380,10 +380,10 @@ export interface LinuxInfo {
   readonly seccomp?: SeccompInfo | undefined;
   readonly ipc_mode?: LinuxInfo_IpcMode | undefined;
   readonly shm_size?: number | undefined;
-  /** Absent means true. */
+  /** Defaults to true. */
   readonly share_cgroups?: boolean | undefined;
 }
-/** What absent fields of LinuxInfo mean. */
+/** The default values of optional LinuxInfo fields. */
 export const LinuxInfo_defaults = { share_cgroups: true } as const;
 
 export function writeLinuxInfo(w: Writer, m: LinuxInfo): void {

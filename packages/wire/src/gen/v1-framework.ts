@@ -18,11 +18,11 @@ export interface FrameworkInfo {
   readonly user: string;
   readonly name: string;
   readonly id?: FrameworkID | undefined;
-  /** Absent means 0. */
+  /** Defaults to 0. */
   readonly failover_timeout?: number | undefined;
-  /** Absent means false. */
+  /** Defaults to false. */
   readonly checkpoint?: boolean | undefined;
-  /** Absent means "*". Deprecated. */
+  /** Defaults to "*". Deprecated. */
   readonly role?: string | undefined;
   readonly roles?: readonly string[] | undefined;
   readonly hostname?: string | undefined;
@@ -32,7 +32,7 @@ export interface FrameworkInfo {
   readonly labels?: Labels | undefined;
   readonly offer_filters?: Readonly<Record<string, OfferFilters>> | undefined;
 }
-/** What absent fields of FrameworkInfo mean. */
+/** The default values of optional FrameworkInfo fields. */
 export const FrameworkInfo_defaults = { failover_timeout: 0, checkpoint: false, role: "*" } as const;
 
 export function writeFrameworkInfo(w: Writer, m: FrameworkInfo): void {

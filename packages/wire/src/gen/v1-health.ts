@@ -18,14 +18,14 @@ export interface CheckInfo {
   readonly command?: CheckInfo_Command | undefined;
   readonly http?: CheckInfo_Http | undefined;
   readonly tcp?: CheckInfo_Tcp | undefined;
-  /** Absent means 15. */
+  /** Defaults to 15. */
   readonly delay_seconds?: number | undefined;
-  /** Absent means 10. */
+  /** Defaults to 10. */
   readonly interval_seconds?: number | undefined;
-  /** Absent means 20. */
+  /** Defaults to 20. */
   readonly timeout_seconds?: number | undefined;
 }
-/** What absent fields of CheckInfo mean. */
+/** The default values of optional CheckInfo fields. */
 export const CheckInfo_defaults = { delay_seconds: 15, interval_seconds: 10, timeout_seconds: 20 } as const;
 
 export function writeCheckInfo(w: Writer, m: CheckInfo): void {
@@ -444,22 +444,22 @@ export const CheckStatusInfo_Tcp: MessageCodec<CheckStatusInfo_Tcp> = /* @__PURE
 
 /** mesos.v1.HealthCheck */
 export interface HealthCheck {
-  /** Absent means 15. */
+  /** Defaults to 15. */
   readonly delay_seconds?: number | undefined;
-  /** Absent means 10. */
+  /** Defaults to 10. */
   readonly interval_seconds?: number | undefined;
-  /** Absent means 20. */
+  /** Defaults to 20. */
   readonly timeout_seconds?: number | undefined;
-  /** Absent means 3. */
+  /** Defaults to 3. */
   readonly consecutive_failures?: number | undefined;
-  /** Absent means 10. */
+  /** Defaults to 10. */
   readonly grace_period_seconds?: number | undefined;
   readonly type?: HealthCheck_Type | undefined;
   readonly command?: CommandInfo | undefined;
   readonly http?: HealthCheck_HTTPCheckInfo | undefined;
   readonly tcp?: HealthCheck_TCPCheckInfo | undefined;
 }
-/** What absent fields of HealthCheck mean. */
+/** The default values of optional HealthCheck fields. */
 export const HealthCheck_defaults = { delay_seconds: 15, interval_seconds: 10, timeout_seconds: 20, consecutive_failures: 3, grace_period_seconds: 10 } as const;
 
 export function writeHealthCheck(w: Writer, m: HealthCheck): void {
@@ -571,14 +571,14 @@ export const namesHealthCheck_Type: ReadonlyMap<number, HealthCheck_Type> = /* @
 
 /** mesos.v1.HealthCheck.HTTPCheckInfo */
 export interface HealthCheck_HTTPCheckInfo {
-  /** Absent means "IPv4". */
+  /** Defaults to "IPv4". */
   readonly protocol?: NetworkInfo_Protocol | undefined;
   readonly scheme?: string | undefined;
   readonly port: number;
   readonly path?: string | undefined;
   readonly statuses?: readonly number[] | undefined;
 }
-/** What absent fields of HealthCheck_HTTPCheckInfo mean. */
+/** The default values of optional HealthCheck_HTTPCheckInfo fields. */
 export const HealthCheck_HTTPCheckInfo_defaults = { protocol: "IPv4" } as const;
 
 export function writeHealthCheck_HTTPCheckInfo(w: Writer, m: HealthCheck_HTTPCheckInfo): void {
@@ -659,11 +659,11 @@ export const HealthCheck_HTTPCheckInfo: MessageCodec<HealthCheck_HTTPCheckInfo> 
 
 /** mesos.v1.HealthCheck.TCPCheckInfo */
 export interface HealthCheck_TCPCheckInfo {
-  /** Absent means "IPv4". */
+  /** Defaults to "IPv4". */
   readonly protocol?: NetworkInfo_Protocol | undefined;
   readonly port: number;
 }
-/** What absent fields of HealthCheck_TCPCheckInfo mean. */
+/** The default values of optional HealthCheck_TCPCheckInfo fields. */
 export const HealthCheck_TCPCheckInfo_defaults = { protocol: "IPv4" } as const;
 
 export function writeHealthCheck_TCPCheckInfo(w: Writer, m: HealthCheck_TCPCheckInfo): void {

@@ -16,10 +16,10 @@ export interface Image {
   readonly type: Image_Type;
   readonly appc?: Image_Appc | undefined;
   readonly docker?: Image_Docker | undefined;
-  /** Absent means true. */
+  /** Defaults to true. */
   readonly cached?: boolean | undefined;
 }
-/** What absent fields of Image mean. */
+/** The default values of optional Image fields. */
 export const Image_defaults = { cached: true } as const;
 
 export function writeImage(w: Writer, m: Image): void {
@@ -637,9 +637,9 @@ export const Volume_Source_CSIVolume: MessageCodec<Volume_Source_CSIVolume> = /*
 
 /** mesos.v1.Volume.Source.CSIVolume.VolumeCapability */
 export interface Volume_Source_CSIVolume_VolumeCapability {
-  /** At most one of `access_type`. */
+  /** Member of the oneof `access_type`. */
   readonly block?: Volume_Source_CSIVolume_VolumeCapability_BlockVolume | undefined;
-  /** At most one of `access_type`. */
+  /** Member of the oneof `access_type`. */
   readonly mount?: Volume_Source_CSIVolume_VolumeCapability_MountVolume | undefined;
   readonly access_mode: Volume_Source_CSIVolume_VolumeCapability_AccessMode;
 }

@@ -271,11 +271,11 @@ export const namesNetworkInfo_Protocol: ReadonlyMap<number, NetworkInfo_Protocol
 
 /** mesos.v1.NetworkInfo.IPAddress */
 export interface NetworkInfo_IPAddress {
-  /** Absent means "IPv4". */
+  /** Defaults to "IPv4". */
   readonly protocol?: NetworkInfo_Protocol | undefined;
   readonly ip_address?: string | undefined;
 }
-/** What absent fields of NetworkInfo_IPAddress mean. */
+/** The default values of optional NetworkInfo_IPAddress fields. */
 export const NetworkInfo_IPAddress_defaults = { protocol: "IPv4" } as const;
 
 export function writeNetworkInfo_IPAddress(w: Writer, m: NetworkInfo_IPAddress): void {

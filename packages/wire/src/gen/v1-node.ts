@@ -185,7 +185,7 @@ export const namesMasterInfo_Capability_Type: ReadonlyMap<number, MasterInfo_Cap
 /** mesos.v1.AgentInfo */
 export interface AgentInfo {
   readonly hostname: string;
-  /** Absent means 5051. */
+  /** Defaults to 5051. */
   readonly port?: number | undefined;
   readonly resources?: readonly Resource[] | undefined;
   readonly attributes?: readonly Attribute[] | undefined;
@@ -193,7 +193,7 @@ export interface AgentInfo {
   readonly domain?: DomainInfo | undefined;
   readonly checkpoint?: boolean | undefined;
 }
-/** What absent fields of AgentInfo mean. */
+/** The default values of optional AgentInfo fields. */
 export const AgentInfo_defaults = { port: 5051 } as const;
 
 export function writeAgentInfo(w: Writer, m: AgentInfo): void {
@@ -358,10 +358,10 @@ export const namesDrainState: ReadonlyMap<number, DrainState> = /* @__PURE__ */ 
 /** mesos.v1.DrainConfig */
 export interface DrainConfig {
   readonly max_grace_period?: DurationInfo | undefined;
-  /** Absent means false. */
+  /** Defaults to false. */
   readonly mark_gone?: boolean | undefined;
 }
-/** What absent fields of DrainConfig mean. */
+/** The default values of optional DrainConfig fields. */
 export const DrainConfig_defaults = { mark_gone: false } as const;
 
 export function writeDrainConfig(w: Writer, m: DrainConfig): void {

@@ -967,10 +967,10 @@ export const InverseOffer: MessageCodec<InverseOffer> = /* @__PURE__ */ messageC
 
 /** mesos.v1.Filters */
 export interface Filters {
-  /** Absent means 5. */
+  /** Defaults to 5. */
   readonly refuse_seconds?: number | undefined;
 }
-/** What absent fields of Filters mean. */
+/** The default values of optional Filters fields. */
 export const Filters_defaults = { refuse_seconds: 5 } as const;
 
 export function writeFilters(w: Writer, m: Filters): void {

@@ -167,14 +167,14 @@ export const ResourceProviderInfo_Storage: MessageCodec<ResourceProviderInfo_Sto
 /** mesos.v1.CSIPluginInfo */
 export interface CSIPluginInfo {
   readonly type: string;
-  /** Absent means "default". */
+  /** Defaults to "default". */
   readonly name?: string | undefined;
   readonly containers?: readonly CSIPluginContainerInfo[] | undefined;
   readonly endpoints?: readonly CSIPluginEndpoint[] | undefined;
   readonly target_path_root?: string | undefined;
   readonly target_path_exists?: boolean | undefined;
 }
-/** What absent fields of CSIPluginInfo mean. */
+/** The default values of optional CSIPluginInfo fields. */
 export const CSIPluginInfo_defaults = { name: "default" } as const;
 
 export function writeCSIPluginInfo(w: Writer, m: CSIPluginInfo): void {

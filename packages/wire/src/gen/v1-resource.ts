@@ -416,7 +416,7 @@ export interface Resource {
   readonly scalar?: Value_Scalar | undefined;
   readonly ranges?: Value_Ranges | undefined;
   readonly set?: Value_Set | undefined;
-  /** Absent means "*". Deprecated. */
+  /** Defaults to "*". Deprecated. */
   readonly role?: string | undefined;
   readonly allocation_info?: Resource_AllocationInfo | undefined;
   readonly reservation?: Resource_ReservationInfo | undefined;
@@ -425,7 +425,7 @@ export interface Resource {
   readonly revocable?: Resource_RevocableInfo | undefined;
   readonly shared?: Resource_SharedInfo | undefined;
 }
-/** What absent fields of Resource mean. */
+/** The default values of optional Resource fields. */
 export const Resource_defaults = { role: "*" } as const;
 
 const internedResource = /* @__PURE__ */ new Interned<Resource>();
