@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { eventTypes } from "../src/index.ts";
 import { cluster } from "./cluster.ts";
 import { sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 import * as shapes from "./shapes.ts";
 
 const timestamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/;
@@ -272,13 +272,8 @@ describe("statuses, headers and errors", () => {
     ["a pod of numbers", "/v2/pods", `[${"1,".repeat(tenMegabytes / 2)}1]`, 413],
     ["a job with as many labels", "/v1/jobs", JSON.stringify({ id: "a", labels: many(500_000) }), 413],
     ["a group of brackets", "/v2/groups", "[".repeat(tenMegabytes), 400],
-    ["a group of quotes that nobody closes", "/v2/groups", `{"${'\\"'.repeat(tenMegabytes / 2)}`, 400],
-    [
-      "a group with an app that has too much",
-      "/v2/groups",
-      JSON.stringify({ id: "/g", apps: [{ id: "a", env: many(20_000) }] }),
-      422,
-    ],
+    ["a group of unclosed quotes", "/v2/groups", `{"${'\\"'.repeat(tenMegabytes / 2)}`, 400],
+    ["a group with an oversized app", "/v2/groups", JSON.stringify({ id: "/g", apps: [{ id: "a", env: many(20_000) }] }), 422],
     [
       "a group with a text that is too long",
       "/v2/groups",

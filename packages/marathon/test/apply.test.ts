@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 
 const pod = (id: string) => ({
   id,

@@ -2,7 +2,7 @@ import { beforeKillLabel } from "@mesolite/base";
 import { expect, test } from "vitest";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 
 const beforeKill = { cmd: "leave", timeoutSeconds: 5 };
 

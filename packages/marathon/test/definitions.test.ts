@@ -6,8 +6,8 @@ import { commands } from "./definitions/commands.ts";
 import { containers } from "./definitions/containers.ts";
 import type { Definition } from "./definitions/definition.ts";
 import { groups } from "./definitions/groups.ts";
-import { persistentVolumes } from "./definitions/kept-data.ts";
-import { legacyFormats } from "./definitions/old-spellings.ts";
+import { persistentVolumes } from "./definitions/persistent-volumes.ts";
+import { legacyFormats } from "./definitions/legacy-formats.ts";
 import { placement } from "./definitions/placement.ts";
 import { pods } from "./definitions/pods.ts";
 import { type FakeAgent, FakeCluster } from "./fake-cluster.ts";
@@ -69,8 +69,8 @@ describe.each([
   ["containers", containers],
   ["placement", placement],
   ["checks", checks],
-  ["kept data", persistentVolumes],
-  ["old spellings", legacyFormats],
+  ["persistent volumes", persistentVolumes],
+  ["legacy formats", legacyFormats],
   ["groups", groups],
   ["pods", pods],
 ])("%s", (_, definitions) => {

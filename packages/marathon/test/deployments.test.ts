@@ -63,14 +63,14 @@ describe("deployments", () => {
   });
 
   it.each([
-    ["is dropped", (c: FakeCluster, id: string) => c.http("DELETE", `/v2/deployments/${id}?force=true`), ["/g/a", "/g/b"], []],
+    ["is cancelled", (c: FakeCluster, id: string) => c.http("DELETE", `/v2/deployments/${id}?force=true`), ["/g/a", "/g/b"], []],
     [
-      "gives way to another change",
+      "is superseded by another change",
       (c: FakeCluster) => c.http("PUT", "/v2/apps//g/b?force=true", sleepApp("/g/b")),
       ["/g/a"],
       ["/g/b"],
     ],
-    ["is taken back", (c: FakeCluster, id: string) => c.http("DELETE", `/v2/deployments/${id}`), [], ["/g/a", "/g/b"]],
+    ["is rolled back", (c: FakeCluster, id: string) => c.http("DELETE", `/v2/deployments/${id}`), [], ["/g/a", "/g/b"]],
   ] as const)("removes the apps that a deployment was deleting when it %s, if their instances are gone", (_, end, gone, kept) => {
     const c = cluster(2);
     c.outcome = () => ["TASK_RUNNING", "TASK_FAILED"];

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 
 function cluster(count = 3, config = {}): FakeCluster {
   return new FakeCluster(agents(count), config).start();

@@ -19,7 +19,7 @@ import type {
 } from "../src/index.ts";
 import { defaultConfig, eventJson, handleApi, Marathon, runToCompletion, withSecretValues } from "../src/index.ts";
 import { FakeReservations } from "./fake-reservations.ts";
-import { toHttp, type HttpResponse, type Json } from "./http-answer.ts";
+import { toHttp, type HttpResponse, type Json } from "./http-response.ts";
 import { checkEvent, checkResponse } from "./openapi-contract.ts";
 import {
   decodeUtf8,

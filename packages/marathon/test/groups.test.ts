@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 
 describe("groups", () => {
   const shop = { id: "/shop", apps: [sleepApp("web")], groups: [{ id: "back", apps: [sleepApp("db", 2)] }] };
@@ -116,10 +116,10 @@ describe("a group update", () => {
 
   const only = "not allowed in conjunction with other properties.";
   it.each([
-    ["a group as GET gives it", { id: "/g", apps: [sleepApp("one", 7)], groups: [], dependencies: [] }, "version"],
-    ["a version beside an id", { id: "/g" }, "version"],
-    ["a factor beside apps", { apps: [], scaleBy: 2 }, "scaleBy"],
-    ["a factor beside an id", { id: "/g", scaleBy: 2 }, "scaleBy"],
+    ["a group as returned by GET", { id: "/g", apps: [sleepApp("one", 7)], groups: [], dependencies: [] }, "version"],
+    ["version together with id", { id: "/g" }, "version"],
+    ["scaleBy together with apps", { apps: [], scaleBy: 2 }, "scaleBy"],
+    ["scaleBy together with id", { id: "/g", scaleBy: 2 }, "scaleBy"],
   ] as const)("rejects %s and changes nothing", (_, rest, path) => {
     const c = twoApps();
     const [, first] = c.http("GET", "/v2/groups//g/versions").json;

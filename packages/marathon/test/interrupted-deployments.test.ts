@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 
 interface Kind {
   readonly name: string;
@@ -28,7 +28,7 @@ const kinds: readonly Kind[] = [
   { name: "another command", before: two, change: (c) => c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" }), minRunning: 2 },
   { name: "a restart", before: two, change: (c) => c.http("POST", "/v2/apps//a/restart"), minRunning: 2 },
   {
-    name: "an upgrade without room for more",
+    name: "an upgrade without over-capacity",
     before: (c) =>
       c.http("POST", "/v2/apps", sleepApp("/a", 2, { upgradeStrategy: { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 } })),
     change: (c) => c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" }),
@@ -36,11 +36,11 @@ const kinds: readonly Kind[] = [
   },
   { name: "the end of an app", before: two, change: (c) => c.http("DELETE", "/v2/apps//a") },
   {
-    name: "a group of which one app needs the other",
+    name: "a group with a dependency",
     change: (c) => c.http("PUT", "/v2/groups//g", { apps: [sleepApp("web", 1, { dependencies: ["db"] }), sleepApp("db", 1)] }),
   },
   {
-    name: "a deployment that is taken back",
+    name: "a deployment that is rolled back",
     before: two,
     change: (c) => {
       const { deploymentId } = c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" }).json;
@@ -50,7 +50,7 @@ const kinds: readonly Kind[] = [
     minRunning: 2,
   },
   {
-    name: "an app with data",
+    name: "a resident app",
     before: (c) => c.http("POST", "/v2/apps", sleepApp("/a", 2, data)),
     change: (c) => c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" }),
     minRunning: 1,

@@ -335,14 +335,14 @@ describe("a definition", () => {
     ["docker and ucr", job("j", {}, { docker: { image: "a" }, ucr: { image: { id: "a" } } }), "/run"],
     ["little memory", job("j", {}, { mem: 1 }), "/run/mem"],
     ["an unknown policy", job("j", {}, { restart: { policy: "ALWAYS" } }), "/run/restart/policy"],
-    ["an unknown job to wait for", job("j", { dependencies: [{ id: "x" }] }), "/dependencies"],
-    ["itself to wait for", job("j", { dependencies: [{ id: "j" }] }), "/dependencies"],
+    ["an unknown dependency", job("j", { dependencies: [{ id: "x" }] }), "/dependencies"],
+    ["a dependency on itself", job("j", { dependencies: [{ id: "j" }] }), "/dependencies"],
     [
       "a bad regular expression",
       job("j", {}, { placement: { constraints: [{ attribute: "rack", operator: "LIKE", value: "(" }] } }),
       "/run/placement/constraints(0)",
     ],
-    ["a volume of no kind", job("j", {}, { volumes: [{ containerPath: "a" }] }), "/run/volumes(0)"],
+    ["a volume without a source", job("j", {}, { volumes: [{ containerPath: "a" }] }), "/run/volumes(0)"],
     ["secrets", job("j", {}, { env: { A: { secret: "s" } } }), "/run/env/A"],
     ["no object", "[]", "/"],
   ])("with %s is rejected", (_, body, path) => {

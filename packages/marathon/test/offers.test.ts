@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 
 describe("offers", () => {
   it("declines unusable offers for a long time, reports why, and revives offers for new work", () => {

@@ -1,5 +1,5 @@
 /**
- * Builds the ZooKeeper state of a given release of the original Marathon. It is written by hand from the format description and
+ * Builds the ZooKeeper state of a given release of Mesosphere Marathon. It is written by hand from the format description and
  * shares no code with the importer.
  */
 

@@ -3,7 +3,7 @@ import { appFields, type AnySchema, coreOperations, podFields } from "@mesolite/
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 import { checkEvent, checkResponse } from "./openapi-contract.ts";
 import { resident } from "./resident-app.ts";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 
 const unreachableStrategy = { inactiveAfterSeconds: 5, expungeAfterSeconds: 600 };
 const upgradeStrategy = { minimumHealthCapacity: 0, maximumOverCapacity: 0 };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 
 const readinessChecks = [{ name: "up", portName: "http", intervalSeconds: 2, timeoutSeconds: 1 }];
 const withCheck = { portDefinitions: [{ port: 0, name: "http" }], readinessChecks };

@@ -4,11 +4,11 @@
  */
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
-import type { HttpResponse } from "./http-answer.ts";
+import type { HttpResponse } from "./http-response.ts";
 import { refusedApps } from "./refusals/apps.ts";
 import { type Bounds, lengths, names, numbersOfApps, numbersOfPods } from "./refusals/bounds.ts";
 import { refusedGroups } from "./refusals/groups.ts";
-import { database, refusedChanges, refusedDatabases } from "./refusals/kept-data.ts";
+import { database, refusedChanges, refusedDatabases } from "./refusals/persistent-volumes.ts";
 import { refusedPods } from "./refusals/pods.ts";
 
 const paths = { apps: "/v2/apps", pods: "/v2/pods", groups: "/v2/groups" };

@@ -21,8 +21,8 @@ describe("a body", () => {
   });
 
   it.each([
-    ["Latin-1 that says nothing", Buffer.from(text, "latin1"), /^line 1, column \d+: .*save it as UTF-8/],
-    ["a comma too many", '{\n  "id": "/a",\n}', /^line 3, column 1: extra comma/],
+    ["undeclared Latin-1", Buffer.from(text, "latin1"), /^line 1, column \d+: .*save it as UTF-8/],
+    ["JSON with an extra comma", '{\n  "id": "/a",\n}', /^line 3, column 1: extra comma/],
     ["the name of a file", "nginx.json", /use -d @nginx\.json$/],
     ["nothing", "", /the request has no body/],
   ])("that is %s is rejected with a helpful message", (_name, body, message) => {

@@ -31,7 +31,7 @@ describe("Marathon also waits for an instance whose agent was lost unnoticed whe
     ["for an update", (c) => c.http("PUT", "/v2/apps//pg", { env: { A: "1" } }), () => {}],
     ["for a restart", (c) => c.http("POST", "/v2/apps//pg/restart"), () => {}],
     [
-      "as none was wanted for a while",
+      "for a temporary scale to 0",
       (c) => c.http("PUT", "/v2/apps//pg", { instances: 0 }),
       (c) => c.http("PUT", "/v2/apps//pg?force=true", { instances: 1 }),
     ],

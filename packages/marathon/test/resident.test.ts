@@ -2,7 +2,7 @@ import type { Resource } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, portsOfTask, sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 import { places, resident, volumesOf } from "./resident-app.ts";
 import { appShape, mismatches, taskShape } from "./shapes.ts";
 

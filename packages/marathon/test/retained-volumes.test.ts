@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { restoredStore } from "../src/backup/restored-store.ts";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 import { places, resident } from "./resident-app.ts";
 
 const volumes = (c: FakeCluster): Json[] => c.http("GET", "/v2/volumes").json.volumes;

@@ -7,7 +7,7 @@ import { decodeUtf8, type Secret, withTaskSecrets } from "@mesolite/wire";
 import { expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 
 const value = "correct horse";
 const secrets = { pw: { source: "/shop/db" } };
@@ -94,13 +94,13 @@ it("that are in use can only be removed with force", () => {
 
 it.each([
   ["a name with blanks", "a b", { value }, /letters, digits/],
-  ["a name that climbs", "a/../b", { value }, /letters, digits/],
+  ["a name with path traversal", "a/../b", { value }, /letters, digits/],
   ["a name of 10 KB", "a".repeat(10_000), { value }, /must not exceed 200 characters/],
   ["a value of 1 MB", "a", { value: "x".repeat(2 ** 20) }, /exceed 65536 bytes; this one has 1048576/],
   ["no value", "a", {}, /either value or base64/],
   ["an empty value", "a", { value: "" }, /must not be empty/],
   ["a number", "a", { value: 12_345 }, /TEXT/],
-  ["no base64", "a", { base64: "#correct" }, /not valid Base64/],
+  ["invalid base64", "a", { base64: "#correct" }, /not valid Base64/],
 ])("with %s are rejected without revealing the value", (_, name, body, message) => {
   const { status, json } = cluster().http("PUT", `/v2/secrets/${name}`, body);
   expect(status).toBe(422);

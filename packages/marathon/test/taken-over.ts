@@ -21,7 +21,7 @@ export const port = (number: number): Field => [
     [3, "tcp"],
   ],
 ];
-/** An app with host networking, as the original Marathon stores it. */
+/** An app with host networking, as Mesosphere Marathon stores it. */
 export const app = (id: string, versionMs: number, instances: number, ...more: Field[]) => ({
   id,
   versionMs,
@@ -29,7 +29,7 @@ export const app = (id: string, versionMs: number, instances: number, ...more: F
 });
 
 /**
- * Starts Mesolite's Marathon on the imported state, with the tasks that the original Marathon launched still running.
+ * Starts Mesolite's Marathon on the imported state, with the tasks that Mesosphere Marathon launched still running.
  * @param prepare creates a task's reservations on its agent, and returns the resources that the task uses
  */
 export function startImported(

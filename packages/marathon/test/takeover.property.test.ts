@@ -9,7 +9,7 @@ const instances = fc.integer({ min: 0, max: 4 });
 /** The history of an app. Each version changes either its command or only its scale. */
 const history = fc.array(fc.record({ isScaling: fc.boolean(), instances }), { minLength: 1, maxLength: 4 });
 
-it("for any history of the original Marathon, every desired task keeps running and no other task is launched", () => {
+it("for any history of Mesosphere Marathon, every desired task keeps running and no other task is launched", () => {
   fc.assert(
     fc.property(fc.constantFrom(...releases), fc.array(history, { maxLength: 4 }), fc.nat(), (release, apps, pick) => {
       const old = new OldMarathon(release);

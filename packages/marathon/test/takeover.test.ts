@@ -328,13 +328,13 @@ describe("import warnings", () => {
 
   it.each<[string, (old: OldMarathon) => void, RegExp]>([
     ["no state", (old) => old.nodes.clear(), /no Marathon state was found/],
-    ["a half migration", (old) => old.nodes.set("migration-in-progress", message()), /unfinished storage migration/],
+    ["an incomplete migration", (old) => old.nodes.set("migration-in-progress", message()), /unfinished storage migration/],
     ["no groups", (old) => old.put("group", "root", message()), /root group/],
-    ["a later form", (old) => setVersion(old, [111, 0, 0, 1]), /newer than 1\.11/],
-    ["a form in between", (old) => setVersion(old, [20, 0, 0, 1]), /unknown storage format/],
-    ["an earlier form", (old) => setVersion(old, [1, 3, 5, 1]), /older than 1\.4/],
-    ["a form before 1.4, of 1.4", (old) => setVersion(old, [1, 4, 0, 0]), /older than 1\.4/],
-    ["something else", (old) => old.nodes.set("internal:storage:version", message([9, "x"])), /another program/],
+    ["a newer storage version", (old) => setVersion(old, [111, 0, 0, 1]), /newer than 1\.11/],
+    ["an intermediate storage version", (old) => setVersion(old, [20, 0, 0, 1]), /unknown storage format/],
+    ["an older storage version", (old) => setVersion(old, [1, 3, 5, 1]), /older than 1\.4/],
+    ["the pre-1.4 storage format of 1.4", (old) => setVersion(old, [1, 4, 0, 0]), /older than 1\.4/],
+    ["unrecognized data", (old) => old.nodes.set("internal:storage:version", message([9, "x"])), /another program/],
   ])("%s fails the whole import", (_, corrupt, sentence) => {
     const old = new OldMarathon("1.11");
     old.root(t0, [app("/web", t0, 1)]);

@@ -2,7 +2,7 @@
 import { parseAcls } from "@mesolite/http-api";
 import { cluster } from "./cluster.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
-import type { HttpResponse } from "./http-answer.ts";
+import type { HttpResponse } from "./http-response.ts";
 
 export function allow(principal: string, ...values: string[]): object {
   return { principals: { values: [principal] }, apps: { values } };

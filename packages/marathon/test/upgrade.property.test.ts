@@ -76,7 +76,7 @@ it("never plans a move that exceeds a limit, for any instance counts", () => {
 it.each([
   ["while another is being replaced", { oldUnhealthy: 1, newTotal: 1, newReady: 0 }, 0],
   ["when that one runs", { oldUnhealthy: 1, newTotal: 1, newReady: 1 }, 1],
-  ["when all are sick, one after the other", { oldUnhealthy: 2, newTotal: 0, newReady: 0 }, 1],
+  ["one at a time when all are unhealthy", { oldUnhealthy: 2, newTotal: 0, newReady: 0 }, 1],
 ])("an unhealthy old instance is killed %s", (_, counts, killUnhealthy) => {
   const strategy = { minimumHealthCapacity: 1, maximumOverCapacity: 0, isResident: true };
   const moves = replaceMoves({ wanted: 2, oldHealthy: 0, oldDying: 0, ...counts }, strategy);

@@ -2,7 +2,7 @@
 import type { Attribute } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 import { places, resident } from "./resident-app.ts";
 
 const marker: Attribute = { name: "mesolite_persistent_volumes", type: "TEXT", text: { value: "unsupported" } };

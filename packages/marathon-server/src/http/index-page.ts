@@ -78,7 +78,7 @@ function languageFor(request: HttpRequest): "en" | "zh" {
   return /^zh\b/i.test(wanted) ? "zh" : "en";
 }
 
-/** See packages/ui/src/shared/choice.ts. */
+/** See packages/ui/src/shared/preferences.ts. */
 function choiceOf({ headers }: HttpRequest, name: string): string | undefined {
   const found = (headers.cookie ?? "").split("; ").find((cookie) => cookie.startsWith(`mesolite-${name}=`));
   return found?.slice(found.indexOf("=") + 1);

@@ -6,7 +6,7 @@ const web = { id: "/web", cmd: "serve", portDefinitions: [{ port: 0, name: "http
 /** Health checks, readiness checks and general checks. */
 export const checks: readonly Definition[] = [
   {
-    about: "a page that Marathon asks for",
+    about: "an HTTP check run by Marathon",
     json: {
       ...web,
       healthChecks: [
@@ -16,13 +16,13 @@ export const checks: readonly Definition[] = [
     task: expect.not.objectContaining({ health_check: expect.anything() }),
   },
   {
-    about: "a page over TLS, for which 1xx counts as no answer",
+    about: "an HTTPS check that ignores 1xx responses",
     json: { ...web, healthChecks: [{ protocol: "HTTPS", path: "/", ignoreHttp1xx: true }] },
   },
-  { about: "a port that takes connections", json: { ...web, healthChecks: [{ protocol: "TCP", timeoutSeconds: 3 }] } },
-  { about: "a port that the app does not declare", json: { ...web, healthChecks: [{ protocol: "TCP", port: 5432 }] } },
+  { about: "a TCP check", json: { ...web, healthChecks: [{ protocol: "TCP", timeoutSeconds: 3 }] } },
+  { about: "a TCP check on an undeclared port", json: { ...web, healthChecks: [{ protocol: "TCP", port: 5432 }] } },
   {
-    about: "a command in the task's place",
+    about: "a command check in the task's container",
     json: {
       ...web,
       healthChecks: [{ protocol: "COMMAND", command: { value: "curl -f localhost:$PORT0" }, maxConsecutiveFailures: 4 }],
@@ -32,7 +32,7 @@ export const checks: readonly Definition[] = [
     },
   },
   {
-    about: "a page that the agent asks for",
+    about: "an HTTP check run by the agent",
     json: {
       ...web,
       healthChecks: [{ protocol: "MESOS_HTTP", path: "/alive", delaySeconds: 2, intervalSeconds: 7, timeoutSeconds: 4 }],
@@ -40,7 +40,7 @@ export const checks: readonly Definition[] = [
     task: { health_check: { type: "HTTP", http: { path: "/alive" }, delay_seconds: 2, interval_seconds: 7, timeout_seconds: 4 } },
   },
   {
-    about: "connections that the agent tries, over IPv6",
+    about: "a TCP check run by the agent over IPv6",
     json: {
       ...web,
       healthChecks: [{ protocol: "MESOS_TCP", ipProtocol: "IPv6" }],
@@ -51,26 +51,26 @@ export const checks: readonly Definition[] = [
     task: { health_check: { type: "TCP", tcp: { port: 90 } } },
   },
   {
-    about: "both a page that Marathon asks for and one that the agent asks for",
+    about: "HTTP checks run by both Marathon and the agent",
     json: { ...web, healthChecks: [{ protocol: "HTTP" }, { protocol: "MESOS_HTTP" }] },
   },
   {
-    about: "a check whose result is only told",
+    about: "a general HTTP check, whose result is only reported",
     json: { ...web, check: { http: { portIndex: 0, path: "/version" }, intervalSeconds: 30 } },
     task: { check: { type: "HTTP", http: { path: "/version" }, interval_seconds: 30 } },
   },
   {
-    about: "one by a command",
+    about: "a general command check",
     json: { ...web, check: { exec: { command: { shell: "du -s ." } } } },
     task: { check: { type: "COMMAND", command: { command: { value: "du -s ." } } } },
   },
   {
-    about: "one by a connection",
+    about: "a general TCP check",
     json: { ...web, check: { tcp: { portIndex: 0 }, timeoutSeconds: 2, delaySeconds: 1 } },
     task: { check: { type: "TCP", timeout_seconds: 2, delay_seconds: 1 } },
   },
   {
-    about: "an app that is to be ready before the next one is replaced",
+    about: "a readiness check",
     json: {
       ...web,
       readinessChecks: [
@@ -87,22 +87,22 @@ export const checks: readonly Definition[] = [
     },
   },
   {
-    about: "two checks of the agent",
+    about: "two Mesos health checks",
     json: { ...web, healthChecks: [{ protocol: "MESOS_HTTP" }, { protocol: "MESOS_TCP" }] },
     refused: ["/", "AppDefinition can contain at most one Mesos health check"],
   },
   {
-    about: "a port that is not there",
+    about: "a port index that is out of range",
     json: { ...web, healthChecks: [{ protocol: "TCP", portIndex: 4 }] },
     refused: ["/healthChecks(0)", /port indices must address an element/],
   },
   {
-    about: "readiness at a port of another name",
+    about: "a readiness check with an unknown port name",
     json: { ...web, readinessChecks: [{ portName: "admin" }] },
     refused: ["/readinessChecks(0)/portName", /No port definition reference/],
   },
   {
-    about: "a protocol that nobody speaks",
+    about: "an unknown protocol",
     json: { ...web, healthChecks: [{ protocol: "GOPHER" }] },
     refused: ["/healthChecks(0)/protocol", "error.unknown.enum.literal"],
   },

@@ -22,7 +22,7 @@ export const commands: readonly Definition[] = [
     task: { command: { shell: false, value: "/usr/bin/printf", arguments: ["/usr/bin/printf", "%s\\n", "hello there"] } },
   },
   {
-    about: "amounts of everything, and several instances",
+    about: "all resource types, and several instances",
     json: { id: "/grinder", cmd: "grind", cpus: 0.25, mem: 48, disk: 200, instances: 5 },
     runs: 5,
     task: {
@@ -35,9 +35,9 @@ export const commands: readonly Definition[] = [
       },
     },
   },
-  { about: "an app that is to exist and not to run", json: { id: "/later", cmd: "run-later", instances: 0 }, runs: 0 },
+  { about: "an app with zero instances", json: { id: "/later", cmd: "run-later", instances: 0 }, runs: 0 },
   {
-    about: "labels, which its tasks have too",
+    about: "labels that are passed to the tasks",
     json: { id: "/labelled", cmd: "serve", labels: { team: "payments", "cost-centre": "42" } },
     task: {
       labels: { team: "payments", "cost-centre": "42" },
@@ -66,22 +66,22 @@ export const commands: readonly Definition[] = [
     },
   },
   {
-    about: "time to end in good order",
+    about: "a kill grace period",
     json: { id: "/slow-to-end", cmd: "drain-and-stop", taskKillGracePeriodSeconds: 90 },
     task: { kill_policy: { grace_period: { nanoseconds: 90e9 } } },
   },
   {
-    about: "limits above what is reserved, one of them none",
+    about: "limits above the requests, one of them unlimited",
     json: { id: "/bursty", cmd: "burst", cpus: 0.5, mem: 64, resourceLimits: { cpus: "unlimited", mem: 256 } },
     task: { limits: { cpus: { value: Infinity }, mem: { value: 256 } } },
   },
   {
-    about: "an executor that is a program",
+    about: "a custom executor",
     json: { id: "/own-executor", cmd: "job.py", executor: "/opt/run-python", executorResources: { cpus: 0.2, mem: 40 } },
     task: { executor: { command: { shell: true, value: "chmod ug+rx '/opt/run-python' && exec '/opt/run-python' job.py" } } },
   },
   {
-    about: "Mesos's own executor, by its name",
+    about: "the built-in command executor, selected by name",
     json: { id: "/plain", cmd: "true; sleep 9", executor: "//cmd" },
     task: { command: { value: "true; sleep 9" } },
   },
@@ -96,7 +96,7 @@ export const commands: readonly Definition[] = [
     task: { command: { environment: { PASSWORD: "sesame" } } },
   },
   {
-    about: "patience with a program that keeps failing",
+    about: "custom backoff settings",
     json: { id: "/flaky", cmd: "flake", backoffSeconds: 10, backoffFactor: 2, maxLaunchDelaySeconds: 600 },
   },
   {
@@ -105,7 +105,7 @@ export const commands: readonly Definition[] = [
     task: { resources: expect.not.arrayContaining([expect.objectContaining({ name: "ports" })]) },
   },
   {
-    about: "named ports, one for two protocols, with an address of a load balancer",
+    about: "named ports, one with two protocols and a VIP label",
     json: {
       id: "/dns",
       cmd: "dnsd --port $PORT_QUERY --admin $PORT1",
@@ -127,12 +127,12 @@ export const commands: readonly Definition[] = [
     },
   },
   {
-    about: "a port of the agent that has to be this one",
+    about: "a required host port",
     json: { id: "/fixed", cmd: "serve", portDefinitions: [{ port: 31_077, name: "web" }], requirePorts: true },
     task: { command: { environment: { PORT0: "31077", PORT_WEB: "31077" } } },
   },
   {
-    about: "variables of ports and host under a prefix",
+    about: "port and host variables with a prefix",
     json: { id: "/prefixed", cmd: "serve" },
     flags: { envVarsPrefix: "MY_" },
     task: { command: { environment: { MY_HOST: "host-0" } } },
@@ -143,19 +143,19 @@ export const commands: readonly Definition[] = [
     refused: ["/", /must either contain one of 'cmd' or 'args'/],
   },
   {
-    about: "a command beside arguments",
+    about: "both cmd and args",
     json: { id: "/both", cmd: "a", args: ["b"] },
     refused: ["/", /must either contain one of 'cmd' or 'args'/],
   },
   { about: "an id with capitals", json: { id: "/Shop", cmd: "a" }, refused: ["/id", /^must fully match regular expression/] },
-  { about: "less than nothing of the memory", json: { id: "/a", cmd: "a", mem: -1 }, refused: ["/mem", "error.min"] },
+  { about: "negative memory", json: { id: "/a", cmd: "a", mem: -1 }, refused: ["/mem", "error.min"] },
   {
-    about: "two ports of one name",
+    about: "two ports with the same name",
     json: { id: "/a", cmd: "a", portDefinitions: [{ name: "web" }, { name: "web" }] },
     refused: ["/portDefinitions", "Port names must be unique."],
   },
   {
-    about: "a secret that its secrets don't have",
+    about: "a reference to an undefined secret",
     json: { id: "/a", cmd: "a", env: { KEY: { secret: "none" } } },
     refused: ["/env/KEY", /which is not defined/],
   },

@@ -19,7 +19,7 @@ export const containers: readonly Definition[] = [
     task: { command: { shell: false, arguments: ["--verbose", "--root=/srv"] } },
   },
   {
-    about: "an image on a bridge, with one port mapped to any and one to a fixed one",
+    about: "an image on a bridge, with one dynamic and one fixed host port",
     json: {
       id: "/web",
       networks: [{ mode: "container/bridge" }],
@@ -45,7 +45,7 @@ export const containers: readonly Definition[] = [
     },
   },
   {
-    about: "options of docker run, rights over the machine, and an image that is always pulled",
+    about: "Docker parameters, privileged mode and a forced pull",
     json: {
       id: "/agent-of-something",
       container: {
@@ -64,7 +64,7 @@ export const containers: readonly Definition[] = [
     },
   },
   {
-    about: "an image whose registry wants a password",
+    about: "an image from a private registry",
     json: {
       id: "/private",
       container: { type: "DOCKER", docker: { ...image, pullConfig: { secret: "registry" } } },
@@ -73,7 +73,7 @@ export const containers: readonly Definition[] = [
     task: { container: { mesos: { image: { docker: { config: {} } } } } },
   },
   {
-    about: "folders of the machine in a container, one to read only",
+    about: "host volumes, one of them read-only",
     json: {
       id: "/reader",
       container: {
@@ -95,7 +95,7 @@ export const containers: readonly Definition[] = [
     },
   },
   {
-    about: "a volume that a driver of Docker's brings",
+    about: "a volume from a Docker volume driver",
     json: {
       id: "/ledger",
       container: {
@@ -130,7 +130,7 @@ export const containers: readonly Definition[] = [
     task: { container: { type: "MESOS", mesos: { image: { type: "DOCKER", docker: { name: "alpine:3" }, cached: false } } } },
   },
   {
-    about: "a network by its name, whose ports are not the machine's",
+    about: "a named container network without host ports",
     json: {
       id: "/inner",
       cmd: "serve",
@@ -163,19 +163,19 @@ export const containers: readonly Definition[] = [
     },
   },
   {
-    about: "the network that a flag names",
+    about: "the default network from a flag",
     json: { id: "/somewhere", cmd: "serve", networks: [{ mode: "container" }] },
     flags: { defaultNetworkName: "everybody" },
     task: { container: { network_infos: [{ name: "everybody" }] } },
   },
   {
-    about: "a bridge of the mesos containerizer, as a flag calls it",
+    about: "a Mesos containerizer bridge named by a flag",
     json: { id: "/bridged", cmd: "serve", networks: [{ mode: "container/bridge" }], container: { type: "MESOS" } },
     flags: { mesosBridgeName: "br7" },
     task: { container: { network_infos: [{ name: "br7", port_mappings: [{ protocol: "tcp" }] }] } },
   },
   {
-    about: "a port of the machine that two networks would want",
+    about: "a host port that is ambiguous between two networks",
     json: {
       id: "/a",
       cmd: "a",
@@ -200,12 +200,12 @@ export const containers: readonly Definition[] = [
     refused: ["/networks(0)/name", /needs a name/],
   },
   {
-    about: "the machine's network beside another one",
+    about: "the host network combined with another network",
     json: { id: "/a", cmd: "a", networks: [{ mode: "host" }, { mode: "container", name: "n" }] },
     refused: ["/networks", /one host network/],
   },
   {
-    about: "two instances that want one driver's volume",
+    about: "two instances with the same external volume",
     json: {
       id: "/a",
       instances: 2,

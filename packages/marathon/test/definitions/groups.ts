@@ -5,7 +5,7 @@ const app = (id: string, more = {}) => ({ id, cmd: `run ${id}`, cpus: 0.1, mem: 
 /** Groups of apps and their dependencies. */
 export const groups: readonly Definition[] = [
   {
-    about: "two apps of which one needs the other",
+    about: "two apps with a dependency",
     json: { id: "/shop", apps: [app("web", { dependencies: ["db"] }), app("db")] },
     runs: 2,
     order: ["db.shop", "web.shop"],
@@ -24,7 +24,7 @@ export const groups: readonly Definition[] = [
     order: ["db.back.shop", "api.middle.shop", "page.front.shop"],
   },
   {
-    about: "a group that needs another one as a whole",
+    about: "a group that depends on another group",
     json: {
       id: "/shop",
       groups: [
@@ -36,14 +36,14 @@ export const groups: readonly Definition[] = [
     order: ["cache.data.shop", "db.data.shop", "page.web.shop"],
   },
   {
-    about: "an empty group, for what is to come",
+    about: "empty groups",
     json: { id: "/rooms", apps: [], groups: [{ id: "east" }, { id: "west" }] },
     runs: 0,
   },
   { about: "a group whose apps have its role", json: { id: "/team", enforceRole: true, apps: [app("a")] } },
-  { about: "a dependency on what is not there yet", json: { id: "/shop", apps: [app("web", { dependencies: ["/later"] })] } },
+  { about: "a dependency that does not exist yet", json: { id: "/shop", apps: [app("web", { dependencies: ["/later"] })] } },
   {
-    about: "apps that need each other",
+    about: "a dependency cycle",
     json: { id: "/ring", apps: [app("a", { dependencies: ["b"] }), app("b", { dependencies: ["a"] })] },
     refused: ["/", "Dependency graph has cyclic dependencies."],
   },
@@ -53,12 +53,12 @@ export const groups: readonly Definition[] = [
     refused: ["/apps(0)/id", "Identifier is not child of '/shop'"],
   },
   {
-    about: "an app and a group of one name",
+    about: "an app and a group with the same name",
     json: { id: "/shop", apps: [app("web")], groups: [{ id: "web" }] },
     refused: ["/", "Groups and Applications may not have the same identifier."],
   },
   {
-    about: "one bad app among good ones",
+    about: "one invalid app among valid ones",
     json: { id: "/shop", apps: [app("web"), app("db", { cpus: 0 })] },
     refused: ["/apps(1)/cpus", "error.min"],
   },

@@ -16,10 +16,14 @@ export const placement: readonly Definition[] = [
     runs: 3,
     hosts: ["host-1", "host-1", "host-1"],
   },
-  { about: "as many in each rack", json: { ...app, id: "/a", instances: 4, constraints: [["rack", "GROUP_BY", "2"]] }, runs: 4 },
+  {
+    about: "an even spread over racks",
+    json: { ...app, id: "/a", instances: 4, constraints: [["rack", "GROUP_BY", "2"]] },
+    runs: 4,
+  },
   { about: "two in a rack at most", json: { ...app, id: "/a", instances: 4, constraints: [["rack", "MAX_PER", "2"]] }, runs: 4 },
   {
-    about: "hosts whose name fits an expression",
+    about: "hosts whose name matches a pattern",
     json: {
       ...app,
       id: "/a",
@@ -33,7 +37,7 @@ export const placement: readonly Definition[] = [
     hosts: ["host-1", "host-2"],
   },
   {
-    about: "anywhere but there",
+    about: "an excluded rack and host",
     json: {
       ...app,
       id: "/a",
@@ -44,9 +48,9 @@ export const placement: readonly Definition[] = [
     },
     hosts: ["host-2"],
   },
-  { about: "a value that is this one", json: { ...app, id: "/a", constraints: [["rack", "IS", "r2"]] }, hosts: ["host-2"] },
+  { about: "an exact attribute value", json: { ...app, id: "/a", constraints: [["rack", "IS", "r2"]] }, hosts: ["host-2"] },
   {
-    about: "a number that is this one, however it is written",
+    about: "an exact numeric value in another notation",
     json: { ...app, id: "/a", constraints: [["level", "IS", "2.0"]] },
     hosts: ["host-1"],
   },
@@ -79,26 +83,26 @@ export const placement: readonly Definition[] = [
     hosts: ["host-1", "host-2"],
   },
   {
-    about: "a graphics card",
+    about: "a GPU",
     json: { ...app, id: "/a", gpus: 1 },
     flags: { enableFeatures: ["gpu_resources"] },
     hosts: ["host-3"],
   },
   {
-    about: "an agent with graphics cards for an app without",
+    about: "a GPU agent for an app without GPUs",
     json: { ...app, id: "/a", constraints: [["hostname", "IS", "host-3"]], labels: { GPU_SCHEDULING_BEHAVIOR: "unrestricted" } },
     hosts: ["host-3"],
   },
-  { about: "what nobody has reserved", json: { ...app, id: "/a", acceptedResourceRoles: ["*"] } },
+  { about: "only unreserved resources", json: { ...app, id: "/a", acceptedResourceRoles: ["*"] } },
   { about: "the role of its group", json: { ...app, id: "/team/a", role: "team" } },
-  { about: "never two at a time", json: { ...app, id: "/a", labels: { MARATHON_SINGLE_INSTANCE_APP: "true" } } },
+  { about: "a single-instance app", json: { ...app, id: "/a", labels: { MARATHON_SINGLE_INSTANCE_APP: "true" } } },
   {
-    about: "an upgrade that needs no more room",
+    about: "an upgrade without over-capacity",
     json: { ...app, id: "/a", instances: 2, upgradeStrategy: { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 } },
     runs: 2,
   },
   {
-    about: "patience with agents that are away, and the oldest instance first when there are too many",
+    about: "a custom unreachableStrategy and OLDEST_FIRST",
     json: {
       ...app,
       id: "/a",
@@ -106,24 +110,24 @@ export const placement: readonly Definition[] = [
       killSelection: "OLDEST_FIRST",
     },
   },
-  { about: "an agent that is away is waited for", json: { ...app, id: "/a", unreachableStrategy: "disabled" } },
+  { about: "a disabled unreachableStrategy", json: { ...app, id: "/a", unreachableStrategy: "disabled" } },
   {
-    about: "an operator that nobody knows",
+    about: "an unknown operator",
     json: { ...app, id: "/a", constraints: [["rack", "NEAR", "r1"]] },
     refused: ["/constraints(0)", /unknown operator NEAR/],
   },
   {
-    about: "so many at most, without a number",
+    about: "MAX_PER without a number",
     json: { ...app, id: "/a", constraints: [["rack", "MAX_PER"]] },
     refused: ["/constraints(0)", "MAX_PER needs a whole number"],
   },
   {
-    about: "an expression that is none",
+    about: "an invalid regular expression",
     json: { ...app, id: "/a", constraints: [["rack", "LIKE", "r["]] },
     refused: ["/constraints(0)", /not a valid regular expression/],
   },
   {
-    about: "a graphics card where the feature is off",
+    about: "a GPU while the feature is disabled",
     json: { ...app, id: "/a", gpus: 1 },
     refused: ["/gpus", /Feature gpu_resources is not enabled/],
   },
@@ -133,7 +137,7 @@ export const placement: readonly Definition[] = [
     refused: ["/role", "got others, expected one of: [*, team]"],
   },
   {
-    about: "inactive after it is forgotten",
+    about: "inactiveAfterSeconds above expungeAfterSeconds",
     json: { ...app, id: "/a", unreachableStrategy: { inactiveAfterSeconds: 9, expungeAfterSeconds: 3 } },
     refused: ["/unreachableStrategy/inactiveAfterSeconds", /expungeAfterSeconds/],
   },

@@ -51,7 +51,7 @@ export const pods: readonly Definition[] = [
     },
   },
   {
-    about: "an endpoint that its health check asks, and a grace for its end",
+    about: "an endpoint with a health check, and a kill grace period",
     json: {
       id: "/asked",
       containers: [
@@ -71,7 +71,7 @@ export const pods: readonly Definition[] = [
     },
   },
   {
-    about: "checks by a connection and by a command",
+    about: "a TCP health check and a command check",
     json: {
       id: "/checked",
       containers: [
@@ -87,7 +87,7 @@ export const pods: readonly Definition[] = [
     task: { health_check: { type: "TCP" }, check: { type: "COMMAND", interval_seconds: 20 } },
   },
   {
-    about: "a folder that both use, and one of the machine's",
+    about: "a shared volume and a host volume",
     json: {
       id: "/sharing",
       volumes: [{ name: "scratch" }, { name: "logs", host: "/var/log/sharing" }],
@@ -114,7 +114,7 @@ export const pods: readonly Definition[] = [
     },
   },
   {
-    about: "data that stays",
+    about: "a persistent volume",
     json: {
       id: "/store",
       volumes: [{ name: "data", persistent: { size: 30 } }],
@@ -142,7 +142,7 @@ export const pods: readonly Definition[] = [
     },
   },
   {
-    about: "files to fetch, limits, and what the executor takes",
+    about: "artifacts, limits and executor resources",
     json: {
       id: "/laden",
       executorResources: { cpus: 0.2, mem: 64, disk: 20 },
@@ -163,7 +163,7 @@ export const pods: readonly Definition[] = [
     },
   },
   {
-    about: "one for each host, of a rack, with its own ideas of delays, upgrades and ends",
+    about: "constraints with custom backoff, upgrade and kill settings",
     json: {
       id: "/spread",
       scaling: { kind: "fixed", instances: 2 },
@@ -204,7 +204,7 @@ export const pods: readonly Definition[] = [
     },
   },
   {
-    about: "a network of their own",
+    about: "a container network",
     json: {
       id: "/apart",
       networks: [{ mode: "container", name: "inner" }],
@@ -215,7 +215,7 @@ export const pods: readonly Definition[] = [
   },
   { about: "no containers", json: { id: "/pod", containers: [] }, refused: ["/containers", "error.minLength"] },
   {
-    about: "two containers of one name",
+    about: "two containers with the same name",
     json: {
       id: "/pod",
       containers: [
@@ -231,7 +231,7 @@ export const pods: readonly Definition[] = [
     refused: ["/containers(0)/resources", /'resources' is undefined/],
   },
   {
-    about: "a mount of nothing",
+    about: "a mount of an undefined volume",
     json: { id: "/pod", containers: [{ name: "a", ...run("x"), volumeMounts: [{ name: "gone", mountPath: "gone" }] }] },
     refused: ["/containers(0)/volumeMounts(0)/name", /no volume named gone/],
   },

@@ -16,9 +16,9 @@ const linux = (linuxInfo: object): object => ({ ...ok, container: { type: "MESOS
 /** POST /v2/apps */
 export const refusedApps: readonly Refusal[] = [
   ["no id", { cmd: "x" }, "/id", "error.path.missing"],
-  ["no id, with Marathon's sentence", { cmd: "x" }, "/id", `'id' is undefined on object: {"cmd":"x"}`],
+  ["no id, with Marathon's message", { cmd: "x" }, "/id", `'id' is undefined on object: {"cmd":"x"}`],
   [
-    "no image, with Marathon's sentence",
+    "no image, with Marathon's message",
     { id: "/a", container: { docker: { privileged: true } } },
     "/container/docker/image",
     `'image' is undefined on object: {"privileged":true}`,
@@ -47,7 +47,7 @@ export const refusedApps: readonly Refusal[] = [
   ],
   ["unknown protocol", { ...ok, healthChecks: [{ protocol: "FTP" }] }, "/healthChecks(0)/protocol", "error.unknown.enum.literal"],
   [
-    "unknown protocol, with what is known",
+    "unknown protocol, listing the valid ones",
     { ...ok, healthChecks: [{ protocol: "FTP" }] },
     "/healthChecks(0)/protocol",
     /HTTP, HTTPS, TCP/,
@@ -65,7 +65,7 @@ export const refusedApps: readonly Refusal[] = [
   ],
   ["uris and fetch", { ...ok, uris: ["a"], fetch: [{ uri: "b" }] }, "/", "cannot specify both uris and fetch fields"],
   [
-    "two network spellings",
+    "both docker.network and networks",
     { id: "/a", container: { docker: { image: "i", network: "HOST" } }, networks: [{ mode: "host" }] },
     "/",
     "must not specify both container.docker.network and networks",
@@ -97,7 +97,7 @@ export const refusedApps: readonly Refusal[] = [
     "may only specify a single container network when using the Docker container engine",
   ],
   [
-    "port index beyond",
+    "port index out of range",
     { ...ok, ports: [0], healthChecks: [{ portIndex: 3 }] },
     "/healthChecks(0)",
     "Health check port indices must address an element of the ports array or container port mappings.",
@@ -121,7 +121,7 @@ export const refusedApps: readonly Refusal[] = [
     "No port definition reference for portName x",
   ],
   ["unknown operator", { ...ok, constraints: [["a", "NEAR"]] }, "/constraints(0)", /^unknown operator NEAR/],
-  ["operator in small letters", { ...ok, constraints: [["a", "unique"]] }, "/constraints(0)", /^unknown operator unique/],
+  ["operator in lower case", { ...ok, constraints: [["a", "unique"]] }, "/constraints(0)", /^unknown operator unique/],
   ["short constraint", { ...ok, constraints: [["a"]] }, "/constraints(0)", "error.minLength"],
   [
     "bad expression",
@@ -136,7 +136,7 @@ export const refusedApps: readonly Refusal[] = [
     /^'\(\.\)\\1' is not a valid regular expression: /,
   ],
   [
-    "set within a set",
+    "nested character class",
     { ...ok, constraints: [["a", "LIKE", "[a-z&&[^b]]"]] },
     "/constraints(0)",
     "'[a-z&&[^b]]' has a nested character class, which is not supported",
@@ -180,22 +180,27 @@ export const refusedApps: readonly Refusal[] = [
     "/env/A",
     /"s", which is not defined/,
   ],
-  ["neither a profile of seccomp nor none", linux({ seccomp: {} }), "/container/linuxInfo/seccomp", /either have a profileName/],
   [
-    "a profile of seccomp and none",
+    "seccomp with neither a profile nor unconfined",
+    linux({ seccomp: {} }),
+    "/container/linuxInfo/seccomp",
+    /either have a profileName/,
+  ],
+  [
+    "seccomp with both a profile and unconfined",
     linux({ seccomp: { profileName: "p", unconfined: true } }),
     "/container/linuxInfo/seccomp",
     /either have a profileName/,
   ],
   ["shared memory without a mode", linux({ ipcInfo: {} }), "/container/linuxInfo/ipcInfo/mode", "error.path.missing"],
   [
-    "shared memory without room",
+    "shared memory of size 0",
     linux({ ipcInfo: { mode: "PRIVATE", shmSize: 0 } }),
     "/container/linuxInfo/ipcInfo/shmSize",
     "error.min",
   ],
   [
-    "a size for memory of others",
+    "shmSize with SHARE_PARENT",
     linux({ ipcInfo: { mode: "SHARE_PARENT", shmSize: 64 } }),
     "/container/linuxInfo/ipcInfo",
     /must not have a shmSize/,
@@ -239,31 +244,31 @@ export const refusedApps: readonly Refusal[] = [
     "Number of instances is limited to 1 when declaring DVDI volumes in app [/a]",
   ],
   [
-    "external volume that two are to share during an upgrade",
+    "external volume with over-capacity during upgrades",
     { ...external({}), upgradeStrategy: { minimumHealthCapacity: 0, maximumOverCapacity: 1 } },
     "/upgradeStrategy/maximumOverCapacity",
     /external volume/,
   ],
   [
-    "external volume of a process, without the feature",
+    "external volume of a MESOS container without the feature",
     { ...ok, container: { type: "MESOS", volumes: [{ containerPath: "data", external: ledger }] } },
     "/container/volumes(0)/external",
     /--enable_features external_volumes/,
   ],
   [
-    "external volume of a process, to read only",
+    "read-only external volume of a MESOS container",
     { ...ok, container: { type: "MESOS", volumes: [{ containerPath: "data", mode: "RO", external: ledger }] } },
     "/container/volumes(0)/mode",
     /must be RW/,
   ],
   [
-    "external volume of a process, outside of its sandbox",
+    "external volume of a MESOS container outside its sandbox",
     { ...ok, container: { type: "MESOS", volumes: [{ containerPath: "/data", external: ledger }] } },
     "/container/volumes(0)/containerPath",
     /must not contain/,
   ],
   [
-    "two external volumes of one name",
+    "two external volumes with the same name",
     {
       ...ok,
       container: {
@@ -276,7 +281,7 @@ export const refusedApps: readonly Refusal[] = [
     "the external volume ledger is listed more than once",
   ],
   ["bad dependency", { ...ok, dependencies: ["/X"] }, "/dependencies(0)", /^must fully match/],
-  ["limit below what is reserved", { ...ok, resourceLimits: { cpus: 0.5 } }, "/resourceLimits/cpus", /greater than or equal/],
+  ["limit below the request", { ...ok, resourceLimits: { cpus: 0.5 } }, "/resourceLimits/cpus", /greater than or equal/],
   [
     "TCP check with a command",
     { ...ok, healthChecks: [{ protocol: "TCP", command: { value: "x" } }] },
@@ -290,7 +295,7 @@ export const refusedApps: readonly Refusal[] = [
     "may contain at most one check",
   ],
   [
-    "readiness asked again before the answer is due",
+    "readiness timeout that is not below the interval",
     { ...ok, portDefinitions: [{ name: "http-api" }], readinessChecks: [{ intervalSeconds: 5, timeoutSeconds: 5 }] },
     "/readinessChecks(0)/timeoutSeconds",
     "must be less than intervalSeconds",
@@ -301,9 +306,9 @@ export const refusedApps: readonly Refusal[] = [
     "/check",
     "must have exactly one of http, tcp, exec",
   ],
-  ["Docker container of nothing", { ...ok, container: { type: "DOCKER" } }, "/container/docker", /needs docker.image/],
+  ["Docker container without an image", { ...ok, container: { type: "DOCKER" } }, "/container/docker", /needs docker.image/],
   [
-    "volume of no kind",
+    "volume without a source",
     { ...ok, container: { type: "MESOS", volumes: [{ containerPath: "a" }] } },
     "/container/volumes(0)",
     /^must have exactly one of/,
@@ -327,13 +332,13 @@ export const refusedApps: readonly Refusal[] = [
     /must be the name of a network/,
   ],
   [
-    "host port that two networks would want",
+    "host port that is ambiguous between two networks",
     { ...ok, networks: [{ name: "n" }, { name: "m" }], container: { type: "MESOS", portMappings: [{ hostPort: 0 }] } },
     "/container/portMappings(0)/networkNames",
     /must name exactly one network/,
   ],
   [
-    "bridge beside a network",
+    "bridge combined with another network",
     { ...ok, networks: [{ mode: "container/bridge" }, { name: "n" }] },
     "/networks",
     /^may name one host network/,
@@ -358,7 +363,7 @@ export const refusedApps: readonly Refusal[] = [
     "cannot specify both portMappings and docker.portMappings",
   ],
   [
-    "port mappings and ports to be found at",
+    "port mappings and discovery ports",
     { ...ok, container: { type: "MESOS", portMappings: [{}] }, ipAddress: { discovery: { ports: [{ number: 1, name: "a" }] } } },
     "/",
     "container.portMappings and ipAddress.discovery.ports must not both be set",
@@ -368,7 +373,7 @@ export const refusedApps: readonly Refusal[] = [
   ["IS without value", { ...ok, constraints: [["a", "IS"]] }, "/constraints(0)", "IS needs a value"],
   ["constraint on no field", { ...ok, constraints: [["", "UNIQUE"]] }, "/constraints(0)", "Missing field and operator"],
   [
-    "name of a secret",
+    "invalid secret name",
     { ...ok, env: { A: { secret: "s" } }, secrets: { s: { source: "a b" } } },
     "/secrets/s/source",
     /^a secret name must consist of/,

@@ -6,15 +6,15 @@ const container = (more = {}) => ({ containers: [{ ...main, ...more }] });
 
 /** POST /v2/pods. Each case is merged into a pod with a valid id and container. */
 const given: readonly Refusal[] = [
-  ["without containers", { containers: undefined }, "/containers"],
-  ["with none", { containers: [] }, "/containers"],
+  ["missing containers", { containers: undefined }, "/containers"],
+  ["an empty container list", { containers: [] }, "/containers"],
   ["a container without a name", container({ name: undefined }), "/containers(0)/name"],
   ["a container without resources", container({ resources: undefined }), "/containers(0)/resources"],
   ["a name in capital letters", container({ name: "Main" }), "/containers(0)/name"],
-  ["two containers of one name", { containers: [main, main] }, "/containers"],
+  ["two containers with the same name", { containers: [main, main] }, "/containers"],
   ["a container with nothing to run", container({ exec: undefined }), "/containers(0)/exec"],
   ["a command of two kinds", container({ exec: { command: { shell: "a", argv: ["a"] } } }), "/containers(0)/exec/command"],
-  ["an id that is none", { id: "/Pod" }, "/id"],
+  ["an invalid id", { id: "/Pod" }, "/id"],
   ["another kind of scaling", { scaling: { kind: "auto" } }, "/scaling/kind"],
   ["an endpoint without a host port", container({ endpoints: [{ name: "http" }] }), "/containers(0)/endpoints(0)/hostPort"],
   [
@@ -22,7 +22,7 @@ const given: readonly Refusal[] = [
     container({ endpoints: [{ ...http, containerPort: 80 }] }),
     "/containers(0)/endpoints(0)/containerPort",
   ],
-  ["two endpoints of one name", container({ endpoints: [http, http] }), "/containers"],
+  ["two endpoints with the same name", container({ endpoints: [http, http] }), "/containers"],
   [
     "one host port twice",
     container({
@@ -33,10 +33,14 @@ const given: readonly Refusal[] = [
     }),
     "/containers",
   ],
-  ["a check of no endpoint", container({ check: { http: { endpoint: "http" } } }), "/containers(0)/check/http/endpoint"],
-  ["a check of nothing", container({ healthCheck: {} }), "/containers(0)/healthCheck"],
   [
-    "a mount of no volume",
+    "a check of an undefined endpoint",
+    container({ check: { http: { endpoint: "http" } } }),
+    "/containers(0)/check/http/endpoint",
+  ],
+  ["an empty health check", container({ healthCheck: {} }), "/containers(0)/healthCheck"],
+  [
+    "a mount of an undefined volume",
     container({ volumeMounts: [{ name: "data", mountPath: "data" }] }),
     "/containers(0)/volumeMounts(0)/name",
   ],
@@ -47,33 +51,33 @@ const given: readonly Refusal[] = [
   ["a secret as a variable", { environment: { A: { secret: "s" } } }, "/environment/A"],
   ["a secret as a variable of a container", container({ environment: { A: { secret: "s" } } }), "/containers(0)/environment/A"],
   [
-    "a constraint that is none",
+    "an invalid constraint",
     { scheduling: { placement: { constraints: [{ fieldName: "rack", operator: "MAX_PER" }] } } },
     "/scheduling/placement/constraints(0)",
   ],
-  ["a role that is not its own", { role: "other" }, "/role"],
+  ["a foreign role", { role: "other" }, "/role"],
   [
-    "resources of strangers",
+    "resources of a foreign role",
     { scheduling: { placement: { acceptedResourceRoles: ["other"] } } },
     "/scheduling/placement/acceptedResourceRoles",
   ],
   [
-    "a limit below what it asks for",
+    "a limit below the request",
     container({ resources: { cpus: 2 }, resourceLimits: { cpus: 1 } }),
     "/containers(0)/resourceLimits/cpus",
   ],
   ["seccomp of a whole pod", { linuxInfo: { seccomp: { unconfined: true } } }, "/linuxInfo/seccomp"],
   [
-    "a size for memory of others",
+    "shmSize with SHARE_PARENT",
     container({ linuxInfo: { ipcInfo: { mode: "SHARE_PARENT", shmSize: 64 } } }),
     "/containers(0)/linuxInfo/ipcInfo",
   ],
   ["shared limits", { legacySharedCgroups: true }, "/legacySharedCgroups"],
   ["a network without a name", { networks: [{ mode: "container" }] }, "/networks(0)/name"],
-  ["two volumes of one name", { volumes: [{ name: "a" }, { name: "a" }] }, "/volumes", "two volumes have the same name"],
+  ["two volumes with the same name", { volumes: [{ name: "a" }, { name: "a" }] }, "/volumes", "two volumes have the same name"],
   ["a protocol twice", container({ endpoints: [{ ...http, protocol: ["tcp", "tcp"] }] }), "/containers(0)/endpoints(0)/protocol"],
   [
-    "a port of a network without its number there",
+    "an endpoint on a container network without a containerPort",
     { networks: [{ name: "n" }], ...container({ endpoints: [http] }) },
     "/containers(0)/endpoints(0)/containerPort",
   ],

@@ -1,10 +1,10 @@
 import type { ReactNode } from "react";
 import { Since } from "../shared/ago.tsx";
-import type { CellColumn } from "../shared/table-look.tsx";
+import type { CellColumn } from "../shared/table-layout.tsx";
 import { mib, trim } from "../shared/format.ts";
 import { Needles } from "../shared/needles.tsx";
 import { PlainLink } from "../shared/plain-link.tsx";
-import { StateLabel } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-label.tsx";
 import type { AppRow } from "./app-rows.ts";
 import { toneOfState } from "./app-state.ts";
 import { RowMenu } from "./row-menu.tsx";

@@ -4,7 +4,7 @@ import { type ReactNode, Suspense, lazy, useState } from "react";
 import { Button } from "../shared/button.tsx";
 import { MaybeStale } from "../shared/banner.tsx";
 import { Problem } from "../shared/problem.tsx";
-import { StateLabel } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-label.tsx";
 import { Tabs } from "../shared/tabs.tsx";
 import { type QueueItem, isGone, queue, versions } from "./api.ts";
 import type { App } from "./app.ts";

@@ -21,24 +21,29 @@ const nowMs = 100_000;
 const since = (secondsAgo: number): string => new Date(nowMs - secondsAgo * 1000).toISOString();
 
 test.each<[string, Partial<App>, Partial<QueueItem> | undefined, AppState]>([
-  ["all run", {}, undefined, "running"],
-  ["a deployment is under way", { deployments }, undefined, "deploying"],
-  ["a new one looks for its first offer", { deployments }, { since: since(1) }, "deploying"],
-  ["no offer came for long", { deployments }, { since: since(11) }, "waiting"],
+  ["all instances run", {}, undefined, "running"],
+  ["a deployment is in progress", { deployments }, undefined, "deploying"],
+  ["a new app waits for its first offer", { deployments }, { since: since(1) }, "deploying"],
+  ["no offer has arrived for a long time", { deployments }, { since: since(11) }, "waiting"],
   [
     "offers don't fit",
     { deployments },
     { since: since(1), processedOffersSummary: { processedOffersCount: 1, unusedOffersCount: 1 } },
     "waiting",
   ],
-  ["an ended one is to be replaced", { tasksRunning: 3 }, {}, "waiting"],
-  ["tasks end at once", { tasksRunning: 0 }, { delay: { timeLeftSeconds: 3, overdue: false } }, "delayed"],
-  ["one fails its checks", { tasksUnhealthy: 1, deployments }, undefined, "unhealthy"],
-  ["some can't be reached, and none is looked for", { tasksRunning: 2, tasksUnreachable: 2 }, undefined, "unreachable"],
-  ["one has ended, and its successor is not yet looked for", { tasksRunning: 3, tasksUnreachable: 0 }, undefined, "deploying"],
-  ["one is ending", { tasksRunning: 3, tasks: [ending] }, undefined, "deploying"],
-  ["none is wanted", { instances: 0, tasksRunning: 0 }, undefined, "suspended"],
-  ["the last ones are ending", { instances: 0, tasksRunning: 1 }, undefined, "running"],
+  ["a terminated instance awaits replacement", { tasksRunning: 3 }, {}, "waiting"],
+  ["tasks exit immediately", { tasksRunning: 0 }, { delay: { timeLeftSeconds: 3, overdue: false } }, "delayed"],
+  ["an instance fails its health checks", { tasksUnhealthy: 1, deployments }, undefined, "unhealthy"],
+  ["some instances are unreachable and none is queued", { tasksRunning: 2, tasksUnreachable: 2 }, undefined, "unreachable"],
+  [
+    "an instance has terminated and its replacement is not yet queued",
+    { tasksRunning: 3, tasksUnreachable: 0 },
+    undefined,
+    "deploying",
+  ],
+  ["an instance is stopping", { tasksRunning: 3, tasks: [ending] }, undefined, "deploying"],
+  ["the app is scaled to 0", { instances: 0, tasksRunning: 0 }, undefined, "suspended"],
+  ["the last instances are stopping", { instances: 0, tasksRunning: 1 }, undefined, "running"],
 ])("when %s", (_when, change, item, state) => {
   expect(appState({ ...app, ...change }, item && { ...queued, ...item }, nowMs)).toBe(state);
 });

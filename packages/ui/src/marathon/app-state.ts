@@ -1,5 +1,5 @@
 import type { Run } from "../shared/share-needles.ts";
-import type { Tone } from "../shared/state-word.tsx";
+import type { Tone } from "../shared/state-label.tsx";
 import type { QueueItem } from "./api.ts";
 import type { App } from "./app.ts";
 

@@ -7,7 +7,7 @@ import { useTyped } from "../shared/use-typed.ts";
 import { apps, queue, tasks } from "./api.ts";
 import { appColumns } from "./app-columns.tsx";
 import { type AppRow, appRows, hostsByApp, searchRows, treeRows } from "./app-rows.ts";
-import { AppsLayout, type AppsSearch, FirstApp } from "./apps-look.tsx";
+import { AppsLayout, type AppsSearch, FirstApp } from "./apps-layout.tsx";
 import { messages } from "./messages.ts";
 
 const route = getRouteApi("/");

@@ -7,12 +7,12 @@ const misspelt = "unknown field /memory is ignored: did you mean mem?";
 test.each([
   ["warns about a misspelt field", "{}", { headers: { Warning: `299 - "${misspelt}"` } }, { warnings: [misspelt] }],
   [
-    "a wrong value is told by field, in words",
+    "reports an invalid value by field with a readable message",
     '{"message": "Invalid JSON", "details": [{"path": "/cpus", "errors": ["error.min"]}]}',
     { status: 422 },
     { details: [{ path: "/cpus", errors: ["is too small"] }] },
   ],
-  ["other refusals are told as they are", '{"message": "Too late"}', { status: 409 }, { problems: ["Too late"] }],
+  ["reports other errors verbatim", '{"message": "Too late"}', { status: 409 }, { problems: ["Too late"] }],
 ])("%s, and changes nothing", async (_name, body, init, expected) => {
   onTestFinished(() => void vi.unstubAllGlobals());
   const fetched = vi.fn(async () => new Response(body, init));

@@ -6,7 +6,7 @@ import { MaybeStale } from "../shared/banner.tsx";
 import { Button } from "../shared/button.tsx";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
 import { Problem } from "../shared/problem.tsx";
-import { StateLabel } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-label.tsx";
 import { instanceRuns } from "./app-state.ts";
 import { send, stopping } from "./change.ts";
 import { type Deployment, polledDeployments } from "./deployments.ts";

@@ -1,8 +1,8 @@
 import { type ReactNode, useMemo } from "react";
 import { locale } from "../shared/language.ts";
 import { DataTable } from "../shared/data-table.tsx";
-import type { CellColumn } from "../shared/table-look.tsx";
-import { StateLabel } from "../shared/state-word.tsx";
+import type { CellColumn } from "../shared/table-layout.tsx";
+import { StateLabel } from "../shared/state-label.tsx";
 import { EventApps } from "./event-apps.tsx";
 import { eventTone, eventText } from "./event-text.ts";
 import type { MarathonEvent } from "./marathon-event.ts";

@@ -1,4 +1,4 @@
-import type { Tone } from "../shared/state-word.tsx";
+import type { Tone } from "../shared/state-label.tsx";
 import { instanceName } from "./instance-name.ts";
 import type { EventKind, MarathonEvent } from "./marathon-event.ts";
 import { messages } from "./messages.ts";

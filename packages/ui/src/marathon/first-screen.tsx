@@ -1,15 +1,15 @@
 import type { PodStatus } from "@mesolite/api";
 import type { ReactNode } from "react";
-import { FrameLayout } from "../shared/frame-look.tsx";
+import { FrameLayout } from "../shared/frame-layout.tsx";
 import { markup } from "../shared/markup.ts";
 import { orderRows } from "../shared/row-order.ts";
 import type { Scheme } from "../shared/scheme.ts";
-import { TableLayout, firstOrder, rowHeightPx } from "../shared/table-look.tsx";
+import { TableLayout, firstOrder, rowHeightPx } from "../shared/table-layout.tsx";
 import type { QueueItem } from "./api.ts";
 import { appColumns } from "./app-columns.tsx";
 import { appRows } from "./app-rows.ts";
 import type { App } from "./app.ts";
-import { AppsLayout, FirstApp } from "./apps-look.tsx";
+import { AppsLayout, FirstApp } from "./apps-layout.tsx";
 import { messages } from "./messages.ts";
 import { podAsApp } from "./pods.ts";
 

@@ -34,7 +34,7 @@ const home = createRoute({
   }),
   component: AppsPage,
 });
-// Bookmarks of the original Marathon UI end in #/apps, or in #/group/ID for a group.
+// Bookmarks of Mesosphere Marathon's UI end in #/apps, or in #/group/ID for a group.
 const legacyApps = createRoute({ getParentRoute: () => root, path: "/apps", beforeLoad: () => toHome() });
 const group = createRoute({
   getParentRoute: () => root,
@@ -58,7 +58,7 @@ const app = createRoute({
   validateSearch: (search: Search): { tab?: string } => text(search, "tab"),
   component: lazyRouteComponent(() => import("./app-page.tsx"), "AppPage"),
 });
-// Redirects the app URLs of the original Marathon UI: #/apps/ID followed by /configuration, /debug, /volumes or a task id.
+// Redirects the app URLs of Mesosphere Marathon's UI: #/apps/ID followed by /configuration, /debug, /volumes or a task id.
 const legacyView = createRoute({
   getParentRoute: () => root,
   path: "/apps/$appId/$view",

@@ -1,6 +1,6 @@
 import type { AppPlan } from "@mesolite/api";
 import { span } from "../shared/format.ts";
-import type { Tone } from "../shared/state-word.tsx";
+import type { Tone } from "../shared/state-label.tsx";
 import { warningTexts } from "./diagnosis/text.ts";
 import { messages } from "./messages.ts";
 import { rolloutMessages } from "./rollouts/messages.ts";

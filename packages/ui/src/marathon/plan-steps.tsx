@@ -1,6 +1,6 @@
 import type { AppPlan, Plan } from "@mesolite/api";
 import type { ReactNode } from "react";
-import { StateLabel } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-label.tsx";
 import type { Change } from "./change.ts";
 import { messages } from "./messages.ts";
 import { type PlanLine, planLines } from "./plan-lines.ts";

@@ -3,7 +3,7 @@ import { useNavigate } from "@tanstack/react-router";
 import { type ReactNode, useState } from "react";
 import { Ago } from "../shared/ago.tsx";
 import { Button } from "../shared/button.tsx";
-import { StateLabel, type Tone } from "../shared/state-word.tsx";
+import { StateLabel, type Tone } from "../shared/state-label.tsx";
 import { type StoredVersion, type VersionHealth, versionOf, versions } from "./api.ts";
 import type { App } from "./app.ts";
 import { appRollback } from "./change.ts";

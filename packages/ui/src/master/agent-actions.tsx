@@ -3,7 +3,7 @@ import { type ReactNode, useState } from "react";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
 import type { Agent } from "./cluster/cluster.ts";
 import { type OperatorCall, useOperatorCalls } from "./operator-call.ts";
-import { PermissionButton } from "./rights.tsx";
+import { PermissionButton } from "./permissions.tsx";
 import { messages } from "./messages.ts";
 
 type AgentAction = "drain" | "deactivate" | "reactivate";

@@ -1,7 +1,7 @@
 import { Link } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { span, trim } from "../shared/format.ts";
-import { StateLabel, type Tone } from "../shared/state-word.tsx";
+import { StateLabel, type Tone } from "../shared/state-label.tsx";
 import { type Attention, attention } from "./cluster/attention.ts";
 import type { Agent, Cluster } from "./cluster/cluster.ts";
 import { shortAgentId } from "./states.ts";

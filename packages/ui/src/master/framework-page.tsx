@@ -2,7 +2,7 @@ import { Link, useParams, useSearch } from "@tanstack/react-router";
 import { type ReactNode, useMemo, useState } from "react";
 import { Button } from "../shared/button.tsx";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
-import { StateLabel } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-label.tsx";
 import { Tabs } from "../shared/tabs.tsx";
 import type { Framework } from "./cluster/cluster.ts";
 import { isTerminal } from "./cluster/tasks.ts";

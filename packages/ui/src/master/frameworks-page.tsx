@@ -2,19 +2,19 @@ import { type ReactNode, useMemo } from "react";
 import { Ago } from "../shared/ago.tsx";
 import { Chips } from "../shared/chips.tsx";
 import { DataTable } from "../shared/data-table.tsx";
-import type { CellColumn } from "../shared/table-look.tsx";
+import type { CellColumn } from "../shared/table-layout.tsx";
 import { mib, trim } from "../shared/format.ts";
 import { locale } from "../shared/language.ts";
 import { PlainLink } from "../shared/plain-link.tsx";
 import { SearchBox } from "../shared/search-box.tsx";
-import { StateLabel } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-label.tsx";
 import type { Framework } from "./cluster/cluster.ts";
 import { type FrameworkShare, frameworkShares, capacityOf } from "./cluster/summary.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { useListSearch } from "./list-search.ts";
 import { Loading } from "./loading.tsx";
 import { frameworkState } from "./states.ts";
-import { useMissingPermission } from "./rights.tsx";
+import { useMissingPermission } from "./permissions.tsx";
 import { messages } from "./messages.ts";
 
 /** Lists the frameworks with their resource shares. */

@@ -2,17 +2,17 @@ import { NumberInput, Textarea, TextInput } from "@mantine/core";
 import { type ReactNode, useMemo, useState } from "react";
 import { Ago } from "../shared/ago.tsx";
 import { DataTable } from "../shared/data-table.tsx";
-import type { CellColumn } from "../shared/table-look.tsx";
+import type { CellColumn } from "../shared/table-layout.tsx";
 import { span } from "../shared/format.ts";
 import { locale } from "../shared/language.ts";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
-import { StateLabel } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-label.tsx";
 import type { Cluster, Machine } from "./cluster/cluster.ts";
 import { tasksByAgent } from "./cluster/summary.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { Loading } from "./loading.tsx";
 import { type OperatorCall, useOperatorCalls } from "./operator-call.ts";
-import { type Permission, PermissionButton, useMissingPermission } from "./rights.tsx";
+import { type Permission, PermissionButton, useMissingPermission } from "./permissions.tsx";
 import { messages } from "./messages.ts";
 
 type Act = "takeDown" | "bringUp" | "remove";
@@ -68,7 +68,7 @@ function nameOf({ host, ip }: Machine): string {
 
 const dateTime = new Intl.DateTimeFormat(locale, { dateStyle: "medium", timeStyle: "short" });
 
-function columnsWith(ask: (act: Act, machine: Machine) => void): readonly CellColumn<Machine>[] {
+function columnsWith(select: (act: Act, machine: Machine) => void): readonly CellColumn<Machine>[] {
   return [
     { key: "name", title: messages.machine, value: nameOf, cell: (machine) => <b>{nameOf(machine)}</b> },
     {
@@ -108,11 +108,11 @@ function columnsWith(ask: (act: Act, machine: Machine) => void): readonly CellCo
       cell: (machine) => (
         <span className="choices acts">
           {machine.mode === "DOWN" ? (
-            <Act ask={ask} act="bringUp" machine={machine} />
+            <Act select={select} act="bringUp" machine={machine} />
           ) : (
             <>
-              <Act ask={ask} act="remove" machine={machine} />
-              <Act ask={ask} act="takeDown" machine={machine} />
+              <Act select={select} act="remove" machine={machine} />
+              <Act select={select} act="takeDown" machine={machine} />
             </>
           )}
         </span>
@@ -121,13 +121,13 @@ function columnsWith(ask: (act: Act, machine: Machine) => void): readonly CellCo
   ];
 }
 
-function Act({ ask, act, machine }: { ask: (act: Act, machine: Machine) => void; act: Act; machine: Machine }): ReactNode {
+function Act({ select, act, machine }: { select: (act: Act, machine: Machine) => void; act: Act; machine: Machine }): ReactNode {
   return (
     <PermissionButton
       needs={permissions[act]}
       isSmall
       aria-label={`${messages[act]}: ${nameOf(machine)}`}
-      onClick={() => ask(act, machine)}
+      onClick={() => select(act, machine)}
     >
       {messages[act]}
     </PermissionButton>

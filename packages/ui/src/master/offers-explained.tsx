@@ -6,7 +6,7 @@ import { agentOffersText, offerChangeTexts, reasonCountText, roleOffersText } fr
 import { master } from "./client.ts";
 import { PlainLink } from "../shared/plain-link.tsx";
 import { Problem } from "../shared/problem.tsx";
-import type { CellColumn } from "../shared/table-look.tsx";
+import type { CellColumn } from "../shared/table-layout.tsx";
 import { ratio } from "./cluster/summary.ts";
 import { messages } from "./messages.ts";
 

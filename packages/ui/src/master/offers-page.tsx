@@ -1,7 +1,7 @@
 import { type ReactNode, useMemo } from "react";
 import { Ago } from "../shared/ago.tsx";
 import { DataTable } from "../shared/data-table.tsx";
-import type { CellColumn } from "../shared/table-look.tsx";
+import type { CellColumn } from "../shared/table-layout.tsx";
 import { mib, trim } from "../shared/format.ts";
 import { PlainLink } from "../shared/plain-link.tsx";
 import type { Cluster, Offer } from "./cluster/cluster.ts";

@@ -3,14 +3,14 @@ import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useState } from "react";
 import { Button } from "../shared/button.tsx";
 import { DataTable } from "../shared/data-table.tsx";
-import type { CellColumn } from "../shared/table-look.tsx";
+import type { CellColumn } from "../shared/table-layout.tsx";
 import { master } from "./client.ts";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
 import { Problem } from "../shared/problem.tsx";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { amountText, kindLabels } from "./meters.tsx";
 import { type OperatorCall, useOperatorCalls } from "./operator-call.ts";
-import { type Permission, useMissingPermission } from "./rights.tsx";
+import { type Permission, useMissingPermission } from "./permissions.tsx";
 import { messages } from "./messages.ts";
 
 type Scalars = Readonly<Record<string, number>>;

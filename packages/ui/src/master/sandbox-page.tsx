@@ -2,7 +2,7 @@ import { Link, useNavigate, useParams, useSearch } from "@tanstack/react-router"
 import { lazy, type ReactNode, Suspense, useMemo } from "react";
 import { FileBrowser } from "../shared/file-browser.tsx";
 import { sandboxFiles, sandboxPath } from "../shared/sandbox.ts";
-import { StateLabel } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-label.tsx";
 import { Tabs } from "../shared/tabs.tsx";
 import { isTerminal } from "./cluster/tasks.ts";
 import { useCluster } from "./cluster/use-cluster.ts";

@@ -1,4 +1,4 @@
-import type { Tone } from "../shared/state-word.tsx";
+import type { Tone } from "../shared/state-label.tsx";
 import type { AgentState, Cluster, FrameworkState } from "./cluster/cluster.ts";
 import { messages } from "./messages.ts";
 

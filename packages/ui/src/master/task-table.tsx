@@ -1,14 +1,14 @@
 import { type ReactNode, useMemo } from "react";
 import { Ago } from "../shared/ago.tsx";
 import { DataTable } from "../shared/data-table.tsx";
-import type { CellColumn } from "../shared/table-look.tsx";
+import type { CellColumn } from "../shared/table-layout.tsx";
 import { mib, trim } from "../shared/format.ts";
 import { PlainLink } from "../shared/plain-link.tsx";
-import { StateLabel } from "../shared/state-word.tsx";
+import { StateLabel } from "../shared/state-label.tsx";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { Tasks } from "./cluster/tasks.ts";
 import { hostOf, taskState } from "./states.ts";
-import { useMissingPermission } from "./rights.tsx";
+import { useMissingPermission } from "./permissions.tsx";
 import { messages } from "./messages.ts";
 
 interface Props {

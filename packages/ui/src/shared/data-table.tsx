@@ -4,7 +4,7 @@ import { useKeys } from "./keys.ts";
 import { numberText } from "./language.ts";
 import { type Order, orderRows } from "./row-order.ts";
 import { SearchBox } from "./search-box.tsx";
-import { type CellColumn, TableLayout, firstOrder, rowHeightPx } from "./table-look.tsx";
+import { type CellColumn, TableLayout, firstOrder, rowHeightPx } from "./table-layout.tsx";
 import { messages } from "./messages.ts";
 
 interface Props<Row> {

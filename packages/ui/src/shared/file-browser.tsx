@@ -3,13 +3,13 @@ import { useQuery } from "@tanstack/react-query";
 import { Fragment, type ReactNode, useMemo } from "react";
 import { Ago } from "./ago.tsx";
 import { DataTable } from "./data-table.tsx";
-import type { CellColumn } from "./table-look.tsx";
+import type { CellColumn } from "./table-layout.tsx";
 import { FileName } from "./file-name.tsx";
 import { messages } from "./file-messages.ts";
 import { bytes } from "./format.ts";
 import { statusOf } from "./http.ts";
 import { LogView } from "./log-view.tsx";
-import { LargeDirectory } from "./long-folder.tsx";
+import { LargeDirectory } from "./large-directory.tsx";
 import { baseName, type DirectoryPage, type SandboxFile, type SandboxFiles } from "./sandbox.ts";
 import { SandboxProblem } from "./sandbox-problem.tsx";
 
@@ -35,10 +35,10 @@ export function FileBrowser({ files, root, path, open }: Props): ReactNode {
     queryFn: ({ signal }) => inspect(files, full, signal),
     // Only small directories are polled here: LogView reads files, and LargeDirectory fetches its visible rows. A hidden tab does
     // not poll.
-    refetchInterval: ({ state }) => (state.data && state.data.kind !== "folder" ? false : listingPollMs),
+    refetchInterval: ({ state }) => (state.data && state.data.kind !== "directory" ? false : listingPollMs),
   });
   // LargeDirectory makes its own requests and reports its own errors.
-  const ownError = data?.kind === "long" ? null : error;
+  const ownError = data?.kind === "largeDirectory" ? null : error;
   const problem = (cause: Error | null, shownSinceMs: number): ReactNode => (
     <SandboxProblem error={cause} isRoot={path === ""} shownSinceMs={shownSinceMs} openRoot={() => open("")} />
   );
@@ -48,10 +48,10 @@ export function FileBrowser({ files, root, path, open }: Props): ReactNode {
       <Breadcrumbs path={path} open={open} />
       {problem(ownError, data ? dataUpdatedAt : 0)}
       {data?.kind === "file" && <LogView key={full} files={files} path={full} />}
-      {data?.kind === "long" && (
+      {data?.kind === "largeDirectory" && (
         <LargeDirectory key={full} files={files} path={full} total={data.page.total} columns={cells} problem={problem} />
       )}
-      {data?.kind === "folder" && (
+      {data?.kind === "directory" && (
         <DataTable
           label={messages.files}
           rows={data.page.entries}
@@ -83,7 +83,7 @@ function Breadcrumbs({ path, open }: Pick<Props, "path" | "open">): ReactNode {
   );
 }
 
-type PathInfo = { readonly kind: "file" } | { readonly kind: "folder" | "long"; readonly page: DirectoryPage };
+type PathInfo = { readonly kind: "file" } | { readonly kind: "directory" | "largeDirectory"; readonly page: DirectoryPage };
 
 async function inspect(files: SandboxFiles, path: string, signal: AbortSignal): Promise<PathInfo> {
   let page: DirectoryPage;
@@ -98,7 +98,7 @@ async function inspect(files: SandboxFiles, path: string, signal: AbortSignal): 
   }
   const [first] = page.entries;
   if (first?.path === path) return { kind: "file" };
-  return { kind: page.total > page.entries.length ? "long" : "folder", page };
+  return { kind: page.total > page.entries.length ? "largeDirectory" : "directory", page };
 }
 
 function columns(files: SandboxFiles, open: (name: string) => void): CellColumn<SandboxFile>[] {

@@ -1,6 +1,6 @@
 import { useNavigate, useRouterState } from "@tanstack/react-router";
 import { type ReactNode, Suspense, lazy, useState } from "react";
-import { FrameLayout, RailFoot, RailLinks, type RailProps } from "./frame-look.tsx";
+import { FrameLayout, RailFoot, RailLinks, type RailProps } from "./frame-layout.tsx";
 import { useKeys } from "./keys.ts";
 import { type RailEntry, pageAt, railEntries } from "./rail.ts";
 import { useScheme } from "./use-scheme.ts";

@@ -1,4 +1,4 @@
-import { savePreference, readPreference } from "./choice.ts";
+import { savePreference, readPreference } from "./preferences.ts";
 
 export type Language = "en" | "zh";
 

@@ -1,4 +1,4 @@
-import type { Tone } from "./state-word.tsx";
+import type { Tone } from "./state-label.tsx";
 
 /** A number of consecutive instances in the same state. */
 export interface Run {

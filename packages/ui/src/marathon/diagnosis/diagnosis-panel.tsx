@@ -17,18 +17,18 @@ import { Funnel } from "../funnel-bars.tsx";
 import { messages } from "../messages.ts";
 import { useAction } from "../use-action.ts";
 
-/** Explains why the app is not in its desired state. Returns undefined if it is, and "asked" while the request is pending. */
-export function useWhy(app: App, queued: QueueItem | undefined): Explanation | "asked" | undefined {
+/** Explains why the app is not in its desired state. Returns undefined if it is, and "pending" until the response arrives. */
+export function useWhy(app: App, queued: QueueItem | undefined): Explanation | "pending" | undefined {
   const isWanted = isUnfinished(app, queued);
   const { data, isPending } = useQuery(explanation(app.id, isWanted));
   if (!isWanted) return undefined;
-  if (!data) return isPending ? "asked" : undefined;
+  if (!data) return isPending ? "pending" : undefined;
   return mainCauses(data).length + data.agents.length > 0 || masterNote(data) !== undefined ? data : undefined;
 }
 
 interface Props {
   readonly app: App;
-  readonly why: Explanation | "asked";
+  readonly why: Explanation | "pending";
   readonly queued: QueueItem | undefined;
 }
 
@@ -41,7 +41,7 @@ export function WhyPanel({ app, why, queued }: Props): ReactNode {
   return (
     <section className="card pad why" aria-label={messages.why}>
       <h2>{missing > 0 ? messages.whyMissing(missing) : messages.why}</h2>
-      {why === "asked" ? <p className="muted">{"…"}</p> : <Reasons app={app} why={why} queued={queued} />}
+      {why === "pending" ? <p className="muted">{"…"}</p> : <Reasons app={app} why={why} queued={queued} />}
     </section>
   );
 }

@@ -1,5 +1,5 @@
 import type { JobRun, FinishedJobRun, JobRunTask } from "@mesolite/api";
-import type { Tone } from "../../shared/state-word.tsx";
+import type { Tone } from "../../shared/state-label.tsx";
 import type { Job } from "./jobs.ts";
 
 /** A row of the job list. */

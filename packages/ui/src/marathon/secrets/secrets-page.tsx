@@ -8,7 +8,7 @@ import { Button } from "../../shared/button.tsx";
 import { DataTable } from "../../shared/data-table.tsx";
 import { PlainLink } from "../../shared/plain-link.tsx";
 import { Problem } from "../../shared/problem.tsx";
-import type { CellColumn } from "../../shared/table-look.tsx";
+import type { CellColumn } from "../../shared/table-layout.tsx";
 import { useAction } from "../use-action.ts";
 import { messages } from "./messages.ts";
 import { deleteSecret, secrets } from "./secrets.ts";

@@ -2,7 +2,7 @@ import type { Volume } from "@mesolite/api";
 import { Button } from "../../shared/button.tsx";
 import { mib } from "../../shared/format.ts";
 import { PlainLink } from "../../shared/plain-link.tsx";
-import type { CellColumn } from "../../shared/table-look.tsx";
+import type { CellColumn } from "../../shared/table-layout.tsx";
 import { messages } from "../messages.ts";
 import { volumeMessages } from "./messages.ts";
 import { VolumeStatus } from "./volume-status.tsx";

@@ -1,7 +1,7 @@
 import type { Volume } from "@mesolite/api";
 import type { ReactNode } from "react";
 import { Ago } from "../../shared/ago.tsx";
-import { StateLabel, type Tone } from "../../shared/state-word.tsx";
+import { StateLabel, type Tone } from "../../shared/state-label.tsx";
 import { volumeMessages } from "./messages.ts";
 import type { VolumeState } from "./volume.ts";
 

@@ -61,7 +61,7 @@ test("replaces rows that have the same id, and deletes rows that are reported as
   applyLine(cluster, {
     taskStates: [
       ["F", "t1", "TASK_FAILED", 5_000, -1, "exit 1"],
-      ["F", "stranger", "TASK_LOST", 1, -1, ""],
+      ["F", "unknown", "TASK_LOST", 1, -1, ""],
     ],
   });
   const row = cluster.tasks.find("F", "t1") ?? -1;

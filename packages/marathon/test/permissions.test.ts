@@ -5,7 +5,7 @@ import { routes } from "../src/api/routes.ts";
 import { forbiddenFile, canViewStatistics } from "../src/permissions/agent-files.ts";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { HttpResponse, Json } from "./http-answer.ts";
+import type { HttpResponse, Json } from "./http-response.ts";
 
 const olga = { principals: { values: ["olga"] }, apps: { type: "ANY" } };
 const ann = { principals: { values: ["ann"] }, apps: { values: ["/eng/%"] } };

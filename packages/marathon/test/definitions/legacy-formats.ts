@@ -7,7 +7,7 @@ const nothing = { cmd: null, args: null, user: null, container: null, acceptedRe
 export const legacyFormats: readonly Definition[] = [
   { about: "fields that are null", json: { ...nothing, id: "/old", cmd: "serve" }, task: { command: { value: "serve" } } },
   {
-    about: "addresses of files, of which archives are unpacked",
+    about: "uris, with archives extracted",
     json: { id: "/old", cmd: "serve", uris: ["http://files.example/a.tgz", "http://files.example/a.jar"] },
     task: { command: { uris: [{ extract: true }, { extract: false }] } },
   },
@@ -17,7 +17,7 @@ export const legacyFormats: readonly Definition[] = [
     task: { discovery: { ports: { ports: [{}, {}] } } },
   },
   {
-    about: "ports that are those of the agent",
+    about: "ports as required host ports",
     json: { id: "/old", cmd: "serve", ports: [31_055], requirePorts: true },
     task: { command: { environment: { PORT: "31055" } } },
   },
@@ -27,7 +27,7 @@ export const legacyFormats: readonly Definition[] = [
     task: { resources: expect.not.arrayContaining([expect.objectContaining({ name: "ports" })]) },
   },
   {
-    about: "Docker's bridge within docker",
+    about: "docker.network BRIDGE",
     json: {
       id: "/old",
       container: {
@@ -42,12 +42,12 @@ export const legacyFormats: readonly Definition[] = [
     task: { container: { docker: { network: "BRIDGE", port_mappings: [{ container_port: 80 }] } } },
   },
   {
-    about: "the machine's network within docker, in small letters",
+    about: "docker.network host in lower case",
     json: { id: "/old", container: { type: "docker", docker: { image: "old:1", network: "host" } } },
     task: { container: { docker: { network: "HOST" } } },
   },
   {
-    about: "a network of somebody else within docker, and its name beside it",
+    about: "docker.network USER with ipAddress.networkName",
     json: {
       id: "/old",
       container: { type: "DOCKER", docker: { image: "old:1", network: "USER" } },
@@ -56,7 +56,7 @@ export const legacyFormats: readonly Definition[] = [
     task: { container: { docker: { network: "USER" }, network_infos: [{ name: "weave" }] } },
   },
   {
-    about: "an address for each container, with the ports to be found at",
+    about: "an IP address per container, with discovery ports",
     json: {
       id: "/old",
       cmd: "serve",
@@ -73,7 +73,7 @@ export const legacyFormats: readonly Definition[] = [
     },
   },
   {
-    about: "a health check with all that a page once sent",
+    about: "a health check with all fields that the old web UI sent",
     json: {
       id: "/old",
       cmd: "serve",
@@ -93,7 +93,7 @@ export const legacyFormats: readonly Definition[] = [
     },
   },
   {
-    about: "what was kept of an app, with what its tasks did",
+    about: "a saved app that includes task counts",
     json: {
       id: "/old",
       cmd: "serve",
@@ -104,21 +104,21 @@ export const legacyFormats: readonly Definition[] = [
     },
   },
   {
-    about: "a strategy of which half is said",
+    about: "a partial upgrade strategy",
     json: { id: "/old", cmd: "serve", upgradeStrategy: { minimumHealthCapacity: 0.2 } },
   },
   {
-    about: "files in two spellings that differ",
+    about: "conflicting uris and fetch",
     json: { id: "/old", cmd: "serve", uris: ["http://a"], fetch: [{ uri: "http://b" }] },
     refused: ["/", "cannot specify both uris and fetch fields"],
   },
   {
-    about: "networks in two spellings",
+    about: "both docker.network and networks",
     json: { id: "/old", container: { docker: { image: "old:1", network: "HOST" } }, networks: [{ mode: "host" }] },
     refused: ["/", "must not specify both container.docker.network and networks"],
   },
   {
-    about: "ports in two spellings that differ",
+    about: "conflicting ports and portDefinitions",
     json: { id: "/old", cmd: "serve", ports: [81], portDefinitions: [{ port: 82 }] },
     refused: ["/", "cannot specify both ports and port definitions"],
   },

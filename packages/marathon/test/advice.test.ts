@@ -3,7 +3,7 @@ import type { ClusterCapacity } from "@mesolite/api";
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 import { adviceFor } from "../src/explain/advice.ts";
 
 /** Returns the explanation, completed with the master's data about the agents, which have 4 CPUs and 4096 MiB each. */

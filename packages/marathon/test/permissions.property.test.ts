@@ -7,7 +7,7 @@ import { expect, it } from "vitest";
 import { affectedApps } from "../src/model/deployment.ts";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { HttpResponse } from "./http-answer.ts";
+import type { HttpResponse } from "./http-response.ts";
 import fc from "fast-check";
 
 const of = (name: string, ...values: string[]) => ({ principals: { values: [name] }, apps: { values } });

@@ -3,7 +3,7 @@ import { inspect } from "node:util";
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 
 function withWeb(): FakeCluster {
   const c = cluster(3);
@@ -16,28 +16,28 @@ describe("a dry run", () => {
   const update = { id: "/web", change: "update" };
   it.each<[string, string, string, unknown, Json]>([
     [
-      "of a new app starts all of it",
+      "of a new app starts all instances",
       "POST",
       "/v2/apps",
       sleepApp("/db", 3),
       { id: "/db", change: "create", differences: [], restarts: false, start: 3, stop: 0, keep: 0 },
     ],
     [
-      "of another scale keeps what runs",
+      "of a scale-up keeps the running instances",
       "PUT",
       "/v2/apps//web",
       { instances: 5 },
       { ...update, differences: [{ path: "/instances", before: 2, after: 5 }], restarts: false, start: 3, stop: 0, keep: 2 },
     ],
     [
-      "of a smaller one ends some",
+      "of a scale-down stops some instances",
       "PATCH",
       "/v2/apps//web",
       { instances: 1 },
       { ...update, differences: [{ path: "/instances", before: 2, after: 1 }], restarts: false, start: 0, stop: 1, keep: 1 },
     ],
     [
-      "of another definition names what differs, and replaces all",
+      "of an update lists the differences and replaces all instances",
       "PUT",
       "/v2/apps//web",
       { cpus: 0.2, env: { B: "2" }, healthChecks: [{ protocol: "TCP", intervalSeconds: 7 }] },

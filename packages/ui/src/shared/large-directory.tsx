@@ -2,7 +2,7 @@ import { useDebouncedValue } from "@mantine/hooks";
 import { useQueries } from "@tanstack/react-query";
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { type ReactNode, type RefObject, useLayoutEffect, useRef, useState } from "react";
-import type { CellColumn } from "./table-look.tsx";
+import type { CellColumn } from "./table-layout.tsx";
 import { messages } from "./file-messages.ts";
 import { numberText } from "./language.ts";
 import { SearchBox } from "./search-box.tsx";

@@ -6,7 +6,7 @@ const volume = (persistent: object, more = {}) => ({ containerPath: "data", mode
 /** Apps with persistent volumes. */
 export const persistentVolumes: readonly Definition[] = [
   {
-    about: "a database with a folder of its own",
+    about: "a database with a persistent volume",
     json: { id: "/db", cmd: "db --data data", container: { type: "MESOS", volumes: [volume({ size: 500 })] } },
     task: {
       resources: expect.arrayContaining([
@@ -15,7 +15,7 @@ export const persistentVolumes: readonly Definition[] = [
     },
   },
   {
-    about: "one whose image wants it elsewhere",
+    about: "a persistent volume mounted at another path in an image",
     json: {
       id: "/db",
       container: {
@@ -27,7 +27,7 @@ export const persistentVolumes: readonly Definition[] = [
     task: { container: { volumes: [{ container_path: "/var/lib/db", host_path: "data" }] } },
   },
   {
-    about: "several members, each on a host of its own, with what old definitions say of their stay",
+    about: "several instances on distinct hosts, with legacy residency settings",
     json: {
       id: "/members",
       cmd: "member",
@@ -41,22 +41,22 @@ export const persistentVolumes: readonly Definition[] = [
     runs: 3,
   },
   {
-    about: "a folder that is none",
+    about: "a container path with a slash",
     json: { id: "/db", cmd: "db", container: { type: "MESOS", volumes: [volume({ size: 10 }, { containerPath: "a/b" })] } },
     refused: ["/container/volumes(0)/containerPath", /must not contain "\/"/],
   },
   {
-    about: "data that can't be written",
+    about: "a read-only persistent volume",
     json: { id: "/db", cmd: "db", container: { type: "MESOS", volumes: [volume({ size: 10 }, { mode: "RO" })] } },
     refused: ["/container/volumes(0)/mode", /must be RW/],
   },
   {
-    about: "a largest size where the disk is shared",
+    about: "maxSize on a root volume",
     json: { id: "/db", cmd: "db", container: { type: "MESOS", volumes: [volume({ size: 10, maxSize: 20 })] } },
     refused: ["/container/volumes(0)/persistent/maxSize", "Only mount volumes can have maxSize"],
   },
   {
-    about: "more instances for a while than its data allows",
+    about: "over-capacity during upgrades",
     json: {
       id: "/db",
       cmd: "db",

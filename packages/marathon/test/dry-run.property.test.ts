@@ -2,7 +2,7 @@
 import { Random } from "@mesolite/base";
 import { expect, it } from "vitest";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
-import type { Json } from "./http-answer.ts";
+import type { Json } from "./http-response.ts";
 
 const seed = Number(process.env["MESOLITE_SEED"] ?? 1);
 
