@@ -43,7 +43,7 @@ export interface Service<Name extends string = string, Table extends FlagTable =
   readonly name: Name;
   /** The display name, such as `Mesos master`. */
   readonly title: string;
-  /** The beginning of the page `docs/reference/NAME-flags.md`: a paragraph of Markdown, and a command line. */
+  /** The beginning of the daemon's flag reference page: a paragraph of Markdown, and a command line. */
   readonly reference: { readonly intro: string; readonly example: string };
   readonly up: UpSettings;
   readonly security: SecuritySettings;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { mismatchReasons } from "../model/mismatch.ts";
+import { mismatchReasons } from "@mesolite/api";
 import { rejectFunnel } from "./reject-summary.ts";
 
 it("passes to each step the offers that earlier steps did not decline", () => {
