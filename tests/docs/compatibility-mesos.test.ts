@@ -47,8 +47,8 @@ test.each(sections.get("Master: operator API") ?? [])(
   "unsupported calls return 501, and no others do: $names, $state",
   ({ names, state }) => {
     for (const type of names as readonly (keyof typeof master.Call_Type)[]) {
-      const { answer, perform } = operatorCallOf({ type });
-      expect(answer ?? perform, `${type}: does its row in docs/reference/compatibility-mesos.md say what is true now?`).toEqual(
+      const { read, perform } = operatorCallOf({ type });
+      expect(read ?? perform, `${type}: does its row in docs/reference/compatibility-mesos.md say what is true now?`).toEqual(
         state === "unsupported" ? undefined : expect.any(Function),
       );
     }

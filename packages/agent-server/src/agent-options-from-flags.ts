@@ -83,7 +83,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
     },
     credential,
     runtimeDir,
-    locks: withExecutorAuthentication(flags, operatorAuth, tokens),
+    auth: withExecutorAuthentication(flags, operatorAuth, tokens),
     executorTokens: tokens,
     acls: aclsFlag("agent", flags, log),
     disabledEndpoints: disabledEndpoints("agent", flags.firewall_rules, routes, log),

@@ -40,7 +40,7 @@ export interface AgentOptions {
   /** The authorization rules. If absent, every request is allowed. */
   readonly acls?: Acls | undefined;
   /** The HTTP authentication settings. If absent, no realm requires authentication. */
-  readonly locks?: AuthConfig | undefined;
+  readonly auth?: AuthConfig | undefined;
   /** If absent, executors get no authentication tokens. */
   readonly executorTokens?: ExecutorTokens | undefined;
   /** Paths for which the agent returns 403. */

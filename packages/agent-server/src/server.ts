@@ -96,7 +96,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const streams = new EventStreams(executor.Event);
   const listener = agentHttp({
     audit: server.audit,
-    authenticator: server.authenticator(options.locks),
+    authenticator: server.authenticator(options.auth),
     options: { ...options, flagTexts },
     core,
     containerizer,
@@ -139,7 +139,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     onLinkBroken: (pid) => feed({ kind: "linkBroken", pid }),
   });
   if (config.domainSocket !== undefined) {
-    const hasOperatorApi = options.locks?.realms.has("readwrite") === true && options.locks.tokens !== undefined;
+    const hasOperatorApi = options.auth?.realms.has("readwrite") === true && options.auth.tokens !== undefined;
     const socket = await openExecutorSocket(config.domainSocket, config.switchUser, hasOperatorApi, listener);
     server.onStop(() => socket.close());
   }

@@ -145,8 +145,8 @@ export class Allocator {
     return this.pool.urgent && !this.paused;
   }
 
-  /** Whether a sliced round has slices left. See `maxLooks`. */
-  get isRoundUnderWay(): boolean {
+  /** Whether a sliced round has slices left. See `maxEvaluations`. */
+  get isRoundInProgress(): boolean {
     return this.pool.rest !== undefined && !this.paused;
   }
 
@@ -156,7 +156,7 @@ export class Allocator {
   }
 
   /** See {@link availableCapacity}. Like `explain`, it must not change state. */
-  prospects(request: CapacityRequest): AvailableCapacity | undefined {
+  availableCapacity(request: CapacityRequest): AvailableCapacity | undefined {
     return availableCapacity(this.pool, request);
   }
 

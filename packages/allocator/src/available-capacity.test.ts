@@ -17,7 +17,7 @@ function cluster(): Allocator {
 }
 
 const of = (allocator: Allocator, more = {}) => {
-  const found = allocator.prospects({ frameworkId: "web", role: "web", limit: 10, ...more });
+  const found = allocator.availableCapacity({ frameworkId: "web", role: "web", limit: 10, ...more });
   return found && { ...found, agents: found.agents.map((a) => [a.agentId, formatResources(unallocate(a.resources))]) };
 };
 

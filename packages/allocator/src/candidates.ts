@@ -12,25 +12,25 @@ export interface Selection {
    * costs an additional {@link evaluationsPerAgent}. Later requests continue the same round, regardless of their scope, until it
    * completes. An agent that changes after it was evaluated is evaluated again in the next round. Unlimited by default.
    */
-  readonly maxLooks?: number;
+  readonly maxEvaluations?: number;
 }
 
 /** The cost of visiting an agent and building its offer, in evaluations. */
 export const evaluationsPerAgent = 20;
 
 /** Returns the rows of changed agents that have free resources, in the order used by the first stage. */
-export function candidatesOf(pool: Pool, { scope, maxLooks }: Selection, arrange: (rows: number[]) => void): number[] {
-  if (maxLooks === undefined && pool.rest !== undefined) abandonSlicedRound(pool);
+export function candidatesOf(pool: Pool, { scope, maxEvaluations }: Selection, arrange: (rows: number[]) => void): number[] {
+  if (maxEvaluations === undefined && pool.rest !== undefined) abandonSlicedRound(pool);
   if (pool.rest === undefined) {
     const rows = changedAgents(pool, scope);
-    if (rows.length === 0 || maxLooks === undefined) {
+    if (rows.length === 0 || maxEvaluations === undefined) {
       arrange(rows);
       return rows;
     }
     arrange(rows);
     pool.rest = { rows, next: 0 };
   }
-  return takeSlice(pool, pool.rest, Math.ceil((maxLooks as number) / evaluationsPerAgent));
+  return takeSlice(pool, pool.rest, Math.ceil((maxEvaluations as number) / evaluationsPerAgent));
 }
 
 function changedAgents(pool: Pool, scope: Selection["scope"]): number[] {

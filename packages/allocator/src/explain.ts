@@ -93,7 +93,7 @@ interface ExplainContext {
   readonly quota: QuotaState;
   readonly client: number;
   readonly node: RoleNode;
-  readonly look: Evaluation;
+  readonly evaluation: Evaluation;
 }
 
 /**
@@ -135,7 +135,7 @@ function contextOf(pool: Pool, nowMs: number, client: number): ExplainContext {
     filters.lastBlocking(requester, agent, want, extras, nowMs);
   const world: PoolView = { options, names, headroom, agents, clients, filters: { blocking } };
   const quota: QuotaState = { stage: "everything", required: requiredHeadroom(pool) };
-  return { pool, nowMs, world, quota, client, node: clients.node[client] as RoleNode, look: makeEvaluation(pool) };
+  return { pool, nowMs, world, quota, client, node: clients.node[client] as RoleNode, evaluation: makeEvaluation(pool) };
 }
 
 function kindOf(verdict: Verdict | "agentInactive"): AgentReason["kind"] {
@@ -181,8 +181,8 @@ function rowsOf({ agents }: Pool, agentId: string | undefined): readonly [number
   return row === undefined ? [0, 0] : [row, row + 1];
 }
 
-function agentVerdict({ pool, world, quota, client, look }: ExplainContext, row: number): Verdict | "agentInactive" {
-  return pool.agents.active[row] === true ? consider(world, quota, row, client, look) : "agentInactive";
+function agentVerdict({ pool, world, quota, client, evaluation }: ExplainContext, row: number): Verdict | "agentInactive" {
+  return pool.agents.active[row] === true ? consider(world, quota, row, client, evaluation) : "agentInactive";
 }
 
 /** Tries the first stage of a round too, because headroom does not restrict what the role needs for its own guarantee. */
@@ -192,7 +192,7 @@ function firstVerdict(context: ExplainContext, row: number): Verdict | "agentIna
 }
 
 function detail(context: ExplainContext, row: number, kind: AgentReason["kind"]): AgentReason {
-  const { pool, quota, client, node, look } = context;
+  const { pool, quota, client, node, evaluation } = context;
   switch (kind) {
     case "nothingFree":
       return { kind, ...unavailableResources(context, row) };
@@ -210,7 +210,7 @@ function detail(context: ExplainContext, row: number, kind: AgentReason["kind"])
     case "headroom":
       return { kind, required: numbersOf(pool, quota.required) };
     case "filtered":
-      return { kind, sinceMs: look.filter?.sinceMs ?? 0, untilMs: look.filter?.untilMs ?? 0 };
+      return { kind, sinceMs: evaluation.filter?.sinceMs ?? 0, untilMs: evaluation.filter?.untilMs ?? 0 };
     case "wouldBeOffered":
       return { kind, resources: evaluatedResources(context), ...queuePositionOf(pool, context.world, quota, row, client) };
     default:
@@ -219,8 +219,8 @@ function detail(context: ExplainContext, row: number, kind: AgentReason["kind"])
 }
 
 /** Returns the resources that the last evaluation left available to the role. */
-function evaluatedResources({ pool, look, node }: ExplainContext): Resources {
-  return joinAllocated([...look.want], look.extras, pool.names, node.allocation);
+function evaluatedResources({ pool, evaluation, node }: ExplainContext): Resources {
+  return joinAllocated([...evaluation.want], evaluation.extras, pool.names, node.allocation);
 }
 
 function unavailableResources({ pool, node }: ExplainContext, row: number): UnavailableResources {

@@ -39,7 +39,7 @@ interface Round {
    * its parents.
    */
   readonly needy: ShareOrder | undefined;
-  readonly look: Evaluation;
+  readonly evaluation: Evaluation;
   readonly allocations: Allocation[];
   /** Indexes of first-stage allocations by agent. The second stage may add resources to them. */
   readonly early: Map<number, number[]>;
@@ -47,9 +47,9 @@ interface Round {
   /** The clients that declined all free resources of the current agent; see {@link Refusals}. */
   refused: Uint32Array | undefined;
   agent: number;
-  /** The evaluations used in the current stage, limited by `maxLooks`. */
-  looks: number;
-  readonly maxLooks: number;
+  /** The evaluations used in the current stage, limited by `maxEvaluations`. */
+  evaluations: number;
+  readonly maxEvaluations: number;
   /** The pool version up to which the current agent has already been evaluated. */
   knownUpTo: number;
 }
@@ -63,7 +63,7 @@ export function runRound(pool: Pool, request: RoundRequest): Allocation[] {
   const idOf = (row: number): string => pool.agents.ids[row] as string;
   const candidates = candidatesOf(pool, request, (rows) => request.arrange(rows, idOf, 1));
   if (candidates.length === 0) return [];
-  const round = startRound(pool, request.nowMs, request.maxLooks);
+  const round = startRound(pool, request.nowMs, request.maxEvaluations);
   for (const agent of candidates) prepare(pool, agent);
   if (round.unsatisfied.size > 0) visitAgents(round, candidates);
   round.quota.stage = "everything";
@@ -79,16 +79,16 @@ export function runRound(pool: Pool, request: RoundRequest): Allocation[] {
 
 /** Visits agents until the evaluation budget is used up. The rest are requeued and removed from `agents`. */
 function visitAgents(round: Round, agents: number[]): void {
-  round.looks = 0;
+  round.evaluations = 0;
   for (let i = 0; i < agents.length; i++) {
     if (round.quota.stage === "guarantees" && round.unsatisfied.size === 0) return;
-    if (round.looks >= round.maxLooks) return requeueAgents(round.pool, agents.splice(i));
-    round.looks += evaluationsPerAgent;
+    if (round.evaluations >= round.maxEvaluations) return requeueAgents(round.pool, agents.splice(i));
+    round.evaluations += evaluationsPerAgent;
     visitAgent(round, agents[i] as number);
   }
 }
 
-function startRound(pool: Pool, nowMs: number, maxLooks = Number.POSITIVE_INFINITY): Round {
+function startRound(pool: Pool, nowMs: number, maxEvaluations = Number.POSITIVE_INFINITY): Round {
   const required = requiredHeadroom(pool);
   const unsatisfied = new Set([...pool.roles.withGuarantee].filter(isUnsatisfied));
   return {
@@ -98,14 +98,14 @@ function startRound(pool: Pool, nowMs: number, maxLooks = Number.POSITIVE_INFINI
     quota: { stage: "guarantees", required },
     unsatisfied,
     needy: unsatisfiedOrder(pool, unsatisfied),
-    look: makeEvaluation(pool),
+    evaluation: makeEvaluation(pool),
     allocations: [],
     early: new Map(),
     closing: new Closing(pool),
     refused: undefined,
     agent: 0,
-    looks: 0,
-    maxLooks,
+    evaluations: 0,
+    maxEvaluations,
     knownUpTo: 0,
   };
 }
@@ -165,7 +165,7 @@ function visitUnsatisfiedRoles(round: Round, order: ShareOrder): void {
       continue;
     }
     table.visited[row] = pass;
-    round.looks++;
+    round.evaluations++;
     const before = table.count[row];
     const node = roles.nodeOfRow[row] as RoleNode;
     const done = visitClients(round, node);
@@ -194,7 +194,7 @@ function visitRole(round: Round, node: RoleNode): boolean {
       continue;
     }
     table.visited[row] = pass;
-    round.looks++;
+    round.evaluations++;
     const before = table.count[row];
     const child = nodeOfRow[row] as RoleNode;
     const done = child.ownRow === row ? visitClients(round, child) : visitRole(round, child);
@@ -208,7 +208,7 @@ function visitRole(round: Round, node: RoleNode): boolean {
 /** A random order is redrawn for every agent. Drawing about eight rows costs as much as one evaluation. */
 function settleOrder(round: Round, order: ShareOrder, { random }: ShareTable): void {
   order.settle();
-  if (random !== undefined) round.looks += order.length / 8;
+  if (random !== undefined) round.evaluations += order.length / 8;
 }
 
 function visitClients(round: Round, node: RoleNode): boolean {
@@ -225,12 +225,12 @@ function visitClients(round: Round, node: RoleNode): boolean {
       continue;
     }
     clients.visited[client] = pool.pass;
-    round.looks++;
+    round.evaluations++;
     if (refused !== undefined && hasBit(refused, client)) {
       i++;
       continue;
     }
-    const verdict = consider(pool, quota, round.agent, client, round.look);
+    const verdict = consider(pool, quota, round.agent, client, round.evaluation);
     if (verdict === "offer") {
       noteClipped(round);
       offer(round, client, node);
@@ -250,15 +250,15 @@ function isSettled(round: Round, client: number): boolean {
 
 /** If quota reduced the offer, marks the agent for another evaluation when quota or consumption changes. */
 function noteClipped(round: Round): boolean {
-  if (round.quota.stage === "guarantees" || round.look.clippedBy === undefined) return false;
+  if (round.quota.stage === "guarantees" || round.evaluation.clippedBy === undefined) return false;
   round.pool.agents.heldBack[round.agent] = true;
   return true;
 }
 
 function offer(round: Round, client: number, node: RoleNode): void {
-  const { pool, look, agent } = round;
-  const { split, resources } = partOf(pool, agent, look, node);
-  noteShared(pool, agent, look.extras);
+  const { pool, evaluation, agent } = round;
+  const { split, resources } = partOf(pool, agent, evaluation, node);
+  noteShared(pool, agent, evaluation.extras);
   if (round.quota.stage === "guarantees") noteGuarantee(round, node, split.quota);
   take(pool, agent, client, resources, split, round.nowMs);
   if (round.unsatisfied.size > 0 && !isUnsatisfied(node)) round.unsatisfied.delete(node);
@@ -269,12 +269,17 @@ function offer(round: Round, client: number, node: RoleNode): void {
  * Builds the offer's resources. Declined resources often go to the next framework unchanged, so the last offer's objects are
  * reused.
  */
-function partOf(pool: Pool, agent: number, look: Evaluation, node: RoleNode): OfferedPart {
+function partOf(pool: Pool, agent: number, evaluation: Evaluation, node: RoleNode): OfferedPart {
   const last = pool.agents.lastOffered[agent];
-  if (last !== undefined && last.role === node && last.split.extras === look.extras && sameAmounts(last.split.plain, look.want)) {
+  if (
+    last !== undefined &&
+    last.role === node &&
+    last.split.extras === evaluation.extras &&
+    sameAmounts(last.split.plain, evaluation.want)
+  ) {
     return last;
   }
-  const split = makeSplit([...look.want], look.extras, pool.names);
+  const split = makeSplit([...evaluation.want], evaluation.extras, pool.names);
   const resources = joinAllocated(split.plain, split.extras, pool.names, node.allocation);
   return (pool.agents.lastOffered[agent] = { role: node, split, resources });
 }

@@ -196,9 +196,9 @@ describe("rounds", () => {
   it("can be split into slices that together offer everything once", () => {
     const { allocator } = cluster(25, 3);
     const random = new Random(2);
-    const slice = () => allocator.allocate({ nowMs: 0, random, scope: "all", maxLooks: 10 * evaluationsPerAgent }).length;
+    const slice = () => allocator.allocate({ nowMs: 0, random, scope: "all", maxEvaluations: 10 * evaluationsPerAgent }).length;
     const slices = [slice()];
-    while (allocator.isRoundUnderWay) slices.push(slice());
+    while (allocator.isRoundInProgress) slices.push(slice());
     expect(slices.length).toBeGreaterThan(2);
     expect(Math.max(...slices)).toBeLessThanOrEqual(10);
     expect(slices.reduce((sum, n) => sum + n)).toBe(25);
@@ -208,13 +208,13 @@ describe("rounds", () => {
   it("pick up changes between slices and revisit agents that change after their slice", () => {
     const { allocator } = cluster(20, 1);
     const random = new Random(2);
-    const slice = (nowMs: number) => allocator.allocate({ nowMs, random, scope: "all", maxLooks: 5 * evaluationsPerAgent });
+    const slice = (nowMs: number) => allocator.allocate({ nowMs, random, scope: "all", maxEvaluations: 5 * evaluationsPerAgent });
     const [first] = slice(0);
-    expect(allocator.isRoundUnderWay).toBe(true);
+    expect(allocator.isRoundInProgress).toBe(true);
     allocator.recover(first!, 0);
     allocator.addAgent(agent("late", "cpus:2;mem:1024"), 0);
     const offered: string[] = [];
-    while (allocator.isRoundUnderWay) offered.push(...slice(0).map((o) => o.agentId));
+    while (allocator.isRoundInProgress) offered.push(...slice(0).map((o) => o.agentId));
     expect(offered).not.toContain(first!.agentId);
     expect(allocator.hasUrgentWork).toBe(true);
     const next = slice(1).map((o) => o.agentId);
@@ -225,11 +225,11 @@ describe("rounds", () => {
   it("tolerate removed agents and frameworks and an unsliced round between slices", () => {
     const { allocator } = cluster(20, 2);
     const random = new Random(2);
-    const gone = allocator.allocate({ nowMs: 0, random, scope: "all", maxLooks: 5 * evaluationsPerAgent })[0]!;
+    const gone = allocator.allocate({ nowMs: 0, random, scope: "all", maxEvaluations: 5 * evaluationsPerAgent })[0]!;
     allocator.removeFramework(gone.frameworkId);
     allocator.removeAgent(gone.agentId);
     const whole = allocator.allocate({ nowMs: 1, random, scope: "urgent" });
-    expect(allocator.isRoundUnderWay).toBe(false);
+    expect(allocator.isRoundInProgress).toBe(false);
     expect(whole.every((o) => o.frameworkId !== gone.frameworkId && o.agentId !== gone.agentId)).toBe(true);
     expect(
       freeOf(

@@ -54,7 +54,7 @@ interface Scenario {
   quota: QuotaState;
   readonly columns: number[][];
   readonly headroom: number[];
-  readonly look: Evaluation;
+  readonly evaluation: Evaluation;
   ignoresFilters: boolean;
 }
 
@@ -88,13 +88,13 @@ export function smallestChanges(
 
 /** Evaluates as a round does, starting with the guarantees stage if the role's guarantee is unsatisfied. */
 function decide(scenario: Scenario): Verdict {
-  const { world, quota, look } = scenario;
+  const { world, quota, evaluation } = scenario;
   const node = world.clients.node[0] as QuotaHolder;
   quota.stage = isUnsatisfied(node) ? "guarantees" : "everything";
-  const verdict = consider(world, quota, 0, 0, look);
+  const verdict = consider(world, quota, 0, 0, evaluation);
   if (verdict !== "guarantee") return verdict;
   quota.stage = "everything";
-  return consider(world, quota, 0, 0, look);
+  return consider(world, quota, 0, 0, evaluation);
 }
 
 function makeScenario(pool: Pool, nowMs: number, quota: QuotaState, row: number, client: number): Scenario {
@@ -112,7 +112,7 @@ function makeScenario(pool: Pool, nowMs: number, quota: QuotaState, row: number,
     columns,
     headroom,
     quota: { stage: "everything", required: [...quota.required] },
-    look: { want: new Float64Array(scenarioNames.names.length), extras: [], clippedBy: undefined, filter: undefined },
+    evaluation: { want: new Float64Array(scenarioNames.names.length), extras: [], clippedBy: undefined, filter: undefined },
     ignoresFilters: false,
     world: {
       options,
@@ -149,7 +149,7 @@ function change(pool: Pool, row: number, scenario: Scenario, verdict: Verdict, i
       return [{ kind: "relaxOfferConstraints" }];
     case "nothingFree":
     case "tooSmall":
-      return free(pool, row, scenario, cheapest(pool, row, needsOf(scenario, scenario.look)));
+      return free(pool, row, scenario, cheapest(pool, row, needsOf(scenario, scenario.evaluation)));
     case "gpus":
       return [allow(scenario, { gpuResources: true }, ["GPU_RESOURCES"])];
     case "region":
@@ -206,24 +206,24 @@ function enable(scenario: Scenario): OfferChange[] {
       Object.assign({}, ...chosen.map(([, trait]) => trait)),
       chosen.map(([name]) => name),
     );
-    if (consider(scenario.world, scenario.quota, 0, 0, scenario.look) !== "incapable") return [made];
+    if (consider(scenario.world, scenario.quota, 0, 0, scenario.evaluation) !== "incapable") return [made];
     scenario.world = before;
   }
   return [];
 }
 
 /** Returns, for each alternative of the minimum allocatable resources, the amounts missing from `look`. */
-function needsOf(scenario: Scenario, look: Evaluation): Needs[] {
+function needsOf(scenario: Scenario, evaluation: Evaluation): Needs[] {
   const alternatives = scenario.world.clients.minAllocatable[0]!;
   // Without a minimum, the smallest possible amount of any resource is enough.
   if (alternatives.length === 0) return scenario.world.names.names.map((name, r) => [{ r, name, millis: 1 }]);
-  const extras = new Map(quantitiesOf(look.extras));
-  for (const { name, ranges } of look.extras) {
+  const extras = new Map(quantitiesOf(evaluation.extras));
+  for (const { name, ranges } of evaluation.extras) {
     for (const { begin, end } of ranges?.range ?? []) extras.set(name, (extras.get(name) ?? 0) + (end - begin + 1) * 1000);
   }
   return alternatives.map((alternative) =>
     alternative.flatMap(([r, millis, name]) => {
-      const missing = millis - (look.want[r] ?? 0) - (extras.get(name) ?? 0);
+      const missing = millis - (evaluation.want[r] ?? 0) - (extras.get(name) ?? 0);
       return missing > 0 ? [{ r, name, millis: missing }] : [];
     }),
   );
@@ -240,7 +240,7 @@ function free(pool: Pool, row: number, scenario: Scenario, needs: Needs): OfferC
   const resources = pool.agents.totals[row] as Resources;
   const total = quantitiesOf(resources);
   const isCounted = (name: string): boolean => resources.every((one) => one.name !== name || one.type === "SCALAR");
-  const least = needs.map((need) => ({ ...need, millis: need.millis + amountIn(scenario.look, need) }));
+  const least = needs.map((need) => ({ ...need, millis: need.millis + amountIn(scenario.evaluation, need) }));
   const beyond = least.filter(({ name, millis }) => millis > (total.get(name) ?? 0) && isCounted(name));
   for (const { r, millis } of needs) {
     scenario.columns[r]![0]! += millis;
@@ -258,7 +258,7 @@ function byName(needs: Needs): AmountsByName {
 
 /** Raises the role's limit, lowers other roles' guarantees, or both, until something is left to offer. */
 function relaxQuota(pool: Pool, row: number, scenario: Scenario, isRepeated: boolean): OfferChange[] {
-  const clipped: Evaluation = { ...scenario.look, want: scenario.look.want.slice() };
+  const clipped: Evaluation = { ...scenario.evaluation, want: scenario.evaluation.want.slice() };
   const whole = evaluateWithoutQuota(scenario);
   if (whole === "incapable") return enable(scenario);
   const alternatives = isRepeated
@@ -271,16 +271,16 @@ function relaxQuota(pool: Pool, row: number, scenario: Scenario, isRepeated: boo
 }
 
 /** Returns what would be offered without quota. */
-function evaluateWithoutQuota({ world, look }: Scenario): Evaluation | "incapable" {
+function evaluateWithoutQuota({ world, evaluation }: Scenario): Evaluation | "incapable" {
   const node = { ...(world.clients.node[0] as QuotaHolder), limit: [] };
   const open: PoolView = { ...world, clients: { ...world.clients, node: [node] } };
-  const whole: Evaluation = { ...look, want: new Float64Array(look.want.length) };
+  const whole: Evaluation = { ...evaluation, want: new Float64Array(evaluation.want.length) };
   const verdict = consider(open, { stage: "everything", required: [] }, 0, 0, whole);
   return verdict === "incapable" ? verdict : whole;
 }
 
-function amountIn(look: Evaluation, { r, name }: { readonly r: number; readonly name: string }): number {
-  return (look.want[r] ?? 0) + extraAmount(look.extras, name);
+function amountIn(evaluation: Evaluation, { r, name }: { readonly r: number; readonly name: string }): number {
+  return (evaluation.want[r] ?? 0) + extraAmount(evaluation.extras, name);
 }
 
 function isAvailable(needs: Needs, whole: Evaluation, clipped: Evaluation): boolean {
@@ -322,7 +322,7 @@ function lowerGuarantees(scenario: Scenario, wanted: Needs): OfferChange[] {
 }
 
 function wait(scenario: Scenario): OfferChange {
-  const untilMs = scenario.look.filter?.untilMs ?? 0;
+  const untilMs = scenario.evaluation.filter?.untilMs ?? 0;
   scenario.ignoresFilters = true;
   return { kind: "wait", untilMs };
 }

@@ -38,7 +38,7 @@ beforeAll(async () => {
     close: () => engine.close(),
   };
   const directory = `${world.directory}/run/secrets`;
-  containerizer = withDecryptedSecrets(plain, { directory, open: (encrypted) => encrypted.toReversed(), switchUser: true });
+  containerizer = withDecryptedSecrets(plain, { directory, decrypt: (encrypted) => encrypted.toReversed(), switchUser: true });
   await containerizer.recover([]);
   containerizer.onExit(({ containerId }) => exited.add(containerId));
 });

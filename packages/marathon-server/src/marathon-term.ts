@@ -90,7 +90,7 @@ export class MarathonTerm implements Term {
       maxWaitingFrames: options.eventStreamFrames,
       onAttached: (remoteAddress) => this.#feed({ kind: "eventStreamAttached", remoteAddress }),
       onDetached: (remoteAddress, isSlow) => {
-        if (isSlow) peerLog.tell(remoteAddress, `Closed the event stream of ${remoteAddress}: the client reads too slowly`);
+        if (isSlow) peerLog.write(remoteAddress, `Closed the event stream of ${remoteAddress}: the client reads too slowly`);
         this.#feed({ kind: "eventStreamDetached", remoteAddress });
       },
     });
@@ -130,7 +130,7 @@ export class MarathonTerm implements Term {
   async end(): Promise<void> {
     clearInterval(this.#clockWatch);
     this.#client.close();
-    this.#outage.over();
+    this.#outage.clear();
     this.#events.closeAll();
     this.#callbacks?.close();
     this.#pending.abandon();
@@ -192,7 +192,7 @@ export class MarathonTerm implements Term {
   #withSecrets(call: scheduler.Call): scheduler.Call {
     const { secrets, log } = this.#parts.options;
     return withSecretValues(this.#core.state, call, (encrypted, name) => {
-      const value = secrets?.open(encrypted, name);
+      const value = secrets?.decrypt(encrypted, name);
       if (!value) log.error(`The stored secret ${name} is corrupt: set it again with \`mesolite secret set ${name}\``);
       return value;
     });

@@ -5,7 +5,7 @@
 export const storeKeys = {
   frameworkId: "framework-id",
   /** A pending backup or restore that the next leader performs before it starts. */
-  errand: "errand",
+  pendingBackup: "errand",
   /** The build of the last leader. A different build may migrate the stored state. */
   build: "build",
   callbackUrls: "callback-urls",

@@ -87,7 +87,7 @@ export class FakeCluster {
   /** Fake encryption for secrets: `x` becomes `<name>:x` reversed. */
   seal: SecretSeal | undefined = {
     keyId: "k1",
-    close: (value, name) => encodeUtf8(`${name}:${decodeUtf8(value)}`).reverse(),
+    encrypt: (value, name) => encodeUtf8(`${name}:${decodeUtf8(value)}`).reverse(),
   };
   readonly logs: string[] = [];
   /** The states that a launched task goes through. By default it ends up in TASK_RUNNING. */

@@ -110,7 +110,7 @@ it.each([
 
 it("may be binary", () => {
   const c = cluster();
-  c.seal = { keyId: "k1", close: (bytes) => bytes };
+  c.seal = { keyId: "k1", encrypt: (bytes) => bytes };
   expect(c.http("PUT", "/v2/secrets/a", { base64: "AP/+" }).status).toBe(201);
   expect(c.marathon.state.secrets.get("a")?.sealed).toBe("AP/+");
 });

@@ -210,7 +210,7 @@ describe.each<Release>(["1.4", "1.6", "1.7", "1.8", "1.11"])("a resident app of 
     old.root(t0, [app("/db/pg", t0, 1, ...resident)]);
     old.put("apps", "db_pg", Uint8Array.of(255, 255, 255), nodeTime(t0));
     const task = old.task({ appId: "/db/pg", versionMs: t0, volume, condition: "Failed", reservationState: "suspended" });
-    expect(importState(old.nodes).remarks).toContainEqual(expect.objectContaining({ kind: "orphans", about: "/db/pg" }));
+    expect(importState(old.nodes).warnings).toContainEqual(expect.objectContaining({ kind: "orphans", about: "/db/pg" }));
     const cluster = startImported(old, [], (c) => reserve(c, task));
     expect(cluster.http("GET", "/v2/volumes").json.volumes).toMatchObject([{ appId: "/db/pg", state: "retained", sizeMiB: 100 }]);
     expect(cluster.reservations.of("agent-0").map(({ disk }) => disk?.persistence?.id)).toEqual([`db_pg#${volume.join("#")}`]);
@@ -242,7 +242,7 @@ describe.each<Release>(["1.4", "1.6", "1.7", "1.8", "1.11"])("a resident app of 
 
 describe("import warnings", () => {
   const warningsOf = (old: OldMarathon): string[] =>
-    importState(old.nodes).remarks.map(({ kind, about, text }) => `${kind} ${about}: ${text}`);
+    importState(old.nodes).warnings.map(({ kind, about, text }) => `${kind} ${about}: ${text}`);
 
   it("are empty for an ordinary state", () => {
     const old = new OldMarathon("1.11");
@@ -312,9 +312,9 @@ describe("import warnings", () => {
     old.put("instance", "web.instance-x", Buffer.from("{"));
     old.put("deployment", "d", message([1, "d"], [6, "2019-01-01T00:00:00Z"], [7, "2020-01-01T00:00:00Z"]));
     old.put("plans", "x", message([1, "x"]));
-    const remarks = warningsOf(old);
-    expect(remarks).toHaveLength(6);
-    expect(remarks).toEqual(
+    const warnings = warningsOf(old);
+    expect(warnings).toHaveLength(6);
+    expect(warnings).toEqual(
       expect.arrayContaining([
         "differs /web: new tasks will not launch until the secret x is set: mesolite secret set x",
         expect.stringMatching(/^lost \/pod: cannot read the app definition: the ZooKeeper node for this version is missing/),
@@ -363,6 +363,6 @@ it.each(["app", "pod"])("imports the %s that reuses the id of a deleted definiti
   const old = new OldMarathon("1.11");
   old.root(t0, [define(kind !== "pod", t0)]);
   old.root(t1, [define(kind === "pod", t1)]);
-  const { root, versions, remarks } = importState(old.nodes);
-  expect([root.apps.get("/shop")?.pod !== undefined, versions.length, remarks]).toEqual([kind === "pod", 1, []]);
+  const { root, versions, warnings } = importState(old.nodes);
+  expect([root.apps.get("/shop")?.pod !== undefined, versions.length, warnings]).toEqual([kind === "pod", 1, []]);
 });

@@ -42,7 +42,7 @@ export async function masterOptionsFromFlags(flags: MasterServerFlags, log: Logg
   if (recordDir !== undefined) makeDir("master", "record", recordDir);
   const recordMaxBytes = flags.record_max_size;
   const credentials = credentialsFlag("master", "credentials", flags, log);
-  const locks = authConfigFromFlags("master", flags, credentials, operatorTokens("master", flags, log), log);
+  const auth = authConfigFromFlags("master", flags, credentials, operatorTokens("master", flags, log), log);
   const acls = aclsFlag("master", flags, log);
   const address = await hostAddress(flags, "master");
   const exposureMessage = exposureWarning(
@@ -72,7 +72,7 @@ export async function masterOptionsFromFlags(flags: MasterServerFlags, log: Logg
     core: { ...coreFlags(flags), ...authenticationOf(flags, credentials !== undefined, log), ...(acls && { acls }) },
     credentials,
     whitelist: flags.whitelist,
-    locks,
+    auth,
     disabledEndpoints: disabledEndpoints("master", flags.firewall_rules, routes, log),
     flagTexts: flagTexts(flags),
     pagesDir: pagesDir(flags.webui_dir),

@@ -33,7 +33,7 @@ export interface MasterOptions {
   /** The path of a file of agent hostnames. If absent or "*", all agents are offered. */
   readonly whitelist?: string | undefined;
   /** The HTTP authentication settings. If absent, no realm requires authentication. */
-  readonly locks?: AuthConfig | undefined;
+  readonly auth?: AuthConfig | undefined;
   /** The path of the audit log, which records changes and denied requests. */
   readonly auditLog?: string | undefined;
   /** Paths for which the master returns 403. */

@@ -110,7 +110,7 @@ export class MasterTerm implements Term {
         },
         sendState: ({ streamId, cluster }) => this.subscribers.begin(streamId, cluster),
         publish: (published) => this.subscribers.publish(published),
-        logPeer: ({ pid, message }) => parts.peerLog.tell(hostOfPid(pid), message),
+        logPeer: ({ pid, message }) => parts.peerLog.write(hostOfPid(pid), message),
         exit: ({ message }) => parts.onExit(message),
       },
     });

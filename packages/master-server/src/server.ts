@@ -107,7 +107,7 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
     setLoggingLevel: (level, durationMs) => logging.set(level, durationMs),
     guardOrigin: options.guardOrigin,
     disabledEndpoints: options.disabledEndpoints ?? [],
-    authenticator: server.authenticator(options.locks),
+    authenticator: server.authenticator(options.auth),
     audit: server.audit,
     acls: options.core.acls,
     viewerOf,

@@ -133,8 +133,8 @@ function handle(turn: Turn, event: MasterEvent): void {
   }
 }
 
-function subscribeOverHttp(turn: Turn, { streamId, frameworkId, subscribe: wishes }: SchedulerSubscribed): void {
-  subscribe(turn, { connection: { kind: "http", streamId }, frameworkId, wishes, force: true });
+function subscribeOverHttp(turn: Turn, { streamId, frameworkId, subscribe: request }: SchedulerSubscribed): void {
+  subscribe(turn, { connection: { kind: "http", streamId }, frameworkId, request, force: true });
 }
 
 function handlePeerEvent(turn: Turn, event: MessageReceived | LinkBroken): void {

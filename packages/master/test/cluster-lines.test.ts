@@ -41,7 +41,7 @@ test("a large cluster is split into short lines", () => {
 test("polling reports what no event does: drains, outstanding offers, quota and lost agents", () => {
   const world = new World();
   const watch = new ClusterWatch(world.state);
-  const poll = () => parse(changeLines(watch.look(world.state, world.nowMs), { state: world.state, viewer: seesEverything }));
+  const poll = () => parse(changeLines(watch.poll(world.state, world.nowMs), { state: world.state, viewer: seesEverything }));
   poll();
   expect(poll()).toEqual([]);
   const agent = world.newAgent().register();

@@ -289,7 +289,7 @@ export function contextOf(state: MasterState, more: Partial<ApiContext> = {}): A
       activeFilters: (role) => role.length,
       isPaused: false,
       explain: () => undefined,
-      prospects: () => undefined,
+      availableCapacity: () => undefined,
     },
     loggingLevel: 0,
     initialLoggingLevel: 0,

@@ -139,8 +139,8 @@ export class ServerContext {
   };
 
   /** @param locks the realms that require authentication, or undefined if none does */
-  authenticator(locks: AuthConfig | undefined): HttpAuthenticator {
-    return new HttpAuthenticator(locks, this.#options.log, this.audit);
+  authenticator(auth: AuthConfig | undefined): HttpAuthenticator {
+    return new HttpAuthenticator(auth, this.#options.log, this.audit);
   }
 
   /** Serves HTTP or HTTPS. @returns the port @throws StartError */
@@ -151,7 +151,7 @@ export class ServerContext {
         port,
         listener: this.#tracked(listener),
         tls,
-        note: (line, peer) => this.peerLog.tell(peer, line),
+        note: (line, peer) => this.peerLog.write(peer, line),
       }),
     );
     return listening.port;
@@ -176,10 +176,10 @@ export class ServerContext {
           if (handlers.isAuthenticationProcess(to)) return handlers.onAuthenticationMessage(message);
           const decoded = decodeInternal<Message>(handlers.messageNames, name, body);
           if ("message" in decoded) handlers.onMessage(from, decoded.message);
-          else this.peerLog.tell(hostOfPid(from), `Dropped a message from ${from}: ${decoded.dropped}`);
+          else this.peerLog.write(hostOfPid(from), `Dropped a message from ${from}: ${decoded.dropped}`);
         },
         onLinkBroken: handlers.onLinkBroken,
-        onNote: (message, peer) => this.peerLog.tell(peer, message),
+        onNote: (message, peer) => this.peerLog.write(peer, message),
       }),
     );
   }

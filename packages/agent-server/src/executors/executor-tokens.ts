@@ -58,10 +58,10 @@ const executorRealms: readonly Realm[] = ["executor", "resource-provider"];
 /** Adds `--authenticate_http_executors` to the existing authentication settings. */
 export function withExecutorAuthentication(
   flags: AgentServerFlags,
-  locks: AuthConfig | undefined,
+  auth: AuthConfig | undefined,
   tokens: ExecutorTokens | undefined,
 ): AuthConfig | undefined {
-  if (!flags.authenticate_http_executors) return locks;
+  if (!flags.authenticate_http_executors) return auth;
   if (!tokens)
     throw new StartError(
       "agent: --authenticate_http_executors requires a key to sign executor tokens: set --jwt_secret_key=PATH",
@@ -69,10 +69,10 @@ export function withExecutorAuthentication(
   const authenticators = flags.http_authenticators;
   const allowsOperatorApi = authenticators.length === 0 || authenticators.includes("jwt");
   return {
-    realms: new Set([...(locks?.realms ?? []), ...executorRealms]),
-    secrets: locks?.secrets ?? new Map(),
+    realms: new Set([...(auth?.realms ?? []), ...executorRealms]),
+    secrets: auth?.secrets ?? new Map(),
     tokens: { realms: new Set([...executorRealms, ...(allowsOperatorApi ? (["readwrite"] as const) : [])]), read: tokens.read },
-    principalOf: locks?.principalOf,
-    refusal: locks?.refusal ?? challengesOf("agent"),
+    principalOf: auth?.principalOf,
+    refusal: auth?.refusal ?? challengesOf("agent"),
   };
 }

@@ -50,7 +50,7 @@ export async function performContainerCall(
       return sent.ok ? { status: 200 } : textResponse(400, sent.error);
     }
     case "removeCalled":
-      return !isKnown(containerId) && (await nested.remove(containerId, call.aloneDir))
+      return !isKnown(containerId) && (await nested.remove(containerId, call.standaloneDir))
         ? { status: 200 }
         : textResponse(500, `Container ${containerId} is still running: kill it first`);
   }

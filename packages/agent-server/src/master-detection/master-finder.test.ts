@@ -5,7 +5,7 @@ import { electedMaster, fixedMaster, type Outage } from "./master-finder.ts";
 const own = (pid: string): DetectedMaster => ({ pid, hostname: "host" });
 const standIn = (pid: string): DetectedMaster => ({ pid, problem: "it can't be reached" });
 const unresolved: DetectedMaster = { problem: "its name is unknown" };
-const silent = { tell: () => {}, over: () => {} };
+const silent = { report: () => {}, clear: () => {} };
 
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
@@ -118,7 +118,7 @@ test("adds jitter to retries so that agents do not poll the master at the same m
 /** A fake outage log that records its calls in order. */
 function recorded(): Outage & { readonly calls: string[] } {
   const calls: string[] = [];
-  return { calls, tell: (problem) => void calls.push(problem), over: () => void calls.push("over") };
+  return { calls, report: (problem) => void calls.push(problem), clear: () => void calls.push("over") };
 }
 
 test("logs why the master is unreachable and when the outage is over", async () => {

@@ -10,7 +10,7 @@ import { type DetectedMaster, detectMaster } from "./detect-master.ts";
 export type OnPid = (pid: string | undefined, isBack?: boolean) => void;
 
 /** Receives reports of why the master is unreachable and of the end of the outage. */
-export type Outage = Pick<OutageLog, "tell" | "over">;
+export type Outage = Pick<OutageLog, "report" | "clear">;
 
 /** Detects the leading master for an agent. */
 export interface MasterFinder {
@@ -49,9 +49,9 @@ export function fixedMaster(master: string, outage: Outage, detect = detectMaste
     const isBack = isUnreachable && found.problem === undefined;
     isUnreachable = found.problem !== undefined;
     if (!isUnreachable || !known || known.problem !== undefined) known = found;
-    if (found.problem === undefined) outage.over();
+    if (found.problem === undefined) outage.clear();
     else {
-      outage.tell(`No master found for --master=${master}: ${found.problem}`);
+      outage.report(`No master found for --master=${master}: ${found.problem}`);
       const waitMs = retryDelayMs.min + Math.random() * (retryDelayMs.max - retryDelayMs.min);
       retryTimer = setTimeout(() => void refresh(false), waitMs).unref();
     }
@@ -68,7 +68,7 @@ export function fixedMaster(master: string, outage: Outage, detect = detectMaste
     stop: () => {
       latestAttempt++;
       clearTimeout(retryTimer);
-      outage.over();
+      outage.clear();
     },
   };
 }
@@ -82,11 +82,11 @@ export function electedMaster(master: string, group: LeaderWatch, outage: Outage
   return {
     start: async (onPid) => {
       notify = onPid;
-      outage.tell(problem);
+      outage.report(problem);
       watch = await group.watchLeader((data) => {
         leader = data && readMasterInfo(data);
-        if (leader) outage.over();
-        else outage.tell(problem);
+        if (leader) outage.clear();
+        else outage.report(problem);
         notify(leader?.pid);
       });
     },
@@ -95,7 +95,7 @@ export function electedMaster(master: string, group: LeaderWatch, outage: Outage
     stop: () => {
       notify = () => {};
       watch?.stop();
-      outage.over();
+      outage.clear();
     },
   };
 }

@@ -21,8 +21,8 @@ export function agentSecrets({ runtimeDir, core, log }: Pick<AgentOptions, "runt
   const basePath = `${runtimeDir}/secrets-${ownerTag(core.workDir)}`;
   mkdirSync(runtimeDir, { recursive: true });
   const box = loadOrCreateSecretKey(`${basePath}.key`, log);
-  const encrypt: SecretChange = (secret) => mapSecretValue(secret, (data) => box.close(data));
-  const decrypt: SecretChange = (secret) => mapSecretValue(secret, (data) => box.open(data));
+  const encrypt: SecretChange = (secret) => mapSecretValue(secret, (data) => box.encrypt(data));
+  const decrypt: SecretChange = (secret) => mapSecretValue(secret, (data) => box.decrypt(data));
   return {
     encryptInbound(message) {
       if (message.name === "mesos.internal.RunTaskMessage")
@@ -45,7 +45,11 @@ export function agentSecrets({ runtimeDir, core, log }: Pick<AgentOptions, "runt
       return { ...event, launch_group: { ...launch_group, task_group: { ...launch_group.task_group, tasks } } };
     },
     containers: (backend) =>
-      withDecryptedSecrets(backend, { directory: basePath, open: (closed) => box.open(closed), switchUser: core.switchUser }),
+      withDecryptedSecrets(backend, {
+        directory: basePath,
+        decrypt: (encrypted) => box.decrypt(encrypted),
+        switchUser: core.switchUser,
+      }),
   };
 }
 

@@ -125,7 +125,7 @@ function newState(event: AgentStarted, nowMs: number, random: Random, recovered:
     isReportCut: false,
     authentication: notAuthenticated,
     silenceLoggedAtMs: nowMs,
-    lookingAgain: false,
+    isRedetecting: false,
     frameworks: new Map(recovered.frameworks),
     completedFrameworks: new Map(),
     containers: new Map(owners.map((owner) => [owner.containerId, owner])),

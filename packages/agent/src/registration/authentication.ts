@@ -56,6 +56,6 @@ export function onRegistrationRefused(turn: Turn, why: string): void {
 
 function logOnce(turn: Turn, why: string): void {
   const { authentication } = turn.state;
-  if (authentication.told !== why) log(turn, "error", `${why}; still trying`);
-  turn.state.authentication = { ...authentication, told: why };
+  if (authentication.lastLogged !== why) log(turn, "error", `${why}; still trying`);
+  turn.state.authentication = { ...authentication, lastLogged: why };
 }

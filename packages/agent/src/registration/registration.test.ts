@@ -113,7 +113,7 @@ describe("registration", () => {
     world.feed({ kind: "linkBroken", pid: masterPid });
     world.feed({ kind: "masterDetected", pid: masterPid });
     world.advance(300_000);
-    const wasRedetecting = world.agent.state.lookingAgain;
+    const wasRedetecting = world.agent.state.isRedetecting;
     const before = world.sent("ReregisterSlaveMessage").length;
     world.feed({ kind: "masterDetected", pid: masterPid, isBack: true });
     world.advance(1_000);

@@ -50,8 +50,8 @@ export const defaultPingTimeoutMs = 75_000;
 export function onMasterDetected(turn: Turn, pid: string | undefined, isBack = false): void {
   const { state } = turn;
   const before = state.masterPid;
-  const isRedetection = state.lookingAgain;
-  state.lookingAgain = false;
+  const isRedetection = state.isRedetecting;
+  state.isRedetecting = false;
   if (isRedetection && !isBack && state.phase === "registering" && before === pid) return; // Nothing has changed, so the backoff continues.
   if (isBack && state.phase === "running" && before === pid) return; // The master has already confirmed this agent.
   if (before !== undefined && before !== pid) turn.effects.push({ kind: "unlink", to: before });
@@ -94,10 +94,10 @@ export function onRegistrationDue(turn: Turn, attempt: number): void {
   if (turn.nowMs - state.silenceLoggedAtMs >= unresponsiveLogIntervalMs) {
     state.silenceLoggedAtMs = turn.nowMs;
     const attempts = attempt + state.authentication.attempts;
-    if (state.authentication.told === undefined)
+    if (state.authentication.lastLogged === undefined)
       log(turn, "warn", `Master ${state.masterPid} has not confirmed this agent after ${attempts} attempts: still trying`);
     // The master may have come back with a different PID, whose messages would be dropped.
-    state.lookingAgain = true;
+    state.isRedetecting = true;
     turn.effects.push({ kind: "detectMaster" });
   }
   if (mustAuthenticate(state)) {

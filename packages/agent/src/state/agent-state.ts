@@ -52,7 +52,7 @@ export interface AgentState {
    * Whether `detectMaster` was requested while a master was known. Its result then counts as a change only if it names a
    * different master.
    */
-  lookingAgain: boolean;
+  isRedetecting: boolean;
   /** The frameworks that have executors, by ID. */
   readonly frameworks: Map<string, FrameworkRecord>;
   /** The frameworks without executors, oldest first. The size is limited. */
@@ -128,7 +128,7 @@ export interface Authentication {
   readonly attempts: number;
   readonly isDone: boolean;
   /** The last logged reason why the master rejected this agent, so that it is not logged again. */
-  readonly told?: string;
+  readonly lastLogged?: string;
 }
 
 export const notAuthenticated: Authentication = { number: 0, attempts: 0, isDone: false };

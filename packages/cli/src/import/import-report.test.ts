@@ -13,13 +13,13 @@ test("the import report lists counts, then warnings, then blocking problems", ()
   for (const appId of ["/shop/web", "/shop/pay"]) old.task({ appId, versionMs });
   const takeover = takeOver(old.nodes, { role: "*" });
   if (!takeover.ok) throw new Error(takeover.error);
-  const remarks = [
+  const warnings = [
     { kind: "lacks", about: "/shop/pay", text: "/env/KEY: there is no such secret" },
     { kind: "ends", about: "/batch", text: "1 task without a migrated app" },
     { kind: "lost", about: "/batch", text: "cannot read the app definition:\nmissing" },
   ] as const;
   const blockers = ["a Marathon is still running at 10.0.0.1:8080"];
-  const found = { takeover: { ...takeover.value, remarks }, blockers };
+  const found = { takeover: { ...takeover.value, warnings }, blockers };
   expect(importReport("zk://10.0.0.1:2181/marathon", found)).toBe(
     `zk://10.0.0.1:2181/marathon contains the state of Marathon 1.9 (storage 19.300.0)
   framework     8d1c-0000

@@ -13,9 +13,9 @@ const headings: Readonly<Record<ImportWarning["kind"], string>> = {
 
 /** Formats the state that an import found, with its warnings and blocking problems. */
 export function importReport(zk: string, { takeover, blockers }: Found): string {
-  const { remarks, from } = takeover;
+  const { warnings, from } = takeover;
   const sections = (Object.keys(headings) as ImportWarning["kind"][]).flatMap((kind) => {
-    const own = remarks.filter((remark) => remark.kind === kind);
+    const own = warnings.filter((remark) => remark.kind === kind);
     return own.length === 0 ? [] : ["", headings[kind], ...own.map(({ about, text }) => `  ${about}: ${oneLine(text)}`)];
   });
   return joined([

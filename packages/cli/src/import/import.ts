@@ -50,10 +50,10 @@ export async function importMarathon(typed: ImportTyped): Promise<void> {
   );
 }
 
-function refuse({ blockers, takeover: { remarks } }: takeover.Found, isForced: boolean): void {
+function refuse({ blockers, takeover: { warnings } }: takeover.Found, isForced: boolean): void {
   const [blocker] = blockers;
   if (blocker !== undefined) throw new CommandError(`Nothing was written: ${blocker}`);
-  const harms = remarks.some(({ kind }) => kind === "ends" || kind === "lacks" || kind === "orphans");
+  const harms = warnings.some(({ kind }) => kind === "ends" || kind === "lacks" || kind === "orphans");
   if (harms && !isForced)
     throw new CommandError("Nothing was written because of the problems listed above. Use --force to import anyway");
 }

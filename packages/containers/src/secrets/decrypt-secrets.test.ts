@@ -23,8 +23,8 @@ function world() {
     runProbe: take,
     openSession: take,
   } as unknown as Containerizer;
-  const open = (bytes: Uint8Array) => (bytes.length === 0 ? undefined : bytes.toReversed());
-  return { directory, given, containerizer: withDecryptedSecrets(containerizer, { directory, open, switchUser: false }) };
+  const decrypt = (bytes: Uint8Array) => (bytes.length === 0 ? undefined : bytes.toReversed());
+  return { directory, given, containerizer: withDecryptedSecrets(containerizer, { directory, decrypt, switchUser: false }) };
 }
 
 test("decrypts variables for launches, checks and sessions, and marks them as secrets", async () => {

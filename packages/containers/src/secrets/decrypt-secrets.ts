@@ -16,7 +16,7 @@ export interface SecretOptions {
   /** The directory for secret files. It must not be shared with other agents. */
   readonly directory: string;
   /** Decrypts a secret. Returns undefined if it was encrypted with another key. */
-  readonly open: (ciphertext: Uint8Array) => Uint8Array | undefined;
+  readonly decrypt: (ciphertext: Uint8Array) => Uint8Array | undefined;
   /** Whether `--switch_user` is set and this process is allowed to switch users. */
   readonly switchUser: boolean;
 }
@@ -52,7 +52,7 @@ export function withDecryptedSecrets(inner: Containerizer, options: SecretOption
   };
 }
 
-type Decryptor = Pick<SecretOptions, "open">;
+type Decryptor = Pick<SecretOptions, "decrypt">;
 
 async function decryptSpec(spec: ContainerSpec, files: SecretFiles, options: SecretOptions): Promise<Result<ContainerSpec>> {
   const environment = decryptEnvironment(spec.environment, options);
@@ -106,8 +106,8 @@ async function withFiles(
   return ok(found);
 }
 
-function decryptBytes(text: string, where: string, { open }: Decryptor): Result<Uint8Array> {
-  const value = open(Buffer.from(text.slice(secretPrefix.length), "base64"));
+function decryptBytes(text: string, where: string, { decrypt }: Decryptor): Result<Uint8Array> {
+  const value = decrypt(Buffer.from(text.slice(secretPrefix.length), "base64"));
   return value
     ? ok(value)
     : err(`cannot decrypt the secret in ${where}: the agent no longer has the key that it had when it received the task`);

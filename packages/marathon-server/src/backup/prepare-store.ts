@@ -37,12 +37,12 @@ export async function prepareStore(store: Store, { location, build, log }: Prepa
   const isSafe = pending?.backup === undefined || (await backUp(pending.backup));
   const restored = pending?.restore !== undefined && isSafe ? await restoredFrom(pending.restore, log) : undefined;
   if (restored) puts.push(...replacing(found, restoredStore(found, restored, Date.now())));
-  else if (pending) puts.push({ key: storeKeys.errand, value: undefined });
+  else if (pending) puts.push({ key: storeKeys.pendingBackup, value: undefined });
   if (puts.length === 0) return found;
   if (await commitIfSpace(store, puts, log)) return applied(found, puts);
   if (!pending) return found;
   // A restore that stayed pending would surprise the operator at a later start.
-  const cancelled = [{ key: storeKeys.errand, value: undefined }];
+  const cancelled = [{ key: storeKeys.pendingBackup, value: undefined }];
   await store.commit(cancelled);
   return applied(found, cancelled);
 }

@@ -11,17 +11,17 @@ const loginFlags =
  */
 export function masterListener(
   master: string,
-  outage: Pick<OutageLog, "tell" | "over">,
+  outage: Pick<OutageLog, "report" | "clear">,
   feed: (event: MarathonEvent) => void,
 ): Pick<SchedulerClientOptions, "onEvent" | "onDisconnected"> {
   return {
     onEvent: (event) => {
-      outage.over();
+      outage.clear();
       feed({ kind: "schedulerEvent", event });
     },
     onDisconnected: (reason, wasSubscribed, rejection) => {
       const remedy = rejection?.status === 401 ? `. ${loginFlags}` : "";
-      outage.tell(`Not connected to a master (--master=${withoutCredentials(master)}): ${reason}${remedy}`);
+      outage.report(`Not connected to a master (--master=${withoutCredentials(master)}): ${reason}${remedy}`);
       if (wasSubscribed) feed({ kind: "schedulerDisconnected" });
     },
   };

@@ -25,10 +25,10 @@ export interface OverdueDeployment {
  */
 export interface ChangeState {
   /** The change in progress. It has no `requestId` if no client waits for a response. */
-  underWay: { readonly requestId?: string; readonly work: Sliced<PreparedChange> } | undefined;
+  inProgress: { readonly requestId?: string; readonly work: Sliced<PreparedChange> } | undefined;
   readonly waiting: (ApiRequestEvent | OverdueDeployment)[];
 }
 
 export function newChangeState(): ChangeState {
-  return { underWay: undefined, waiting: [] };
+  return { inProgress: undefined, waiting: [] };
 }

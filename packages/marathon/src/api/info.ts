@@ -32,7 +32,7 @@ export const deleteLeader: Write = (turn, _params, request) => {
   if (refusal) return refusalResponse(refusal);
   const backupRequest = readPendingBackup(request.query, turn.state.config.backupLocation);
   if (!backupRequest.ok) return refusalResponse({ kind: "unprocessable", message: backupRequest.error });
-  if (backupRequest.value) turn.persist(storeKeys.errand, backupRequest.value);
+  if (backupRequest.value) turn.persist(storeKeys.pendingBackup, backupRequest.value);
   turn.abdicate();
   return json<Message>({ message: "Leadership abdicated" });
 };

@@ -18,7 +18,7 @@ const maxWaiting = 1_000;
 
 /** Starts or queues a write request. The response is sent once the write has been performed. */
 export function performWrite(changes: ChangeState, turn: Turn, event: ApiRequestEvent): void {
-  if (!changes.underWay && changes.waiting.length === 0) return begin(changes, turn, event);
+  if (!changes.inProgress && changes.waiting.length === 0) return begin(changes, turn, event);
   if (changes.waiting.length < maxWaiting) changes.waiting.push(event);
   else
     reply(
@@ -36,14 +36,14 @@ export function rollBackOverdue(changes: ChangeState, turn: Turn, deploymentId: 
 
 /** Runs the next slice of the change in progress, or starts the next change. */
 export function continueChange(changes: ChangeState, turn: Turn): void {
-  if (changes.underWay) return advance(changes, turn);
+  if (changes.inProgress) return advance(changes, turn);
   const next = changes.waiting.shift();
   if (next) begin(changes, turn, next);
 }
 
 function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | OverdueDeployment): void {
   if (event.kind === "deploymentOverdue") {
-    changes.underWay = { work: overdueWork(turn, event) };
+    changes.inProgress = { work: overdueWork(turn, event) };
     return advance(changes, turn);
   }
   const found = findRoute(event.method, normalizePath(event.path));
@@ -56,7 +56,7 @@ function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | Overdu
     reply(turn, event.requestId, route.write(turn, found.params, event));
     return scheduleNextStep(changes, turn);
   }
-  changes.underWay = { requestId: event.requestId, work: route.change(turn, found.params, event) };
+  changes.inProgress = { requestId: event.requestId, work: route.change(turn, found.params, event) };
   advance(changes, turn);
 }
 
@@ -71,19 +71,19 @@ function* overdueWork(now: ReadContext, { deploymentId }: OverdueDeployment): Sl
 }
 
 function advance(changes: ChangeState, turn: Turn): void {
-  if (!changes.underWay) return;
-  const { requestId, work } = changes.underWay;
+  if (!changes.inProgress) return;
+  const { requestId, work } = changes.inProgress;
   const done = runSlice(work);
   if (done) {
-    changes.underWay = undefined;
+    changes.inProgress = undefined;
     const answer = done.value.make(turn);
     if (requestId !== undefined) reply(turn, requestId, answer);
   }
   scheduleNextStep(changes, turn);
 }
 
-function scheduleNextStep({ underWay, waiting }: ChangeState, turn: Turn): void {
-  if (underWay || waiting.length > 0) setTimer(turn, "change", turn.nowMs, { kind: "changeContinued" });
+function scheduleNextStep({ inProgress, waiting }: ChangeState, turn: Turn): void {
+  if (inProgress || waiting.length > 0) setTimer(turn, "change", turn.nowMs, { kind: "changeContinued" });
 }
 
 function reply(turn: Turn, requestId: string, answer: ApiResponse): void {

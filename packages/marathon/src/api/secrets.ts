@@ -37,7 +37,7 @@ export function sealBody([name = ""]: Params, body: unknown, seal: SecretSeal | 
   const value = readValue(body);
   if (!value.ok) return err(refusalResponse(value.error));
   if (!seal) return err(refusalResponse({ kind: "conflict", code: "featureDisabled", message: noKey }));
-  return ok({ sealed: encodeBase64(seal.close(value.value, name)), keyId: seal.keyId });
+  return ok({ sealed: encodeBase64(seal.encrypt(value.value, name)), keyId: seal.keyId });
 }
 
 const noKey =

@@ -6,9 +6,9 @@ import { taskJson } from "./task-json.ts";
 
 /** Counts the tasks of an app in constant time, without iterating over its instances. */
 export function countTasks({ instances }: MarathonState, app: App): TaskCounts {
-  const { staged, running, shownHealthy, shownSick } = instances.tallyOf(app.id);
+  const { staged, running, shownHealthy, shownUnhealthy } = instances.tallyOf(app.id);
   const hasChecks = app.healthChecks.length > 0;
-  return { staged, running, healthy: hasChecks ? shownHealthy : 0, unhealthy: hasChecks ? shownSick : 0 };
+  return { staged, running, healthy: hasChecks ? shownHealthy : 0, unhealthy: hasChecks ? shownUnhealthy : 0 };
 }
 
 /** Returns the `taskStats` statistics by version. Categories without tasks are omitted. */

@@ -13,7 +13,7 @@ const trailer = (entries: number): string => `{"entries":${entries}}`;
 /** Yields the lines of a backup, without line terminators. */
 export function* backupLines(store: ReadonlyMap<string, Uint8Array>): Generator<string, void, undefined> {
   yield header;
-  const keys = [...store.keys()].filter((key) => key !== storeKeys.errand).sort();
+  const keys = [...store.keys()].filter((key) => key !== storeKeys.pendingBackup).sort();
   for (const key of keys) yield lineOf(key, store.get(key) ?? new Uint8Array(0));
   yield trailer(keys.length);
 }

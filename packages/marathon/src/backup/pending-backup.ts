@@ -43,6 +43,6 @@ function directoryOf(path: string): string {
 
 /** Returns the backup or restore that the previous leader requested. */
 export function pendingBackupIn(store: ReadonlyMap<string, Uint8Array>): PendingBackup | undefined {
-  const stored = store.get(storeKeys.errand);
+  const stored = store.get(storeKeys.pendingBackup);
   return stored && (JSON.parse(decodeUtf8(stored)) as PendingBackup);
 }

@@ -96,10 +96,10 @@ function retireReplaced(turn: Turn, app: App): boolean {
 function scale(turn: Turn, app: App, preferred: ReadonlySet<string>): boolean {
   scaleTo(turn, app, app.instances, preferred);
   const { instances } = turn.state;
-  const { leaving, counted, healthy, notSick } = instances.tallyOf(app.id);
+  const { leaving, counted, healthy, notUnhealthy } = instances.tallyOf(app.id);
   if (leaving > 0) return false;
   if (counted > app.instances) return false; // The surplus exceeds the kill budget of this step.
-  if (notSick < app.instances) return false;
+  if (notUnhealthy < app.instances) return false;
   if (healthy >= app.instances && app.readinessChecks.length === 0 && !requiresSteadyInstances(app)) return true;
   const isFit = (instance: Instance): boolean =>
     counts(instance) &&

@@ -46,7 +46,7 @@ function isPlacementChangeHeld({ state }: Turn, app: App): boolean {
 function startDiscovery(turn: Turn, app: App, configVersion: string): Coverage {
   const { revive, config, coverage } = turn.state;
   const reviveAtMs = Math.max(turn.nowMs, revive.lastAtMs + config.minReviveOffersIntervalMs);
-  const created: Coverage = { configVersion, lookUntilMs: 0, open: new Map(), full: new Map(), isHeld: false };
+  const created: Coverage = { configVersion, discoveryEndMs: 0, open: new Map(), full: new Map(), isHeld: false };
   coverage.set(app.id, created);
   discoverUntil(turn, app.id, created, reviveAtMs + discoveryMs);
   wantRevive(turn, app.role);
@@ -54,8 +54,8 @@ function startDiscovery(turn: Turn, app: App, configVersion: string): Coverage {
 }
 
 function discoverUntil(turn: Turn, appId: string, coverage: Coverage, atMs: number): void {
-  if (atMs <= coverage.lookUntilMs) return;
-  coverage.lookUntilMs = atMs;
+  if (atMs <= coverage.discoveryEndMs) return;
+  coverage.discoveryEndMs = atMs;
   setTimer(turn, `look/${appId}`, atMs, { kind: "steadyCheck", appId });
 }
 
@@ -71,7 +71,7 @@ export function restartDiscovery(turn: Turn): void {
 /** Extends agent discovery because the offer queue overflowed and some offers were declined without matching. */
 export function extendDiscovery(turn: Turn): void {
   for (const [appId, coverage] of turn.state.coverage)
-    if (turn.nowMs < coverage.lookUntilMs) discoverUntil(turn, appId, coverage, turn.nowMs + extendedDiscoveryMs);
+    if (turn.nowMs < coverage.discoveryEndMs) discoverUntil(turn, appId, coverage, turn.nowMs + extendedDiscoveryMs);
 }
 
 /** Whether launches of the app are blocked for a reason unrelated to offers. */
@@ -96,8 +96,8 @@ function waitForOffers(turn: Turn, app: App, coverage: Coverage): void {
     const waitedMs = nowMs - vacancy.sinceMs;
     vacancy.isSilent = waitedMs >= offerTimeoutMs;
     if (waitedMs >= forgetAfterMs) open.delete(agentId);
-    if (waitedMs < reviveAfterMs || vacancy.isAskedFor) continue;
-    vacancy.isAskedFor = true;
+    if (waitedMs < reviveAfterMs || vacancy.isReviveRequested) continue;
+    vacancy.isReviveRequested = true;
     wantRevive(turn, app.role);
   }
   setTimer(turn, `vacant/${app.id}`, nowMs + reviveAfterMs, { kind: "steadyCheck", appId: app.id });

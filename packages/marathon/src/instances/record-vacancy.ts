@@ -18,5 +18,5 @@ export function recordVacancy({ state, nowMs }: Turn, instance: Instance): void 
   // If an unreachable agent has returned, its offer was already declined. Backdating the vacancy requests a new offer
   // immediately, and keeps deployments from waiting for the agent.
   const sinceMs = isLost ? nowMs - offerTimeoutMs : nowMs;
-  coverage.open.set(agent.agentId, { host: agent.host, sinceMs, isAskedFor: false, isSilent: isLost });
+  coverage.open.set(agent.agentId, { host: agent.host, sinceMs, isReviveRequested: false, isSilent: isLost });
 }

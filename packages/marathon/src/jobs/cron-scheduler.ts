@@ -33,14 +33,14 @@ export function scheduleJob(turn: Turn, job: Job, before?: Job): void {
   );
   if (job.schedules.length > 0 || before?.schedules.length) saveMarks(turn, { ...marks, doneUntilMs });
   setNext(turn, job);
-  const { nextMs, wakeAtMs, aheadMs } = jobs.agenda;
+  const { nextMs, wakeAtMs, aheadMs } = jobs.cron;
   const atMs = (nextMs.get(job.id) ?? Infinity) - aheadMs;
   if (atMs < wakeAtMs) wakeAt(turn, atMs);
 }
 
 /** Records when the earliest of a job's schedules is next due. */
 function setNext(turn: Turn, job: Job): void {
-  const { nextMs, due } = turn.state.jobs.agenda;
+  const { nextMs, due } = turn.state.jobs.cron;
   const times = job.schedules.flatMap((schedule) => nextOf(turn, job, schedule) ?? []);
   const firstMs = Math.min(...times);
   due.delete(job.id);
@@ -68,29 +68,29 @@ function resetFutureProgress(turn: Turn, job: Job, schedule: Schedule): void {
 
 /** Sets the timer for the earliest due schedule. */
 export function setCronTimer(turn: Turn): void {
-  const { nextMs, due, aheadMs } = turn.state.jobs.agenda;
+  const { nextMs, due, aheadMs } = turn.state.jobs.cron;
   let firstMs = Infinity;
   for (const atMs of nextMs.values()) if (atMs < firstMs) firstMs = atMs;
   wakeAt(turn, due.size > 0 ? turn.nowMs : firstMs - aheadMs);
 }
 
 function wakeAt(turn: Turn, atMs: number): void {
-  turn.state.jobs.agenda.wakeAtMs = atMs;
+  turn.state.jobs.cron.wakeAtMs = atMs;
   if (atMs < Infinity) setTimer(turn, "agenda", atMs, { kind: "agenda" });
 }
 
 /** Reevaluates all schedules after a clock change: future times may now be in the past, and vice versa. */
 export function onClockSet(turn: Turn, aheadMs: number): void {
-  const { agenda, runs } = turn.state.jobs;
-  agenda.aheadMs = aheadMs;
-  for (const id of agenda.nextMs.keys()) agenda.due.add(id);
+  const { cron, runs } = turn.state.jobs;
+  cron.aheadMs = aheadMs;
+  for (const id of cron.nextMs.keys()) cron.due.add(id);
   for (const active of runs.all()) setStartDeadline(turn, active);
   setCronTimer(turn);
 }
 
 export function onCronTimer(turn: Turn): void {
-  const { jobs, agenda } = turn.state.jobs;
-  const { nextMs, due } = agenda;
+  const { jobs, cron } = turn.state.jobs;
+  const { nextMs, due } = cron;
   const nowMs = wallClockMs(turn.state, turn.nowMs);
   if (due.size === 0) for (const [id, atMs] of nextMs) if (atMs <= nowMs) due.add(id);
   for (const id of [...due].slice(0, maxPerStep)) {

@@ -40,10 +40,10 @@ export function forgetRun(turn: Turn, active: ActiveRun): void {
 
 /** Removes a job with its history and schedule progress. The caller removes its runs individually. */
 export function forgetJob(turn: Turn, id: string): void {
-  const { jobs, marks, histories, agenda } = turn.state.jobs;
+  const { jobs, marks, histories, cron } = turn.state.jobs;
   jobs.delete(id);
-  agenda.nextMs.delete(id);
-  agenda.due.delete(id);
+  cron.nextMs.delete(id);
+  cron.due.delete(id);
   turn.persist(storeKeys.job(id), undefined);
   if (marks.delete(id)) turn.persist(storeKeys.jobMarks(id), undefined);
   if (histories.delete(id)) turn.persist(storeKeys.jobHistory(id), undefined);

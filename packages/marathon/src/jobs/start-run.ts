@@ -22,7 +22,7 @@ export function startRun(turn: Turn, job: Job, due?: JobRun["due"]): ActiveRun {
 
 /** Sets the timer for the time by which a run's next task must be launched: the schedule's starting deadline, or the one for retries. */
 export function setStartDeadline(turn: Turn, { run, spec }: ActiveRun): void {
-  const atMs = run.due && run.taskCount === 0 ? run.due.startByMs - turn.state.jobs.agenda.aheadMs : retryDeadlineMs(run);
+  const atMs = run.due && run.taskCount === 0 ? run.due.startByMs - turn.state.jobs.cron.aheadMs : retryDeadlineMs(run);
   if (run.ends || !Number.isFinite(atMs)) return;
   setTimer(turn, `run-start/${spec.id}`, atMs, { kind: "runStartDue", specId: spec.id });
 }

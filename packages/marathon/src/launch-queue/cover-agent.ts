@@ -59,7 +59,8 @@ function cover(turn: Turn, round: MatchRound, app: App, { open, full }: Coverage
     recordUsed(queueEntry(turn, app.id).stats, agentId, nowMs);
   } else {
     use.isWantedBack ||= !canLaunchMore(turn, use);
-    if (!open.has(agentId)) open.set(agentId, { host: offer.hostname, sinceMs: nowMs, isAskedFor: false, isSilent: false });
+    if (!open.has(agentId))
+      open.set(agentId, { host: offer.hostname, sinceMs: nowMs, isReviveRequested: false, isSilent: false });
   }
 }
 

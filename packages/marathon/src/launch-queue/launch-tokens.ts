@@ -19,7 +19,7 @@ export function returnLaunchToken(turn: Turn): void {
 
 function reviveIfThrottled(turn: Turn): void {
   const { revive, subscribedRoles } = turn.state;
-  if (!revive.lackedTokens) return;
-  revive.lackedTokens = false;
+  if (!revive.ranOutOfTokens) return;
+  revive.ranOutOfTokens = false;
   for (const role of subscribedRoles) wantRevive(turn, role);
 }

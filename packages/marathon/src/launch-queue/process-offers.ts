@@ -86,7 +86,7 @@ export function processOffers(turn: Turn): void {
     config.declineOfferDurationMs,
   );
   decline(turn, round.resent, undefined);
-  if (round.resent.length > 0) turn.state.revive.lackedTokens = true;
+  if (round.resent.length > 0) turn.state.revive.ranOutOfTokens = true;
 }
 
 /** Without a duration, Mesos applies its short default filter and the offer returns soon. */

@@ -11,7 +11,7 @@ export interface Coverage {
   /** The configuration version that the agents were matched against. */
   readonly configVersion: string;
   /** The end of agent discovery. Until then offers are still expected, so the number of matching agents is unknown. */
-  lookUntilMs: number;
+  discoveryEndMs: number;
   /** Agents that get an instance with their next offer. */
   readonly open: Map<string, Vacancy>;
   /** Agents that match but do not have enough free resources. */
@@ -24,7 +24,7 @@ interface Vacancy {
   readonly host: string;
   /** When the agent started waiting only for an offer. */
   sinceMs: number;
-  isAskedFor: boolean;
+  isReviveRequested: boolean;
   /** The agent has sent no offer within the timeout, so deployments no longer wait for it. */
   isSilent: boolean;
 }
@@ -84,7 +84,7 @@ interface DiscoveryView extends Pick<View, "coverage"> {
 export function isDiscoveringAgents({ coverage, offers, isSubscribed }: DiscoveryView, app: App, nowMs: number): boolean {
   if (!app.onEveryAgent) return false;
   const known = coverage.get(app.id);
-  return !known || !isSubscribed || nowMs < known.lookUntilMs || offers.size > 0;
+  return !known || !isSubscribed || nowMs < known.discoveryEndMs || offers.size > 0;
 }
 
 /** Forgets an agent that is lost or being drained, until its next offer. Returns the IDs of the affected apps. */

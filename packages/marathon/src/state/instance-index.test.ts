@@ -43,11 +43,11 @@ test("keeps each app's tally equal to a full count after any sequence of changes
           counted: index.countWhere(appId, counts),
           leaving: index.countWhere(appId, isStopping),
           healthy: index.countWhere(appId, (instance) => counts(instance) && isHealthy(instance, true)),
-          notSick: index.countWhere(appId, (instance) => counts(instance) && isHealthy(instance, false)),
+          notUnhealthy: index.countWhere(appId, (instance) => counts(instance) && isHealthy(instance, false)),
           staged: index.countWhere(appId, isLaunching),
           running: index.countWhere(appId, isRunning),
           shownHealthy: index.countWhere(appId, (instance) => isRunning(instance) && instance.healthy === true),
-          shownSick: index.countWhere(appId, (instance) => isRunning(instance) && instance.healthy === false),
+          shownUnhealthy: index.countWhere(appId, (instance) => isRunning(instance) && instance.healthy === false),
           unreachable: index.countWhere(appId, isUnreachable),
         };
         expect(index.tallyOf(appId)).toEqual(expected);

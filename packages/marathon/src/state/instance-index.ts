@@ -11,14 +11,14 @@ export interface Tally {
   /** Counted, running, and reported healthy. */
   healthy: number;
   /** Counted, running, and not reported unhealthy. */
-  notSick: number;
+  notUnhealthy: number;
   /** {@link isLaunching} */
   staged: number;
   running: number;
   /** Running and reported healthy. */
   shownHealthy: number;
   /** Running and reported unhealthy. */
-  shownSick: number;
+  shownUnhealthy: number;
   /** {@link isUnreachable} */
   unreachable: number;
 }
@@ -28,11 +28,11 @@ const emptyTally: Readonly<Tally> = {
   counted: 0,
   leaving: 0,
   healthy: 0,
-  notSick: 0,
+  notUnhealthy: 0,
   staged: 0,
   running: 0,
   shownHealthy: 0,
-  shownSick: 0,
+  shownUnhealthy: 0,
   unreachable: 0,
 };
 
@@ -146,10 +146,10 @@ function count(tally: Tally, instance: Instance, by: 1 | -1): void {
   if (instance.condition === "Running") {
     tally.running += by;
     if (instance.healthy === true) tally.shownHealthy += by;
-    if (instance.healthy === false) tally.shownSick += by;
+    if (instance.healthy === false) tally.shownUnhealthy += by;
   }
   if (!counts(instance)) return;
   tally.counted += by;
   if (isHealthy(instance, true)) tally.healthy += by;
-  if (isHealthy(instance, false)) tally.notSick += by;
+  if (isHealthy(instance, false)) tally.notUnhealthy += by;
 }

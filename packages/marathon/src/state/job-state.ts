@@ -11,7 +11,7 @@ export interface JobState {
   readonly runs: RunIndex;
   readonly histories: Map<string, JobHistory>;
   readonly marks: Map<string, JobMarks>;
-  readonly agenda: CronState;
+  readonly cron: CronState;
 }
 
 /** The state of the cron scheduler. */
@@ -27,8 +27,8 @@ export interface CronState {
 }
 
 /** Returns the wall clock time, which job schedules follow. */
-export function wallClockMs({ jobs }: { readonly jobs: Pick<JobState, "agenda"> }, nowMs: number): number {
-  return nowMs + jobs.agenda.aheadMs;
+export function wallClockMs({ jobs }: { readonly jobs: Pick<JobState, "cron"> }, nowMs: number): number {
+  return nowMs + jobs.cron.aheadMs;
 }
 
 /**
@@ -51,8 +51,8 @@ export interface JobMarks {
 export type SkipReason = "missed" | "forbidden" | "tooMany";
 
 export function newJobState(): JobState {
-  const agenda = { nextMs: new Map(), due: new Set<string>(), wakeAtMs: Infinity, aheadMs: 0 };
-  return { jobs: new Map(), runs: new RunIndex(), histories: new Map(), marks: new Map(), agenda };
+  const cron = { nextMs: new Map(), due: new Set<string>(), wakeAtMs: Infinity, aheadMs: 0 };
+  return { jobs: new Map(), runs: new RunIndex(), histories: new Map(), marks: new Map(), cron };
 }
 
 export function marksOf({ marks }: JobState, jobId: string): JobMarks {
@@ -75,7 +75,7 @@ export function recoverJobs(all: <T>(prefix: string) => T[], config: MarathonCon
     state.runs.set({ run, spec: specOfRun(run, config) });
   }
   // Mark all scheduled jobs as due. Later steps work out in slices which runs really are.
-  for (const [id, { schedules }] of state.jobs) if (schedules.length > 0) state.agenda.due.add(id);
+  for (const [id, { schedules }] of state.jobs) if (schedules.length > 0) state.cron.due.add(id);
   return state;
 }
 

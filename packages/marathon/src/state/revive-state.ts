@@ -8,7 +8,7 @@ export interface ReviveState {
   readonly repeat: Set<string>;
   lastAtMs: number;
   /** Offers were declined because the launch tokens ran out. Revive as soon as a token is available. */
-  lackedTokens: boolean;
+  ranOutOfTokens: boolean;
 }
 
 export function newReviveState(): ReviveState {
@@ -18,7 +18,7 @@ export function newReviveState(): ReviveState {
     due: new Set(),
     repeat: new Set(),
     lastAtMs: -Infinity,
-    lackedTokens: false,
+    ranOutOfTokens: false,
   };
 }
 

@@ -17,7 +17,7 @@ export interface InstanceContext {
   /** Undefined if a master has removed the framework. Its tasks are gone then, but its volumes are not. */
   readonly frameworkId: string | undefined;
   readonly defaultRole: string;
-  readonly remarks: ImportWarning[];
+  readonly warnings: ImportWarning[];
 }
 
 interface ImportedInstances {
@@ -30,7 +30,7 @@ interface ImportedInstances {
  * because the new Marathon would kill them.
  */
 export function importInstances(nodes: readonly OldNode[], context: InstanceContext): ImportedInstances {
-  const { frameworkId, root, remarks: warnings } = context;
+  const { frameworkId, root, warnings } = context;
   const instances: Instance[] = [];
   const retained: RetainedVolumes[] = [];
   const strays = new Map<string, number>();

@@ -30,7 +30,7 @@ const bookkeepingKeys: ReadonlySet<string> = new Set([
   storeKeys.root,
   storeKeys.healthRecordedAfter,
   storeKeys.build,
-  storeKeys.errand,
+  storeKeys.pendingBackup,
 ]);
 
 /** Whether the store has data that would be lost if it were overwritten. */

@@ -35,7 +35,7 @@ export interface Takeover {
   readonly retained: readonly RetainedVolumes[];
   readonly deployments: readonly DeploymentPlan[];
   readonly failures: readonly TaskFailure[];
-  readonly remarks: readonly ImportWarning[];
+  readonly warnings: readonly ImportWarning[];
 }
 
 /** @returns an error if nothing can be imported */
@@ -61,10 +61,10 @@ export function takeOver(old: OldNodes, defaults: OldDefaults): Result<Takeover>
     root,
     versions: all.filter((app): app is App => typeof app !== "string"),
     rootVersions: changesOf(history),
-    ...importInstances(nodesOf("instance"), { root, apps, frameworkId, defaultRole: defaults.role, remarks: warnings }),
+    ...importInstances(nodesOf("instance"), { root, apps, frameworkId, defaultRole: defaults.role, warnings }),
     deployments: importDeployments(nodesOf("deployment"), history.roots, warnings),
     failures: importFailures(nodesOf("taskFailures"), root, warnings),
-    remarks: warnings,
+    warnings,
   });
 }
 

@@ -216,7 +216,12 @@ async function dispatchAndWait(
   // A scheduler call waits for a full disk to recover, because failing it would lose offers and acknowledgements.
   const waitsForDisk = events[0]?.kind === "schedulerCall";
   const requestId = events[0]?.requestId ?? "";
-  return leading.pending.ask(requestId, response, () => events.every((event) => leading.runner.dispatch(event)), waitsForDisk);
+  return leading.pending.request(
+    requestId,
+    response,
+    () => events.every((event) => leading.runner.dispatch(event)),
+    waitsForDisk,
+  );
 }
 
 function subscribeToEvents(

@@ -177,7 +177,7 @@ export class OperatorStreams {
     const watching = [...this.#audiences.values()].filter(({ feeds }) => feeds.lines.readers > 0);
     if (watching.length === 0 || !this.#watch) return this.#endWatch();
     const state = this.#parts.state();
-    const changes = this.#watch.cluster.look(state, this.#parts.nowMs());
+    const changes = this.#watch.cluster.poll(state, this.#parts.nowMs());
     for (const { viewer, feeds } of watching)
       for (const line of changeLines(changes, { state, viewer })) feeds.lines.publish(encoder.encode(line));
   }

@@ -40,7 +40,7 @@ test("counts the slices of one allocation run as a single run", () => {
   const master = new Master();
   const meters = new MasterMeters();
   let inProgress = true;
-  Object.defineProperty(master.allocator, "isRoundUnderWay", { get: () => inProgress });
+  Object.defineProperty(master.allocator, "isRoundInProgress", { get: () => inProgress });
   const core = meters.core(master, { step: () => [] });
   const samples = (name: string): number =>
     meters.sources(master, runner, node).timersMs.get(`allocator/mesos/${name}`)?.length ?? 0;

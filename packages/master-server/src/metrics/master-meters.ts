@@ -55,7 +55,7 @@ export class MasterMeters {
           this.#wantedAtMs = undefined;
         }
         const effects = core.step(event, nowMs);
-        if (isSlice) this.#addSlice(performance.now() - startMs, master.allocator.isRoundUnderWay);
+        if (isSlice) this.#addSlice(performance.now() - startMs, master.allocator.isRoundInProgress);
         if (master.state.allocationScheduled) this.#wantedAtMs ??= performance.now();
         return effects;
       },

@@ -18,9 +18,9 @@ import {
 export function encryptSecrets(core: Core<MasterEvent, MasterEffect>): Core<MasterEvent, MasterEffect> {
   const box = SecretBox.ofThisProcess();
   const encrypt: SecretChange = (secret) =>
-    secret.value ? { ...secret, value: { data: box.close(secret.value.data) } } : secret;
+    secret.value ? { ...secret, value: { data: box.encrypt(secret.value.data) } } : secret;
   const decrypt: SecretChange = (secret) => {
-    const data = secret.value && box.open(secret.value.data);
+    const data = secret.value && box.decrypt(secret.value.data);
     return data ? { ...secret, value: { data } } : secret;
   };
   return {

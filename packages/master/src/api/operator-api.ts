@@ -20,11 +20,11 @@ export function operatorApi(request: ApiRequest, context: ApiContext): ApiResult
   if (problem !== undefined) return badRequest(`Failed to validate master::Call: ${problem}`);
   const format = acceptedFormat(request);
   if (!format.ok) return format.error;
-  const { type, answer, needs, carried } = operatorCallOf(call.value);
+  const { type, read, needs, carried } = operatorCallOf(call.value);
   const { state } = context;
-  const forbidden = answer && needs && permissionProblem(state.flags.acls, request.principal, needs(carried, state));
+  const forbidden = read && needs && permissionProblem(state.flags.acls, request.principal, needs(carried, state));
   if (forbidden !== undefined) return textReply(403, forbidden);
-  return answer ? answer({ type, carried, format: format.value, context }) : operatorEvent(call.value, request);
+  return read ? read({ type, carried, format: format.value, context }) : operatorEvent(call.value, request);
 }
 
 /** Passes a validated write to the core. */

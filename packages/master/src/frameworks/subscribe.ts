@@ -17,15 +17,15 @@ import { frameworkProblem } from "./validate-framework.ts";
 export interface Subscription {
   readonly connection: OpenConnection;
   readonly frameworkId?: string | undefined;
-  readonly wishes: scheduler.Call_Subscribe;
+  readonly request: scheduler.Call_Subscribe;
   /** Whether to take the framework over from a scheduler at another address. Always true over HTTP. */
   readonly force: boolean;
 }
 
 /** Handles SUBSCRIBE for a new framework, a known one, or one that only agents and its scheduler still know. */
 export function subscribe(turn: Turn, subscription: Subscription): void {
-  const { connection, wishes } = subscription;
-  const info = wishes.framework_info;
+  const { connection, request } = subscription;
+  const info = request.framework_info;
   const id = (subscription.frameworkId ?? info.id?.value) || undefined;
   count(turn, id === undefined ? "messages_register_framework" : "messages_reregister_framework");
   const known = id === undefined ? undefined : turn.state.frameworks.get(id);
@@ -42,11 +42,11 @@ function subscriptionProblem(
   known: FrameworkRecord | undefined,
 ): string | undefined {
   const { flags, completedFrameworks } = turn.state;
-  const { wishes, connection } = subscription;
+  const { request, connection } = subscription;
   if (id !== undefined && completedFrameworks.has(id)) return "Framework has been removed";
-  const { principal } = wishes.framework_info;
-  const permissions = frameworkPermissions(wishes.framework_info);
-  const problem = frameworkProblem(flags, wishes) ?? permissionProblem(flags.acls, principal, permissions);
+  const { principal } = request.framework_info;
+  const permissions = frameworkPermissions(request.framework_info);
+  const problem = frameworkProblem(flags, request) ?? permissionProblem(flags.acls, principal, permissions);
   if (problem !== undefined) return problem;
   // A framework may gain a principal, and over HTTP it keeps its principal when it subscribes without one. Otherwise enabling or
   // disabling authentication would lock out running frameworks.
@@ -77,9 +77,9 @@ function nextFrameworkId(turn: Turn): string {
   return `${turn.state.masterInfo.id}-${String(turn.state.next.framework++).padStart(4, "0")}`;
 }
 
-function addFramework(turn: Turn, id: string, { connection, wishes }: Subscription): void {
+function addFramework(turn: Turn, id: string, { connection, request }: Subscription): void {
   const framework: FrameworkRecord = {
-    ...describeFramework(id, wishes.framework_info, wishes),
+    ...describeFramework(id, request.framework_info, request),
     id,
     phase: "active",
     connection,
@@ -94,7 +94,7 @@ function addFramework(turn: Turn, id: string, { connection, wishes }: Subscripti
  * Handles a resubscription. Offers made to the previous subscription are recovered, and only the new connection is used from now
  * on.
  */
-function failOver(turn: Turn, known: FrameworkRecord, { connection: requested, wishes }: Subscription): void {
+function failOver(turn: Turn, known: FrameworkRecord, { connection: requested, request }: Subscription): void {
   const connection =
     requested.kind === "driver" && driverPid(known) === requested.pid ? { ...requested, isBack: true as const } : requested;
   const isSame = addressOf(known.connection) === addressOf(connection);
@@ -109,12 +109,12 @@ function failOver(turn: Turn, known: FrameworkRecord, { connection: requested, w
   forgetDeclineFilters(turn, offers);
   clearTimer(turn, { kind: "failoverTimedOut", frameworkId: known.id });
   // User and checkpoint cannot change while tasks run under them. As in Mesos, the old values are silently kept.
-  const { principal = known.info.principal } = wishes.framework_info;
-  const info = { ...wishes.framework_info, principal, user: known.info.user, checkpoint: known.info.checkpoint };
+  const { principal = known.info.principal } = request.framework_info;
+  const info = { ...request.framework_info, principal, user: known.info.user, checkpoint: known.info.checkpoint };
   const { offerConstraints: _, ...kept } = known;
   const framework: FrameworkRecord = {
     ...kept,
-    ...describeFramework(known.id, info, wishes),
+    ...describeFramework(known.id, info, request),
     phase: "active",
     connection,
     registeredAtMs: known.registeredAtMs === 0 ? turn.nowMs : known.registeredAtMs,

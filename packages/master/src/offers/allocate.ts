@@ -17,7 +17,7 @@ export function scheduleAllocation(turn: Turn): void {
   setTimer(turn, coalesceMs, { kind: "allocationDue", batch: false });
 }
 
-/** Allows at most 200 agents per slice, which take about 6 ms including their offers. See the allocator's `maxLooks`. */
+/** Allows at most 200 agents per slice, which take about 6 ms including their offers. See the allocator's `maxEvaluations`. */
 const evaluationsPerSlice = 4_000;
 
 /**
@@ -30,7 +30,7 @@ export function runAllocation(turn: Turn, batch: boolean): void {
     setTimer(turn, state.flags.allocationIntervalMs, { kind: "allocationDue", batch: true });
     sendInverseOffers(turn);
   } else state.allocationScheduled = false; // While a run is in progress, urgent work keeps rescheduling this timer.
-  if (!allocator.isRoundUnderWay) return beginRun(turn, batch);
+  if (!allocator.isRoundInProgress) return beginRun(turn, batch);
   state.batchWaits ||= batch;
 }
 
@@ -41,14 +41,14 @@ function beginRun(turn: Turn, batch: boolean): void {
 
 /** Runs the next slice of the current run, or starts the batch that was waiting for it. */
 export function continueAllocation(turn: Turn): void {
-  if (turn.allocator.isRoundUnderWay) return runSlice(turn, true);
+  if (turn.allocator.isRoundInProgress) return runSlice(turn, true);
   if (turn.state.batchWaits) beginRun(turn, true);
 }
 
 function runSlice(turn: Turn, batch: boolean): void {
   const { state, allocator, nowMs, random } = turn;
-  if (batch && !allocator.isRoundUnderWay) state.batchWaits = false;
-  const maxLooks = sliceOf(state.flags, evaluationsPerSlice);
-  makeOffers(turn, allocator.allocate({ nowMs, random, scope: batch ? "all" : "urgent", maxLooks }));
-  if (allocator.isRoundUnderWay || state.batchWaits) enqueueJob(turn, { kind: "allocate" });
+  if (batch && !allocator.isRoundInProgress) state.batchWaits = false;
+  const maxEvaluations = sliceOf(state.flags, evaluationsPerSlice);
+  makeOffers(turn, allocator.allocate({ nowMs, random, scope: batch ? "all" : "urgent", maxEvaluations }));
+  if (allocator.isRoundInProgress || state.batchWaits) enqueueJob(turn, { kind: "allocate" });
 }

@@ -6,7 +6,7 @@ import { log, type Turn } from "../turn.ts";
 import type { OperatorResponse } from "./call.ts";
 
 /** The response that Mesos gives for an unknown or gone agent. */
-export const unknownAgent: OperatorResponse = { status: 400, sentence: "Unknown agent" };
+export const unknownAgent: OperatorResponse = { status: 400, message: "Unknown agent" };
 
 /** DEACTIVATE_AGENT: stops offering the agent's resources. Its tasks keep running. */
 export function deactivateAgent(turn: Turn, { agent_id: { value: id } }: master.Call_DeactivateAgent): OperatorResponse {
@@ -20,8 +20,8 @@ export function deactivateAgent(turn: Turn, { agent_id: { value: id } }: master.
 /** REACTIVATE_AGENT: offers the agent's resources again and clears a completed drain. */
 export function reactivateAgent(turn: Turn, { agent_id: { value: id } }: master.Call_ReactivateAgent): OperatorResponse {
   const adminState = adminStateFor(turn.state, id);
-  if (!adminState?.deactivated) return { status: 400, sentence: "Agent is not deactivated" };
-  if (adminState.drain?.state === "DRAINING") return { status: 400, sentence: "Agent is still in the DRAINING state" };
+  if (!adminState?.deactivated) return { status: 400, message: "Agent is not deactivated" };
+  if (adminState.drain?.state === "DRAINING") return { status: 400, message: "Agent is still in the DRAINING state" };
   setAdminState(turn, id, { deactivated: false });
   log(turn, "info", `Agent ${id} reactivated by an operator`);
   return { status: 200 };
@@ -42,7 +42,7 @@ export function drainAgent(turn: Turn, call: master.Call_DrainAgent): OperatorRe
   const id = call.agent_id.value;
   if (!adminStateFor(turn.state, id)) return unknownAgent;
   if (turn.state.agents.get(id)?.capabilities.has("AGENT_DRAINING") === false)
-    return { status: 400, sentence: `Agent ${id} is not capable of draining` };
+    return { status: 400, message: `Agent ${id} is not capable of draining` };
   const config: DrainConfig = { max_grace_period: graceOf(call), mark_gone: call.mark_gone ?? false };
   setAdminState(turn, id, { deactivated: true, drain: { state: "DRAINING", config, startedAtMs: turn.nowMs } });
   const agent = turn.state.agents.get(id);
@@ -62,7 +62,7 @@ function graceOf({ max_grace_period: grace }: master.Call_DrainAgent): DrainConf
 /** MARK_AGENT_GONE: marks an agent and its tasks as permanently gone. */
 export function markAgentGone(turn: Turn, { agent_id: { value: id } }: master.Call_MarkAgentGone): OperatorResponse {
   if (turn.state.goneAgents.has(id)) return { status: 200 };
-  if (!adminStateFor(turn.state, id)) return { status: 404, sentence: `Agent '${id}' not found` };
+  if (!adminStateFor(turn.state, id)) return { status: 404, message: `Agent '${id}' not found` };
   log(turn, "info", `Agent ${id} was marked gone by an operator`);
   markGone(turn, id);
   return { status: 200 };

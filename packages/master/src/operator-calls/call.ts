@@ -18,4 +18,4 @@ export function respond({ format }: ReadRequest, body: HttpBody, headers: Readon
 /** The core's response to a write: 200 without a body, 202 if an agent has yet to apply it, or an error. */
 export type OperatorResponse =
   | { readonly status: 200 | 202 }
-  | { readonly status: 400 | 404 | 409 | 501; readonly sentence: string };
+  | { readonly status: 400 | 404 | 409 | 501; readonly message: string };

@@ -71,14 +71,14 @@ type ConvertAs = (agent: AgentRecord, operation: Offer_Operation) => ReturnType<
 function convertFree(turn: Turn, agentId: string, operation: Offer_Operation, convert: ConvertAs): OperatorResponse {
   const { type } = operation;
   const agent = turn.state.agents.get(agentId);
-  if (!agent) return { status: 400, sentence: "No agent found with specified ID" };
-  if (!agent.connected) return { status: 409, sentence: `Agent ${agentId} is disconnected: retry after it reconnects` };
+  if (!agent) return { status: 400, message: "No agent found with specified ID" };
+  if (!agent.connected) return { status: 409, message: `Agent ${agentId} is disconnected: retry after it reconnects` };
   const conversion = convert(agent, operation);
-  if (!conversion.ok) return { status: 400, sentence: `Invalid ${type} operation: ${conversion.error}` };
+  if (!conversion.ok) return { status: 400, message: `Invalid ${type} operation: ${conversion.error}` };
   const problem = conversionProblem(turn.state, agent, conversion.value);
-  if (problem !== undefined) return { status: 409, sentence: `Cannot apply ${type} on agent ${agentId}: ${problem}` };
+  if (problem !== undefined) return { status: 409, message: `Cannot apply ${type} on agent ${agentId}: ${problem}` };
   if (!makeFree(turn, agent, conversion.value.consumed))
-    return { status: 409, sentence: `Cannot apply ${type} on agent ${agentId}: some of these resources are in use by tasks` };
+    return { status: 409, message: `Cannot apply ${type} on agent ${agentId}: some of these resources are in use by tasks` };
   convertAgent(turn, turn.state.agents.get(agentId) ?? agent, conversion.value, { operation });
   return { status: 202 };
 }

@@ -15,7 +15,7 @@ import { machinesProblem, nameOf } from "./update-maintenance-schedule.ts";
  */
 export function startMaintenance(turn: Turn, { machines = [] }: master.Call_StartMaintenance): OperatorResponse {
   const problem = machinesProblem(machines) ?? modeProblem(turn.state, machines, "DRAINING", "brought down");
-  if (problem !== undefined) return { status: 400, sentence: problem };
+  if (problem !== undefined) return { status: 400, message: problem };
   const down = machines.map((id) => ({ ...record(turn.state, id), mode: "DOWN" as const }));
   persist(turn, ...down.map(putMachine));
   for (const machine of down) turn.state.machines.set(machineKey(machine.id), machine);
@@ -28,7 +28,7 @@ export function startMaintenance(turn: Turn, { machines = [] }: master.Call_Star
 /** STOP_MAINTENANCE: brings machines up and removes them from the schedule. */
 export function stopMaintenance(turn: Turn, { machines = [] }: master.Call_StopMaintenance): OperatorResponse {
   const problem = machinesProblem(machines) ?? modeProblem(turn.state, machines, "DOWN", "brought up");
-  if (problem !== undefined) return { status: 400, sentence: problem };
+  if (problem !== undefined) return { status: 400, message: problem };
   persist(turn, ...machines.map((id) => erase(keys.machine(record(turn.state, id)))));
   for (const id of machines) turn.state.machines.delete(machineKey(id));
   log(turn, "info", `${machines.length} machines are up again after maintenance`);

@@ -17,16 +17,16 @@ export function setQuota(turn: Turn, { quota_request: request }: master.Call_Set
     guaranteeProblem(guarantee) ??
     configsProblem([config], flags.roles) ??
     (quotas.has(role) ? `Cannot set quota for role '${role}' which already has quota` : undefined);
-  if (problem !== undefined) return { status: 400, sentence: `Failed to validate set quota request: ${problem}` };
+  if (problem !== undefined) return { status: 400, message: `Failed to validate set quota request: ${problem}` };
   const conflict = force ? undefined : overcommitProblem(turn.allocator.capacity, new Map(quotas).set(role, config));
-  if (conflict !== undefined) return { status: 409, sentence: conflict };
+  if (conflict !== undefined) return { status: 409, message: conflict };
   applyQuota(turn, [config]);
   return { status: 200 };
 }
 
 /** REMOVE_QUOTA and DELETE /quota/ROLE. */
 export function removeQuota(turn: Turn, { role }: master.Call_RemoveQuota): OperatorResponse {
-  if (!turn.state.quotas.has(role)) return { status: 400, sentence: `Failed to remove quota: Role '${role}' has no quota set` };
+  if (!turn.state.quotas.has(role)) return { status: 400, message: `Failed to remove quota: Role '${role}' has no quota set` };
   applyQuota(turn, [{ role }]);
   return { status: 200 };
 }

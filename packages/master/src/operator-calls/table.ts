@@ -32,7 +32,7 @@ export type CallType = NonNullable<master.Call["type"]>;
 /** The payload of a call of type T, which is the field named after the type. Undefined for a call without a payload. */
 type Payload<T extends CallType> = Lowercase<T> extends keyof master.Call ? NonNullable<master.Call[Lowercase<T>]> : undefined;
 
-/** One call of the operator API. A read has `answer` and a write has `perform`. A call with neither returns 501. */
+/** One call of the operator API. A read has `read` and a write has `perform`. A call with neither returns 501. */
 type OperatorCall<T extends CallType> = (Lowercase<T> extends keyof master.Call
   ? { /** The required payload field. */ readonly member: Lowercase<T> }
   : { readonly member?: undefined }) & {
@@ -41,7 +41,7 @@ type OperatorCall<T extends CallType> = (Lowercase<T> extends keyof master.Call
 } & (
     | {
         /** Serves a read from the current state, outside the core's steps. */
-        readonly answer?: (request: ReadRequest<T, Payload<T>>) => ApiResult;
+        readonly read?: (request: ReadRequest<T, Payload<T>>) => ApiResult;
         readonly needs?: RequiredPermissions<T>;
       }
     | {
@@ -56,31 +56,31 @@ type RequiredPermissions<T extends CallType> = (carried: Payload<T>, state: Mast
 
 /** The table of all operator API calls, shared by the API and the core. To add a call, add a file and an entry here. */
 const operatorCalls: { readonly [T in CallType]: OperatorCall<T> } = {
-  UNKNOWN: { answer: notImplemented },
-  SUBSCRIBE: { answer: subscribeToEvents },
+  UNKNOWN: { read: notImplemented },
+  SUBSCRIBE: { read: subscribeToEvents },
 
-  GET_HEALTH: { answer: smallReads.getHealth },
-  GET_FLAGS: { needs: requires("view_flags"), answer: smallReads.getFlags },
-  GET_VERSION: { answer: smallReads.getVersion },
-  GET_LOGGING_LEVEL: { answer: smallReads.getLoggingLevel },
-  GET_OPERATIONS: { answer: getOperations },
-  GET_WEIGHTS: { answer: smallReads.getWeights },
-  GET_MASTER: { answer: smallReads.getMaster },
-  GET_MAINTENANCE_STATUS: { answer: smallReads.getMaintenanceStatus },
-  GET_MAINTENANCE_SCHEDULE: { answer: smallReads.getMaintenanceSchedule },
-  GET_QUOTA: { answer: smallReads.getQuota },
-  GET_STATE: { answer: getCluster },
-  GET_AGENTS: { answer: getCluster },
-  GET_FRAMEWORKS: { answer: getCluster },
-  GET_EXECUTORS: { answer: getCluster },
-  GET_TASKS: { answer: getCluster },
-  GET_ROLES: { answer: getRoles },
-  GET_METRICS: { member: "get_metrics", answer: getMetrics },
+  GET_HEALTH: { read: smallReads.getHealth },
+  GET_FLAGS: { needs: requires("view_flags"), read: smallReads.getFlags },
+  GET_VERSION: { read: smallReads.getVersion },
+  GET_LOGGING_LEVEL: { read: smallReads.getLoggingLevel },
+  GET_OPERATIONS: { read: getOperations },
+  GET_WEIGHTS: { read: smallReads.getWeights },
+  GET_MASTER: { read: smallReads.getMaster },
+  GET_MAINTENANCE_STATUS: { read: smallReads.getMaintenanceStatus },
+  GET_MAINTENANCE_SCHEDULE: { read: smallReads.getMaintenanceSchedule },
+  GET_QUOTA: { read: smallReads.getQuota },
+  GET_STATE: { read: getCluster },
+  GET_AGENTS: { read: getCluster },
+  GET_FRAMEWORKS: { read: getCluster },
+  GET_EXECUTORS: { read: getCluster },
+  GET_TASKS: { read: getCluster },
+  GET_ROLES: { read: getRoles },
+  GET_METRICS: { member: "get_metrics", read: getMetrics },
 
-  SET_LOGGING_LEVEL: { member: "set_logging_level", needs: requires("set_log_level"), answer: setLoggingLevel },
+  SET_LOGGING_LEVEL: { member: "set_logging_level", needs: requires("set_log_level"), read: setLoggingLevel },
   // The log is the only file.
-  LIST_FILES: { member: "list_files", needs: requires("access_mesos_logs"), answer: listFiles },
-  READ_FILE: { member: "read_file", needs: requires("access_mesos_logs"), answer: readFile },
+  LIST_FILES: { member: "list_files", needs: requires("access_mesos_logs"), read: listFiles },
+  READ_FILE: { member: "read_file", needs: requires("access_mesos_logs"), read: readFile },
 
   UPDATE_WEIGHTS: { member: "update_weights", needs: weightPermissions, perform: updateWeights },
   UPDATE_QUOTA: {
@@ -123,7 +123,7 @@ const operatorCalls: { readonly [T in CallType]: OperatorCall<T> } = {
 interface AnyOperatorCall {
   readonly member?: keyof master.Call;
   readonly check?: (carried: unknown) => string | undefined;
-  readonly answer?: (request: ReadRequest) => ApiResult;
+  readonly read?: (request: ReadRequest) => ApiResult;
   readonly needs?: (carried: unknown, state: MasterState) => readonly Permission[];
   readonly perform?: (turn: Turn, carried: unknown, principal: string | undefined) => OperatorResponse;
 }
@@ -158,6 +158,6 @@ export function handleOperatorCall(turn: Turn, { requestId, call, principal }: O
   const { state } = turn;
   const forbidden = permissionProblem(state.flags.acls, principal, needs?.(carried, state) ?? []);
   if (forbidden !== undefined) return reply(turn, requestId, 403, `${type}: ${forbidden}`);
-  const answer = perform(turn, carried, principal);
-  reply(turn, requestId, answer.status, "sentence" in answer ? answer.sentence : undefined);
+  const response = perform(turn, carried, principal);
+  reply(turn, requestId, response.status, "message" in response ? response.message : undefined);
 }

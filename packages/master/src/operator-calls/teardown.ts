@@ -7,7 +7,7 @@ import type { OperatorResponse } from "./call.ts";
 /** TEARDOWN: removes a framework and kills all its tasks. */
 export function tearDown(turn: Turn, { framework_id }: master.Call_Teardown): OperatorResponse {
   const framework = turn.state.frameworks.get(framework_id.value);
-  if (!framework) return { status: 400, sentence: "No framework found with specified ID" };
+  if (!framework) return { status: 400, message: "No framework found with specified ID" };
   // An HTTP stream is closed with its framework, but a driver would wait for offers forever without this error.
   const error = { message: "Framework has been removed" };
   if (framework.connection.kind === "driver") sendEvent(turn, framework, { type: "ERROR", error });

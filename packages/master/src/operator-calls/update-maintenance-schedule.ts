@@ -20,7 +20,7 @@ const maxMachines = 10_000;
 export function updateMaintenanceSchedule(turn: Turn, { schedule }: master.Call_UpdateMaintenanceSchedule): OperatorResponse {
   const { machines } = turn.state;
   const problem = scheduleProblem(schedule, machines);
-  if (problem !== undefined) return { status: 400, sentence: problem };
+  if (problem !== undefined) return { status: 400, message: problem };
   const next = recordsOf(schedule, machines);
   persist(turn, ...changes([...machines.values()], next));
   machines.clear();

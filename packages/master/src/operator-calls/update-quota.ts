@@ -18,14 +18,14 @@ import { consumedBy, guaranteesOf, limitsOf, rescindForQuota } from "./rescind-f
 export function updateQuota(turn: Turn, call: master.Call_UpdateQuota): OperatorResponse {
   const { quota_configs: configs = [], force = false } = call;
   const problem = configsProblem(configs, turn.state.flags.roles);
-  if (problem !== undefined) return { status: 400, sentence: problem };
+  if (problem !== undefined) return { status: 400, message: problem };
   const next = new Map(turn.state.quotas);
   for (const config of configs) {
     if (isDefault(config)) next.delete(config.role);
     else next.set(config.role, config);
   }
   const conflict = force ? undefined : (lowLimitsProblem(turn, configs) ?? overcommitProblem(turn.allocator.capacity, next));
-  if (conflict !== undefined) return { status: 400, sentence: conflict };
+  if (conflict !== undefined) return { status: 400, message: conflict };
   applyQuota(turn, configs);
   return { status: 200 };
 }

@@ -10,12 +10,12 @@ import type { OperatorResponse } from "./call.ts";
 export function updateWeights(turn: Turn, { weight_infos: infos = [] }: master.Call_UpdateWeights): OperatorResponse {
   for (const { role = "", weight } of infos) {
     const problem = validateRole(role);
-    if (problem !== undefined) return { status: 400, sentence: `Cannot set the weight of an invalid role: ${problem}` };
+    if (problem !== undefined) return { status: 400, message: `Cannot set the weight of an invalid role: ${problem}` };
     if (!mayHaveRole(turn.state.flags.roles, role)) {
-      return { status: 400, sentence: `Role '${role}' is not in the list of --roles that this master accepts` };
+      return { status: 400, message: `Role '${role}' is not in the list of --roles that this master accepts` };
     }
     if (!(weight > 0 && Number.isFinite(weight))) {
-      return { status: 400, sentence: `Invalid weight ${weight} for role '${role}': expected a number greater than 0` };
+      return { status: 400, message: `Invalid weight ${weight} for role '${role}': expected a number greater than 0` };
     }
   }
   const changed = new Map(infos.map(({ role = "", weight }) => [role, weight]));

@@ -15,8 +15,8 @@ export function receiveFromDriver(turn: Turn, pid: string, message: DriverMessag
     case "mesos.scheduler.Call": {
       const { subscribe: requested, ...call } = message.body;
       if (call.type !== "SUBSCRIBE" || !requested) return handleSchedulerCall(turn, { kind: "driverCall", pid, call });
-      const { force = false, ...wishes } = requested;
-      return register(turn, pid, wishes, force, call.framework_id?.value);
+      const { force = false, ...request } = requested;
+      return register(turn, pid, request, force, call.framework_id?.value);
     }
     case "mesos.internal.RegisterFrameworkMessage":
       return register(turn, pid, { framework_info: message.body.framework }, false);
@@ -40,17 +40,17 @@ function register(
   callId = requested.framework_info.id?.value,
 ): void {
   const connection = { kind: "driver", pid } as const;
-  const wishes = { ...requested, framework_info: withPrincipal(turn, pid, requested.framework_info) };
+  const request = { ...requested, framework_info: withPrincipal(turn, pid, requested.framework_info) };
   const problem =
-    schedulerCallProblem({ type: "SUBSCRIBE", framework_id: { value: callId ?? "" }, subscribe: wishes }) ??
-    driverAuthenticationProblem(turn, pid, wishes.framework_info) ??
+    schedulerCallProblem({ type: "SUBSCRIBE", framework_id: { value: callId ?? "" }, subscribe: request }) ??
+    driverAuthenticationProblem(turn, pid, request.framework_info) ??
     (turn.state.agentsByPid.has(pid) ? `An agent is registered at ${pid}` : undefined);
-  if (problem !== undefined) return rejectSubscription(turn, connection, wishes.framework_info, problem);
+  if (problem !== undefined) return rejectSubscription(turn, connection, request.framework_info, problem);
   const frameworkId = callId === "" ? undefined : callId;
   const registered = turn.state.frameworks.get(turn.state.frameworksByPid.get(pid) ?? "");
   // A driver retries until it receives the response.
   if (registered?.phase === "active" && frameworkId === undefined) return sendSubscribed(turn, registered);
   // A pid identifies one scheduler, so the framework previously registered there has disconnected without notice.
   if (registered && registered.id !== frameworkId) driverDisconnected(turn, pid);
-  subscribe(turn, { connection, frameworkId, wishes, force });
+  subscribe(turn, { connection, frameworkId, request, force });
 }

@@ -41,13 +41,13 @@ export function replyToCall(turn: Turn, event: Called, status: number, message?:
   logPeer(turn, pid, `Ignoring ${call.type} from the driver at ${pid} for framework ${call.framework_id?.value}: ${message}`);
 }
 
-function callerProblem(framework: FrameworkRecord, event: Called): [status: number, sentence: string] | undefined {
+function callerProblem(framework: FrameworkRecord, event: Called): [status: number, message: string] | undefined {
   if (event.kind === "schedulerCall") return clientProblem(framework, event);
   if (!isConnected(framework)) return [403, "Framework is not subscribed"];
   return driverPid(framework) === event.pid ? undefined : [403, "Framework is subscribed on a different connection"];
 }
 
-function clientProblem(framework: FrameworkRecord, event: SchedulerCalled): [status: number, sentence: string] | undefined {
+function clientProblem(framework: FrameworkRecord, event: SchedulerCalled): [status: number, message: string] | undefined {
   const { principal } = framework.info;
   if (event.principal !== undefined && event.principal !== principal) {
     return [

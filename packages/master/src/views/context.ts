@@ -12,7 +12,7 @@ export interface AllocatorView {
   /** Whether offers are paused after a failover until enough agents have reregistered. */
   readonly isPaused: boolean;
   explain(request: ExplainRequest, nowMs: number): readonly RoleExplanation[] | undefined;
-  prospects(request: CapacityRequest): AvailableCapacity | undefined;
+  availableCapacity(request: CapacityRequest): AvailableCapacity | undefined;
 }
 
 /** The values of `/metrics/snapshot` that are not part of the core's state. */

@@ -45,15 +45,15 @@ export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles
     const { total, entries } = listing;
     const directory = listing.isFile ? posix.dirname(path) : path;
     const shown = arrayParts(entries, (entry) => entryJson(directory, entry));
-    if (page) return answerJson(request, pageParts(total, page.offset, shown));
-    const answer = answerJson(request, chunked(shown));
+    if (page) return jsonpResponse(request, pageParts(total, page.offset, shown));
+    const answer = jsonpResponse(request, chunked(shown));
     return { ...answer, headers: { ...answer.headers, "X-Total-Count": String(total) } };
   });
   add("read", async (request) => {
     const path = pathOf(request);
     const offset = numberOf(request, "offset", -1);
     const length = numberOf(request, "length", -1);
-    return withFile(files, path, async (file) => answerJson(request, JSON.stringify(await readText(file, offset, length))));
+    return withFile(files, path, async (file) => jsonpResponse(request, JSON.stringify(await readText(file, offset, length))));
   });
   add("download", async (request) => {
     const path = pathOf(request);
@@ -73,10 +73,10 @@ export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles
     }
     return sendFile(request, file.handle, file.size, headers);
   });
-  add("debug", async (request) => answerJson(request, JSON.stringify(Object.fromEntries(files.entries()))));
+  add("debug", async (request) => jsonpResponse(request, JSON.stringify(Object.fromEntries(files.entries()))));
 }
 
-function answerJson({ query }: HttpRequest, json: HttpBody): HttpResponse {
+function jsonpResponse({ query }: HttpRequest, json: HttpBody): HttpResponse {
   const { status, headers, body } = jsonOrJsonp(json, query.get("jsonp"));
   return { status, headers, body };
 }

@@ -33,7 +33,7 @@ export class Inbound {
     // too.
     this.#http = createKeepAliveServer((request, response) => {
       toOriginForm(request);
-      if (isMessage(request)) void this.#answerMessage(request, response);
+      if (isMessage(request)) void this.#handleMessage(request, response);
       else options.listener(request, response);
     });
     this.#server = createServer(
@@ -143,7 +143,7 @@ export class Inbound {
     if (known) this.#options.onMessage({ from: formatUpid(from), to, name, body });
   }
 
-  async #answerMessage(request: HttpMessage, response: ServerResponse): Promise<void> {
+  async #handleMessage(request: HttpMessage, response: ServerResponse): Promise<void> {
     const refusal = this.#options.guard?.(request);
     if (refusal) return writeResponse(request, response, refusal, { gzip: false, headers: {}, onBug: () => {} });
     const finish = (status: number): void => void response.writeHead(status, { "Content-Length": "0" }).end();

@@ -5,7 +5,7 @@ import { silentLog } from "@mesolite/runtime";
 import { expect, test } from "vitest";
 import { HttpAuthenticator } from "./http-authenticator.ts";
 
-const locks: AuthConfig = {
+const auth: AuthConfig = {
   refusal: challengesOf("agent"),
   realms: new Set<Realm>(["readonly"]),
   secrets: secretsOf(
@@ -22,7 +22,7 @@ function requestWith(login?: string, remoteAddress = "10.0.0.1"): IncomingMessag
 }
 
 test("returns the principal of an authenticated client, and challenges others with the realm", () => {
-  const authenticator = new HttpAuthenticator(locks, silentLog);
+  const authenticator = new HttpAuthenticator(auth, silentLog);
   expect(authenticator.enter(requestWith("ann:right"), "readonly")).toEqual({ principal: "ann" });
   expect(authenticator.enter(requestWith(), "readwrite")).toEqual({});
   for (const login of [undefined, "ann:wrong"])
@@ -36,7 +36,7 @@ test("returns the principal of an authenticated client, and challenges others wi
 test("throttles a guessing client even for the right password, spares other clients, and logs no passwords", () => {
   let nowMs = 0;
   const lines: string[] = [];
-  const authenticator = new HttpAuthenticator(locks, { ...silentLog, warn: (line) => lines.push(line) }, undefined, () => nowMs);
+  const authenticator = new HttpAuthenticator(auth, { ...silentLog, warn: (line) => lines.push(line) }, undefined, () => nowMs);
   const statuses = (login: string, times: number, address?: string) =>
     Array.from({ length: times }, () => authenticator.enter(requestWith(login, address), "readonly").refusal?.status);
   expect(statuses("ann:guess", 12)).toEqual([...Array<number>(10).fill(401), 429, 429]);
@@ -53,7 +53,7 @@ test("accepts a token while its owner's password is being guessed, and does not 
   const lines: string[] = [];
   const principalOf = (token: string) => (token === "good" ? ok("ann") : err("has expired"));
   const log = { ...silentLog, warn: (line: string) => void lines.push(line) };
-  const authenticator = new HttpAuthenticator({ ...locks, principalOf, refusal: challengesOf("agent", true) }, log);
+  const authenticator = new HttpAuthenticator({ ...auth, principalOf, refusal: challengesOf("agent", true) }, log);
   const authenticateWith = (authorization: string) =>
     authenticator.enter({ ...requestWith(), headers: { authorization } } as IncomingMessage, "readonly");
   const statuses = Array.from({ length: 12 }, () => authenticator.enter(requestWith("ann:guess"), "readonly").refusal?.status);

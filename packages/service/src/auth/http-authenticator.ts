@@ -23,15 +23,15 @@ const anonymous: Entry = {};
 
 /** Authenticates requests to the realms of a daemon. */
 export class HttpAuthenticator {
-  readonly #locks: AuthConfig | undefined;
+  readonly #auth: AuthConfig | undefined;
   readonly #guesses = new LoginThrottle();
   readonly #log: ThrottledLog;
   readonly #audit: AuditLog | undefined;
   readonly #nowMs: () => number;
 
   /** @param locks the authentication settings. If absent, no realm requires authentication */
-  constructor(locks: AuthConfig | undefined, log: Log, audit?: AuditLog, nowMs = () => performance.now()) {
-    this.#locks = locks;
+  constructor(auth: AuthConfig | undefined, log: Log, audit?: AuditLog, nowMs = () => performance.now()) {
+    this.#auth = auth;
     this.#audit = audit;
     this.#log = new ThrottledLog((line) => log.warn(line));
     this.#nowMs = nowMs;
@@ -46,10 +46,10 @@ export class HttpAuthenticator {
   }
 
   #authenticate(request: IncomingMessage, realm: Realm): Entry {
-    const locks = this.#locks;
-    if (locks === undefined) return anonymous;
-    const admission = admit(locks, realm, request.headers.authorization);
-    if (admission.kind === "refused") return { refusal: this.#refuse(request, admission, locks, realm) };
+    const auth = this.#auth;
+    if (auth === undefined) return anonymous;
+    const admission = admit(auth, realm, request.headers.authorization);
+    if (admission.kind === "refused") return { refusal: this.#refuse(request, admission, auth, realm) };
     if ("executor" in admission) return { executor: admission.executor };
     if (!("principal" in admission)) return anonymous;
     const { principal, by } = admission;
@@ -62,19 +62,19 @@ export class HttpAuthenticator {
     return { principal };
   }
 
-  #refuse(request: IncomingMessage, refused: Refused, locks: AuthConfig, realm: Realm): HttpResponse {
+  #refuse(request: IncomingMessage, refused: Refused, auth: AuthConfig, realm: Realm): HttpResponse {
     const { named, problem } = refused;
     const address = clientAddress(request);
     if (problem !== undefined) {
       // A signing key cannot be guessed online, so bad tokens are not throttled.
-      this.#log.tell(address, `Rejected a token from ${address}: the token ${problem}`);
+      this.#log.write(address, `Rejected a token from ${address}: the token ${problem}`);
     } else if (named !== undefined) {
       const pauseMs = this.#guesses.pauseMs(address, named, this.#nowMs());
       if (pauseMs > 0) return tooMany(pauseMs);
       if (this.#guesses.recordFailure(address, named, this.#nowMs()))
-        this.#log.tell(address, `Throttling ${address} after repeated failed logins as "${oneLine(named, 100)}"`);
+        this.#log.write(address, `Throttling ${address} after repeated failed logins as "${oneLine(named, 100)}"`);
     }
-    return toResponse(locks.refusal(realm, refused));
+    return toResponse(auth.refusal(realm, refused));
   }
 }
 

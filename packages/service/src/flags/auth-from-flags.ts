@@ -32,12 +32,12 @@ const programs = {
   master: {
     source: "credentials",
     known: ["basic", "jwt"],
-    locks: [
+    realmFlags: [
       ...operatorRealms,
       { flag: "authenticate_http_frameworks", realm: "scheduler", authenticators: "http_framework_authenticators" },
     ],
   },
-  agent: { source: "http_credentials", known: ["basic", "jwt"], locks: operatorRealms },
+  agent: { source: "http_credentials", known: ["basic", "jwt"], realmFlags: operatorRealms },
 } as const;
 
 /**
@@ -52,13 +52,13 @@ export function authConfigFromFlags(
   principalOf: AuthConfig["principalOf"],
   log: Log,
 ): AuthConfig | undefined {
-  const { source, known, locks } = programs[program];
-  const enabled = locks.filter(({ flag }) => flags[flag]);
+  const { source, known, realmFlags } = programs[program];
+  const enabled = realmFlags.filter(({ flag }) => flags[flag]);
   const [first] = enabled;
   if (first === undefined) {
     if (principalOf)
       log.warn(
-        `--http_token_keys: tokens are not checked while authentication is disabled: see ${locks.map(({ flag }) => `--${flag}`).join(", ")}`,
+        `--http_token_keys: tokens are not checked while authentication is disabled: see ${realmFlags.map(({ flag }) => `--${flag}`).join(", ")}`,
       );
     return undefined;
   }

@@ -41,7 +41,7 @@ export class PendingReplies {
    * @param waitsForDisk keep waiting while the disk is full. This is for scheduler calls, which would be lost, whereas a user can
    * retry
    */
-  ask(requestId: string, response: ServerResponse, dispatch: () => boolean, waitsForDisk = false): Promise<CoreReply> {
+  request(requestId: string, response: ServerResponse, dispatch: () => boolean, waitsForDisk = false): Promise<CoreReply> {
     return new Promise((resolve) => {
       if (this.#full !== undefined && !waitsForDisk) return resolve(this.#refusal(`${this.#full}. Nothing was changed`));
       if (this.#waiting.size >= this.#maxPending) return resolve(this.#refusal("Overloaded: try again later"));

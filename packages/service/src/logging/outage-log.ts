@@ -21,7 +21,7 @@ export class OutageLog {
   }
 
   /** Reports an outage. The latest reason is the one that is logged. */
-  tell(problem: string): void {
+  report(problem: string): void {
     this.#problem = problem;
     if (this.#timer) return;
     this.#sinceMs = Date.now();
@@ -29,7 +29,7 @@ export class OutageLog {
   }
 
   /** Ends the outage, because it is over or no longer matters. The next report starts a new one. */
-  over(): void {
+  clear(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
   }

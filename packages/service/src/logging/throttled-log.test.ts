@@ -18,22 +18,22 @@ function logged(): { log: ThrottledLog; lines: string[]; minute: () => void } {
 
 test("prints a peer's first lines, then one summary per minute until it has been quiet for a minute", () => {
   const { log, lines, minute } = logged();
-  for (let i = 1; i <= 1_000; i++) log.tell("a", `line ${i}`);
+  for (let i = 1; i <= 1_000; i++) log.write("a", `line ${i}`);
   expect(lines).toEqual(["line 1", "line 2", "line 3", "line 4", "line 5"]);
   minute();
   expect(lines.slice(5)).toEqual(["Suppressed 995 more messages about a in the last minute. The last one was: line 1000"]);
-  log.tell("a", "again");
+  log.write("a", "again");
   minute();
   expect(lines.slice(6)).toEqual(["Suppressed 1 more messages about a in the last minute. The last one was: again"]);
   minute();
-  log.tell("a", "much later");
+  log.write("a", "much later");
   expect(lines.slice(7)).toEqual(["much later"]);
 });
 
 test("a chatty peer does not silence another", () => {
   const { log, lines, minute } = logged();
-  for (let i = 0; i < 100; i++) log.tell("a", "a's");
-  log.tell("b", "b's");
+  for (let i = 0; i < 100; i++) log.write("a", "a's");
+  log.write("b", "b's");
   expect(lines.at(-1)).toBe("b's");
   minute();
   minute();
@@ -42,14 +42,14 @@ test("a chatty peer does not silence another", () => {
 
 test("tracks at most a thousand peers", () => {
   const { log, lines, minute } = logged();
-  for (let i = 0; i < 5_000; i++) log.tell(`p${i}`, `of p${i}`);
+  for (let i = 0; i < 5_000; i++) log.write(`p${i}`, `of p${i}`);
   expect(lines).toHaveLength(1_005);
   minute();
   expect(lines.slice(1_005)).toEqual([
     "Suppressed 3995 more messages about others in the last minute. The last one was: of p4999",
   ]);
   minute();
-  log.tell("p4999", "of p4999");
+  log.write("p4999", "of p4999");
   expect(lines.at(-1)).toBe("of p4999");
 });
 

@@ -27,7 +27,7 @@ export class ThrottledLog {
     this.#later = later;
   }
 
-  tell(peer: string, line: string): void {
+  write(peer: string, line: string): void {
     const entry = this.#entryOf(peer);
     entry.last = line;
     if (entry.lines < linesPerPeer) {

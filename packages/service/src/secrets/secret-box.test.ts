@@ -21,15 +21,15 @@ function logged() {
 
 test("decrypts only what it has encrypted", () => {
   const box = SecretBox.ofThisProcess();
-  const closed = box.close(value, "db");
-  expect(box.open(closed, "db")).toEqual(value);
-  expect(Buffer.from(closed).includes(value)).toBe(false);
-  expect(box.close(value, "db")).not.toEqual(closed);
-  const changed = Buffer.from(closed);
+  const encrypted = box.encrypt(value, "db");
+  expect(box.decrypt(encrypted, "db")).toEqual(value);
+  expect(Buffer.from(encrypted).includes(value)).toBe(false);
+  expect(box.encrypt(value, "db")).not.toEqual(encrypted);
+  const changed = Buffer.from(encrypted);
   changed[changed.length - 1]! ^= 1;
-  for (const bytes of [changed, closed.subarray(0, 10), Buffer.alloc(0)]) expect(box.open(bytes, "db")).toBeUndefined();
-  expect(box.open(closed, "other")).toBeUndefined();
-  expect(SecretBox.ofThisProcess().open(closed, "db")).toBeUndefined();
+  for (const bytes of [changed, encrypted.subarray(0, 10), Buffer.alloc(0)]) expect(box.decrypt(bytes, "db")).toBeUndefined();
+  expect(box.decrypt(encrypted, "other")).toBeUndefined();
+  expect(SecretBox.ofThisProcess().decrypt(encrypted, "db")).toBeUndefined();
 });
 
 test("creates a key once, readable only by its user", () => {
@@ -40,7 +40,7 @@ test("creates a key once, readable only by its user", () => {
   expect(loadOrCreateSecretKey(path, log).keyId).toBe(made.keyId);
   expect([statSync(path).mode & 0o777, readdirSync(dir), warnings]).toEqual([0o600, ["secret.key"], []]);
   chmodSync(path, 0o644);
-  expect(readSecretKey(path, log).open(made.close(value))).toEqual(value);
+  expect(readSecretKey(path, log).decrypt(made.encrypt(value))).toEqual(value);
   expect(warnings).toEqual([expect.stringContaining(`chmod 600 ${path}`)]);
 });
 

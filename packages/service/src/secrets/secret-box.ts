@@ -29,7 +29,7 @@ export class SecretBox {
    * Encrypts a value.
    * @param associatedData the same text is required to decrypt it
    */
-  close(value: Uint8Array, associatedData = ""): Uint8Array {
+  encrypt(value: Uint8Array, associatedData = ""): Uint8Array {
     const nonce = randomBytes(nonceBytes);
     const encryptor = createCipheriv(cipher, this.#key, nonce, { authTagLength: tagBytes }).setAAD(Buffer.from(associatedData));
     const encrypted = [encryptor.update(value), encryptor.final()];
@@ -37,7 +37,7 @@ export class SecretBox {
   }
 
   /** Decrypts a value. Returns undefined if the key or the associated data does not match. */
-  open(encrypted: Uint8Array, associatedData = ""): Uint8Array | undefined {
+  decrypt(encrypted: Uint8Array, associatedData = ""): Uint8Array | undefined {
     const [tagAt, valueAt] = [nonceBytes, nonceBytes + tagBytes];
     if (encrypted.length < valueAt) return undefined;
     const decryptor = createDecipheriv(cipher, this.#key, encrypted.subarray(0, tagAt), { authTagLength: tagBytes })

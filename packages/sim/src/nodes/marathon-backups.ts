@@ -26,10 +26,10 @@ export class MarathonBackups {
   prepare(store: Contents, nowMs: number): readonly Put[] {
     const errand = pendingBackupIn(store);
     if (!errand) return [];
-    const current = new Map([...store].filter(([key]) => key !== storeKeys.errand));
+    const current = new Map([...store].filter(([key]) => key !== storeKeys.pendingBackup));
     if (errand.backup !== undefined) this.#files.set(errand.backup, current);
     const backup = this.#files.get(errand.restore ?? "");
-    if (!backup) return [{ key: storeKeys.errand, value: undefined }];
+    if (!backup) return [{ key: storeKeys.pendingBackup, value: undefined }];
     this.#onRestore();
     const next = errand.restore?.endsWith(rawCopySuffix) ? backup : restoredStore(current, backup, nowMs);
     return [...new Set([...store.keys(), ...next.keys()])].map((key) => ({ key, value: next.get(key) }));

@@ -1,7 +1,7 @@
 /** The state for logging a check's results to the sandbox's stderr. Failures and recoveries are logged, but not every result. */
 export interface CheckNotes {
   /** The last failure reason that was logged. Undefined if no failure has been logged since the last recovery. */
-  readonly told?: string;
+  readonly lastLogged?: string;
   readonly failuresInARow: number;
   /**
    * A rate limiter. Each line advances this time by a minute, with a burst of ten lines, so a flapping check logs one line per
@@ -28,11 +28,11 @@ export function noteCheck(
 ): { readonly next: CheckNotes; readonly line?: string } {
   const failuresInARow = reason === undefined ? 0 : notes.failuresInARow + 1;
   const next = { ...notes, failuresInARow };
-  const shouldLog = reason !== notes.told || isPowerOfTen(failuresInARow);
+  const shouldLog = reason !== notes.lastLogged || isPowerOfTen(failuresInARow);
   if (!shouldLog || notes.paidUntilMs - nowMs > maxBurstMs) return { next };
   const count = failuresInARow > 1 ? ` (${failuresInARow} failures in a row)` : "";
   return {
-    next: { ...next, told: reason, paidUntilMs: Math.max(notes.paidUntilMs, nowMs) + lineIntervalMs },
+    next: { ...next, lastLogged: reason, paidUntilMs: Math.max(notes.paidUntilMs, nowMs) + lineIntervalMs },
     line: `${new Date(nowMs).toISOString()} mesolite: ${name} ${reason === undefined ? "passes again" : `failed: ${reason}${count}`}`,
   };
 }

@@ -33,15 +33,15 @@ export class ClusterWatch {
     this.#completed = new ChangeTracker(state.completedFrameworks, Object.is);
   }
 
-  look(state: MasterState, nowMs: number): Changes {
+  poll(state: MasterState, nowMs: number): Changes {
     const settings = [...state.quotas.values(), ...state.weights.keys(), ...state.weights.values(), ...state.machines.values()];
     const hasNewSettings = !isSameList(settings, this.#settings);
     this.#settings = settings;
     return {
       ...this.#pollAgents(state),
-      frameworks: this.#frameworks.look(state.frameworks).changed,
-      completed: this.#completed.look(state.completedFrameworks).changed,
-      offers: this.#offers.look(heldOffers(state, nowMs)),
+      frameworks: this.#frameworks.poll(state.frameworks).changed,
+      completed: this.#completed.poll(state.completedFrameworks).changed,
+      offers: this.#offers.poll(heldOffers(state, nowMs)),
       hasNewSettings,
     };
   }
@@ -53,7 +53,7 @@ export class ClusterWatch {
   }
 
   #pollAgents(state: MasterState): Pick<Changes, "agents" | "unreachable"> {
-    const agents = this.#agents.look(state.agents);
+    const agents = this.#agents.poll(state.agents);
     for (const { id, info } of agents.gone) if (state.unreachableAgents.has(id)) this.#lostHosts.set(id, info.hostname);
     const unreachable = [...state.unreachableAgents.keys()].slice(-maxRows);
     if (isSameList(unreachable, this.#unreachable)) return { agents };
@@ -115,7 +115,7 @@ class ChangeTracker<T> {
     this.#isSame = isSame;
   }
 
-  look(now: ReadonlyMap<string, T>): Change<T> {
+  poll(now: ReadonlyMap<string, T>): Change<T> {
     const changed: T[] = [];
     for (const [id, record] of now) {
       const before = this.#records.get(id);

@@ -81,7 +81,7 @@ function quotaLeft(
   role: string | undefined,
 ): Partial<ClusterCapacity> {
   if (frameworkId === undefined || role === undefined || !viewer.may("get_quotas", role)) return {};
-  const { limitLeft, headroomLeft } = allocator.prospects({ frameworkId, role, limit: 0 }) ?? {};
+  const { limitLeft, headroomLeft } = allocator.availableCapacity({ frameworkId, role, limit: 0 }) ?? {};
   return { ...(limitLeft && { limitLeft }), ...(headroomLeft && { headroomLeft }) };
 }
 

@@ -35,7 +35,7 @@ export function availableCapacityView({ query }: ApiRequest, context: ApiContext
   const refusal = explainDenial(context, frameworkId, role);
   if (refusal !== undefined) return forbidden(refusal);
   const framework = state.frameworks.get(frameworkId);
-  const found = allocator.prospects({ frameworkId, role, from: Number(from), limit: pageSize });
+  const found = allocator.availableCapacity({ frameworkId, role, from: Number(from), limit: pageSize });
   if (framework === undefined || found === undefined) return textReply(404, `Unknown framework ${frameworkId}`);
   const agents = found.agents.flatMap(({ agentId, resources }) => {
     const agent = state.agents.get(agentId);

@@ -34,8 +34,8 @@ export type ContainerCallResult =
       readonly finish: (end: ContainerEnd | undefined) => HttpReply;
     }
   | { readonly kind: "killContainer"; readonly containerId: string; readonly signal: number }
-  /** `aloneDir` is the sandbox directory of a standalone container. */
-  | { readonly kind: "removeCalled"; readonly containerId: string; readonly aloneDir: string | undefined };
+  /** `standaloneDir` is the sandbox directory of a standalone container. */
+  | { readonly kind: "removeCalled"; readonly containerId: string; readonly standaloneDir: string | undefined };
 
 const resultKinds: Readonly<Record<ContainerCallResult["kind"], true>> = {
   launchCalled: true,

@@ -82,8 +82,8 @@ describe("container calls", () => {
 
   it("removes the sandbox of a standalone container even if the container is no longer tracked", () => {
     const remove = (container_id: object) => sendCall("REMOVE_CONTAINER", () => ({ container_id })).answer;
-    expect(remove({ value: "web" })).toMatchObject({ containerId: "web", aloneDir: "/var/lib/agent/containers/web" });
-    expect(remove({ value: "n", parent: { value: "p" } })).toMatchObject({ containerId: "n", aloneDir: undefined });
+    expect(remove({ value: "web" })).toMatchObject({ containerId: "web", standaloneDir: "/var/lib/agent/containers/web" });
+    expect(remove({ value: "n", parent: { value: "p" } })).toMatchObject({ containerId: "n", standaloneDir: undefined });
   });
 
   it.each([

@@ -86,7 +86,11 @@ export function killContainer({ container_id, signal = 9 }: agent.Call_KillConta
 /** Handles REMOVE_CONTAINER and REMOVE_NESTED_CONTAINER. */
 export function removeContainer({ value, parent }: ContainerID, { state }: ApiContext): ContainerCallResult | HttpReply {
   if (!isUsableId(value)) return badRequest(`'${value}' is not a valid container ID`);
-  return { kind: "removeCalled", containerId: value, aloneDir: parent ? undefined : standalonePath(state.config.workDir, value) };
+  return {
+    kind: "removeCalled",
+    containerId: value,
+    standaloneDir: parent ? undefined : standalonePath(state.config.workDir, value),
+  };
 }
 
 export function unknownContainer({ value }: ContainerID): HttpReply {

@@ -27,7 +27,7 @@ export function listContainers(
       ? viewer.may("view_standalone_containers")
       : viewer.may("view_containers", userOfContainer(context, containerId)));
   const inner = all.filter((one) => {
-    return (showsNested || one.parent === undefined) && (showsStandalone || !one.isOfAlone) && isVisible(one);
+    return (showsNested || one.parent === undefined) && (showsStandalone || !one.isStandalone) && isVisible(one);
   });
   return {
     containerIds: [...executors, ...inner].map(({ containerId }) => containerId),
@@ -43,7 +43,7 @@ interface Inner {
   readonly parent: string | undefined;
   readonly pid: number | undefined;
   /** Whether the container is standalone or nested in a standalone container. */
-  readonly isOfAlone: boolean;
+  readonly isStandalone: boolean;
   /** Undefined for a session, which shares the resources of its parent. */
   readonly resources: ContainerResources | undefined;
 }
@@ -53,12 +53,12 @@ function innerContainers({ state, called }: ApiContext): readonly Inner[] {
   const members = [...state.containers.values()].flatMap((owner): readonly Inner[] => {
     if (owner.kind !== "grouped" || owner.phase !== "running") return [];
     const { containerId, parentId, pid, task } = owner;
-    return [{ containerId, parent: parentId, pid, isOfAlone: false, resources: containerResources(task.info, 0) }];
+    return [{ containerId, parent: parentId, pid, isStandalone: false, resources: containerResources(task.info, 0) }];
   });
   const all = new Map((called?.running() ?? []).map((one) => [one.containerId, one]));
-  const isOfAlone = (id: string): boolean => {
+  const isStandalone = (id: string): boolean => {
     const one = all.get(id);
-    return one !== undefined && (one.parent === undefined || isOfAlone(one.parent));
+    return one !== undefined && (one.parent === undefined || isStandalone(one.parent));
   };
   return [
     ...members,
@@ -66,7 +66,7 @@ function innerContainers({ state, called }: ApiContext): readonly Inner[] {
       containerId,
       parent,
       pid,
-      isOfAlone: isOfAlone(containerId),
+      isStandalone: isStandalone(containerId),
       resources: spec,
     })),
   ];
