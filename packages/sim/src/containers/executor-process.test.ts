@@ -57,11 +57,11 @@ function start(behavior: Partial<ExecutorBehavior> = {}) {
     });
   run(10);
   process.receive({ type: "SUBSCRIBED" });
-  return { process, said: sent, statuses, subscriptions, exits, run, launch };
+  return { process, sent, statuses, subscriptions, exits, run, launch };
 }
 
 test("retries status updates until they are acknowledged", () => {
-  const { process, said: sent, statuses, run, launch } = start();
+  const { process, sent, statuses, run, launch } = start();
   launch("a", "finish 1000");
   run(15_000);
   expect(sent).toEqual(["a TASK_RUNNING", "a TASK_FINISHED", "a TASK_RUNNING", "a TASK_FINISHED"]);
@@ -84,11 +84,11 @@ test("resubscribes with unacknowledged tasks and updates, or exits after the rec
 test("misbehaves as configured", () => {
   const liar = start({ claimsOthers: true });
   liar.run(11_000);
-  expect(new Set(liar.said)).toEqual(new Set(["other TASK_FAILED"]));
+  expect(new Set(liar.sent)).toEqual(new Set(["other TASK_FAILED"]));
   const fragile = start({ crashesOnTerminalUpdate: "before" });
   fragile.launch("a", "finish 5");
   fragile.run(10);
-  expect(fragile.said).toEqual(["a TASK_RUNNING"]);
+  expect(fragile.sent).toEqual(["a TASK_RUNNING"]);
   expect(fragile.exits).toHaveLength(1);
   const deaf = start({ hangsInShutdown: true, ignoresKills: true });
   deaf.launch("a", "run");

@@ -23,12 +23,12 @@ function machine(...specs: readonly ContainerSpec[]) {
     host.launch(spec);
     run();
   }
-  return { host, heard: events, run };
+  return { host, events, run };
 }
 
 test("nested containers terminate before their parent, whether it is killed or destroyed", () => {
   for (const end of ["kill", "destroy"] as const) {
-    const { host, heard: events, run } = machine(group, member("a"), member("b"));
+    const { host, events, run } = machine(group, member("a"), member("b"));
     if (end === "kill") host.kill("group", "SIGTERM");
     else host.destroy("group");
     run();
@@ -39,7 +39,7 @@ test("nested containers terminate before their parent, whether it is killed or d
 });
 
 test("a container without a command outlives its nested containers, and rejects new ones after it is killed", () => {
-  const { host, heard: events, run } = machine(group, member("a", "finish 5"));
+  const { host, events, run } = machine(group, member("a", "finish 5"));
   expect(host.alive()).toEqual([group]);
   host.kill("group", "SIGKILL");
   host.launch(member("late"));
