@@ -84,23 +84,23 @@ const later = (status: Status, change: (app: Status["apps"][number]) => Status["
 /** The forged histories, keyed by rule and then by description. */
 const forged: Readonly<Record<string, Readonly<Record<string, readonly ChaosEvent[]>>>> = {
   "no task is killed without a reason": {
-    "a steady task vanishes and another takes its place": [
+    "a steady task disappears and is replaced": [
       ...healthy.slice(0, -2),
       later(statusOf(["s1"]), (app) => (app.id === "/chaos/steady-2" ? { ...app, taskIds: ["again"] } : app)),
       { kind: "processes", tasks: [...restarted, ...scaled("s1")], atMs: 9_100 },
     ],
-    "three of the scaled app end where two were taken away": ending(statusOf(["s4"]), processes(9_100, "s4")),
+    "three tasks of the scaled app exit although only two were removed": ending(statusOf(["s4"]), processes(9_100, "s4")),
   },
   "no acknowledged write is lost": {
-    "an older mark is there": ending(
+    "the app has an older mark": ending(
       later(statusOf(["s1"]), (app) => (app.id === "/register" ? { ...app, mark: "1" } : app)),
       processes(9_100, "s1"),
     ),
-    "an acknowledged app is not there": ending(
+    "an acknowledged app is missing": ending(
       { ...statusOf(["s1"]), apps: statusOf(["s1"]).apps.filter(({ id }) => id !== "/register") },
       processes(9_100, "s1"),
     ),
-    "a refused write has happened": [
+    "a rejected write was applied": [
       ...ending(
         later(statusOf(["s1"]), (app) => (app.id === "/register" ? { ...app, mark: "3" } : app)),
         processes(9_100, "s1"),
@@ -117,34 +117,37 @@ const forged: Readonly<Record<string, Readonly<Record<string, readonly ChaosEven
       processes(9_100, "s1"),
     ],
   },
-  "in calm exactly what is wanted runs": {
-    "a task that Marathon does not name goes on": ending(statusOf(["s1"]), processes(9_100, "s1", "s2")),
-    "a task that Marathon names has no process": ending(
+  "the cluster converges to the desired state": {
+    "a task that Marathon does not list keeps running": ending(statusOf(["s1"]), processes(9_100, "s1", "s2")),
+    "a task that Marathon lists has no process": ending(
       later(statusOf(["s1"]), (app) => (app.id === "/scaled" ? { ...app, taskIds: ["other"] } : app)),
       processes(9_100, "s1"),
     ),
-    "nobody looked": without((event) => event.kind === "processes"),
+    "no status was recorded": without((event) => event.kind === "processes"),
   },
   "no deposed leader writes": {
-    "the store has a write of the first term after one of the second": [...healthy, stored(6, 1)],
-    "the old leader acknowledges again, unelected": [...healthy, write("/register", "mark:2", 6_300, { leader: `http://${a}` })],
+    "the store has a write from the first term after one from the second": [...healthy, stored(6, 1)],
+    "the old leader acknowledges again without being re-elected": [
+      ...healthy,
+      write("/register", "mark:2", 6_300, { leader: `http://${a}` }),
+    ],
   },
   "every update is delivered": {
-    "a launched task's end is never told": without((event) => event.kind === "update" && event.taskId === "t2"),
-    "a task that did its work was told to be gone": [
+    "a launched task never gets a terminal update": without((event) => event.kind === "update" && event.taskId === "t2"),
+    "a task that completed its work is reported as gone": [
       ...without((event) => event.kind === "update" && event.taskId === "t1"),
       update("t1", "TASK_GONE"),
     ],
   },
-  "a batch task that runs comes to its end": {
-    "it ran, and failed half-way": [...healthy, update("t2", "TASK_RUNNING")],
+  "every running batch task finishes": {
+    "a running task fails halfway": [...healthy, update("t2", "TASK_RUNNING")],
   },
   "a new leader serves in time": {
-    "it came a second too late": healthy.map((event) => {
+    "the failover is a second too slow": healthy.map((event) => {
       if (event.kind === "serves" && event.host === b) return { ...event, atMs: 8_000 };
       return event.kind === "write" && event.leader === `http://${b}` ? { ...event, endedMs: 8_100 } : event;
     }),
-    "nobody took over": without(
+    "no leader takes over": without(
       (event) => (event.kind === "serves" && event.host === b) || (event.kind === "write" && event.leader === `http://${b}`),
     ),
   },

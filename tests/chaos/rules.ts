@@ -9,7 +9,7 @@ export const rules: Readonly<Record<string, Rule>> = {
   "no task is killed without a reason": killedForAReason,
   "no acknowledged write is lost": acknowledgedWritesHold,
   "no instance runs twice": noInstanceTwice,
-  "in calm exactly what is wanted runs": convergesAfterFaults,
+  "the cluster converges to the desired state": convergesAfterFaults,
   "no deposed leader writes": noDeposedWriter,
   ...updateRules,
   "a new leader serves in time": (history, limits) => {
@@ -18,7 +18,9 @@ export const rules: Readonly<Record<string, Rule>> = {
       checks: taken.length,
       violations: taken
         .filter(({ tookMs }) => !(tookMs <= limits.failoverMs))
-        .map(({ group, host, tookMs }) => `${group}: after the death of ${host} it took ${tookMs} ms, not ${limits.failoverMs}`),
+        .map(
+          ({ group, host, tookMs }) => `${group}: failover from ${host} took ${tookMs} ms; the limit is ${limits.failoverMs} ms`,
+        ),
     };
   },
 };
@@ -36,7 +38,9 @@ function killedForAReason(history: readonly ChaosEvent[]): Verdict {
   }
   const violations = [...ended].flatMap(([app, ids]) => {
     const explained = app in steadyApps ? 0 : maxRemovedInstances(writesOf(history, app));
-    return ids.size <= explained ? [] : [`${app}: ${ids.size} tasks ended, ${explained} were taken away: ${[...ids].join(" ")}`];
+    return ids.size <= explained
+      ? []
+      : [`${app}: ${ids.size} tasks exited, but writes removed only ${explained}: ${[...ids].join(" ")}`];
   });
   return { checks: [...seen.values()].reduce((sum, ids) => sum + ids.size, 0), violations };
 }
@@ -68,7 +72,9 @@ function acknowledgedWritesHold(history: readonly ChaosEvent[]): Verdict {
     const allowed = [last.value, ...writes.filter(({ outcome }) => outcome === "unknown").map(({ value }) => value)];
     const found = status?.apps.find(({ id }) => id === app);
     const is = !found ? "absent" : last.value.startsWith("instances:") ? `instances:${found.instances}` : `mark:${found.mark}`;
-    return status && allowed.includes(is) ? [] : [`${app} is ${is}; acknowledged was ${last.value} (of ${allowed.join(" ")})`];
+    return status && allowed.includes(is)
+      ? []
+      : [`${app} is ${is}, but the last acknowledged write was ${last.value} (allowed: ${allowed.join(" ")})`];
   });
   return { checks: eventsOf(history, "write").filter(({ outcome }) => outcome === "done").length, violations };
 }
@@ -86,7 +92,7 @@ function noInstanceTwice(history: readonly ChaosEvent[]): Verdict {
       const writes = writesOf(history, app).filter(({ outcome, startedMs }) => outcome !== "refused" && startedMs <= atMs);
       const wanted = Math.max(0, ...writes.map(({ value }) => instancesOf(value)));
       const limit = steadyApps[app] ?? wanted + maxRemovedInstances(writes);
-      if (ids.size > limit) violations.push(`${app}: ${ids.size} instances at ${atMs}, at most ${limit} may`);
+      if (ids.size > limit) violations.push(`${app}: ${ids.size} instances at ${atMs}; the limit is ${limit}`);
     }
   }
   return { checks, violations };
@@ -98,20 +104,20 @@ function noInstanceTwice(history: readonly ChaosEvent[]): Verdict {
 function convergesAfterFaults(history: readonly ChaosEvent[]): Verdict {
   const status = eventsOf(history, "status").at(-1);
   const last = eventsOf(history, "processes").at(-1);
-  if (!status || !last) return { checks: 1, violations: ["nothing was asked in the calm"] };
+  if (!status || !last) return { checks: 1, violations: ["no status was recorded after the faults stopped"] };
   const processes = byApp(last.tasks);
   const violations = status.apps.flatMap(({ id, instances, taskIds, running }) => {
     const found = [...(processes.get(id) ?? [])].sort().join(" ");
     const named = [...taskIds].sort().join(" ");
     const isRight = running === instances && taskIds.length === instances && found === named;
-    return isRight ? [] : [`${id}: wanted ${instances}, Marathon names [${named}], running [${found}]`];
+    return isRight ? [] : [`${id}: expected ${instances} instances, Marathon lists [${named}], running [${found}]`];
   });
   for (const [app, count] of Object.entries(steadyApps)) {
     const found = status.apps.find(({ id }) => id === app);
     if (found?.instances !== count) violations.push(`${app} has ${found?.instances} instances, not ${count}`);
   }
   for (const app of processes.keys()) {
-    if (!status.apps.some(({ id }) => id === app)) violations.push(`${app} runs, and Marathon does not know it`);
+    if (!status.apps.some(({ id }) => id === app)) violations.push(`${app} is running, but Marathon does not list it`);
   }
   return { checks: status.apps.length, violations };
 }
@@ -124,7 +130,7 @@ function noDeposedWriter(history: readonly ChaosEvent[]): Verdict {
     let latest = -1;
     for (const { version, writer } of stored.filter((event) => event.group === group).sort((a, b) => a.version - b.version)) {
       const term = Number(writer.slice(writer.lastIndexOf("_") + 1));
-      if (term < latest) violations.push(`${group}: write ${version} is of term ${term}, after one of term ${latest}`);
+      if (term < latest) violations.push(`${group}: write ${version} has term ${term}, after a write with term ${latest}`);
       latest = Math.max(latest, term);
     }
   }

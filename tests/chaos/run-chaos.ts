@@ -77,10 +77,10 @@ async function execute(
     else history.push(event);
   });
   const ended = new Promise<never>((_, reject) => {
-    load.once("exit", (code) => reject(new Error(`the load ended by itself with ${code}; what it said stands above`)));
+    load.once("exit", (code) => reject(new Error(`the load generator exited unexpectedly with ${code}; see its output above`)));
   });
   ended.catch(() => {}); // The load process also exits on request.
-  await Promise.race([eventually("the cluster is up and the load has begun", () => ready, 90_000), ended]);
+  await Promise.race([eventually("the cluster is up and the load has started", () => ready, 90_000), ended]);
   log(`cluster and load are up after ${Date.now() - beganMs} ms; faults of seed ${options.seed} begin`);
   const polling = setInterval(() => history.push({ kind: "processes", tasks: runningTasks(run), atMs: Date.now() }), 700);
   try {
@@ -92,7 +92,7 @@ async function execute(
       () => true,
       () => false,
     );
-    if (load.exitCode !== null) throw new Error(`the load ended by itself with ${load.exitCode}`);
+    if (load.exitCode !== null) throw new Error(`the load generator exited unexpectedly with ${load.exitCode}`);
     for (const taskId of readdirSync(`${cluster.folder}/worked`)) history.push({ kind: "worked", taskId });
     const unexpectedExits = cluster.members.flatMap((member) => member.unexpectedExits);
     return { history, unexpectedExits, settledMs: settled ? Date.now() - calmFromMs : undefined };

@@ -16,14 +16,14 @@ export const updateRules: Readonly<Record<string, Rule>> = {
     const violations = [
       ...launched
         .filter((id) => ![...(states.get(id) ?? [])].some(isFinal))
-        .map((id) => `${id} was launched, and its end never told; told were: ${[...(states.get(id) ?? [])].join(" ")}`),
+        .map((id) => `${id} was launched but got no terminal update; received: ${[...(states.get(id) ?? [])].join(" ")}`),
       ...worked
         .filter((id) => !states.get(id)?.has("TASK_FINISHED"))
-        .map((id) => `${id} did its work, and TASK_FINISHED never came; told were: ${[...(states.get(id) ?? [])].join(" ")}`),
+        .map((id) => `${id} completed its work but got no TASK_FINISHED; received: ${[...(states.get(id) ?? [])].join(" ")}`),
     ];
     return { checks: launched.length + worked.length, violations };
   },
-  "a batch task that runs comes to its end": (history) => {
+  "every running batch task finishes": (history) => {
     const states = statesOf(history);
     const worked = new Set(eventsOf(history, "worked").map(({ taskId }) => taskId));
     const ran = [...states].filter(([, received]) => received.has("TASK_RUNNING")).map(([id]) => id);

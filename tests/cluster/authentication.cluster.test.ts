@@ -59,7 +59,7 @@ test.each([
   ["a wrong secret", "agent s3cred", "refused authentication: wrong principal or secret (--credential)"],
   ["no secret", undefined, "is not authenticated. Start the agent with --credential=FILE"],
 ])("an agent with %s is rejected and logs the reason once", async (name, credential, expected) => {
-  const scratch = scratchDir("stranger");
+  const scratch = scratchDir("rejected");
   const agent: Program = start("mesos-agent", [
     `--work_dir=${scratch.path}/agent`,
     `--runtime_dir=${scratch.path}/run`,

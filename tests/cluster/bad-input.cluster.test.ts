@@ -44,7 +44,7 @@ describe("a program that cannot start prints a one-line error and cleans up", ()
     ["a bad duration", "mesos-master", [...master, "--allocation_interval=soon"], /--allocation_interval.*"soon"/s],
     ["a bad number", "mesos-agent", [...agent, "--gc_disk_headroom=much"], /--gc_disk_headroom/],
     ["a share above 1", "mesos-agent", [...agent, "--gc_disk_headroom=10"], /--gc_disk_headroom=10: .* 0\.0 to 1\.0/],
-    ["no time between looks", "mesos-agent", [...agent, "--disk_watch_interval=0secs"], /--disk_watch_interval/],
+    ["a zero poll interval", "mesos-agent", [...agent, "--disk_watch_interval=0secs"], /--disk_watch_interval/],
     ["bad resources", "mesos-agent", [...agent, "--resources=cpus:many"], /--resources/],
     ["bad attributes", "mesos-agent", [...agent, "--attributes=:"], /--attributes/],
     ["a bad master", "mesos-agent", [...agent.filter((a) => !a.startsWith("--master")), "--master=what is this"], /--master/],
@@ -64,29 +64,24 @@ describe("a program that cannot start prints a one-line error and cleans up", ()
       /no\.sock.*--docker_socket|--docker_socket.*no\.sock/s,
     ],
     ["an unknown registry", "mesos-master", [...master, "--registry=etcd"], /--registry=etcd/],
+    ["a zero interval", "mesos-master", [...master, "--registry_gc_interval=0secs"], /--registry_gc_interval.*more than 0secs/],
+    ["a missing credentials file", "mesos-master", [...master, `--credentials=${scratch.path}/none`], /--credentials=.*ENOENT/],
     [
-      "no interval at all",
-      "mesos-master",
-      [...master, "--registry_gc_interval=0secs"],
-      /--registry_gc_interval.*more than 0secs/,
-    ],
-    ["credentials that are missing", "mesos-master", [...master, `--credentials=${scratch.path}/none`], /--credentials=.*ENOENT/],
-    [
-      "credentials without any",
+      "an empty credentials file",
       "mesos-master",
       [...master, `--credentials=${scratch.path}/file`],
       /--credentials=.*no credential/,
     ],
-    ["a credential that is missing", "mesos-agent", [...agent, `--credential=${scratch.path}/none`], /--credential=.*ENOENT/],
-    ["no time between pings", "mesos-master", [...master, "--agent_ping_timeout=0secs"], /--agent_ping_timeout.*at least 1secs/],
+    ["a missing credential file", "mesos-agent", [...agent, `--credential=${scratch.path}/none`], /--credential=.*ENOENT/],
+    ["a zero ping interval", "mesos-master", [...master, "--agent_ping_timeout=0secs"], /--agent_ping_timeout.*at least 1secs/],
     [
-      "no time between allocations",
+      "a zero allocation interval",
       "mesos-master",
       [...master, "--allocation_interval=0secs"],
       /--allocation_interval.*more than 0secs/,
     ],
     [
-      "amounts that are none",
+      "invalid amounts",
       "mesos-master",
       [...master, "--min_allocatable_resources=cpus:1|garbage"],
       /--min_allocatable_resources=cpus:1\|garbage: .*garbage/,
@@ -98,16 +93,21 @@ describe("a program that cannot start prints a one-line error and cleans up", ()
       [...master, "--allocator_agent_recovery_factor=1.5"],
       /--allocator_agent_recovery_factor=1\.5.*0 to 1/,
     ],
-    ["a lock without keys", "mesos-master", [...master, "--authenticate_http_readonly"], /readonly: .* --credentials=PATH/],
+    [
+      "authentication without credentials",
+      "mesos-master",
+      [...master, "--authenticate_http_readonly"],
+      /readonly: .* --credentials=PATH/,
+    ],
     ["a rule with a typo", "mesos-master", [...master, '--acls={"run_task":[]}'], /--acls: .*"run_task": did you mean run_tasks/],
     [
-      "secrets that nobody can read",
+      "unreadable secrets",
       "mesos-agent",
       [...agent, `--http_credentials=${scratch.path}/none`],
       /--http_credentials=.*: cannot read the file/,
     ],
-    ["a foreign address", "mesos-master", ["--ip=192.0.2.1", "--port=0", work], /--ip/],
-    ["an unknown flag of Marathon", "marathon", [...marathon, "--framwork_name", "x"], /framwork_name.*framework_name/s],
+    ["a non-local address", "mesos-master", ["--ip=192.0.2.1", "--port=0", work], /--ip/],
+    ["an unknown Marathon flag", "marathon", [...marathon, "--framwork_name", "x"], /framwork_name.*framework_name/s],
     ["a data_dir that is a file", "marathon", [...marathon.slice(0, -1), `${scratch.path}/file/x`], /--data_dir=.*file/],
   ])("%s", async (_name, program, args, expectedError) => {
     const { status, output } = await runProgram(program, args, { timeoutMs: 15_000 });
@@ -203,10 +203,16 @@ describe("invalid requests get the documented 4xx status and break nothing", () 
 
   test.each<[string, string, string | Uint8Array<ArrayBuffer>, string, number]>([
     ["malformed JSON", "/api/v1", "{", "application/json", 400],
-    ["a JSON of another shape", "/api/v1", "[1,2]", "application/json", 400],
+    ["JSON of the wrong shape", "/api/v1", "[1,2]", "application/json", 400],
     ["a wrong type", "/api/v1", '{"type": {"a": 1}}', "application/json", 400],
     ["malformed protobuf", "/api/v1", Uint8Array.of(0xff, 0xff, 0xff), "application/x-protobuf", 400],
-    ["malformed protobuf at the scheduler door", "/api/v1/scheduler", Uint8Array.of(0x0a, 0x7f), "application/x-protobuf", 400],
+    [
+      "malformed protobuf at the scheduler endpoint",
+      "/api/v1/scheduler",
+      Uint8Array.of(0x0a, 0x7f),
+      "application/x-protobuf",
+      400,
+    ],
     ["an unknown content type", "/api/v1/scheduler", "x", "text/plain", 415],
     ["an oversized body", "/api/v1", " ".repeat(65 * 2 ** 20), "application/json", 413],
   ])("%s", async (_name, path, body, contentType, status) => {
@@ -253,7 +259,7 @@ describe("invalid requests get the documented 4xx status and break nothing", () 
       const response = await fetch(`http://${cluster.agentAddress}/files/read?offset=0&path=${encodeURIComponent(path)}`);
       return { status: response.status, text: await response.text() };
     };
-    expect(await eventually("the file is there", async () => (await read(`${sandbox}/mine`)).text.includes("mine"))).toBe(true);
+    expect(await eventually("the file exists", async () => (await read(`${sandbox}/mine`)).text.includes("mine"))).toBe(true);
     for (const path of [
       `${sandbox}/passwd`,
       `${sandbox}/etc/passwd`,

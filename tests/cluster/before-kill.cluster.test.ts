@@ -37,7 +37,7 @@ const noted = (id: string): string => (existsSync(`${scratch.path}/${id}`) ? rea
 
 async function notes(id: string, wanted: RegExp): Promise<void> {
   await eventually(
-    () => `${id} notes ${wanted}; it has ${noted(id)}`,
+    () => `${id} writes ${wanted}; so far: ${noted(id)}`,
     () => wanted.test(noted(id)),
   );
 }
@@ -64,7 +64,7 @@ test("the command runs before the kill, gets the instance's environment and logs
   await scaleToNone("web");
   await notes("web", /^(\d+)\nleft \1\nended\n$/);
   const problem = "Its command before the kill failed: it failed with exit status 3; its output is in the sandbox";
-  await eventually("explain tells of the failure", async () =>
+  await eventually("explain reports the failure", async () =>
     (await runProgram("mesolite", ["explain", "/web"], { env })).output.includes(problem),
   );
   expect((await runProgram("mesolite", ["logs", "/web"], { env })).output).toMatch(/I take my leave/);

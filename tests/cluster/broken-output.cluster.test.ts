@@ -17,7 +17,7 @@ function bash(command: string): Program {
 }
 
 async function serves(program: Program, url: string): Promise<void> {
-  await eventually(`${url} answers, or the program has ended`, async () => {
+  await eventually(`${url} responds, or the program has exited`, async () => {
     if (program.child.exitCode !== null) return true;
     return fetch(url).then(
       ({ ok }) => ok,
@@ -29,7 +29,7 @@ async function serves(program: Program, url: string): Promise<void> {
 
 test.each([
   ["a full disk", "2>/dev/full"],
-  ["a reader that has ended", "2> >(exec true)"],
+  ["a reader that has exited", "2> >(exec true)"],
 ])("mesos-master with stderr to %s serves requests and exits cleanly", async (_name, redirection) => {
   const [port = 0] = await freePorts(1);
   const master = bash(`mesos-master --registry=in_memory --ip=127.0.0.1 --port=${port} --no-hostname_lookup ${redirection}`);

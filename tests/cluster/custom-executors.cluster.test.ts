@@ -86,7 +86,7 @@ describe.each(executors)("%s", (_name, command) => {
     await framework.reaches(c, "TASK_KILLED");
     const agentId = running.agent_id ?? { value: "" };
     await framework.scheduler.message(agentId, { value: executor().id }, new TextEncoder().encode("hello"));
-    await eventually("the executor answers", () => framework.messages.includes("hello"));
+    await eventually("the executor responds", () => framework.messages.includes("hello"));
     writeFileSync(second, "");
     await framework.reaches(b, "TASK_FINISHED");
   });
@@ -159,7 +159,7 @@ describe("a faulty executor", () => {
     const id = await framework.launch({ name: "bad", executor: { id: "bad", command }, data: "" });
     const failed = await framework.reaches(id, "TASK_FAILED");
     expect(failed.message).toMatch(message);
-    await eventually("the agent has forgotten it", async () => {
+    await eventually("the agent has removed the executor", async () => {
       const containers = await json<{ executor_id: string }[]>(`http://${cluster.agentAddress}/containers`);
       return !containers.some((one) => one.executor_id === "bad");
     });

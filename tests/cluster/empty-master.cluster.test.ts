@@ -82,7 +82,7 @@ test("agents, frameworks and tasks keep their IDs, and the documented commands c
     return cluster.master.output().includes(`Deferring reconciliation of task ${id} until`);
   });
   process.kill(cluster.agent.pid, "SIGCONT");
-  await eventually("both agents are back", async () => (await agents()).length === 2);
+  await eventually("both agents have reregistered", async () => (await agents()).length === 2);
   expect(await run("Restore the settings")).toEqual({ status: 0, output: "" });
   const { frameworks } = await json<{ frameworks: object[] }>(`${url}/state`);
   expect(frameworks).toMatchObject([{ id: frameworkId, active: true, tasks: [{ id }] }]);

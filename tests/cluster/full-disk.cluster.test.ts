@@ -224,7 +224,7 @@ test("an agent that crashes while it waits for space has acted on nothing that i
   free();
   await cluster.startAgent();
   // The unsaved task was never started, and its framework is notified. The other task is unaffected.
-  await eventually("the fate of the unsaved task is told", () => framework.states("unsaved").length > 0);
+  await eventually("the unsaved task gets a status update", () => framework.states("unsaved").length > 0);
   expect(framework.states("unsaved")).not.toContain("TASK_RUNNING");
   expect(framework.states("kept")).toEqual(["TASK_STARTING", "TASK_RUNNING"]);
   expect(await agentTasks(cluster)).toEqual(["kept TASK_RUNNING"]);
@@ -371,7 +371,7 @@ test("a master restarts on a full disk and stores what fits into its reserve; a 
   await expectNoSpaceLogged(master);
 
   free();
-  await eventually("the master takes writes again", async () => {
+  await eventually("the master accepts writes again", async () => {
     await json(`${url}/api/v1`, { method: "POST", body: weigh(["new"]) });
     return true;
   });
@@ -379,5 +379,5 @@ test("a master restarts on a full disk and stores what fits into its reserve; a 
   await expect.poll(() => readFileSync(`${disk}/logs/mesos-master.INFO`, "utf8")).toContain("saving state succeeded after");
   await master.stop("SIGKILL");
   master = start("mesos-master", flags);
-  await eventually("all weights are there again", async () => (await weights()) === 1_202);
+  await eventually("all weights are restored", async () => (await weights()) === 1_202);
 });

@@ -106,9 +106,9 @@ test("a stopped run can clean up, and finishes when its task exits", async () =>
   await apply("endless", cmd, { taskKillGracePeriodSeconds: 20 });
   expect((await cli("job", "run", "endless", "--no-wait")).status).toBe(0);
   await eventually("the task runs", async () => (await cli("ps")).output.includes("running"));
-  await eventually("it has begun", async () => (await runProgram("/bin/cat", [marks])).output === "begun\n");
+  await eventually("the command has started", async () => (await runProgram("/bin/cat", [marks])).output === "begun\n");
   expect((await cli("job", "stop", "endless")).output).toMatch(/Stopping run /);
-  const { history } = await eventually("the run is over", async () => {
+  const { history } = await eventually("the run has finished", async () => {
     const job = await json<{ activeRuns: unknown[]; history: object }>(`${jobs}/endless?embed=activeRuns&embed=history`);
     return job.activeRuns.length === 0 && job;
   });
@@ -119,5 +119,5 @@ test("a stopped run can clean up, and finishes when its task exits", async () =>
 test("a schedule survives a cluster restart", async () => {
   await up.stop();
   await startUp();
-  await eventually("a run that nobody started", async () => (await cli("job", "tick")).output.includes("succeeded"), 90_000);
+  await eventually("a scheduled run succeeds", async () => (await cli("job", "tick")).output.includes("succeeded"), 90_000);
 });

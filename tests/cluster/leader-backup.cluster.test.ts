@@ -44,14 +44,16 @@ test("a restore recreates a deleted app and leaves the other app unchanged", asy
   const copy = encodeURIComponent(`file://${cluster.folder}/copy`);
   await json(`${url}/leader?backup=${copy}`, { method: "DELETE" });
   await marathon.says(`Backed up the state to ${cluster.folder}/copy`);
-  await eventually("it leads again", async () => (await running()).length === 2);
+  await eventually("Marathon leads again", async () => (await running()).length === 2);
   await json(`${url}/apps//deleted`, { method: "DELETE" });
   await eventually("one is gone", async () => (await running()).length === 1);
 
   await json(`${url}/leader?restore=${copy}`, { method: "DELETE" });
   await marathon.says(`Restored the state from ${cluster.folder}/copy`);
   // The backup still lists the app's old task, which has since been killed.
-  await eventually("it has a new task", async () => (await running()).some((id) => id.startsWith("deleted") && id !== deleted));
+  await eventually("the restored app has a new task", async () =>
+    (await running()).some((id) => id.startsWith("deleted") && id !== deleted),
+  );
   expect(await running()).toContain(kept);
 
   const elsewhere = await fetch(`${url}/leader?backup=file:///etc/copy`, { method: "DELETE" });

@@ -34,7 +34,7 @@ function deploy(app: Record<string, unknown>): Promise<unknown> {
 
 /** Reruns a command until its output matches, and returns that output. */
 function waitForOutput(args: readonly string[], wanted: RegExp): Promise<string> {
-  return eventually(`mesolite ${args.join(" ")} says ${wanted}`, async () => {
+  return eventually(`mesolite ${args.join(" ")} prints ${wanted}`, async () => {
     const { output } = await runProgram("mesolite", args, { env });
     if (!wanted.test(output)) throw new Error(output);
     return output;

@@ -30,7 +30,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await execute?.stop("SIGINT"); // This removes the framework and its task.
-  await eventually("the task has ended", async () => (await json<State>(`http://${master}/state`)).frameworks.length === 0);
+  await eventually("the task has exited", async () => (await json<State>(`http://${master}/state`)).frameworks.length === 0);
   await local?.stop();
   scratch.remove();
 });
@@ -114,13 +114,13 @@ test("mesos-daemon.sh starts a daemon with the host's environment file and retur
   const started = await runProgram("mesos-daemon.sh", ["mesos-master", ...flags], { env });
   expect(started).toEqual({ status: 0, output: "" });
   try {
-    await eventually("it answers", async () => {
+    await eventually("the daemon responds", async () => {
       const state = await json<{ cluster?: string }>(`http://127.0.0.1:${port}/state`).catch(() => undefined);
       return state?.cluster === "of the file";
     });
   } finally {
     for (const pid of withArgument(flags[0] ?? "")) process.kill(pid);
-    await eventually("it has ended", () => withArgument(flags[0] ?? "").length === 0);
+    await eventually("the daemon has exited", () => withArgument(flags[0] ?? "").length === 0);
   }
   expect((await runProgram("mesos-daemon.sh", ["nothing"])).status).toBe(1);
 });

@@ -67,7 +67,7 @@ test("a web server passes every health check while each noisy neighbour is throt
   for (const [name, { state, reason }] of Object.entries(misbehaving)) {
     const id = ids.get(name) ?? "";
     const isTold = (): boolean => updates(id).some((status) => status.state === state && status.reason === reason);
-    await eventually(() => `${name} is told ${state} ${reason ?? ""}: ${JSON.stringify(updates(id).at(-1))}`, isTold, 30_000);
+    await eventually(() => `${name} reaches ${state} ${reason ?? ""}: ${JSON.stringify(updates(id).at(-1))}`, isTold, 30_000);
   }
   expect(updates(web).filter(({ healthy }) => healthy === false)).toEqual([]);
   expect(known.states(web)).toEqual(["TASK_STARTING", "TASK_RUNNING"]);

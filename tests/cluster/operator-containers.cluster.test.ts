@@ -68,7 +68,7 @@ async function stdoutOf({ value }: ContainerID): Promise<string> {
 test("a signal goes to the container's command but not to its children", async () => {
   const isAsleep = 'grep -q "^State:.*sleeping" /proc/$!/status';
   const container_id = await launch(`trap 'sleep 0.3; ${isAsleep} && exit 3; exit 4' USR1; sleep 3600 & echo ready; wait`);
-  await eventually("it listens", async () => (await stdoutOf(container_id)) === "ready\n");
+  await eventually("the command is ready", async () => (await stdoutOf(container_id)) === "ready\n");
   expect(await call("KILL_CONTAINER", { container_id, signal: 10 })).toEqual({ status: 200, text: "" });
   expect(await waitForExit(container_id)).toEqual({ exit_status: 3 << 8 });
   expect(await call("KILL_CONTAINER", { container_id, signal: 10 })).toMatchObject({ status: 404 });
@@ -79,7 +79,7 @@ test.each([
   ["as another user", { command: { value: "trap 'exit 3' HUP; echo ready; while :; do sleep 0.1; done", user: "daemon" } }],
 ])("a signal reaches a command %s", async (_how, more) => {
   const container_id = await launch("trap 'exit 3' HUP; echo ready; while :; do sleep 0.1; done", more);
-  await eventually("it listens", async () => (await stdoutOf(container_id)).trim() === "ready");
+  await eventually("the command is ready", async () => (await stdoutOf(container_id)).trim() === "ready");
   expect(await call("KILL_CONTAINER", { container_id, signal: 1 })).toEqual({ status: 200, text: "" });
   expect(await waitForExit(container_id)).toEqual({ exit_status: 3 << 8 });
 });
@@ -146,7 +146,7 @@ test("a standalone container survives an agent restart and is recovered", async 
 test("a client can write to a standalone container's terminal and follow its output", async () => {
   const container = { type: "MESOS", tty_info: { window_size: { rows: 11, columns: 22 } } };
   const container_id = await launch("echo ready; read -r x; stty size; echo got $x", { container });
-  await eventually("it listens", async () => (await stdoutOf(container_id)) !== "");
+  await eventually("the command is ready", async () => (await stdoutOf(container_id)) !== "");
   const output = call("ATTACH_CONTAINER_OUTPUT", { container_id });
   await setTimeout(300);
   const data = { type: "STDIN", data: btoa("it\n") };
@@ -172,10 +172,15 @@ test("a container that exceeds its memory limit is killed, and its termination g
 });
 
 test.each([
-  ["a program that isn't there", { command: { shell: false, value: "/no/such/program" } }, 200, 127 << 8],
-  ["a user that isn't there", { command: { value: "true", user: "nobody-has-this-name" } }, 400, undefined],
+  ["a missing program", { command: { shell: false, value: "/no/such/program" } }, 200, 127 << 8],
+  ["an unknown user", { command: { value: "true", user: "nobody-has-this-name" } }, 400, undefined],
   ["a file that can't be fetched", { command: { value: "true", uris: [{ value: "/no/such/file" }] } }, 400, undefined],
-  ["more than the agent has", { command: { value: "true" }, resources: [scalar("cpus", 900), scalar("mem", 9e6)] }, 200, 0],
+  [
+    "more resources than the agent has",
+    { command: { value: "true" }, resources: [scalar("cpus", 900), scalar("mem", 9e6)] },
+    200,
+    0,
+  ],
 ])("a container with %s", async (_what, more, status, exit_status) => {
   const container_id = { value: randomUUID() };
   expect((await call("LAUNCH_CONTAINER", { container_id, ...more })).status).toBe(status);

@@ -45,7 +45,7 @@ test("SUBSCRIBE sends the state and then every change, in JSON and in protobuf",
   cluster = await startCluster("operator-events", [], undefined, undefined, masterFlags);
   const { masterAddress } = cluster;
   const oldest = await subscribe(masterAddress, "application/json");
-  await eventually("the first one has the state", () => oldest.events.length > 1);
+  await eventually("the first subscriber has the state", () => oldest.events.length > 1);
   const both = [await subscribe(masterAddress, "application/json"), await subscribe(masterAddress, "application/x-protobuf")];
   for (const { response } of both) expect(response.status).toBe(200);
   await eventually("both have the state, and a heartbeat", () => both.every(({ events }) => events.length === 2));
@@ -65,7 +65,7 @@ test("SUBSCRIBE sends the state and then every change, in JSON and in protobuf",
     "TASK_UPDATED",
     "FRAMEWORK_REMOVED",
   ];
-  await eventually("both have heard all of it", () => both.every(({ types }) => types().length === expected.length));
+  await eventually("both have received all events", () => both.every(({ types }) => types().length === expected.length));
   for (const { types } of both) expect(types()).toEqual(expected);
   const states = both.map(({ events }) => events.flatMap(({ task_updated }) => task_updated?.status?.state ?? []));
   expect(states).toEqual([framework.states(taskId), framework.states(taskId)]);
@@ -76,7 +76,7 @@ test("SUBSCRIBE sends the state and then every change, in JSON and in protobuf",
   const metrics = await json<Record<string, number>>(`http://${masterAddress}/metrics/snapshot`);
   expect(metrics["master/operator_event_stream_subscribers"]).toBe(2);
   for (const subscription of [oldest, ...both]) subscription.close();
-  await eventually("the master has noticed", async () => {
+  await eventually("the master has noticed the disconnects", async () => {
     const now = await json<Record<string, number>>(`http://${masterAddress}/metrics/snapshot`);
     return now["master/operator_event_stream_subscribers"] === 0;
   });

@@ -116,7 +116,7 @@ test("a pod's containers share a network and a volume, survive an agent restart 
   expect(containers()).toEqual(ids);
 
   docker(engine?.socket ?? "", "kill", ids.at(0) ?? "");
-  await eventually("a whole new instance runs", async () => {
+  await eventually("a complete new instance runs", async () => {
     const now = await running();
     return now.length === 2 && now.every((name) => !names.includes(name));
   });
@@ -124,13 +124,13 @@ test("a pod's containers share a network and a volume, survive an agent restart 
   const nowhere = { ...pod.containers[0], image: { kind: "DOCKER", id: "127.0.0.1:1/nobody/nothing:1" } };
   const broken = await apply({ ...pod, id: "/broken", containers: [nowhere] }, "--no-wait");
   expect(broken.status, broken.output).toBe(0);
-  await eventually("explain says what can't be pulled", async () => {
+  await eventually("explain names the image that cannot be pulled", async () => {
     const { output } = await mesolite("explain", "/broken");
     return /could not pull image 127\.0\.0\.1:1\/nobody\/nothing:1/.test(output);
   });
 
   for (const id of ["shop", "broken"]) await fetchInside(`http://127.0.0.1:8080/v2/pods/${id}`, "DELETE");
-  await eventually("nothing of them is left", () => containers().length === 0);
+  await eventually("all containers are removed", () => containers().length === 0);
 });
 
 test("an app of container type MESOS can also use an image", async () => {
@@ -144,5 +144,5 @@ test("an app of container type MESOS can also use an image", async () => {
   expect(applied.status, applied.output).toBe(0);
   expect(await fetchInside("http://127.0.0.1:31081/")).toContain("nginx");
   await fetchInside("http://127.0.0.1:8080/v2/apps/plain", "DELETE");
-  await eventually("nothing of it is left", () => containers().length === 0);
+  await eventually("all containers are removed", () => containers().length === 0);
 });

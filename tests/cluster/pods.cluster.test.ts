@@ -66,7 +66,7 @@ function pod(text: string, instances: number): Record<string, unknown> {
  */
 async function settled(count: number): Promise<ReadonlyMap<string, string>> {
   const { instances } = await eventually(
-    `${count} instances are well`,
+    `${count} instances are healthy`,
     async () => {
       const [status, deployments] = await Promise.all([
         json<Status>(`${url}/v2/pods/pod::status`),
@@ -103,7 +103,7 @@ test("a pod is launched, scaled, updated and deleted as a unit", async () => {
   expect(listed.output.match(/\/pod +\w{8}\.(?:writer|server)\.1 +running/g)).toHaveLength(4);
 
   expect((await fetch(`${url}/v2/pods/pod`, { method: "DELETE" })).status).toBe(202);
-  await eventually("nothing of it is left", async () => {
+  await eventually("the pod is removed completely", async () => {
     const tasks = await runProgram("mesolite", ["ps", "--marathon", url]);
     return !tasks.output.includes("/pod") && (await fetch(`${url}/v2/pods/pod`)).status === 404;
   });

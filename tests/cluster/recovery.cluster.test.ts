@@ -58,7 +58,7 @@ describe("an agent that is killed with its launch helper", () => {
     await framework.reaches(id, "TASK_RUNNING");
     const pid = await pidIn(file);
     cluster.killAgent();
-    await eventually("the task has ended", () => !isAlive(pid), 10_000);
+    await eventually("the task has exited", () => !isAlive(pid), 10_000);
     await cluster.startAgent();
     expect((await framework.reaches(id, "TASK_FAILED")).message).toBe("Command exited with status 42");
   });
@@ -70,7 +70,7 @@ describe("an agent that is killed with its launch helper", () => {
     const pid = await pidIn(file);
     cluster.killAgent();
     process.kill(pid, "SIGKILL");
-    await eventually("the task has ended", () => !isAlive(pid), 10_000);
+    await eventually("the task has exited", () => !isAlive(pid), 10_000);
     await cluster.startAgent();
     expect((await framework.reaches(id, "TASK_FAILED")).message).toBe("Command terminated with signal Killed");
   });
@@ -108,7 +108,7 @@ describe("an agent that is killed with its launch helper", () => {
         command: `echo start >> ${started}; cat file`,
         uris: [`http://127.0.0.1:${port}/file`],
       });
-      await eventually("the fetch has begun", () => requests === 1);
+      await eventually("the fetch has started", () => requests === 1);
       cluster.killAgent();
       expect(existsSync(started)).toBe(false);
       await cluster.startAgent();

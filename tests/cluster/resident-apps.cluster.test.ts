@@ -74,7 +74,7 @@ async function expectIncarnation(incarnation: number, app = "db"): Promise<void>
   );
   const instance = running.id.replace(/\d+$/, "");
   const expected = Array.from({ length: incarnation }, (_, i) => `${instance}${i + 1}`);
-  await eventually("it has written", () => written(app).length === incarnation, 5_000);
+  await eventually("the task has written to the file", () => written(app).length === incarnation, 5_000);
   expect(written(app)).toEqual(expected);
   expect(readdirSync(volumes(app))).toEqual(running.localVolumes.map(({ persistenceId }) => persistenceId));
 }
@@ -95,7 +95,9 @@ test("the data survives every kind of restart and failure", { timeout: 300_000 }
   await restart();
   await expectIncarnation(2);
 
-  await eventually("the update is taken", () => json(url("/v2/apps/db"), { method: "PUT", body: { env: { A: "1" }, mem: 48 } }));
+  await eventually("the update is accepted", () =>
+    json(url("/v2/apps/db"), { method: "PUT", body: { env: { A: "1" }, mem: 48 } }),
+  );
   await expectIncarnation(3);
 
   cluster.killAgent();
@@ -111,7 +113,7 @@ test("the data survives every kind of restart and failure", { timeout: 300_000 }
 
   await marathon.stop("SIGKILL");
   marathon = startMarathon();
-  await eventually("Marathon answers", restart);
+  await eventually("Marathon responds", restart);
   await expectIncarnation(6);
 });
 

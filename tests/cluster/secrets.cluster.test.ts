@@ -90,7 +90,7 @@ test("apps, pods and jobs wait for a secret and then run with it", async () => {
   for (const name of ["web", "pod", "job"]) {
     await eventually(`${name} has its secret`, async () => (await mesolite("logs", name)).includes("same"));
   }
-  await eventually("its health check has it, too", isHealthy);
+  await eventually("the health check has the secret too", isHealthy);
   expect(await mesolite("secret", "list")).toMatch(/shop\/db .* \/web, \/pod, job/);
 });
 
@@ -100,7 +100,7 @@ test("a custom executor gets the secret in its environment", async () => {
   await json(`${url.marathon}/v2/apps`, { method: "POST", body: { id: "/own", cmd: "x", ...size, env, secrets, executor } });
   const outputs = () =>
     readdirSync(dir, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile() && entry.name === "stdout");
-  await eventually("it was given the secret", () =>
+  await eventually("the executor got the secret", () =>
     outputs().some((file) => readFileSync(join(file.parentPath, file.name), "utf8") === "given\n"),
   );
   await json(`${url.marathon}/v2/apps/own`, { method: "DELETE" });
@@ -143,7 +143,7 @@ test("health checks still get the secret after a cluster restart, and it is dele
   await eventually("the app is healthy again", isHealthy);
   for (const path of ["apps/web", "pods/pod"]) await fetch(`${url.marathon}/v2/${path}`, { method: "DELETE" });
   await fetch(`${url.marathon}/v1/jobs/job?stopCurrentJobRuns=true`, { method: "DELETE" });
-  await eventually("all files with it are gone", () => filesWithValue().length === 0);
+  await eventually("no file contains the secret", () => filesWithValue().length === 0);
   expect(await mesolite("secret", "remove", "shop/db")).toBe("0 Secret shop/db removed\n");
-  await eventually("all processes with it have ended", () => processesWith("environ").length === 0);
+  await eventually("no process has the secret", () => processesWith("environ").length === 0);
 });

@@ -94,9 +94,9 @@ test("a shell on a terminal sees window size changes", async () => {
 
 test("a session is killed when its client disconnects, and notifies the client when its task exits", async () => {
   const session = await open("trap '' HUP; while :; do sleep 0.0321; done");
-  await eventually("it runs", () => runningWith("0.0321").length > 0);
+  await eventually("the session runs", () => runningWith("0.0321").length > 0);
   session.close();
-  await eventually("it is gone", () => runningWith("0.0321").length === 0);
+  await eventually("the session is gone", () => runningWith("0.0321").length === 0);
   const short = await framework.launch({ name: "short", command: "exec sleep 1.5", cpus: 0.1, memMiB: 32 });
   const { status } = await outputOf(await open("exec sleep 100", {}, await containerOf(short)));
   expect(status).toBe(137);
@@ -189,7 +189,7 @@ test.each([
   ["nothing", "", "400 Bad Request"],
   ["no JSON", "5\nhello", "400 Bad Request"],
   ["another call", '21\n{"type":"GET_HEALTH"}', "415 Unsupported Media Type"],
-  ["a container that nobody knows", typedTo("nobody"), "404 Not Found"],
+  ["an unknown container", typedTo("nobody"), "404 Not Found"],
 ])("a client that sends %s as input gets an error", async (_what, body, status) => {
   expect(await sent(body)).toContain(`HTTP/1.1 ${status}`);
 });
@@ -244,7 +244,7 @@ test("a task on a terminal accepts attached input, also after an agent restart",
   expect(await send(typed("one\n"))).toContain("200 OK");
   await cluster.agent.stop();
   await cluster.startAgent();
-  expect(await eventually("it is found again", async () => (await send(resized)).includes("200 OK"))).toBe(true);
+  expect(await eventually("the container is recovered", async () => (await send(resized)).includes("200 OK"))).toBe(true);
   await sleep(1000);
   const output = call("ATTACH_CONTAINER_OUTPUT", { container_id });
   await sleep(300);
@@ -268,11 +268,11 @@ test("an agent restart closes sessions, while the task and its nested containers
   await cluster.agent.stop();
   expect(await output).toMatchObject({});
   await cluster.startAgent();
-  expect(
-    await outputOf(await eventually("the task is found again", () => open("echo here").catch(() => undefined))),
-  ).toMatchObject({
-    stdout: "here\n",
-  });
+  expect(await outputOf(await eventually("the task is recovered", () => open("echo here").catch(() => undefined)))).toMatchObject(
+    {
+      stdout: "here\n",
+    },
+  );
   expect(await statusOf(ended)).toEqual({ exit_status: 3 << 8 });
   expect(await statusOf(ending)).toEqual({ exit_status: 4 << 8 });
   expect(await call("KILL_CONTAINER", running)).toMatchObject({ status: 200 });

@@ -121,7 +121,7 @@ test("a cluster with a running app migrates to TLS one daemon at a time, in any 
       await daemons[name].stop();
       daemons[name] = cluster[name](variables(name, { ...more, MESOSPHERE_KEYSTORE_PATH: "" }));
       // The last round starts with the daemons that only connect. A daemon can require TLS only once all of its clients use it.
-      await eventually(`with ${name} over ${scheme} all is as before`, async () =>
+      await eventually(`the cluster works with ${name} over ${scheme}`, async () =>
         isConnected(more === half ? "http" : "https", taskId),
       );
     }

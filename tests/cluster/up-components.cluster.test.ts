@@ -7,7 +7,7 @@ import { freePorts, scratchDir } from "../support/scratch.ts";
 
 // Crashes each component of `mesolite up` with an unexpected exception, and checks that it restarts.
 
-const scratch = scratchDir("up-parts");
+const scratch = scratchDir("up-components");
 const dir = `${scratch.path}/var`;
 
 /** Node preloads this module in every thread. A thread throws when it finds a file named after its component. */
@@ -71,12 +71,12 @@ describe("mesolite up", () => {
     const others = (["master", "agent", "marathon"] as const).filter((other) => other !== part);
     writeFileSync(`${scratch.path}/${part}`, "");
     const line = `${name} crashed while`;
-    await eventually("the screen says so", async () => {
+    await eventually("the crash is logged to the console", async () => {
       for (const other of others) expect((await fetch(`${urls[other]}${health[other]}`)).ok).toBe(true);
       return up.output().includes(line);
     });
     expect(up.output()).toMatch(new RegExp(`${line} .+: Error: planted\\. Restarting in [\\d.]+ s; tasks keep running\n`));
-    await eventually("it answers again", async () => {
+    await eventually("the component responds again", async () => {
       for (const other of others) expect((await fetch(`${urls[other]}${health[other]}`)).ok).toBe(true);
       return fetch(`${urls[part]}${health[part]}`).then(
         ({ ok }) => ok,

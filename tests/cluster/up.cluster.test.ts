@@ -54,7 +54,7 @@ describe("mesolite up", () => {
     const definition = { id: "/web", cmd: "python3 -m http.server $PORT0 --bind 127.0.0.1", cpus: 0.1, mem: 32, instances: 1 };
     expect(await json(`${marathon()}/v2/apps`, { method: "POST", body: definition })).toMatchObject({ id: "/web", tasks: [] });
     const { tasks } = await settled(1);
-    await eventually("the app answers on its port", async () => (await fetch(`http://127.0.0.1:${tasks[0]?.ports[0]}`)).ok);
+    await eventually("the app responds on its port", async () => (await fetch(`http://127.0.0.1:${tasks[0]?.ports[0]}`)).ok);
     await json(`${marathon()}/v2/apps//web`, { method: "PUT", body: { instances: 3 } });
     await settled(3);
     await json(`${marathon()}/v2/apps//web`, { method: "PUT", body: { instances: 1 } });
@@ -99,7 +99,7 @@ describe("mesolite up", () => {
     need(context, "python3");
     const before = (await settled(1)).tasks[0]?.id;
     expect(await json(`${marathon()}/v2/leader`, { method: "DELETE" })).toEqual({ message: "Leadership abdicated" });
-    await eventually("it leads again", async () => (await fetch(`${marathon()}/v2/leader`)).ok);
+    await eventually("Marathon leads again", async () => (await fetch(`${marathon()}/v2/leader`)).ok);
     expect((await settled(1)).tasks[0]?.id).toBe(before);
   });
 
@@ -171,7 +171,7 @@ test("agents with running tasks are restarted even if fewer agents are requested
     await running.says("Ctrl-C ends it");
     const app = { id: "/there", cmd: "sleep 1000", cpus: 0.1, mem: 16, constraints: [["hostname", "CLUSTER", "127.0.0.2"]] };
     await json(`http://127.0.0.1:${marathon}/v2/apps`, { method: "POST", body: app });
-    const before = await eventually("it runs", async () => ((await runningNow()).length === 1 ? runningNow() : undefined));
+    const before = await eventually("the task runs", async () => ((await runningNow()).length === 1 ? runningNow() : undefined));
     await running.stop("SIGINT");
     running = up();
     await running.says("Ctrl-C ends it");

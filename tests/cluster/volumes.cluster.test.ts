@@ -59,7 +59,7 @@ async function runOnce(command: string, id: string, make: readonly Offer_Operati
   const before = has(offer) ? [] : make;
   await scheduler.accept([offer], [...before, { type: "LAUNCH", launch: { task_infos: [task] } }]);
   const isEnd = ({ task_id: of, state }: TaskStatus): boolean => of.value === task_id.value && isTerminal(state);
-  return eventually(`${command} ends`, () => updates.find(isEnd), 20_000);
+  return eventually(`${command} exits`, () => updates.find(isEnd), 20_000);
 }
 
 const make = (id: string): readonly Offer_Operation[] => [
@@ -86,19 +86,19 @@ test("data survives its task and an agent crash, until the volume is destroyed",
   cluster.killAgent();
   chmodSync(volumeDir("kept"), 0o755); // An earlier release created volumes with this mode.
   await cluster.startAgent();
-  await eventually("the volume is closed to other users", () => (statSync(volumeDir("kept")).mode & 0o777) === 0o700);
+  await eventually("the volume is inaccessible to other users", () => (statSync(volumeDir("kept")).mode & 0o777) === 0o700);
   expect((await run("grep one data/file && echo two >> data/file", "kept")).state).toBe("TASK_FINISHED");
   expect(readdirSync(volumeDir("kept"))).toEqual(["file"]);
   expect(await post("/destroy-volumes", "volumes", [volume("kept")])).toBe("202");
   await eventually("its directory is gone", () => !existsSync(volumeDir("kept")));
-  await eventually("and its data", () => readdirSync(`${cluster.folder}/agent/volumes/destroyed`).length === 0);
+  await eventually("the volume's data is gone", () => readdirSync(`${cluster.folder}/agent/volumes/destroyed`).length === 0);
   expect(await post("/unreserve", "resources", [disk(64)])).toBe("202");
 });
 
 test("a task does not start on a volume whose directory is missing", async () => {
   expect(await post("/reserve", "resources", [disk(64)])).toBe("202");
   expect(await post("/create-volumes", "volumes", [volume("lost")])).toBe("202");
-  await eventually("the directory is there", () => existsSync(volumeDir("lost")));
+  await eventually("the directory exists", () => existsSync(volumeDir("lost")));
   renameSync(volumeDir("lost"), `${cluster.folder}/elsewhere`);
   const { state, message } = await run("true", "lost");
   expect({ state, message }).toEqual({

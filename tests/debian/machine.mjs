@@ -31,7 +31,7 @@ export async function eventually(what, poll) {
       lastError = error;
     }
   }
-  throw new Error(`not within 10 minutes: ${what}`, { cause: lastError });
+  throw new Error(`timed out after 10 minutes waiting until: ${what}`, { cause: lastError });
 }
 
 async function text(url, init) {
@@ -50,7 +50,7 @@ const post = (value) => ({ method: "POST", headers: { "Content-Type": "applicati
  */
 export async function runApp(t, app) {
   const defaults = { cpus: 0.1, mem: 32, instances: 1, backoffSeconds: 3600, maxLaunchDelaySeconds: 3600 };
-  await eventually("Marathon takes an app", () => json(`${marathon}/apps`, post({ ...defaults, ...app })));
+  await eventually("Marathon accepts an app", () => json(`${marathon}/apps`, post({ ...defaults, ...app })));
   t.after(async () => {
     await json(`${marathon}/apps/${app.id}?force=true`, { method: "DELETE" });
     await eventually(`the container of ${app.id} is gone`, async () =>

@@ -72,7 +72,7 @@ test("docs/reference/permissions.md has every endpoint of Marathon", () => {
   expect(marathonEndpoints.filter((endpoint) => !isKnown(endpoint))).toEqual([]);
 });
 
-const dir = mkdtempSync(join(tmpdir(), "mesolite-doors-"));
+const dir = mkdtempSync(join(tmpdir(), "mesolite-realms-"));
 const daemons: Daemon[] = [];
 const tokenKey = "0123456789abcdef0123456789abcdef";
 const sign = (text: string): Buffer => createHmac("sha256", tokenKey).update(text).digest();

@@ -32,7 +32,7 @@ export async function openPlayground(name: string): Promise<Playground> {
   const playground: Playground = {
     type: async (lines, timeoutMs = 60_000) => {
       const { status, output } = await runProgram(nsenter, [...into, "sh", "-ec", lines], { timeoutMs });
-      if (status !== 0) throw new Error(`A command ended with status ${status}:\n${lines}\n${output.slice(-3000)}`);
+      if (status !== 0) throw new Error(`A command exited with status ${status}:\n${lines}\n${output.slice(-3000)}`);
       return output;
     },
     crash: async () => {

@@ -127,7 +127,7 @@ test("a framework that has declined for ten minutes", async () => {
     onOffers: (offers) => void scheduler.decline(offers, { refuseMs: 600_000 }),
   });
   const id = await scheduler.start();
-  const explanation = await eventually("its refusal is told", async () => {
+  const explanation = await eventually("explain reports the decline", async () => {
     const { frameworks } = await json<{ frameworks: { roles: RoleExplanation[] }[] }>(
       `${it.masterUrl}/explain?framework_id=${id}`,
     );
@@ -211,7 +211,7 @@ test.each([
   await it.deploy({ id, healthChecks: [check] });
   await it.waitForCauses(id, ["unhealthy"]);
   expect(await printed(id)).toMatch(reason);
-  const killed = await eventually("the task is killed for it", async () => {
+  const killed = await eventually("the unhealthy task is killed", async () => {
     const { app } = await json<{ app: { lastTaskFailure?: { message: string; taskId: string } } }>(
       `${it.marathonUrl}/v2/apps/${id}`,
     );

@@ -55,7 +55,7 @@ test("mesos-init-wrapper and marathon read their flags from /etc and run a task"
     ]);
     expect(told.output).toContain("4096");
     await json(`${apps}//limit?force=true`, { method: "DELETE" });
-    await eventually("the task ended", async () => {
+    await eventually("the task has exited", async () => {
       const { tasks } = await json<{ tasks: { state: string }[] }>(`http://127.0.0.1:${master}/tasks`);
       return tasks.every(({ state }) => state === "TASK_KILLED");
     });

@@ -98,7 +98,7 @@ test("an executor survives an agent restart", async () => {
   await puppet.says("long TASK_RUNNING");
   cluster.killAgent();
   await cluster.startAgent();
-  await eventually("the task ends", () => {
+  await eventually("the task finishes", () => {
     puppet.send("message", "long"); // The executor may not have reconnected yet.
     return puppet.output.includes("long TASK_FINISHED");
   });
@@ -113,7 +113,7 @@ test("with explicit acknowledgements, a task's next update waits until the previ
   await puppet.says("slow TASK_");
   await eventually("the task has done its work", () => existsSync(file));
   expect(puppet.output).not.toContain("slow TASK_FINISHED");
-  await eventually("it ends", () => {
+  await eventually("the task has finished", () => {
     puppet.send("acknowledge");
     return puppet.output.includes("slow TASK_FINISHED");
   });
@@ -223,7 +223,7 @@ test("sends credentials to the master, and aborts with the master's message if t
   cleanups.push(() => server.close());
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const puppet = newPuppet(["secret=pässword"], address);
-  await puppet.says(`error ${address} refuses the subscription: 401 Wrong secret`);
+  await puppet.says(`error ${address} rejected the subscription: 401 Wrong secret`);
   await puppet.says("ended DRIVER_ABORTED");
   expect(headers).toEqual([`Basic ${Buffer.from("puppet:pässword").toString("base64")}`]);
 });

@@ -47,9 +47,9 @@ export function downloadJar(jar: Jar): string {
     const curl = spawnSync("curl", ["-fsSL", "--retry", "3", "-o", part, `https://repo1.maven.org/maven2/${jar}`], {
       encoding: "utf8",
     });
-    if (curl.status !== 0) throw new Error(`${jar} can't be had from Maven Central: ${curl.error?.message ?? curl.stderr}`);
+    if (curl.status !== 0) throw new Error(`Cannot download ${jar} from Maven Central: ${curl.error?.message ?? curl.stderr}`);
     const hash = createHash("sha256").update(readFileSync(part)).digest("hex");
-    if (hash !== hashes[jar]) throw new Error(`${jar} has the hash ${hash}, not the one that this test was made with`);
+    if (hash !== hashes[jar]) throw new Error(`${jar} has the unexpected SHA-256 ${hash}`);
     renameSync(part, file);
   } finally {
     rmSync(part, { force: true });

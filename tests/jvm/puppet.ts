@@ -64,14 +64,14 @@ export class Puppet {
   says(prefix: string, times = 1): Promise<string> {
     const lines = (): readonly string[] => this.#output.split("\n").filter((line) => line.startsWith(prefix));
     return eventually(
-      () => `the framework says "${prefix}"; it said:\n${this.#output.slice(-5_000)}`,
+      () => `the framework prints "${prefix}"; its output:\n${this.#output.slice(-5_000)}`,
       () => lines()[times - 1],
     );
   }
 
   exited(): Promise<number | null> {
     return eventually(
-      () => `the framework ends; it said:\n${this.#output.slice(-5_000)}`,
+      () => `the framework exits; its output:\n${this.#output.slice(-5_000)}`,
       () => (this.#status === undefined ? undefined : [this.#status]),
     ).then(([status]) => status ?? null);
   }

@@ -16,7 +16,7 @@ export function installSpark(): void {
   const requirements = join(repository, "examples/spark/requirements.txt");
   const args = ["-m", "pip", "install", "--quiet", "--require-hashes", "--target", part, "-r", requirements];
   const pip = spawnSync("python3", args, { encoding: "utf8" });
-  if (pip.status !== 0) throw new Error(`Spark can't be had from PyPI: ${pip.error?.message ?? pip.stderr}`);
+  if (pip.status !== 0) throw new Error(`Cannot install Spark from PyPI: ${pip.error?.message ?? pip.stderr}`);
   rmSync(installed, { recursive: true, force: true });
   renameSync(part, installed);
 }

@@ -75,9 +75,9 @@ test("works with a ZooKeeper that requires TLS, a client certificate and SASL, a
     MESOS_ZK_SSL_KEY_FILE: another.key,
   };
   expect(await keep(nobody, "task")).toBe("task is running!\n");
-  expect(await keep(nobody, "-task")).toMatch(/ZooKeeper at 127\.0\.0\.1:\d+ refuses \/framework\/state\/task \(error -102\)/);
+  expect(await keep(nobody, "-task")).toMatch(/ZooKeeper at 127\.0\.0\.1:\d+ rejected \/framework\/state\/task \(error -102\)/);
   expect(await keep({ MESOS_ZK_SASL_CREDENTIAL: password("wrong") }, "task")).toMatch(
-    /ZooKeeper at 127\.0\.0\.1:\d+ refuses the SASL login: the user or the password is wrong/,
+    /ZooKeeper at 127\.0\.0\.1:\d+ rejected the SASL login: wrong user or password/,
   );
   expect(await keep({ MESOS_ZK_SSL_CA_FILE: untrusted.cert }, "task")).toMatch(/ZooKeeper at 127\.0\.0\.1:\d+: .*cert/);
 });

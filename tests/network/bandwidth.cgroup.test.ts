@@ -36,7 +36,7 @@ async function statisticsOf(name: string): Promise<Readonly<Record<string, numbe
     readonly statistics: Readonly<Record<string, number>>;
   }[];
   const found = all.find((one) => one.executor_id === name);
-  if (!found) throw new Error(`no statistics of ${name}`);
+  if (!found) throw new Error(`no statistics for ${name}`);
   return found.statistics;
 }
 
@@ -47,7 +47,7 @@ test.each(["sending", "receiving"] as const)("%s: a greedy task leaves a modest 
   link.run("modest", 4, direction, 1);
   const measured = () => [link.speedOf("greedy", 3), link.speedOf("modest", 3)] as const;
   await eventually(
-    () => `the modest one has more; Mbit/s: ${measured().join(", ")}`,
+    () => `the modest task has more bandwidth; Mbit/s: ${measured().join(", ")}`,
     () => measured()[1] > measured()[0] * 2,
   );
   if (direction === "sending") {
@@ -57,7 +57,7 @@ test.each(["sending", "receiving"] as const)("%s: a greedy task leaves a modest 
   }
   // The limit is recomputed every second.
   const isThrottled = (limit = Infinity, dropped = 0) => limit < 12_500_000 / 3 && dropped > 0;
-  await eventually("the statistics tell to what the greedy one is held back", async () => {
+  await eventually("the statistics show the greedy task's rate limit", async () => {
     const { net_rx_rate_limit: limit, net_rx_dropped: dropped } = await statisticsOf("greedy");
     return isThrottled(limit, dropped);
   });
@@ -77,7 +77,7 @@ test.each(["sending", "receiving"] as const)(
     const tasks = [link.runIn(groups[0] ?? "", "greedy", direction, 16), link.runIn(groups[1] ?? "", "modest", direction, 1)];
     const measured = () => [link.speedOf("greedy", 3), link.speedOf("modest", 3)] as const;
     await eventually(
-      () => `the modest one has more; Mbit/s: ${measured().join(", ")}`,
+      () => `the modest task has more bandwidth; Mbit/s: ${measured().join(", ")}`,
       () => measured()[1] > measured()[0] * 2,
     );
     for (const task of tasks) await task.stop("SIGKILL");
@@ -105,7 +105,7 @@ test("shares survive an agent crash, exited tasks are cleaned up, and disabling 
   await second.stop("SIGKILL");
   const third = link.agent(...bandwidthFlags);
   await third.says("egistered ");
-  await eventually("the ended one's class is gone", () => classes().length === 2);
+  await eventually("the exited task's class is gone", () => classes().length === 2);
   await third.stop();
 
   const plain = link.agent();
@@ -115,26 +115,21 @@ test("shares survive an agent crash, exited tasks are cleaned up, and disabling 
   expect(link.inside("nft", "list", "tables")).toBe("");
   expect(existsSync("/sys/fs/cgroup/net_cls/mesos")).toBe(false);
   const moved = link.bytesOf("modest");
-  await eventually("the task runs on", () => link.bytesOf("modest") > moved);
+  await eventually("the task keeps running", () => link.bytesOf("modest") > moved);
 });
 
 test("recreates the rules after a firewall restart flushes them", async () => {
   await link.agent(...bandwidthFlags).says("egistered ");
   link.run("modest", 4, "sending", 1);
-  await eventually("it has a class", () => classes().length === 2);
+  await eventually("the task has a class", () => classes().length === 2);
   link.inside("nft", "flush", "ruleset");
-  await eventually("the rules are there again", () => link.inside("nft", "list", "tables").includes("mesolite"));
+  await eventually("the rules are recreated", () => link.inside("nft", "list", "tables").includes("mesolite"));
 });
 
 const fast = "--network_link_speed=12500000B";
 
 test.each<[string, readonly string[], string, string]>([
-  [
-    "an interface that isn't there",
-    ["--eth0_name=e7", fast],
-    "",
-    "--eth0_name=e7: no such interface; the available interfaces are lo, e0",
-  ],
+  ["a missing interface", ["--eth0_name=e7", fast], "", "--eth0_name=e7: no such interface; the available interfaces are lo, e0"],
   [
     "an interface without a speed",
     ["--eth0_name=lo"],
@@ -143,7 +138,7 @@ test.each<[string, readonly string[], string, string]>([
   ],
   ["no default route", [fast], "", "no default route: set --eth0_name"],
   [
-    "a queue that somebody configured",
+    "a queue that an operator configured",
     ["--eth0_name=e0", fast],
     "tc qdisc add dev e0 root tbf rate 1gbit burst 64k latency 20ms",
     "e0 already has a custom queueing discipline (tbf ",

@@ -32,7 +32,7 @@ test.each([
   link.run("modest", 4, direction, 1);
   const measured = () => [link.speedOf("greedy", 3), link.speedOf("modest", 3)] as const;
   await eventually(
-    () => `the modest one has more; Mbit/s: ${measured().join(", ")}`,
+    () => `the modest task has more bandwidth; Mbit/s: ${measured().join(", ")}`,
     () => measured()[1] > measured()[0] * 2,
   );
   expect(execFileSync("ip", ["-n", link.near.name, "link"], { encoding: "utf8" })).toContain("docker0");

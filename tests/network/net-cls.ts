@@ -20,7 +20,7 @@ export async function unmountNetCls(): Promise<void> {
     if (!readFileSync("/proc/self/cgroup", "latin1").includes(":net_cls:")) return rmdirSync(directory);
     execFileSync("mount", ["-t", "cgroup", "-o", "net_cls", "net_cls", directory]);
   }
-  throw new Error(`${directory} can't be given back`);
+  throw new Error(`cannot release the hierarchy at ${directory}`);
 }
 
 function removeGroup(group: string): void {

@@ -90,7 +90,7 @@ export class TestFramework {
 
   async reaches(taskId: string, state: string, timeoutMs?: number): Promise<TaskStatus> {
     return eventually(
-      () => `task ${taskId} reaches ${state}; it was told: ${this.#describeUpdates(taskId)}`,
+      () => `task ${taskId} reaches ${state}; received: ${this.#describeUpdates(taskId)}`,
       () => this.updates.find((status) => status.task_id.value === taskId && status.state === state),
       timeoutMs,
     );

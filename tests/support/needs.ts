@@ -18,7 +18,7 @@ const missing = {
     needDocker() ??
     (spawnSync("/usr/bin/docker", ["-H", `unix://${engineSocket}`, "version"]).status === 0
       ? undefined
-      : `needs a Docker Engine that answers on ${engineSocket} (scripts/setup-debian.sh starts one)`),
+      : `needs a Docker Engine that listens on ${engineSocket} (scripts/setup-debian.sh starts one)`),
   podman: () => needDocker() ?? (existsSync("/usr/bin/podman") ? undefined : "needs Podman (package podman)"),
   chromium: () => (existsSync("/usr/bin/chromium") ? undefined : "needs /usr/bin/chromium (package chromium)"),
   cgroupV1: () =>

@@ -62,7 +62,7 @@ export class OldDriver {
     const [id, address] = to.split("@");
     const headers = { "Libprocess-From": this.pid, "Content-Type": "application/x-protobuf" };
     const answer = await fetch(`http://${address}/${id}/${name}`, { method: "POST", headers, body: bytes.slice() });
-    if (answer.status !== 202) throw new Error(`${name} was answered with ${answer.status}`);
+    if (answer.status !== 202) throw new Error(`${name} got the response status ${answer.status}`);
   }
 
   /**
@@ -78,7 +78,7 @@ export class OldDriver {
     const digest = createHmac("md5", secret).update(data).digest("hex");
     const answer = { data: new TextEncoder().encode(`${principal} ${digest}`) };
     await this.send("mesos.internal.AuthenticationStepMessage", answer, session);
-    return eventually("the master judges the answer", () =>
+    return eventually("the master completes or rejects the authentication", () =>
       ["AuthenticationCompleted", "AuthenticationFailed"].find((name) => this.all(name).length > 0),
     );
   }
@@ -86,7 +86,7 @@ export class OldDriver {
   /** Waits for a message with this name, and returns its sender. */
   #senderOf(name: string): Promise<string> {
     return eventually(
-      `somebody says ${name}`,
+      `the driver receives ${name}`,
       () => this.received.find((one) => one.name === `mesos.internal.${name}Message`)?.from,
     );
   }
@@ -95,7 +95,7 @@ export class OldDriver {
     const framework = { user: "root", name, failover_timeout: 600, principal };
     if (this.#protocol === "messages") await this.send("mesos.internal.RegisterFrameworkMessage", { framework });
     else await this.send("mesos.scheduler.Call", { type: "SUBSCRIBE", subscribe: { framework_info: framework } });
-    await eventually("the master answers", () => this.all("FrameworkRegistered").length + this.all("FrameworkError").length > 0);
+    await eventually("the master responds", () => this.all("FrameworkRegistered").length + this.all("FrameworkError").length > 0);
     const [refusal] = this.all<internal.FrameworkErrorMessage>("FrameworkError");
     if (refusal) throw new Error(refusal.message);
     this.id = (await this.waitForMessage<internal.FrameworkRegisteredMessage>("FrameworkRegistered")).framework_id.value;
@@ -103,7 +103,7 @@ export class OldDriver {
 
   /** Waits for a matching message with this name, and returns the newest one. */
   waitForMessage<Body>(name: string, fits: (body: Body) => boolean = () => true): Promise<Body> {
-    return eventually(`the driver hears ${name}; it heard ${this.received.map((one) => one.name).join(", ")}`, () =>
+    return eventually(`the driver receives ${name}; received so far: ${this.received.map((one) => one.name).join(", ")}`, () =>
       this.all<Body>(name).findLast(fits),
     );
   }

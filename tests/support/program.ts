@@ -43,7 +43,7 @@ export function start(program: string, args: readonly string[], options: Options
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<never>((_, reject) => {
       timer = setTimeout(
-        () => reject(new Error(`${program} did not end within ${timeoutMs} ms; it said:\n${text.slice(-3000)}`)),
+        () => reject(new Error(`${program} did not exit within ${timeoutMs} ms; its output:\n${text.slice(-3000)}`)),
         timeoutMs,
       );
     });
@@ -56,7 +56,7 @@ export function start(program: string, args: readonly string[], options: Options
     exited,
     says: async (wanted, timeoutMs) => {
       await eventually(
-        () => `${program} says "${wanted}"; it said:\n${text.slice(-3000)}`,
+        () => `${program} prints "${wanted}"; its output:\n${text.slice(-3000)}`,
         () => text.includes(wanted),
         timeoutMs,
       );

@@ -22,7 +22,7 @@ let taken = 0;
 export async function freePorts(count: number): Promise<number[]> {
   const found: number[] = [];
   for (let tries = 0; found.length < count; tries++) {
-    if (tries === portsEach) throw new Error(`${count} free ports are wanted, and only ${found.length} are there`);
+    if (tries === portsEach) throw new Error(`needed ${count} free ports, but found only ${found.length}`);
     const port = firstPort + worker * portsEach + (taken++ % portsEach);
     if (await isFree(port)) found.push(port);
   }

@@ -85,6 +85,6 @@ export async function startApps(marathonUrl: string, apps: readonly object[]): P
   for (const app of apps) {
     const headers = { "Content-Type": "application/json" };
     const response = await fetch(`${marathonUrl}/v2/apps`, { method: "POST", headers, body: JSON.stringify(app) });
-    if (response.status !== 201) throw new Error(`Marathon does not take ${JSON.stringify(app)}: ${await response.text()}`);
+    if (response.status !== 201) throw new Error(`Marathon rejected ${JSON.stringify(app)}: ${await response.text()}`);
   }
 }

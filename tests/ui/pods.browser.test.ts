@@ -46,7 +46,7 @@ test("creates a pod with one form per container, kept in sync with its JSON", as
   const timing = { intervalSeconds: 1, delaySeconds: 0 };
   for (const container of definition.containers) Object.assign(container.healthCheck ?? {}, timing);
   await definitionText.fill(JSON.stringify({ ...definition, scaling: { kind: "fixed", instances: 2 } }, undefined, 2));
-  await eventually("the form has what the JSON has", async () => (await page.getByLabel("Instances").inputValue()) === "2");
+  await eventually("the form matches the JSON", async () => (await page.getByLabel("Instances").inputValue()) === "2");
   const barriers = [...(await checkAppearance(page, "pod-create", seePlan(page)))];
   await seePlan(page).click();
   await page.getByText("2 instances start").waitFor();

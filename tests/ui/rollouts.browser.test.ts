@@ -95,7 +95,7 @@ test("a pod keeps its canaries when it is edited, and can be rolled back to the 
   await json(url, { method: "POST", body: pod(oldCmd) });
   const upgrade = { deadlineSeconds: 600, canary };
   const body = pod("exit 1", { scheduling: { upgrade } });
-  await eventually("the first deployment is over", () => json(`${url}/pair`, { method: "PUT", body }));
+  await eventually("the first deployment has finished", () => json(`${url}/pair`, { method: "PUT", body }));
   await using browser = await openBrowser();
   const { page, errors } = browser;
   await page.goto(`${cluster.marathonUrl}/ui/`);

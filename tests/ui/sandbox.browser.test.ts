@@ -61,7 +61,7 @@ test("a directory of 20,000 files can be counted, scrolled and searched; a hidde
   await page.clock.fastForward("05:00");
   expect(asked.filter((url) => url.includes("/files/"))).toEqual([]);
   await showTab(page, true);
-  await eventually("the folder is asked for again", () => asked.some((url) => url.includes("/files/browse")));
+  await eventually("the directory is requested again", () => asked.some((url) => url.includes("/files/browse")));
 
   await page.getByLabel("Find sandbox files by name").fill("E-01234");
   await page.getByText("10 found").waitFor();
@@ -162,7 +162,7 @@ test("keeps the scroll position when files above it are added or removed", async
   ] as const) {
     before = count;
     await page.getByText(said).waitFor();
-    await eventually("the same file is at the same place", async () => (await topOf("file-2050")) === top);
+    await eventually("the same file is at the same position", async () => (await topOf("file-2050")) === top);
   }
 });
 

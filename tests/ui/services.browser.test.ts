@@ -32,7 +32,7 @@ test("follows the tutorial: create with the form, plan, deploy, scale, read the 
   await json.fill(JSON.stringify({ ...definition, memory: 64 }));
   await page.getByText("did you mean mem?").waitFor();
   await json.fill(JSON.stringify({ ...definition, instances: 2 }));
-  await eventually("the form has what the JSON has", async () => (await page.getByLabel("Instances").inputValue()) === "2");
+  await eventually("the form matches the JSON", async () => (await page.getByLabel("Instances").inputValue()) === "2");
   // The input is restored after a visit to another page.
   await page.getByRole("link", { name: "Applications" }).last().click();
   await page.getByText("There are no applications yet").waitFor();

@@ -48,7 +48,7 @@ try {
 
 async function isUp() {
   for await (const line of createInterface(up.stdout)) if (line.includes("Mesolite is up")) return void up.stdout.resume();
-  throw new Error("mesolite up has ended");
+  throw new Error("mesolite up has exited");
 }
 
 async function start(app) {

@@ -64,7 +64,7 @@ describe("elections", () => {
     const second = await candidate(path, { data: "second" });
     const seen: (string | undefined)[] = [];
     await new ZkMembership({ sessions: sessionsOf(path, relay) }).watchLeader((data) => void seen.push(text(data)));
-    await eventually("the follower knows", () => seen.at(-1) === "first");
+    await eventually("the follower knows the leader", () => seen.at(-1) === "first");
     const cutAtMs = performance.now();
     relay.cut();
     let actedUntilMs = 0;
@@ -83,7 +83,7 @@ describe("elections", () => {
     // leader.
     expect(seen).toEqual([undefined, "first"]);
     relay.heal();
-    await eventually("the follower learns", () => seen.at(-1) === "second");
+    await eventually("the follower learns the new leader", () => seen.at(-1) === "second");
     await first.election.resign();
     const again: boolean[] = [];
     await first.election.contend(bytes("first again"), (leading) => void again.push(leading));
@@ -122,7 +122,7 @@ describe("elections", () => {
       };
       await sessions.client.connected();
       await election.contend(bytes("me"), (leading) => void changes.push(leading));
-      await eventually("it leads", () => changes.includes(true));
+      await eventually("the candidate leads", () => changes.includes(true));
       expect(await observer.getChildren("/")).toEqual(await created);
       await election.resign();
       await observer.sync("/");
@@ -143,7 +143,7 @@ describe("elections", () => {
     ]);
     const seen: (string | undefined)[] = [];
     await new ZkMembership({ sessions: sessionsOf(path) }).watchLeader((data) => void seen.push(text(data)));
-    await eventually("everybody sees who leads", () => seen.at(-1) === "me");
+    await eventually("every member sees the leader", () => seen.at(-1) === "me");
     const contend = (credentials?: string) =>
       new ZkElection({ sessions: sessionsOf(path, { credentials }), label: "json.info_" }).contend(bytes("x"), () => {});
     await expect(contend("bert:wrong")).rejects.toThrow(/ACL .*denies this operation to user "bert".*zk:\/\/ URL/);
@@ -161,7 +161,7 @@ describe("elections", () => {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, sessionTimeoutMs); // Block this thread.
     expect(ours.election.mayAct()).toBe(false);
     expect(ours.changes).toEqual([true]);
-    await eventually("it steps down", () => ours.changes.at(-1) === false);
+    await eventually("the paused leader steps down", () => ours.changes.at(-1) === false);
   });
 
   test("deleting the election node deposes the leader", async () => {
@@ -180,7 +180,7 @@ describe("a complete ZooKeeper outage", () => {
     const follower = sessionsOf(path);
     const seen: (string | undefined)[] = [];
     await new ZkMembership({ sessions: follower }).watchLeader((data) => void seen.push(text(data)));
-    await eventually("the follower knows", () => seen.at(-1) === "me");
+    await eventually("the follower knows the leader", () => seen.at(-1) === "me");
     for (const index of [0, 1, 2]) await ensemble.killServer(index);
     await eventually("the leader steps down", () => ours.changes.at(-1) === false);
     await ours.election.resign();
@@ -190,7 +190,7 @@ describe("a complete ZooKeeper outage", () => {
     expect(logged.filter((line) => /has been reachable for/.test(line))).toHaveLength(2); // Each daemon logs one line.
     expect(seen).toEqual([undefined, "me"]);
     await Promise.all([0, 1, 2].map((index) => ensemble.restart(index)));
-    await eventually("it leads again", () => again.includes(true) && seen.at(-1) === "again");
+    await eventually("the candidate leads again", () => again.includes(true) && seen.at(-1) === "again");
     expect(logged.filter((line) => /reconnected to ZooKeeper/.test(line))).toHaveLength(2);
     const children = await ours.sessions.client.getChildren(path);
     expect(children).toHaveLength(1);

@@ -86,7 +86,7 @@ export async function startEnsemble(count: number, options: EnsembleOptions = {}
       if (pid === undefined) return;
       process.kill(pid, "SIGSTOP");
       // On a busy machine, some threads keep running and responding for a moment.
-      await eventually("a server's threads stand still", () => threadsOf(pid).every((state) => state === "T"));
+      await eventually("all threads of the server are stopped", () => threadsOf(pid).every((state) => state === "T"));
     },
     contServer: (index) => void at(index).child?.kill("SIGCONT"),
     restart: async (index) => {
@@ -169,10 +169,10 @@ class Server implements EnsembleServer {
 
   async serves(): Promise<void> {
     await eventually(`ZooKeeper on port ${this.port} serves`, async () => {
-      if (this.child && this.child.exitCode !== null) throw new Error(`it ended:\n${this.log()}`);
+      if (this.child && this.child.exitCode !== null) throw new Error(`the server exited:\n${this.log()}`);
       return modeOf(this.port);
     }).catch((error: unknown) => {
-      throw new Error(`ZooKeeper does not serve; it logged:\n${this.log()}`, { cause: error });
+      throw new Error(`ZooKeeper is not serving; its log:\n${this.log()}`, { cause: error });
     });
   }
 

@@ -101,7 +101,7 @@ describe("a session over three servers", () => {
       await zk.connected(10_000);
       expect(serverOf(zk)).not.toBe(follower);
       expect(zk.session).toEqual(session);
-      await eventually("the watch tells the missed change", () => events.length > 0);
+      await eventually("the watch reports the missed change", () => events.length > 0);
       expect((await observer.exists(`${cut}/mine`))?.ephemeralOwner).toBe(session?.id);
       await sleep(300);
       expect(events).toEqual([{ kind: "dataChanged", path: cut }]);
@@ -141,7 +141,7 @@ describe("a session over three servers", () => {
       ensemble.contServer(follower);
     }
     await eventually("the client learns that its session has expired", () => leaders[0]!.zk.state.kind === "expired");
-    await eventually("its watch is told so", () => lost.length > 0);
+    await eventually("the watch reports the expiry", () => lost.length > 0);
     expect(lost).toEqual(["lost"]);
     await expect(leaders[0]!.zk.getData(lead)).rejects.toMatchObject({ code: "SessionExpired" });
   });
@@ -215,7 +215,10 @@ describe("a session over three servers", () => {
     expect((await now.getData("/move")).stat.version).toBe(1);
     const observer = await client({ only: [2] });
     await now.close();
-    await eventually("the ephemeral node goes with its session", async () => (await observer.exists("/move")) === undefined);
+    await eventually(
+      "the ephemeral node is deleted with its session",
+      async () => (await observer.exists("/move")) === undefined,
+    );
   });
 
   test("expiry: a detached session expires after its timeout, not before, and cannot be resumed", async () => {

@@ -77,7 +77,7 @@ export async function candidate(path: string, options: LeaderOptions = {}): Prom
 
 export async function leader(path: string, options: LeaderOptions = {}): Promise<Leader> {
   const made = await candidate(path, options);
-  await eventually("it leads", () => made.changes.includes(true));
+  await eventually("the candidate leads", () => made.changes.includes(true));
   return made;
 }
 

@@ -61,7 +61,7 @@ test("a restore expires both older and newer sessions, while a long partition al
   await ensemble.killServer(0);
   copyData(ensemble, "copy", "data");
   await ensemble.restart(0);
-  await eventually("both sessions are over", () => [early, late].every(({ state }) => state.kind === "expired"));
+  await eventually("both sessions have expired", () => [early, late].every(({ state }) => state.kind === "expired"));
   const next = await client(address);
   expect(await next.exists("/after19")).toBeUndefined();
 });
@@ -75,11 +75,11 @@ test("a master regains leadership", async () => {
   const master = start("mesos-master", [...flags, `--work_dir=${folder}/master`, "--zk_session_timeout=2secs"]);
   const elections = (): number => master.output().split("Elected as the leading master!").length - 1;
   try {
-    await eventually("it is elected", () => elections() === 1);
+    await eventually("the master is elected", () => elections() === 1);
     await ensemble.killServer(0);
     copyData(ensemble, "copy", "data");
     await ensemble.restart(0);
-    await eventually("it is elected again", () => elections() === 2);
+    await eventually("the master is elected again", () => elections() === 2);
     const found = await runProgram("mesos-resolve", [`zk://${ensemble.connectString}/mesos`]);
     expect(found).toEqual({ status: 0, output: `${/leads at master@(\S+)/.exec(master.output())?.[1]}\n` });
   } finally {

@@ -80,7 +80,7 @@ describe("SASL", () => {
     const zk = await connected({ sasl }, ensemble.servers[0]?.port);
     await zk.create("/again", new Uint8Array(), { acl: creatorAcl });
     await ensemble.restart(0);
-    await eventually("it is back", async () => (await zk.getData("/again").catch(() => undefined)) !== undefined);
+    await eventually("the client has reconnected", async () => (await zk.getData("/again").catch(() => undefined)) !== undefined);
     await zk.close();
   });
 });
@@ -167,7 +167,7 @@ test("a daemon logs a rejected password once", async () => {
     security: { tls: material(own), sasl: { ...sasl, password: "wrong" } },
     log: (line) => void lines.push(line),
   });
-  await eventually("it is said", () => lines.length > 0);
+  await eventually("the error is logged", () => lines.length > 0);
   await refused.close();
   expect(lines).toEqual(['ZooKeeper rejected the SASL login: wrong user or password (user "mesos"); retrying every 5 s']);
 });

@@ -95,7 +95,7 @@ test("a writer that was paused past its session timeout changes nothing when it 
   let output = "";
   writer.stdout?.on("data", (chunk: Buffer) => (output += chunk.toString()));
   cleanups.push(() => void writer.kill("SIGKILL"));
-  await eventually("it writes", () => output.includes("committed 20\n"));
+  await eventually("the writer commits", () => output.includes("committed 20\n"));
   const next = await candidate(path, { timeoutMs: stableSessionTimeoutMs });
   writer.kill("SIGSTOP");
   const stoppedAtMs = performance.now();
@@ -108,7 +108,7 @@ test("a writer that was paused past its session timeout changes nothing when it 
   expect([acknowledged, acknowledged + 1]).toContain(found);
   await store.commit([{ key: "writer", value: bytes("taken over") }]);
   writer.kill("SIGCONT");
-  await eventually("it hears of it", () => /fault/.test(output) && /deposed/.test(output));
+  await eventually("the writer learns that it was deposed", () => /fault/.test(output) && /deposed/.test(output));
   expect(output).toMatch(/fault fenced/);
   await store.close();
   expect((await contentsOf(await next.open())).get("writer")).toBe("taken over");
@@ -147,7 +147,7 @@ test("a commit is applied exactly once if its response or its request is lost", 
   let before = await writes();
   relay.mute();
   const lost = store.commit([{ key: "a", value: bytes("1") }]);
-  await eventually("it happened", async () => (await writes()) === before + 1);
+  await eventually("the commit is applied", async () => (await writes()) === before + 1);
   relay.heal();
   await lost;
   expect(await writes()).toBe(before + 1);
@@ -197,7 +197,7 @@ test("every acknowledged commit survives server crashes, in order", async () => 
       const victim = round === 1 ? ((await ensemble.leader()) + 1) % 3 : await ensemble.leader();
       const before = acknowledged.length;
       await ensemble.killServer(victim);
-      await eventually("it goes on", () => acknowledged.length > before + 20);
+      await eventually("commits resume", () => acknowledged.length > before + 20);
       await ensemble.restart(victim);
     }
   };

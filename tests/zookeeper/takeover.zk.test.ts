@@ -141,7 +141,7 @@ test.for<Release>(["1.4", "1.11"])(
         const found = await json<{ tasks: { id: string; state: string }[] }>(api("apps//web/tasks"));
         return found.tasks.filter(({ state }) => state === "TASK_RUNNING").map(({ id }) => id);
       };
-      await eventually("the tasks are there", async () => (await tasks()).length === 2);
+      await eventually("the tasks are listed", async () => (await tasks()).length === 2);
       await sleep(4_000); // Scale checks and reconciliation run every second.
       expect((await tasks()).sort()).toEqual([...ids].sort());
       expect(pids.every(isAlive)).toBe(true);
@@ -188,7 +188,7 @@ test("a Marathon that finds only the old Marathon's state explains how to import
   const [port = 0] = await freePorts(1);
   const marathon = startMarathon(address, port);
   await marathon.says(`mesolite import marathon --zk=${address}`);
-  await eventually("it is registered", async () => {
+  await eventually("Marathon is registered", async () => {
     const { frameworkId } = await json<{ frameworkId?: string }>(`http://127.0.0.1:${port}/v2/info`);
     return frameworkId !== undefined;
   });

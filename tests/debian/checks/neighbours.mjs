@@ -35,10 +35,10 @@ void test("a web server passes every health check next to five misbehaving tasks
   });
   for (const [name, cmd] of Object.entries(misbehaving))
     await runApp(t, { id: `/${name}`, cmd: `sleep 5; ${cmd}`, cpus: 0.1, mem: 64, disk: 20 });
-  const ended = (name) => eventually(`${name} has ended`, async () => (await appOf(`/${name}`)).app.lastTaskFailure?.message);
+  const ended = (name) => eventually(`${name} has failed`, async () => (await appOf(`/${name}`)).app.lastTaskFailure?.message);
   match(await ended("memory"), /^Memory limit exceeded/);
   for (const name of ["files", "output"]) match(await ended(name), /^Disk limit exceeded/);
-  const heldBack = await eventually("forks is held back", async () => (await appOf("/forks")).app.tasks[0]?.heldBack);
+  const heldBack = await eventually("forks is throttled", async () => (await appOf("/forks")).app.tasks[0]?.heldBack);
   match(heldBack, /^throttled: it reached its limit of 60 processes/);
   equal((await appOf("/loops")).app.tasksRunning, 1);
   const { app } = await appOf(web.id);
