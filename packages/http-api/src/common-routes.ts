@@ -1,4 +1,4 @@
-import { type FilesResult, forbidden, type HttpReply } from "./answer.ts";
+import { type FilesResult, forbidden, type HttpReply } from "./http-reply.ts";
 import type { Viewer } from "./auth/viewer.ts";
 import { textBody } from "./chunks.ts";
 import { toggleLogging } from "./logging-toggle.ts";

@@ -1,4 +1,4 @@
-import { badRequest, type HttpReply, jsonReply } from "./answer.ts";
+import { badRequest, type HttpReply, jsonReply } from "./http-reply.ts";
 import { type ApiRequest, header } from "./request.ts";
 
 /** The description of one endpoint in `/help`. */

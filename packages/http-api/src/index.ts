@@ -1,4 +1,4 @@
-export * from "./answer.ts";
+export * from "./http-reply.ts";
 export * from "./auth/acl-actions.ts";
 export * from "./auth/admission.ts";
 export * from "./auth/app-policy.ts";

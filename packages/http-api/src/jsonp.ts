@@ -1,4 +1,4 @@
-import { badRequest, type HttpBody, type HttpReply, jsonReply } from "./answer.ts";
+import { badRequest, type HttpBody, type HttpReply, jsonReply } from "./http-reply.ts";
 import { chunked } from "./chunks.ts";
 
 /** Matches ordinary callback names such as `angular.callbacks._0`, `cb` and `a[1]`. Anything else could inject a script. */

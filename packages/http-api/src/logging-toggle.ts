@@ -1,5 +1,5 @@
 import { parseDurationMs } from "@mesolite/base";
-import { badRequest, type HttpReply, type SetLoggingLevelResult, textReply } from "./answer.ts";
+import { badRequest, type HttpReply, type SetLoggingLevelResult, textReply } from "./http-reply.ts";
 import type { ApiRequest } from "./request.ts";
 
 /** Serves /logging/toggle: returns the current level as text, or raises it to `level` for `duration`. */

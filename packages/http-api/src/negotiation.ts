@@ -1,6 +1,6 @@
 import { type MessageCodec, WireError, decodeUtf8 } from "@mesolite/wire";
 import { decodeText, err, ok, type Result } from "@mesolite/base";
-import { badRequest, type ContentFormat, mediaTypes, type HttpReply, textReply } from "./answer.ts";
+import { badRequest, type ContentFormat, mediaTypes, type HttpReply, textReply } from "./http-reply.ts";
 import { type ApiRequest, header } from "./request.ts";
 
 /**

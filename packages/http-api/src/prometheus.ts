@@ -1,5 +1,5 @@
 /** The content type of the Prometheus text format. */
-import type { HttpBody, HttpReply } from "./answer.ts";
+import type { HttpBody, HttpReply } from "./http-reply.ts";
 
 export const prometheusType = "text/plain; version=0.0.4; charset=utf-8";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { ApiRequest } from "./request.ts";
-import { textReply } from "./answer.ts";
+import { textReply } from "./http-reply.ts";
 import { handleRoute, nearestRoute, read, route, routeTable } from "./table.ts";
 
 const busy = { gate: (_request: ApiRequest, isBusy: boolean) => (isBusy ? textReply(503, "later") : undefined) };

@@ -1,5 +1,5 @@
 /** The router of the master and the agent: a table of routes by path, route lookup, and dispatch to handlers. */
-import { emptyReply, type HttpReply, methodNotAllowed, textReply } from "./answer.ts";
+import { emptyReply, type HttpReply, methodNotAllowed, textReply } from "./http-reply.ts";
 import { textBody } from "./chunks.ts";
 import { helpReply } from "./help.ts";
 import { jsonOrJsonp } from "./jsonp.ts";

@@ -9,7 +9,7 @@ import { marathonAuthConfig, wholeApi } from "./auth/marathon-auth.ts";
 import { marathonPaths } from "./coordination-paths.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
 import { MarathonTerm } from "./marathon-term.ts";
-import { errorResponse } from "./http/error-answer.ts";
+import { errorResponse } from "./http/error-response.ts";
 
 /** Starts a Marathon, which runs its core while it leads, and otherwise forwards requests to the leader. @throws StartError */
 export function startMarathon(options: MarathonOptions): Promise<Daemon> {
@@ -55,7 +55,7 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
   });
   const own = (): RequestListener | undefined => leadership.term?.listener;
   const plainOptions = { gzip: false, headers: {}, onBug: (): void => {} };
-  const answer: RequestListener = (request, response) => {
+  const handleRequest: RequestListener = (request, response) => {
     const leading = own();
     if (leading) return leading(request, response);
     // Authenticate here, because the leader would see all password guesses through this standby as coming from one address.
@@ -64,7 +64,7 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
     else if (proxy) proxy.listener(request, response);
     else writeResponse(request, response, errorResponse(503, "unavailable", "Marathon is starting; retry later"), plainOptions);
   };
-  const listeners = await openListeners(options, server, limitRequests(answer, options.maxRequests));
+  const listeners = await openListeners(options, server, limitRequests(handleRequest, options.maxRequests));
   const config = reachedAt(options.core, listeners);
   const self = config.leaderHostPort;
   const { urlOfLeader: urlOf, toLeader } = listeners;

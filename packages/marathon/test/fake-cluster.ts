@@ -199,12 +199,12 @@ export class FakeCluster {
   }
 
   #answer(requestId: string, result: ApiResult): ApiResponse {
-    if (result.kind === "answer") return result.answer;
-    if (result.kind === "explain") return result.answer(this.#clusterFacts);
+    if (result.kind === "response") return result.response;
+    if (result.kind === "explain") return result.respond(this.#clusterFacts);
     if (result.kind === "dryRun") {
-      const { roles, answer } = runToCompletion(result.work);
+      const { roles, respond } = runToCompletion(result.work);
       return runToCompletion(
-        answer(this.reportsCapacity ? roles.map((role) => this.availableCapacity(role)) : { code: "notRegistered" }),
+        respond(this.reportsCapacity ? roles.map((role) => this.availableCapacity(role)) : { code: "notRegistered" }),
       );
     }
     this.dispatch(result.event);

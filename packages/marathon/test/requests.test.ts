@@ -102,7 +102,7 @@ describe("Marathon compatibility", () => {
     const { marathon } = cluster();
     const headers = accept === undefined ? {} : { accept };
     const request = { requestId: "r", method: "GET", path: "/ping", query: {}, headers, remoteAddress: "::1" };
-    expect(handleApi(marathon.state, request, 0)).toMatchObject({ answer: { contentType: type, body } });
+    expect(handleApi(marathon.state, request, 0)).toMatchObject({ response: { contentType: type, body } });
   });
 
   it("query values may vary in case and prefix", () => {

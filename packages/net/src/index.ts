@@ -13,7 +13,7 @@ export {
   type Page,
 } from "./files/directory-listings.ts";
 export type { OpenedFile } from "./files/open-inside.ts";
-export * from "./http/answer.ts";
+export * from "./http/http-response.ts";
 export * from "./http/collect-body.ts";
 export * from "./http/create-http-app.ts";
 export * from "./http/event-feed.ts";
@@ -28,7 +28,7 @@ export * from "./http/send-file.ts";
 export { Slices, type StreamedBody } from "./http/slices.ts";
 export * from "./http/static-files.ts";
 export * from "./http/turn-budget.ts";
-export * from "./http/write-answer.ts";
+export * from "./http/write-response.ts";
 export * from "./http/write-chunks.ts";
 export * from "./libprocess/libprocess-node.ts";
 export * from "./libprocess/node-options.ts";

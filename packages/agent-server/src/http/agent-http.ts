@@ -102,7 +102,7 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
   const notFound = (): never => {
     throw new HttpError(404, "404 Not Found.");
   };
-  const answer: RowHandler<NonNullable<ReturnType<typeof findRoute>>> = async (request, path, found, identity) => {
+  const handleRow: RowHandler<NonNullable<ReturnType<typeof findRoute>>> = async (request, path, found, identity) => {
     if (isStreamed(request.headers) && found.route === routes.get("/api/v1")) {
       const format = streamedMessages(request.headers);
       if (!format.ok) return toResponse(format.error);
@@ -130,7 +130,7 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
     if (change !== undefined) parts.audit?.recordAction(request.raw, `${change} ${containerOf(result)}`);
     return performContainerCall(containers, request, result);
   };
-  app.rows(findRoute, answer, notFound);
+  app.rows(findRoute, handleRow, notFound);
   return joinSlashes(app.listener);
 }
 
@@ -142,8 +142,8 @@ const containerChanges: Readonly<Partial<Record<ContainerCallResult["kind"], str
   removeCalled: "REMOVE_CONTAINER",
 };
 
-function containerOf(answer: ContainerCallResult): string {
-  return answer.kind === "launchCalled" ? answer.spec.containerId : answer.containerId;
+function containerOf(call: ContainerCallResult): string {
+  return call.kind === "launchCalled" ? call.spec.containerId : call.containerId;
 }
 
 /** Whether the ID belongs to a task or executor container of this agent that has not terminated. */

@@ -147,6 +147,6 @@ async function perform(step: Exclude<InputStep, { kind: "attach" }>, typing: Att
 }
 
 /** Closes the connection after the response. The client may still be sending, so the connection cannot be reused. */
-function withConnectionClose(answer: HttpResponse): HttpResponse {
-  return { ...answer, headers: { ...answer.headers, Connection: "close" } };
+function withConnectionClose(reply: HttpResponse): HttpResponse {
+  return { ...reply, headers: { ...reply.headers, Connection: "close" } };
 }

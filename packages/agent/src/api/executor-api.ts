@@ -11,7 +11,7 @@ import {
 import { executor } from "@mesolite/wire";
 import { findExecutor } from "../state/executor-table.ts";
 import type { AgentState } from "../state/agent-state.ts";
-import type { ApiResult } from "./answer.ts";
+import type { ApiResult } from "./api-result.ts";
 import type { ApiContext } from "./context.ts";
 
 /**

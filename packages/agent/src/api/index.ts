@@ -1,7 +1,11 @@
 export { handleRoute } from "@mesolite/http-api";
-export type * from "./answer.ts";
+export type * from "./api-result.ts";
 export type * from "./context.ts";
-export { type ContainerCallResult, type ContainerEnd, isContainerCallResult } from "./operator/containers/container-answer.ts";
+export {
+  type ContainerCallResult,
+  type ContainerEnd,
+  isContainerCallResult,
+} from "./operator/containers/container-call-result.ts";
 export { ContainerInput, type InputStep } from "./operator/containers/container-input.ts";
 export { inputRefusal } from "./operator/containers/executor-permissions.ts";
 export { isStreamed, type StreamFormat, streamedMessages } from "./operator/containers/stream-format.ts";

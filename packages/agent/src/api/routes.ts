@@ -14,7 +14,7 @@ import {
   textReply,
 } from "@mesolite/http-api";
 import { jsonDouble } from "@mesolite/wire";
-import type { ApiResult } from "./answer.ts";
+import type { ApiResult } from "./api-result.ts";
 import type { ApiContext } from "./context.ts";
 import { executorApi } from "./executor-api.ts";
 import { agentMetrics } from "./metrics.ts";

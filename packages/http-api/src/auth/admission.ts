@@ -1,7 +1,7 @@
 /** Authenticates a request from the endpoint's realm and the `Authorization` header. */
 import type { Result } from "@mesolite/base";
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
-import { type HttpReply, textReply } from "../answer.ts";
+import { type HttpReply, textReply } from "../http-reply.ts";
 import type { Realm } from "../table.ts";
 import { constantTimeEqual } from "./constant-time-equal.ts";
 import { parseBasicLogin } from "./basic-login.ts";

@@ -26,8 +26,8 @@ export class Viewer {
   may(action: AclAction, object?: string): boolean {
     if (this.#acls === undefined) return true;
     const known = this.#cache.get(action) ?? new Map<string | undefined, boolean>();
-    const answer = known.get(object);
-    if (answer !== undefined) return answer;
+    const cached = known.get(object);
+    if (cached !== undefined) return cached;
     if (known.size >= maxCached) known.clear();
     const { isAllowed } = decide(this.#acls, { principal: this.#principal, action, object });
     this.#cache.set(action, known.set(object, isAllowed));

@@ -3,7 +3,7 @@ import { type HttpResponse, type Handler, HttpError, type HttpRequest, drainBody
 import { decodePath } from "@mesolite/service";
 import { ArtifactProblem, type ArtifactStore, maxArtifactBytes, pathProblem, tooLarge } from "./artifact-store.ts";
 import { uploadedFile } from "./uploaded-file.ts";
-import { errorResponse } from "../http/error-answer.ts";
+import { errorResponse } from "../http/error-response.ts";
 
 const root = "/v2/artifacts";
 /** Limits concurrent uploads, because they all write to the same disk. */

@@ -29,13 +29,13 @@ function page(agent: string, more = {}) {
 }
 
 /** A dry run that needs one agent per instance, and records the capacity it was given. */
-function dryRun(instances: number, roles = ["*"]): DryRun & { readonly received: Parameters<DryRun["answer"]>[0][] } {
-  const received: Parameters<DryRun["answer"]>[0][] = [];
+function dryRun(instances: number, roles = ["*"]): DryRun & { readonly received: Parameters<DryRun["respond"]>[0][] } {
+  const received: Parameters<DryRun["respond"]>[0][] = [];
   return {
     received,
     roles,
     // oxlint-disable-next-line require-yield -- It has nothing to do.
-    *answer(capacity) {
+    *respond(capacity) {
       received.push(capacity);
       const agents = "code" in capacity ? [] : (capacity[0]?.agents ?? []);
       return { status: 200, waiting: Math.max(0, instances - agents.length) };

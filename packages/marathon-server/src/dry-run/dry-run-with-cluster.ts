@@ -22,26 +22,26 @@ const maxRoles = 10;
  * some instances do not fit.
  */
 export async function dryRunWithCluster(
-  { roles, answer }: DryRun,
+  { roles, respond }: DryRun,
   { masterUrl, frameworkId }: Pick<MarathonState, "masterUrl" | "frameworkId">,
   authorization?: string,
 ): Promise<ApiResponse> {
-  if (roles.length === 0) return inSlices(answer([]));
-  if (masterUrl === undefined || frameworkId === undefined) return inSlices(answer({ code: "notRegistered" }));
-  if (roles.length > maxRoles) return inSlices(answer({ code: "tooManyRoles", roles: roles.length, maxRoles }));
+  if (roles.length === 0) return inSlices(respond([]));
+  if (masterUrl === undefined || frameworkId === undefined) return inSlices(respond({ code: "notRegistered" }));
+  if (roles.length > maxRoles) return inSlices(respond({ code: "tooManyRoles", roles: roles.length, maxRoles }));
   const fetchPages = (pages: number): Promise<FetchedCapacity[]> =>
     Promise.all(
       roles.map((role) => fetchCapacity({ url: `${clusterUrl(masterUrl)}/prospects`, authorization }, frameworkId, role, pages)),
     );
   try {
     const first = await fetchPages(1);
-    const found = await inSlices(answer(first));
+    const found = await inSlices(respond(first));
     return found.waiting > 0 && first.some(({ isComplete }) => !isComplete)
-      ? await inSlices(answer(await fetchPages(maxPages)))
+      ? await inSlices(respond(await fetchPages(maxPages)))
       : found;
   } catch (error) {
     if (!(error instanceof MasterRequestError)) throw error;
-    return inSlices(answer(error.problem));
+    return inSlices(respond(error.problem));
   }
 }
 

@@ -42,7 +42,7 @@ const failed = { kind: "tasksFail", state: "TASK_FAILED", message: "", host: "no
 async function explained(causes: readonly unknown[], agentAddress: string | undefined, masterUrl?: string, scheduled = 0) {
   const diagnosis = { role: "*", frameworkId: "F", needs, causes, agents: [], scheduled } as unknown as Diagnosis;
   const { body } = await explainWithCluster(
-    { query: factQueryOf(diagnosis), answer: (facts) => ({ status: 200, body: JSON.stringify(explain(diagnosis, facts, 0)) }) },
+    { query: factQueryOf(diagnosis), respond: (facts) => ({ status: 200, body: JSON.stringify(explain(diagnosis, facts, 0)) }) },
     { masterUrl, agentAddress: async () => agentAddress },
   );
   return JSON.parse(String(body));

@@ -14,7 +14,7 @@ export interface Cluster {
 const timeoutMs = 5_000;
 
 /** Fetches the facts that an explanation needs from the master and the agents. A failed request does not fail the explanation. */
-export async function explainWithCluster({ query, answer }: PendingExplanation, cluster: Cluster): Promise<ApiResponse> {
+export async function explainWithCluster({ query, respond }: PendingExplanation, cluster: Cluster): Promise<ApiResponse> {
   const { frameworkId, agentIds, tasks } = query;
   const readStderr = (framework: string) =>
     tasks.map(async ({ taskId, agentId }) => {
@@ -26,7 +26,7 @@ export async function explainWithCluster({ query, answer }: PendingExplanation, 
     Promise.all(agentIds.map(async (agentId) => [agentId, await fetchAgentStatus(agentId, query, cluster)] as const)),
     Promise.all(frameworkId === undefined ? [] : readStderr(frameworkId)),
   ]);
-  return answer({ master, agents: new Map(agents), stderr: new Map(stderr) });
+  return respond({ master, agents: new Map(agents), stderr: new Map(stderr) });
 }
 
 async function fetchOffers(

@@ -1,7 +1,7 @@
 import { agentFilesProxy, UnknownAgentError } from "@mesolite/service";
 import { forbiddenFile, type MarathonState, canViewStatistics, type Caller } from "@mesolite/marathon";
 import { fetchText, type Handler, HttpError, type HttpRequest, jsonResponse } from "@mesolite/net";
-import { errorResponse } from "./error-answer.ts";
+import { errorResponse } from "./error-response.ts";
 
 export interface AgentRouteParts {
   readonly state: () => MarathonState;

@@ -2,7 +2,7 @@ import type { LogLevels } from "@mesolite/api";
 import { parseJsonText } from "@mesolite/base";
 import { type HttpResponse, jsonResponse } from "@mesolite/net";
 import type { Logger, LogLevel } from "@mesolite/runtime";
-import { errorResponse } from "./error-answer.ts";
+import { errorResponse } from "./error-response.ts";
 
 const levels: Readonly<Record<string, LogLevel>> = { trace: "debug", debug: "debug", info: "info", warn: "warn", error: "error" };
 

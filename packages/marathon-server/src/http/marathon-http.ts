@@ -35,7 +35,7 @@ import { ResponseCache } from "./response-cache.ts";
 import { wholeApi } from "../auth/marathon-auth.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
 import { isMetronomePath, withContentLength } from "./with-content-length.ts";
-import { errorResponse, errorPage } from "./error-answer.ts";
+import { errorResponse, errorPage } from "./error-response.ts";
 
 export interface MarathonHttpParts {
   readonly options: MarathonOptions;
@@ -175,7 +175,7 @@ async function answer(
   }
   if (result.kind === "dryRun")
     return toResponse(await dryRunWithCluster(await inSlices(result.work), parts.state(), parts.authorization));
-  if (result.kind === "answer") return toResponse(result.answer);
+  if (result.kind === "response") return toResponse(result.response);
   return toResponse(
     await explainWithCluster(result, {
       masterUrl: parts.state().masterUrl,

@@ -31,14 +31,14 @@ export class ResponseCache {
    * Returns the response, with a cached body if there is one.
    * @param steps the step count when the response was created, since the state may change before it is written
    */
-  of({ method, path, query, principal = "" }: CacheableRequest, answer: HttpResponse, steps = this.#steps()): HttpResponse {
-    const { body } = answer;
+  of({ method, path, query, principal = "" }: CacheableRequest, response: HttpResponse, steps = this.#steps()): HttpResponse {
+    const { body } = response;
     const text = query.toString();
-    if (method !== "GET" || !paths.has(path) || text.includes("taskStats")) return answer;
-    if (body === undefined || typeof body === "string" || body instanceof Uint8Array) return answer;
+    if (method !== "GET" || !paths.has(path) || text.includes("taskStats")) return response;
+    if (body === undefined || typeof body === "string" || body instanceof Uint8Array) return response;
     if (this.#cachedAtStep !== this.#steps()) this.#clear();
     const key = `${principal}\n${path}?${text}`;
-    return { ...answer, body: this.#bodies.get(key) ?? this.#writeAndCache(key, body, steps) };
+    return { ...response, body: this.#bodies.get(key) ?? this.#writeAndCache(key, body, steps) };
   }
 
   /** Yields the body in larger chunks, and caches it if it is written completely and the step count is still `steps`. */

@@ -12,19 +12,19 @@ export function isMetronomePath(path: string): boolean {
  * Returns a response that is sent as Metronome sends it: uncompressed, with a Content-Length. Some Metronome clients read no body without
  * that header, and Go's HTTP client removes it from a compressed response. Other work runs between the slices of a long body.
  */
-export async function withContentLength(answer: HttpResponse, maxBytes = maxBufferedBytes): Promise<HttpResponse> {
-  const { body } = answer;
-  if (body === undefined || typeof body === "string" || body instanceof Uint8Array) return { ...answer, isUncompressed: true };
+export async function withContentLength(response: HttpResponse, maxBytes = maxBufferedBytes): Promise<HttpResponse> {
+  const { body } = response;
+  if (body === undefined || typeof body === "string" || body instanceof Uint8Array) return { ...response, isUncompressed: true };
   const slices = new Slices(body);
   const parts: Uint8Array[] = [];
   let bytes = 0;
   for (let part = nextBytes(slices); part; part = nextBytes(slices)) {
     parts.push(part);
     bytes += part.length;
-    if (bytes > maxBytes) return { ...answer, body: resumed(parts, slices) };
+    if (bytes > maxBytes) return { ...response, body: resumed(parts, slices) };
     await setImmediate();
   }
-  return { ...answer, body: Buffer.concat(parts), isUncompressed: true };
+  return { ...response, body: Buffer.concat(parts), isUncompressed: true };
 }
 
 function nextBytes(slices: Slices): Uint8Array | undefined {

@@ -13,17 +13,17 @@ export function refused(refusal: Refusal): PreparedChange {
   return { update: err(refusal), make: () => refusalResponse(refusal) };
 }
 
-/** Prepares an update of the root group. `answer` builds the response once the deployment has started. */
+/** Prepares an update of the root group. `respond` builds the response once the deployment has started. */
 export function* prepareWithResponse(
   update: Sliced<RootUpdate>,
-  answer: (plan: DeploymentPlan, turn: Turn) => ApiResponse = (plan) => deploymentStarted(plan),
+  respond: (plan: DeploymentPlan, turn: Turn) => ApiResponse = (plan) => deploymentStarted(plan),
 ): Sliced<PreparedChange> {
   const { prepared, make } = yield* update;
   return {
     update: prepared,
     make: (turn) => {
       const plan = make(turn);
-      return plan.ok ? answer(plan.value, turn) : refusalResponse(plan.error);
+      return plan.ok ? respond(plan.value, turn) : refusalResponse(plan.error);
     },
   };
 }

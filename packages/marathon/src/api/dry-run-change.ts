@@ -28,7 +28,7 @@ export interface DryRun {
    */
   readonly roles: readonly string[];
   /** @param capacities the available capacity of each role, or the reason why it is unknown */
-  answer(capacities: readonly AvailableCapacity[] | WithoutProblem<MasterProblem>): Sliced<DryRunResponse>;
+  respond(capacities: readonly AvailableCapacity[] | WithoutProblem<MasterProblem>): Sliced<DryRunResponse>;
 }
 
 export interface DryRunResponse extends ApiResponse {
@@ -57,19 +57,19 @@ export function* dryRunChange(
   const launched = Object.values(plan.change.apps).flatMap(({ after }) => (after && after.instances > 0 ? after.role : []));
   return {
     roles: [...new Set(launched)],
-    answer: (capacities) => planResponse(now, update.value, capacities, viewOf(state, request)),
+    respond: (capacities) => planResponse(now, update.value, capacities, viewOf(state, request)),
   };
 }
 
 const unsupportedMessage =
   "dryRun is not supported for this request, because it stops tasks or a deployment without changing an app or group";
 
-function withFixedResponse(answer: ApiResponse): DryRun {
+function withFixedResponse(response: ApiResponse): DryRun {
   // oxlint-disable-next-line require-yield -- It is known.
   const finished = function* (): Sliced<DryRunResponse> {
-    return { ...answer, waiting: 0 };
+    return { ...response, waiting: 0 };
   };
-  return { roles: [], answer: finished };
+  return { roles: [], respond: finished };
 }
 
 function* planResponse(

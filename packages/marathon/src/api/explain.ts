@@ -29,5 +29,5 @@ export const explainJob: Explain = (state, [id = ""], request, nowMs) => {
 };
 
 function pending(diagnosis: Diagnosis, nowMs: number): PendingExplanation {
-  return { query: factQueryOf(diagnosis), answer: (facts) => json(explain(diagnosis, facts, nowMs)) };
+  return { query: factQueryOf(diagnosis), respond: (facts) => json(explain(diagnosis, facts, nowMs)) };
 }

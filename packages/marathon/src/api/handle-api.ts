@@ -12,7 +12,7 @@ import { findUnknownFields, isOneDefinition, needsBody } from "./unknown-fields.
 
 /** A read is served immediately from the state. A write becomes an event, and its response arrives as a `reply` effect. */
 export type ApiResult =
-  | { readonly kind: "answer"; readonly answer: ApiResponse }
+  | { readonly kind: "response"; readonly response: ApiResponse }
   | {
       readonly kind: "event";
       readonly event: ApiRequestEvent;
@@ -32,9 +32,9 @@ export function handleApi(state: MarathonState, request: ApiRequest, nowMs: numb
   const found = findRoute(request.method === "HEAD" ? "GET" : request.method, path);
   switch (found.kind) {
     case "notFound":
-      return answer(state, errorResponse(404, "routeNotFound", `URI not found: ${request.path}`));
+      return immediate(state, errorResponse(404, "routeNotFound", `URI not found: ${request.path}`));
     case "wrongMethod":
-      return answer(state, {
+      return immediate(state, {
         ...errorResponse(405, "methodNotAllowed", "Method Not Allowed"),
         headers: { Allow: found.allowed.join(", ") },
       });
@@ -49,18 +49,18 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
   if ("read" in route) return readResult(state, route.read(state, params, request, nowMs));
   const { requestId, method, path, query, remoteAddress, principal } = request;
   if (isTooLong(request))
-    return answer(
+    return immediate(
       state,
       errorResponse(413, "payloadTooLarge", "The definition of an app, pod or job must not exceed 1 MiB of JSON"),
     );
   const body = parseBody(request);
-  if (!body.ok) return answer(state, errorResponse(400, "invalidJson", "Invalid JSON", body.error));
+  if (!body.ok) return immediate(state, errorResponse(400, "invalidJson", "Invalid JSON", body.error));
   if (body.value === undefined && needsBody(method, path)) {
     const details = "the request has no body; if you use curl -d @FILE, check that the file exists and is readable";
-    return answer(state, errorResponse(400, "invalidJson", "Please specify data in JSON format", details));
+    return immediate(state, errorResponse(400, "invalidJson", "Please specify data in JSON format", details));
   }
   const sealed = "write" in route ? route.sealBody?.(params, body.value, request.seal) : undefined;
-  if (sealed?.ok === false) return answer(state, sealed.error);
+  if (sealed?.ok === false) return immediate(state, sealed.error);
   const event: ApiRequestEvent = {
     kind: "apiRequest",
     requestId,
@@ -79,7 +79,7 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
     return { kind: "dryRun", work: dryRun(state, headers, dryRunChange(state, route.change, params, event, nowMs)) };
   if ("write" in route && route.preview && flag(query, "dryRun")) {
     const shown = route.preview(state, params, event, nowMs);
-    return answer(state, { ...shown, headers: { ...headers, ...shown.headers } });
+    return immediate(state, { ...shown, headers: { ...headers, ...shown.headers } });
   }
   return headers ? { kind: "event", event: { ...event, unknownFields }, headers } : { kind: "event", event };
 }
@@ -92,21 +92,21 @@ function isTooLong({ method, path, body = "" }: ApiRequest): boolean {
 }
 
 function* dryRun(state: MarathonState, headers: ApiResponse["headers"], work: Sliced<DryRun>): Sliced<DryRun> {
-  const { roles, answer: answerWith } = yield* work;
+  const { roles, respond: respondWith } = yield* work;
   return {
     roles,
-    *answer(capacities) {
-      const result = yield* answerWith(capacities);
+    *respond(capacities) {
+      const result = yield* respondWith(capacities);
       return { ...result, ...withCommonHeaders(state, { ...result, headers: { ...headers, ...result.headers } }) };
     },
   };
 }
 
 function readResult(state: MarathonState, read: ApiResponse | PendingExplanation): ApiResult {
-  if (!("query" in read)) return answer(state, read);
-  return { kind: "explain", query: read.query, answer: (facts) => withCommonHeaders(state, read.answer(facts)) };
+  if (!("query" in read)) return immediate(state, read);
+  return { kind: "explain", query: read.query, respond: (facts) => withCommonHeaders(state, read.respond(facts)) };
 }
 
-function answer(state: MarathonState, result: ApiResponse): ApiResult {
-  return { kind: "answer", answer: withCommonHeaders(state, result) };
+function immediate(state: MarathonState, result: ApiResponse): ApiResult {
+  return { kind: "response", response: withCommonHeaders(state, result) };
 }

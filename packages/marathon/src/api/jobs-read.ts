@@ -54,9 +54,9 @@ export const getJob: Read = (state, [id = ""], { query }, nowMs) => {
   return withJob(state, id, (job) => json(jobJson(state, job, embed.value, nowMs)));
 };
 
-function withJob(state: MarathonState, id: string, answer: (job: Job) => ApiResponse): ApiResponse {
+function withJob(state: MarathonState, id: string, respond: (job: Job) => ApiResponse): ApiResponse {
   const job = state.jobs.jobs.get(id);
-  return job ? answer(job) : refusalResponse(jobNotFound(id));
+  return job ? respond(job) : refusalResponse(jobNotFound(id));
 }
 
 export const listSchedules: Read = (state, [id = ""], _request, nowMs) =>

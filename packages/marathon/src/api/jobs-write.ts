@@ -176,11 +176,11 @@ export const deleteJob: Write = (turn, [id = ""], request) =>
     const active = runs.ofJob(id);
     if (active.length > 0 && !flag(request.query, "stopCurrentJobRuns"))
       return conflict("inUse", `Job '${id}' has active runs (${active.length}). Stop them with '?stopCurrentJobRuns=true'`);
-    const answer = json(jobJson(turn.state, job, new Set(), turn.nowMs));
+    const response = json(jobJson(turn.state, job, new Set(), turn.nowMs));
     for (const run of active) forgetRun(turn, run);
     forgetJob(turn, id);
     publishJob(turn, "job_deleted", job);
-    return answer;
+    return response;
   });
 
 export const createSchedule: Write = (turn, [id = ""], { body }) =>

@@ -76,8 +76,8 @@ function advance(changes: ChangeState, turn: Turn): void {
   const done = runSlice(work);
   if (done) {
     changes.inProgress = undefined;
-    const answer = done.value.make(turn);
-    if (requestId !== undefined) reply(turn, requestId, answer);
+    const response = done.value.make(turn);
+    if (requestId !== undefined) reply(turn, requestId, response);
   }
   scheduleNextStep(changes, turn);
 }
@@ -86,6 +86,6 @@ function scheduleNextStep({ inProgress, waiting }: ChangeState, turn: Turn): voi
   if (inProgress || waiting.length > 0) setTimer(turn, "change", turn.nowMs, { kind: "changeContinued" });
 }
 
-function reply(turn: Turn, requestId: string, answer: ApiResponse): void {
-  turn.effects.push({ kind: "reply", requestId, ...withCommonHeaders(turn.state, answer) });
+function reply(turn: Turn, requestId: string, response: ApiResponse): void {
+  turn.effects.push({ kind: "reply", requestId, ...withCommonHeaders(turn.state, response) });
 }

@@ -40,10 +40,10 @@ export type Read = (state: MarathonState, params: Params, request: ApiRequest, n
 /** A read whose response also needs facts from the master and the agents. */
 export type Explain = (...parameters: Parameters<Read>) => ApiResponse | PendingExplanation;
 
-/** The server fetches the facts of `query` and passes them to `answer`. */
+/** The server fetches the facts of `query` and passes them to `respond`. */
 export interface PendingExplanation {
   readonly query: FactQuery;
-  readonly answer: (facts: ClusterFacts) => ApiResponse;
+  readonly respond: (facts: ClusterFacts) => ApiResponse;
 }
 
 /** A handler for a small write, which completes within one step. */

@@ -90,8 +90,8 @@ export const deleteAppTask: Change = function* (now, [path = "", taskId = ""], r
   const task = taskJson(now.state, instance);
   const finish = yield* killTasks(now, [instance], request);
   const make = (turn: Turn): ApiResponse => {
-    const answer = finish.make(turn);
-    return answer.status === 200 && !flag(request.query, "scale") ? json<KilledTask>({ task }) : answer;
+    const response = finish.make(turn);
+    return response.status === 200 && !flag(request.query, "scale") ? json<KilledTask>({ task }) : response;
   };
   return { ...finish, make };
 };

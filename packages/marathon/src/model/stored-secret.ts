@@ -18,7 +18,7 @@ export interface StoredSecret {
 export interface SecretSeal {
   readonly keyId: string;
   /** @param name is bound to the ciphertext, which cannot be decrypted under another name */
-  readonly close: (value: Uint8Array, name: string) => Uint8Array;
+  readonly encrypt: (value: Uint8Array, name: string) => Uint8Array;
 }
 
 export type UnavailableSecrets = WithoutText<Extract<Cause, { kind: "waitsForSecrets" }>>;

@@ -133,12 +133,12 @@ export function masterHttp(parts: MasterHttpParts): RequestListener {
   const errorPage = (error: HttpError): HttpResponse => textResponse(error.status, error.message);
   const app = guardedApp({ errorPage, guard, onBug }, parts.authenticator, endpointRule(parts.acls, routes));
   for (const { realm, method, path, handler, refusal } of pageRoutes) {
-    const answer = handler(parts);
+    const handle = handler(parts);
     app.within(realm).route(method, path, (request) => {
       const proxied = proxyToLeader(parts, request);
       if (proxied) return proxied;
       const denial = refusal?.(request, parts.context(request.principal));
-      return denial === undefined ? answer(request) : textResponse(403, denial);
+      return denial === undefined ? handle(request) : textResponse(403, denial);
     });
   }
   // The master's only file is its log.

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { ask, bytesOf, replyOf, textOf } from "../../test/ask.ts";
 import { clusterState, commandFramework, contextOf, requestOf, task } from "../../test/cluster.ts";
 import { newMasterState } from "../state/index.ts";
-import type { ApiResult } from "../views/api-response.ts";
+import type { ApiResult } from "../views/api-result.ts";
 
 const context = contextOf(clusterState());
 const json = { "Content-Type": "application/json", Accept: "application/json" };

@@ -2,7 +2,7 @@ import { acceptedFormat, type ApiRequest, badRequest, decodeBody, methodNotAllow
 import { master } from "@mesolite/wire";
 import { operatorCallOf, operatorCallProblem } from "../operator-calls/table.ts";
 import { permissionProblem } from "../permissions/permission.ts";
-import type { ApiResult } from "../views/api-response.ts";
+import type { ApiResult } from "../views/api-result.ts";
 import type { ApiContext } from "../views/context.ts";
 import { rejectUnlessLeading } from "./leader-redirect.ts";
 

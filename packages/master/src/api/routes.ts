@@ -12,7 +12,7 @@ import {
   routeTable,
 } from "@mesolite/http-api";
 import { maintenance, quota, WeightInfo } from "@mesolite/wire";
-import type { ApiResult } from "../views/api-response.ts";
+import type { ApiResult } from "../views/api-result.ts";
 import type { ApiContext } from "../views/context.ts";
 import { frameworksListParts, slavesParts } from "../views/list-views.ts";
 import { metricsParts, prometheusParts } from "../views/metrics-view.ts";
@@ -24,7 +24,7 @@ import { stateParts } from "../views/state-view.ts";
 import { tasksParts } from "../views/tasks-view.ts";
 import { clusterView } from "./cluster-lines/cluster-view.ts";
 import { explainView } from "./explain/explain-view.ts";
-import { availableCapacityView } from "./explain/prospects-view.ts";
+import { availableCapacityView } from "./explain/available-capacity-view.ts";
 import { redirect, rejectUnlessLeading } from "./leader-redirect.ts";
 import { operatorApi } from "./operator-api.ts";
 import { schedulerApi } from "./scheduler-api.ts";

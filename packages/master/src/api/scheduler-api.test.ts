@@ -2,7 +2,7 @@ import { encodeRecord, encodeUtf8, scheduler } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { ask, replyOf, textOf } from "../../test/ask.ts";
 import { clusterState, contextOf, requestOf } from "../../test/cluster.ts";
-import type { ApiResult } from "../views/api-response.ts";
+import type { ApiResult } from "../views/api-result.ts";
 
 const context = contextOf(clusterState());
 const info = { user: "root", name: "f" };

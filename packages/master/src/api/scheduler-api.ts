@@ -9,7 +9,7 @@ import {
 } from "@mesolite/http-api";
 import { scheduler } from "@mesolite/wire";
 import { schedulerCallProblem } from "../protocol/validate-call.ts";
-import type { ApiResult } from "../views/api-response.ts";
+import type { ApiResult } from "../views/api-result.ts";
 import type { ApiContext } from "../views/context.ts";
 import { batchedCalls } from "./batched-calls.ts";
 import { rejectUnlessLeading } from "./leader-redirect.ts";

@@ -12,7 +12,7 @@ import {
   WireError,
 } from "@mesolite/wire";
 import { operatorCallProblem } from "../operator-calls/table.ts";
-import type { ApiResult } from "../views/api-response.ts";
+import type { ApiResult } from "../views/api-result.ts";
 import { operatorEvent } from "./operator-api.ts";
 
 // The write endpoints that predate the operator API. Each is translated to the equivalent operator call, so that the logic and

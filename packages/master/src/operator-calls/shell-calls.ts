@@ -1,5 +1,5 @@
 import type { master } from "@mesolite/wire";
-import type { ApiResult } from "../views/api-response.ts";
+import type { ApiResult } from "../views/api-result.ts";
 import type { ReadRequest } from "./call.ts";
 
 // Calls that concern the daemon's connections, process or machine. The API only describes the action; the daemon performs it.

@@ -6,7 +6,7 @@ import { drainPermissions, quotaPermissions, teardownPermissions, weightPermissi
 import { type Permission, permissionProblem } from "../permissions/permission.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { reply, type Turn } from "../turn.ts";
-import type { ApiResult } from "../views/api-response.ts";
+import type { ApiResult } from "../views/api-result.ts";
 import { deactivateAgent, drainAgent, drainProblem, markAgentGone, reactivateAgent } from "./agents.ts";
 import type { ReadRequest, OperatorResponse } from "./call.ts";
 import {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { afterAll, afterEach, beforeEach, expect, test, vi } from "vitest";
-import { textResponse } from "../http/answer.ts";
+import { textResponse } from "../http/http-response.ts";
 import { createHttpApp } from "../http/create-http-app.ts";
 import { listenHttp } from "../http/listen-http.ts";
 import { attachedFiles } from "./attached-files.ts";

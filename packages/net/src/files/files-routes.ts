@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { arrayParts, chunked, type HttpBody, jsonOrJsonp } from "@mesolite/http-api";
-import { type HttpResponse, taken } from "../http/answer.ts";
+import { type HttpResponse, taken } from "../http/http-response.ts";
 import { attachment } from "../http/attachment.ts";
 import { HttpError, type HttpApp, type HttpRequest } from "../http/http-app.ts";
 import { responseSignal } from "../http/incoming-request.ts";
@@ -46,8 +46,8 @@ export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles
     const directory = listing.isFile ? posix.dirname(path) : path;
     const shown = arrayParts(entries, (entry) => entryJson(directory, entry));
     if (page) return jsonpResponse(request, pageParts(total, page.offset, shown));
-    const answer = jsonpResponse(request, chunked(shown));
-    return { ...answer, headers: { ...answer.headers, "X-Total-Count": String(total) } };
+    const reply = jsonpResponse(request, chunked(shown));
+    return { ...reply, headers: { ...reply.headers, "X-Total-Count": String(total) } };
   });
   add("read", async (request) => {
     const path = pathOf(request);

@@ -3,7 +3,7 @@ import { chmod, type FileHandle, mkdir, mkdtemp, open, readFile, rename, rm, sta
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
-import { type taken, textResponse } from "../http/answer.ts";
+import { type taken, textResponse } from "../http/http-response.ts";
 import { createHttpApp } from "../http/create-http-app.ts";
 import { sendFile } from "../http/send-file.ts";
 import type { HttpApp } from "../http/http-app.ts";

@@ -1,9 +1,9 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { type HttpResponse, taken } from "./answer.ts";
+import { type HttpResponse, taken } from "./http-response.ts";
 import { collectBody } from "./collect-body.ts";
 import { clientAddress } from "./incoming-request.ts";
 import { type Handler, type HttpApp, type HttpAppOptions, HttpError, type HttpRequest } from "./http-app.ts";
-import { writeResponse } from "./write-answer.ts";
+import { writeResponse } from "./write-response.ts";
 
 const methodNames = ["GET", "POST", "PUT", "DELETE", "PATCH", "HEAD", "OPTIONS"];
 const defaultMaxBodyBytes = 64 * 2 ** 20;
@@ -50,19 +50,19 @@ async function handle(
   const url = raw.url ?? "/";
   const at = url.indexOf("?");
   const path = at === -1 ? url : url.slice(0, at);
-  let answer: HttpResponse | typeof taken;
+  let result: HttpResponse | typeof taken;
   try {
-    answer = options.guard?.(raw) ?? (await dispatch(options, routes, raw, response, path, at === -1 ? "" : url.slice(at + 1)));
+    result = options.guard?.(raw) ?? (await dispatch(options, routes, raw, response, path, at === -1 ? "" : url.slice(at + 1)));
   } catch (error) {
     if (response.destroyed && (error as { name?: unknown }).name === "AbortError") return; // The handler was cancelled because the client disconnected.
     if (!(error instanceof HttpError)) options.onBug?.(error, path);
     const shown = error instanceof HttpError ? error : new HttpError(500, "Internal error; see the server log for details");
     const page = options.errorPage(shown, path);
-    answer = { ...page, headers: { ...page.headers, ...shown.headers } };
+    result = { ...page, headers: { ...page.headers, ...shown.headers } };
   }
-  if (answer === taken) return;
+  if (result === taken) return;
   const { headers = () => noHeaders, gzip = true, onBug } = options;
-  writeResponse(raw, response, answer, { gzip, headers: headers(raw), onBug: (error) => onBug?.(error, path) });
+  writeResponse(raw, response, result, { gzip, headers: headers(raw), onBug: (error) => onBug?.(error, path) });
 }
 
 async function dispatch(

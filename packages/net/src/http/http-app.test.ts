@@ -2,7 +2,7 @@ import { connect } from "node:net";
 import { brotliCompressSync, deflateSync, gunzipSync, gzipSync } from "node:zlib";
 import { Agent, request as httpRequest } from "node:http";
 import { afterEach, expect, test, vi } from "vitest";
-import { jsonResponse, taken, textResponse } from "./answer.ts";
+import { jsonResponse, taken, textResponse } from "./http-response.ts";
 import { createHttpApp } from "./create-http-app.ts";
 import { type EventStream, openEventStream, sseFrame } from "./event-stream.ts";
 import type { HttpApp, HttpAppOptions } from "./http-app.ts";

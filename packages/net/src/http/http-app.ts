@@ -1,5 +1,5 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
-import type { HttpResponse, taken } from "./answer.ts";
+import type { HttpResponse, taken } from "./http-response.ts";
 
 export interface HttpRequest {
   readonly method: string;

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from "node:http";
-import { type HttpResponse, textResponse } from "./answer.ts";
+import { type HttpResponse, textResponse } from "./http-response.ts";
 
 export interface OriginGuardOptions {
   /** The names and addresses of this machine's servers, such as `127.0.0.1` and `localhost`. */

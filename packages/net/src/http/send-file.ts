@@ -1,6 +1,6 @@
 import type { FileHandle } from "node:fs/promises";
 import { pipeline } from "node:stream";
-import { taken } from "./answer.ts";
+import { taken } from "./http-response.ts";
 import type { HttpRequest } from "./http-app.ts";
 import { closeWhenStalled } from "./stalled-client.ts";
 

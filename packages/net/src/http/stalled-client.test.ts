@@ -2,7 +2,7 @@ import { createServer, type ServerResponse } from "node:http";
 import { connect } from "node:net";
 import { afterEach, expect, test } from "vitest";
 import { closeWhenStalled, stalledAfterMs } from "./stalled-client.ts";
-import { writeResponse } from "./write-answer.ts";
+import { writeResponse } from "./write-response.ts";
 
 const closers: (() => void)[] = [];
 afterEach(() => {

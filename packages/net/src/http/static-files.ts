@@ -3,7 +3,7 @@ import { attachedFiles } from "../files/attached-files.ts";
 import type { Handler, HttpRequest } from "./http-app.ts";
 import { HttpError } from "./http-app.ts";
 import { sendFile } from "./send-file.ts";
-import type { HttpResponse, taken } from "./answer.ts";
+import type { HttpResponse, taken } from "./http-response.ts";
 
 export interface StaticFilesOptions {
   readonly root: string;

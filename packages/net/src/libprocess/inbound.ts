@@ -5,7 +5,7 @@ import { collectBody } from "../http/collect-body.ts";
 import { toOriginForm } from "../http/incoming-request.ts";
 import { createKeepAliveServer } from "../http/keep-alive.ts";
 import { SilentConnections } from "../http/silent-connections.ts";
-import { writeResponse } from "../http/write-answer.ts";
+import { writeResponse } from "../http/write-response.ts";
 import { type Acceptor, openAcceptor } from "../tls/acceptor.ts";
 import { clusterTls } from "../tls/tls.ts";
 import type { LibprocessNodeOptions } from "./node-options.ts";

@@ -1,5 +1,5 @@
 import type { IncomingMessage, RequestListener } from "node:http";
-import type { HttpResponse } from "../http/answer.ts";
+import type { HttpResponse } from "../http/http-response.ts";
 import type { Tls } from "../tls/tls.ts";
 
 /** A message between processes. `body` is the encoded protobuf. */

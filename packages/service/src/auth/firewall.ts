@@ -33,8 +33,8 @@ type Guard = (request: IncomingMessage) => HttpResponse | undefined;
 export function guards(...all: readonly (Guard | undefined)[]): Guard {
   return (request) => {
     for (const guard of all) {
-      const answer = guard?.(request);
-      if (answer) return answer;
+      const rejection = guard?.(request);
+      if (rejection) return rejection;
     }
     return undefined;
   };

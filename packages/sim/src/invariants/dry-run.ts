@@ -6,7 +6,7 @@ export function checkDryRun(state: MarathonState, request: ApiRequest, nowMs: nu
   const before = textOf(state);
   const result = handleApi(state, { ...request, query: { ...request.query, dryRun: ["true"] } }, nowMs);
   if (result.kind !== "dryRun") return;
-  const { status } = runToCompletion(runToCompletion(result.work).answer([]));
+  const { status } = runToCompletion(runToCompletion(result.work).respond([]));
   const what = `a dry run of ${request.method} ${request.path}`;
   if (status >= 500) throw new InvariantError(`${what} returned status ${status}`);
   if (textOf(state) !== before) throw new InvariantError(`${what} changed the state`);

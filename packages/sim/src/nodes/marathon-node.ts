@@ -164,8 +164,8 @@ export class MarathonNode implements SchedulerClient {
       onResponse(status);
     };
     const result = handleApi(marathon.state, request, this.#parts.queue.nowMs);
-    if (result.kind === "answer") return finish(result.answer.status);
-    if (result.kind === "explain") return finish(result.answer({}).status);
+    if (result.kind === "response") return finish(result.response.status);
+    if (result.kind === "explain") return finish(result.respond({}).status);
     if (result.kind === "dryRun") throw new InvariantError("only checkDryRun may request a dry run");
     checkDryRun(marathon.state, request, this.#parts.queue.nowMs);
     if (this.process.isShortOfSpace) return onResponse(503);

@@ -11,7 +11,7 @@ export const plainDigest: HmacMd5 = (key, data) => `${key}/${data.join(".")}`;
 /** Fake encryption: the ciphertext is `name=value` with its bytes reversed. */
 export const simSeal: SecretSeal = {
   keyId: "sim",
-  close: (value, name) => encodeUtf8(`${name}=${decodeUtf8(value)}`).toReversed(),
+  encrypt: (value, name) => encodeUtf8(`${name}=${decodeUtf8(value)}`).toReversed(),
 };
 
 export function openSimSeal(closed: Uint8Array, name: string): Uint8Array | undefined {

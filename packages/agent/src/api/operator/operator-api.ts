@@ -20,7 +20,7 @@ import { must, unreachable } from "@mesolite/base";
 import { agent } from "@mesolite/wire";
 import type { AgentState } from "../../state/agent-state.ts";
 import { listOperations } from "../../updates/resource-version.ts";
-import type { ApiResult } from "../answer.ts";
+import type { ApiResult } from "../api-result.ts";
 import type { ApiContext } from "../context.ts";
 import { callRefusal, type CallPayload } from "../permissions/call-refusal.ts";
 import { agentMetrics } from "../metrics.ts";

@@ -1,6 +1,6 @@
 import { type ApiRequest, type HttpReply, jsonOrJsonp, quote } from "@mesolite/http-api";
 import type { ExecutorView } from "../executor-view.ts";
-import type { UsageResult } from "../answer.ts";
+import type { UsageResult } from "../api-result.ts";
 import type { ApiContext } from "../context.ts";
 import { measurable, resourceStatistics, statisticsJson, statusJson } from "../usage.ts";
 

@@ -69,8 +69,8 @@ function challenge(bytes: Uint8Array, mechanism: string): AuthenticatorStep {
 const maxResponseBytes = 4_096;
 
 /** The response has the form `PRINCIPAL DIGEST`. The principal may contain spaces. */
-function verify(given: Uint8Array, answer: Uint8Array, { credentials, hmacMd5 }: Secrets): AuthenticatorStep {
-  const text = answer.length <= maxResponseBytes ? decodeUtf8(answer) : "";
+function verify(given: Uint8Array, response: Uint8Array, { credentials, hmacMd5 }: Secrets): AuthenticatorStep {
+  const text = response.length <= maxResponseBytes ? decodeUtf8(response) : "";
   const end = text.lastIndexOf(" ");
   if (end < 0) return fail("The response does not consist of a principal and a digest");
   const principal = text.slice(0, end);

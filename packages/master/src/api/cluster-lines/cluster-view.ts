@@ -1,6 +1,6 @@
 import { type ApiRequest, chunked } from "@mesolite/http-api";
 import { snapshotCluster } from "../../snapshots/cluster-snapshot.ts";
-import type { ApiResult } from "../../views/api-response.ts";
+import type { ApiResult } from "../../views/api-result.ts";
 import type { ApiContext } from "../../views/context.ts";
 import { clusterLines } from "./cluster-lines.ts";
 

@@ -14,7 +14,7 @@ import { type OfferBan, offerBan } from "../../accounting/offer-ban.ts";
 import { seesFramework, seesFrameworkId } from "../../permissions/visibility.ts";
 import { throttleOfFramework } from "../../schedulers/rate-limits.ts";
 import type { FrameworkRecord, MasterState } from "../../state/index.ts";
-import type { ApiResult } from "../../views/api-response.ts";
+import type { ApiResult } from "../../views/api-result.ts";
 import type { ApiContext } from "../../views/context.ts";
 import {
   changeText,
@@ -159,7 +159,7 @@ function explanationOf(
   const named = Math.ceil(limit / evaluated.length);
   const explained = evaluated.map(({ framework, role }) => ({
     framework,
-    answer: explainPair(context, framework, role, agentId, named),
+    explanation: explainPair(context, framework, role, agentId, named),
   }));
   const frameworks = [...new Set(evaluated.map(({ framework }) => framework))].map((framework) => ({
     frameworkId: framework.id,
@@ -167,7 +167,7 @@ function explanationOf(
     phase: framework.phase,
     ...heldMessages(context.state, framework),
     ...unacknowledged(context.state, framework.id, context.nowMs),
-    roles: explained.filter((pair) => pair.framework === framework).map(({ answer }) => answer),
+    roles: explained.filter((pair) => pair.framework === framework).map(({ explanation }) => explanation),
   }));
   return {
     atMs: context.nowMs,

@@ -9,7 +9,7 @@ import { waitStatus } from "../../../updates/exited-executor.ts";
 import { standalonePath } from "../../../state/sandbox-path.ts";
 import { isUsableId } from "../../../store/store-keys.ts";
 import type { ApiContext } from "../../context.ts";
-import type { ContainerCallResult, ContainerEnd } from "./container-answer.ts";
+import type { ContainerCallResult, ContainerEnd } from "./container-call-result.ts";
 import { noSecrets, findParent } from "./launch-container.ts";
 import { findRunningContainer } from "./parent-container.ts";
 import type { StreamFormat } from "./stream-format.ts";

@@ -9,7 +9,7 @@ import { hasSecrets } from "../../../containers/secrets.ts";
 import { standalonePath, nestedSandbox } from "../../../state/sandbox-path.ts";
 import { isUsableId } from "../../../store/store-keys.ts";
 import type { ApiContext } from "../../context.ts";
-import type { ContainerCallResult } from "./container-answer.ts";
+import type { ContainerCallResult } from "./container-call-result.ts";
 import { findRunningContainer, noFramework, type ParentContainer } from "./parent-container.ts";
 
 /** LAUNCH_NESTED_CONTAINER has a subset of these fields. */

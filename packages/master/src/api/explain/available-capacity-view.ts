@@ -13,7 +13,7 @@ import { Offer } from "@mesolite/wire";
 import { offerFor } from "../../outbox/downgrade.ts";
 import { advertisedInfo } from "../../state/agent-markers.ts";
 import type { AgentRecord, FrameworkRecord, MasterState } from "../../state/index.ts";
-import type { ApiResult } from "../../views/api-response.ts";
+import type { ApiResult } from "../../views/api-result.ts";
 import type { ApiContext } from "../../views/context.ts";
 import { explainDenial } from "./explain-view.ts";
 import { summaryText } from "./messages.ts";

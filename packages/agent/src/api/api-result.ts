@@ -1,7 +1,7 @@
 import type { ContentFormat, FilesResult, HttpReply, SetLoggingLevelResult } from "@mesolite/http-api";
 import type { ContainerUsage } from "@mesolite/base";
 import type { AgentEvent, ExecutorSubscribed } from "../state/event.ts";
-import type { ContainerCallResult } from "./operator/containers/container-answer.ts";
+import type { ContainerCallResult } from "./operator/containers/container-call-result.ts";
 
 /**
  * Asks the shell to measure these containers and pass the results to `finish`, which builds the response. Containers that are

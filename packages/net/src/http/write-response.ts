@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createGzip, gzip } from "node:zlib";
 import type { Writable } from "node:stream";
-import type { HttpResponse } from "./answer.ts";
+import type { HttpResponse } from "./http-response.ts";
 import { type Slice, Slices, type StreamedBody } from "./slices.ts";
 import { closeWhenStalled } from "./stalled-client.ts";
 import { type SliceOutcome, streamBudget } from "./turn-budget.ts";
