@@ -141,8 +141,8 @@ export const cause = renderer<Cause, "kind">("kind", {
         ? [`Marathon 无法解密密钥 ${closed.join("、")}：请用原来的 --secret_key_file 重启 Marathon，或重新设置其值`]
         : []),
     ].join("；"),
-  atOverCapacity: ({ launched, maxRows }) =>
-    `已启动 ${launched} 个实例，而升级策略最多允许 ${maxRows} 个，需等有实例停止后才能继续启动`,
+  atOverCapacity: ({ launched, most }) =>
+    `已启动 ${launched} 个实例，而升级策略最多允许 ${most} 个，需等有实例停止后才能继续启动`,
   waitsForDeployment,
   waitsForPromotion: ({ promotesItself }) =>
     `金丝雀实例已在运行。${promotesItself ? "暂停结束或" : ""}您确认继续更新后，才会替换其余实例`,
