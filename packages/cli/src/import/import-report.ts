@@ -15,7 +15,7 @@ const headings: Readonly<Record<ImportWarning["kind"], string>> = {
 export function importReport(zk: string, { takeover, blockers }: Found): string {
   const { warnings, from } = takeover;
   const sections = (Object.keys(headings) as ImportWarning["kind"][]).flatMap((kind) => {
-    const own = warnings.filter((remark) => remark.kind === kind);
+    const own = warnings.filter((warning) => warning.kind === kind);
     return own.length === 0 ? [] : ["", headings[kind], ...own.map(({ about, text }) => `  ${about}: ${oneLine(text)}`)];
   });
   return joined([

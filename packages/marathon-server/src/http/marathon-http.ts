@@ -170,7 +170,7 @@ async function answer(
   if (result.kind === "event") {
     const rejection = rejectionOnFullDisk(result.event, parts.diskShortage());
     if (rejection !== undefined) return errorResponse(503, "diskFull", rejection);
-    const reply = await parts.pending.ask(requestId, request.response, () => parts.dispatch(result.event));
+    const reply = await parts.pending.request(requestId, request.response, () => parts.dispatch(result.event));
     return toResponse({ ...reply, headers: { ...reply.headers, ...result.headers } });
   }
   if (result.kind === "dryRun")
