@@ -139,10 +139,10 @@ export class SimSession {
    * Returns a watch that calls `onFired` in the process. If the connection breaks first, the notification is lost and the caller
    * must read again.
    */
-  watcher(received: () => void): () => void {
+  watcher(onFired: () => void): () => void {
     return () => {
       const connection = this.#connection;
-      this.#travel(() => connection === this.#connection && received());
+      this.#travel(() => connection === this.#connection && onFired());
     };
   }
 
