@@ -22,7 +22,7 @@ beforeEach(async (context) => {
   cluster = await startCluster("spark", ["--attributes=rack:a"]);
   cleanups.push(() => cluster.stop());
   const [port = 0] = await freePorts(1);
-  const folders = ["work", "runtime", "fetcher_cache"].map((name) => `--${name}_dir=${cluster.folder}/b-${name}`);
+  const folders = ["work", "runtime", "fetcher_cache"].map((name) => `--${name}_dir=${cluster.directory}/b-${name}`);
   const address = [`--master=${cluster.masterAddress}`, "--ip=127.0.0.1", `--port=${port}`, "--no-hostname_lookup"];
   const flags = [...folders, ...address, "--attributes=rack:b", "--resources=cpus:8;mem:4096"];
   const agent = start("mesos-agent", flags);
@@ -102,7 +102,7 @@ test("in cluster mode the driver also runs on the cluster", { timeout: 2 * jobMs
     { env: { ...sparkEnv, SPARK_DAEMON_CLASSPATH: driverJar } },
   );
   cleanups.push(() => dispatcher.stop());
-  await dispatcher.says("Started REST server", 120_000);
+  await dispatcher.waitForOutput("Started REST server", 120_000);
   const settings = {
     "spark.master.rest.enabled": "true",
     "spark.mesos.executor.home": join(repository, "examples/spark/home"),
@@ -114,15 +114,15 @@ test("in cluster mode the driver also runs on the cluster", { timeout: 2 * jobMs
   const submission = submit(`127.0.0.1:${port}`, settings, ["--deploy-mode", "cluster", primes, "100000"]);
   expect(await submission.exited(jobMs), submission.output()).toBe(0);
   const id = /driver-\d+-\d+/.exec(submission.output())?.[0] ?? "";
-  await dispatcher.says(`taskId=${id} state=TASK_FINISHED`, jobMs);
+  await dispatcher.waitForOutput(`taskId=${id} state=TASK_FINISHED`, jobMs);
   const logs = start("mesolite", ["logs", id, "--master", `http://${cluster.masterAddress}`]);
   await logs.exited();
   expect(logs.output()).toContain("9592 primes below 100000, counted by 2 executors");
 });
 
 test("a job survives a master failover and gets new executors from the new master", { timeout: 2 * jobMs }, async () => {
-  const go = join(cluster.folder, "go");
-  const app = join(cluster.folder, "waits.py");
+  const go = join(cluster.directory, "go");
+  const app = join(cluster.directory, "waits.py");
   writeFileSync(
     app,
     `import os, time
@@ -136,8 +136,8 @@ spark.stop()
 `,
   );
   const job = submit(cluster.masterAddress, { "spark.mesos.constraints": "rack:a" }, [app]);
-  await job.says("Registered executor", jobMs);
-  await job.says("Starting task 1.0", jobMs);
+  await job.waitForOutput("Registered executor", jobMs);
+  await job.waitForOutput("Starting task 1.0", jobMs);
   const running = async (): Promise<readonly Task[]> => {
     const framework = (await state()).frameworks.find((one) => one.name === "waits" && one.active);
     return framework?.tasks.filter((task) => task.state === "TASK_RUNNING") ?? [];
@@ -146,9 +146,9 @@ spark.stop()
   expect(others).toHaveLength(1);
 
   await cluster.master.stop("SIGKILL");
-  await job.says("No master:");
+  await job.waitForOutput("No master:");
   const port = cluster.masterAddress.split(":")[1];
-  const flags = [`--work_dir=${cluster.folder}/master`, "--ip=127.0.0.1", `--port=${port}`, "--no-hostname_lookup"];
+  const flags = [`--work_dir=${cluster.directory}/master`, "--ip=127.0.0.1", `--port=${port}`, "--no-hostname_lookup"];
   const successor: Program = start("mesos-master", flags);
   cleanups.push(() => successor.stop());
   await eventually("the new master knows the job's executors", async () => (await running()).length === 2);

@@ -25,7 +25,7 @@ export interface Member {
 export interface ChaosCluster {
   readonly members: readonly Member[];
   readonly loadHost: Host;
-  readonly folder: string;
+  readonly directory: string;
   addresses(role: Role): string[];
   /** Kills every process that the cluster started and removes the hosts. The caller must kill the tasks. */
   remove(): Promise<void>;
@@ -34,7 +34,7 @@ export interface ChaosCluster {
 }
 
 /** Needs root, network namespaces and ZooKeeper. `run` marks the processes by the environment variable CHAOS_RUN. */
-export function addCluster(folder: string, run: string): ChaosCluster {
+export function addCluster(directory: string, run: string): ChaosCluster {
   const ipOf = (role: Role, index: number): string => `${network}.${firstAddress[role] + index}`;
   const all = (Object.keys(countOf) as Role[]).flatMap((role) =>
     Array.from({ length: countOf[role] }, (_, index) => ({ role, index })),
@@ -45,14 +45,14 @@ export function addCluster(folder: string, run: string): ChaosCluster {
   const members = all.map(({ role, index }, i) => {
     const host = hosts.all[i];
     if (!host) throw new Error(`no host for ${role} ${index}`);
-    const own = `${folder}/${role}-${index + 1}`;
+    const own = `${directory}/${role}-${index + 1}`;
     mkdirSync(own);
     return member({
       role,
       host,
-      folder: own,
+      directory: own,
       run,
-      command: commandOf({ role, index, ip: host.ip, folder: own, zk, zookeepers: addresses("zookeeper") }),
+      command: commandOf({ role, index, ip: host.ip, directory: own, zk, zookeepers: addresses("zookeeper") }),
     });
   });
   const loadHost = hosts.all.at(-1);
@@ -61,20 +61,20 @@ export function addCluster(folder: string, run: string): ChaosCluster {
     await Promise.all(members.map((one) => one.end()));
     hosts.remove();
   };
-  return { members, loadHost, folder, addresses, remove, removeHosts: () => hosts.remove() };
+  return { members, loadHost, directory, addresses, remove, removeHosts: () => hosts.remove() };
 }
 
 interface CommandParts {
   readonly role: Role;
   readonly index: number;
   readonly ip: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly zk: string;
   readonly zookeepers: readonly string[];
 }
 
 function commandOf(parts: CommandParts): readonly string[] {
-  const { role, ip, folder, zk } = parts;
+  const { role, ip, directory, zk } = parts;
   const bin = `${repository}/bin`;
   switch (role) {
     case "zookeeper":
@@ -82,7 +82,7 @@ function commandOf(parts: CommandParts): readonly string[] {
     case "master":
       return [
         `${bin}/mesos-master`,
-        `--work_dir=${folder}/data`,
+        `--work_dir=${directory}/data`,
         "--no-hostname_lookup",
         `--ip=${ip}`,
         `--zk=zk://${zk}/mesos`,
@@ -98,9 +98,9 @@ function commandOf(parts: CommandParts): readonly string[] {
     case "agent":
       return [
         `${bin}/mesos-slave`,
-        `--work_dir=${folder}/data`,
-        `--runtime_dir=${folder}/run`,
-        `--fetcher_cache_dir=${folder}/fetch`,
+        `--work_dir=${directory}/data`,
+        `--runtime_dir=${directory}/run`,
+        `--fetcher_cache_dir=${directory}/fetch`,
         "--no-hostname_lookup",
         `--ip=${ip}`,
         `--master=zk://${zk}/mesos`,
@@ -112,42 +112,49 @@ function commandOf(parts: CommandParts): readonly string[] {
   }
 }
 
-function zookeeperCommand({ index, folder, zookeepers }: CommandParts): readonly string[] {
-  mkdirSync(`${folder}/data`);
-  writeFileSync(`${folder}/data/myid`, `${index + 1}\n`);
+function zookeeperCommand({ index, directory, zookeepers }: CommandParts): readonly string[] {
+  mkdirSync(`${directory}/data`);
+  writeFileSync(`${directory}/data/myid`, `${index + 1}\n`);
   const servers = zookeepers.map((address, i) => `server.${i + 1}=${address.split(":")[0]}:2888:3888`);
-  const lines = ["tickTime=500", "initLimit=10", "syncLimit=5", "clientPort=2181", `dataDir=${folder}/data`, "maxClientCnxns=0"];
+  const lines = [
+    "tickTime=500",
+    "initLimit=10",
+    "syncLimit=5",
+    "clientPort=2181",
+    `dataDir=${directory}/data`,
+    "maxClientCnxns=0",
+  ];
   const more = ["admin.enableServer=false", "4lw.commands.whitelist=srvr", ...servers, ""];
-  writeFileSync(`${folder}/zoo.cfg`, [...lines, ...more].join("\n"));
+  writeFileSync(`${directory}/zoo.cfg`, [...lines, ...more].join("\n"));
   const jars = ["zookeeper", "slf4j-api", "slf4j-simple"].map((name) => `/usr/share/java/${name}.jar`).join(":");
   const main = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
-  return ["java", "-Xmx128m", "-XX:+UseSerialGC", "-Dzookeeper.preAllocSize=1024", "-cp", jars, main, `${folder}/zoo.cfg`];
+  return ["java", "-Xmx128m", "-XX:+UseSerialGC", "-Dzookeeper.preAllocSize=1024", "-cp", jars, main, `${directory}/zoo.cfg`];
 }
 
 interface MemberParts {
   readonly role: Role;
   readonly host: Host;
-  readonly folder: string;
+  readonly directory: string;
   readonly run: string;
   readonly command: readonly string[];
 }
 
-function member({ role, host, folder, run, command }: MemberParts): Member & { end(): Promise<void> } {
+function member({ role, host, directory, run, command }: MemberParts): Member & { end(): Promise<void> } {
   let child: ChildProcess | undefined;
   // On a busy machine a killed process may exit only after its successor has started.
   const killed = new WeakSet<ChildProcess>();
   const unexpectedExits: string[] = [];
   const start = (): void => {
     const [program = "", ...words] = host.prefix;
-    const log = openSync(`${folder}/log`, "a");
+    const log = openSync(`${directory}/log`, "a");
     const env = { PATH: process.env["PATH"], HOME: process.env["HOME"], CHAOS_RUN: run };
-    const started = spawn(program, [...words, ...command], { stdio: ["ignore", log, log], env, cwd: folder });
+    const started = spawn(program, [...words, ...command], { stdio: ["ignore", log, log], env, cwd: directory });
     closeSync(log);
     child = started;
     started.once("exit", (code, signal) => {
       if (killed.has(started)) return;
       // The report quotes the log, because the files of a CI run may be gone when the failure is read.
-      const tail = readFileSync(`${folder}/log`, "utf8").trimEnd().split("\n").slice(-15).join("\n  ");
+      const tail = readFileSync(`${directory}/log`, "utf8").trimEnd().split("\n").slice(-15).join("\n  ");
       unexpectedExits.push(`${role} ${host.ip} exited unexpectedly with ${code ?? signal}; its log ends with:\n  ${tail}`);
     });
   };

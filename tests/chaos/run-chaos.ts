@@ -93,7 +93,7 @@ async function execute(
       () => false,
     );
     if (load.exitCode !== null) throw new Error(`the load generator exited unexpectedly with ${load.exitCode}`);
-    for (const taskId of readdirSync(`${cluster.folder}/worked`)) history.push({ kind: "worked", taskId });
+    for (const taskId of readdirSync(`${cluster.directory}/worked`)) history.push({ kind: "worked", taskId });
     const unexpectedExits = cluster.members.flatMap((member) => member.unexpectedExits);
     return { history, unexpectedExits, settledMs: settled ? Date.now() - calmFromMs : undefined };
   } finally {
@@ -110,7 +110,7 @@ function startLoad(options: ChaosOptions, cluster: ChaosCluster, run: string): C
     steadyApps,
     scaledApps: options.scaledApps,
     maxInstances: options.maxInstances,
-    worked: `${cluster.folder}/worked`,
+    worked: `${cluster.directory}/worked`,
     zookeepers: cluster.addresses("zookeeper"),
     masters: cluster.addresses("master"),
     marathons: cluster.addresses("marathon"),
@@ -134,10 +134,10 @@ function isSettled(history: readonly ChaosEvent[], calmFromMs: number): boolean 
   return processes !== undefined && processes.atMs > status.atMs && processes.tasks.length === wanted;
 }
 
-function keepFiles(folder: string, scratch: string, history: readonly ChaosEvent[]): void {
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(`${folder}/history.jsonl`, history.map((event) => `${JSON.stringify(event)}\n`).join(""));
+function keepFiles(directory: string, scratch: string, history: readonly ChaosEvent[]): void {
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(`${directory}/history.jsonl`, history.map((event) => `${JSON.stringify(event)}\n`).join(""));
   for (const name of readdirSync(scratch)) {
-    if (existsSync(`${scratch}/${name}/log`)) writeFileSync(`${folder}/${name}.log`, readFileSync(`${scratch}/${name}/log`));
+    if (existsSync(`${scratch}/${name}/log`)) writeFileSync(`${directory}/${name}.log`, readFileSync(`${scratch}/${name}/log`));
   }
 }

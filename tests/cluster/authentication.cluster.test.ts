@@ -73,7 +73,7 @@ test.each([
     ...(credential === undefined ? [] : [`--credential=${secretFile(name.replace(" ", "-"), credential)}`]),
   ]);
   try {
-    await agent.says(expected);
+    await agent.waitForOutput(expected);
     await new Promise((resolve) => setTimeout(resolve, 1_500)); // Allow time for several attempts.
     expect(agent.output().split(expected)).toHaveLength(2);
     const { slaves } = await json<{ slaves: unknown[] }>(`http://${cluster.masterAddress}/state`);

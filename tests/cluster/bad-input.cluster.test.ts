@@ -137,7 +137,7 @@ describe("a program that cannot start prints a one-line error and cleans up", ()
     expect(taken.output).toContain("--port");
     // The failed master closed its store, so another master can use the directory immediately.
     const next = start("mesos-master", master);
-    await next.says("leads at");
+    await next.waitForOutput("leads at");
     expect(await next.stop()).toBe(0);
   });
 
@@ -157,7 +157,7 @@ describe("a program that cannot start prints a one-line error and cleans up", ()
     ]);
     const waiting = start("marathon", ["--master", `127.0.0.1:${port}`, ...marathon.slice(2)]);
     try {
-      await waiting.says("; retrying");
+      await waiting.waitForOutput("; retrying");
       await new Promise((resolve) => setTimeout(resolve, 3_000));
       expect(isAlive(lonely.pid) && isAlive(waiting.pid)).toBe(true);
       expect(waiting.output().match(/; retrying/g)).toHaveLength(1);
@@ -266,7 +266,7 @@ describe("invalid requests get the documented 4xx status and break nothing", () 
       `${sandbox}/../../../../../../../../etc/passwd`,
       "/etc/passwd",
       `${sandbox}/%2e%2e/x`,
-      `${cluster.folder}/agent/meta`,
+      `${cluster.directory}/agent/meta`,
     ]) {
       const { status, text } = await read(path);
       expect([400, 404], path).toContain(status);
@@ -291,14 +291,14 @@ describe("invalid requests get the documented 4xx status and break nothing", () 
 
   test("the sandbox of a task with an unusual but valid ID is served", async () => {
     const id = "a task:with (odd) names";
-    mkdirSync(`${cluster.folder}/odd`, { recursive: true });
-    symlinkSync("/etc", `${cluster.folder}/odd/link`);
+    mkdirSync(`${cluster.directory}/odd`, { recursive: true });
+    symlinkSync("/etc", `${cluster.directory}/odd/link`);
     await framework.launch({ name: "odd", id, command: "echo odd" });
     await framework.reaches(id, "TASK_FINISHED");
     const path = `/frameworks/${framework.id}/executors/${id}/runs/latest`;
     const listed = await json<{ path: string }[]>(`http://${cluster.agentAddress}/files/browse?path=${encodeURIComponent(path)}`);
     expect(listed.map((file) => file.path.split("/").at(-1)).toSorted()).toEqual(["stderr", "stdout"]);
-    expect(readdirSync(`${cluster.folder}/odd`)).toEqual(["link"]);
+    expect(readdirSync(`${cluster.directory}/odd`)).toEqual(["link"]);
   });
 });
 
@@ -319,7 +319,7 @@ test("Marathon stays responsive when peers send too much, read nothing or never 
     return answer.status;
   };
   try {
-    await marathon.says("Marathon listens");
+    await marathon.waitForOutput("Marathon listens");
     const stalledClient = connect(port, "127.0.0.1")
       .pause()
       .on("error", () => {});
@@ -332,8 +332,8 @@ test("Marathon stays responsive when peers send too much, read nothing or never 
     // Each app produces an event of its own size for both subscribers.
     const cmd = "x".repeat(500_000);
     for (let i = 0; i < 60; i++) expect(await post("/v2/apps", JSON.stringify({ id: `/a${i}`, cmd, instances: 0 }))).toBe(201);
-    await marathon.says("Closed the event stream of 127.0.0.1: the client reads too slowly");
-    await marathon.says(`Failed to post events to ${target}: `);
+    await marathon.waitForOutput("Closed the event stream of 127.0.0.1: the client reads too slowly");
+    await marathon.waitForOutput(`Failed to post events to ${target}: `);
     expect(await (await fetch(`${url}/ping`)).text()).toBe("pong");
     stalledClient.destroy();
   } finally {

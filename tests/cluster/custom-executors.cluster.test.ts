@@ -41,7 +41,7 @@ afterAll(async () => {
 
 /** An executor that uses the v1 API. Each task runs until the file named in its data exists. */
 function sdkExecutor(): string {
-  const path = `${cluster.folder}/executor.mjs`;
+  const path = `${cluster.directory}/executor.mjs`;
   writeFileSync(
     path,
     `import { existsSync } from "node:fs";
@@ -66,7 +66,7 @@ describe.each(executors)("%s", (_name, command) => {
   const executor = () => ({ id: `e${executors.findIndex((one) => one[1] === command)}`, command: command() });
 
   test("runs several tasks in one process and survives an agent restart", async () => {
-    const [first = "", second = "", third = ""] = ["a", "b", "c"].map((name) => `${cluster.folder}/${executor().id}.${name}`);
+    const [first = "", second = "", third = ""] = ["a", "b", "c"].map((name) => `${cluster.directory}/${executor().id}.${name}`);
     const a = await framework.launch({ name: "a", executor: executor(), data: first });
     const b = await framework.launch({ name: "b", executor: executor(), data: second });
     await framework.reaches(a, "TASK_RUNNING");
@@ -94,7 +94,7 @@ describe.each(executors)("%s", (_name, command) => {
 
 /** An executor that launches a nested container, over HTTP or the agent's socket, and reports the agent's responses. */
 function nestingExecutor(): string {
-  const path = `${cluster.folder}/nesting.mjs`;
+  const path = `${cluster.directory}/nesting.mjs`;
   writeFileSync(
     path,
     `import { request } from "node:http";
@@ -143,7 +143,7 @@ test("the token is disclosed only to the executor", async () => {
     ["state", "flags", "containers"].map(async (path) => (await fetch(`http://${cluster.agentAddress}/${path}`)).text()),
   );
   expect([...texts, cluster.agent.output(), cluster.master.output()].join("")).not.toContain(beginOfTokens);
-  const found = spawnSync("grep", ["-rl", beginOfTokens, cluster.folder], { encoding: "utf8" });
+  const found = spawnSync("grep", ["-rl", beginOfTokens, cluster.directory], { encoding: "utf8" });
   const launchScripts = /^.*\/run\/.*\n/gm; // Only the agent's user can read these, like everything else in a task's environment.
   expect(found.stdout.replace(launchScripts, "")).toBe("");
 });
@@ -175,7 +175,7 @@ describe("a task group", () => {
 
   test("survives an agent restart, and is killed entirely when one of its tasks fails", async () => {
     const executor = { type: "DEFAULT", executor_id: { value: "group" }, resources } as const;
-    const go = `${cluster.folder}/go`;
+    const go = `${cluster.directory}/go`;
     const commands = [`while [ ! -e ${go} ]; do sleep 0.1; done; exit 7`, "sleep 1000", "sleep 1000"];
     const tasks = commands.map((command) => task({ name: "member", command }));
     const [failing = "", ...others] = tasks.map((one) => one.task_id.value);

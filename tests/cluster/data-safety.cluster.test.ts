@@ -22,7 +22,7 @@ async function startMarathon(): Promise<void> {
     ...listens,
     ...quick,
     "--data_dir",
-    `${cluster.folder}/marathon`,
+    `${cluster.directory}/marathon`,
   ]);
   await eventually(
     "Marathon is registered",
@@ -46,7 +46,7 @@ const states = async (scope: string): Promise<string[]> =>
   (JSON.parse((await mesolite("volumes", scope, "--json")).output) as { state: string }[]).map(({ state }) => state);
 
 function file(name: string, definition: unknown): string {
-  const path = join(cluster.folder, "files", name);
+  const path = join(cluster.directory, "files", name);
   mkdirSync(join(path, ".."), { recursive: true });
   writeFileSync(path, JSON.stringify(definition));
   return path;
@@ -61,7 +61,7 @@ const db = (id: string) =>
 
 /** The number of rows in each volume of a role. */
 function rows(role: string): number[] {
-  const dir = `${cluster.folder}/agent/volumes/roles/${role}`;
+  const dir = `${cluster.directory}/agent/volumes/roles/${role}`;
   return readdirSync(dir).map((volume) => readFileSync(`${dir}/${volume}/rows`, "utf8").split("\n").length - 1);
 }
 
@@ -91,7 +91,7 @@ test("a group update retains a volume, and the recreated app reuses it", async (
 });
 
 test("an older copy of the store retains a newer volume and frees its CPU", async () => {
-  const [dir, copy] = [`${cluster.folder}/marathon`, `${cluster.folder}/copy`];
+  const [dir, copy] = [`${cluster.directory}/marathon`, `${cluster.directory}/copy`];
   await marathon.stop();
   cpSync(dir, copy, { recursive: true });
   await startMarathon();
@@ -121,7 +121,7 @@ test("the CLI prompts before deleting data on a terminal, but not in a script", 
 });
 
 test("apply sends no file if they conflict, and orders files by their dependencies", async () => {
-  const marker = `${cluster.folder}/ready`;
+  const marker = `${cluster.directory}/ready`;
   const check = { protocol: "COMMAND", command: { value: `test -e ${marker}` }, intervalSeconds: 1, delaySeconds: 0 };
   const web = file(
     "d/a-web.json",
@@ -131,7 +131,7 @@ test("apply sends no file if they conflict, and orders files by their dependenci
   expect((await mesolite("apply", web, first, file("conflict.json", app("/d/db/inner")))).status).toBe(1);
   expect(await json(`${url}/v2/apps?id=/d/`)).toEqual({ apps: [] });
   expect((await mesolite("apply", web, first)).status).toBe(0);
-  expect(readdirSync(cluster.folder)).not.toContain("ready.early");
+  expect(readdirSync(cluster.directory)).not.toContain("ready.early");
 });
 
 test("plan shows a canary, and versions shows which version a rollback may use", async () => {

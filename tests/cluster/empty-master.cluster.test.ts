@@ -26,10 +26,11 @@ test("agents, frameworks and tasks keep their IDs, and the documented commands c
   need(context, "curlAndJq");
   const cluster = await startCluster("empty-master");
   onTestFinished(() => cluster.stop());
-  const { masterAddress, folder } = cluster;
+  const { masterAddress, directory } = cluster;
   const url = `http://${masterAddress}`;
   const post = (path: string, body: object) => json(`${url}/${path}`, { method: "POST", body });
-  const run = (heading: string) => runProgram("/bin/bash", ["-ec", documented(heading)], { cwd: folder, env: { MASTER: url } });
+  const run = (heading: string) =>
+    runProgram("/bin/bash", ["-ec", documented(heading)], { cwd: directory, env: { MASTER: url } });
   const agents = async () =>
     ((await post("api/v1", { type: "GET_AGENTS" })) as Agents).get_agents.agents
       ?.map(({ agent_info: { id }, deactivated, drain_info }) => ({ id, deactivated, drain_info }))
@@ -42,17 +43,17 @@ test("agents, frameworks and tasks keep their IDs, and the documented commands c
   const replaceMaster = async (...flags: string[]): Promise<void> => {
     await cluster.master.stop();
     const address = ["--ip=127.0.0.1", `--port=${new URL(url).port}`, "--no-hostname_lookup"];
-    cluster.master = start("mesos-master", [`--work_dir=${folder}/new-master`, ...address, ...flags]);
-    await cluster.master.says("leads at");
+    cluster.master = start("mesos-master", [`--work_dir=${directory}/new-master`, ...address, ...flags]);
+    await cluster.master.waitForOutput("leads at");
   };
 
   const framework = await TestFramework.start(masterAddress, "before");
   const frameworkId = framework.id;
-  const id = await framework.launch({ name: "sleeper", command: `echo $$ > ${folder}/pid; exec sleep 1000` });
+  const id = await framework.launch({ name: "sleeper", command: `echo $$ > ${directory}/pid; exec sleep 1000` });
   const { agent_id } = await framework.reaches(id, "TASK_RUNNING");
   const [port = 0] = await freePorts(1);
   const drained = start("mesos-agent", [
-    ...["work", "runtime", "fetcher_cache"].map((name) => `--${name}_dir=${folder}/drained-${name}`),
+    ...["work", "runtime", "fetcher_cache"].map((name) => `--${name}_dir=${directory}/drained-${name}`),
     `--master=${masterAddress}`,
     "--ip=127.0.0.1",
     `--port=${port}`,
@@ -76,7 +77,7 @@ test("agents, frameworks and tasks keep their IDs, and the documented commands c
   // The framework finds the new master before the task's agent does.
   process.kill(cluster.agent.pid, "SIGSTOP");
   await replaceMaster("--whitelist=/dev/null");
-  await cluster.master.says(`Framework ${frameworkId} (before) subscribed`);
+  await cluster.master.waitForOutput(`Framework ${frameworkId} (before) subscribed`);
   await eventually("the master receives a reconciliation", async () => {
     await framework.scheduler.call({ type: "RECONCILE", reconcile: { tasks: [{ task_id: { value: id }, agent_id }] } });
     return cluster.master.output().includes(`Deferring reconciliation of task ${id} until`);
@@ -91,9 +92,9 @@ test("agents, frameworks and tasks keep their IDs, and the documented commands c
 
   await replaceMaster();
   await expect.poll(settings).toEqual(before);
-  await cluster.master.says("(before) subscribed");
+  await cluster.master.waitForOutput("(before) subscribed");
   expect(framework.states(id)).toEqual(["TASK_STARTING", "TASK_RUNNING"]);
-  expect(isAlive(Number(readFileSync(`${folder}/pid`, "utf8")))).toBe(true);
+  expect(isAlive(Number(readFileSync(`${directory}/pid`, "utf8")))).toBe(true);
   await eventually("the task is killed", async () => {
     await framework.kill(id);
     return framework.states(id).includes("TASK_KILLED");

@@ -116,7 +116,10 @@ test("standalone containers can be listed, explained and used with exec", async 
     fetch(`http://${cluster.agentAddress}/api/v1`, { method: "POST", headers, body: JSON.stringify(body) });
   const headers = { "Content-Type": "application/json" };
   expect((await call({ type: "LAUNCH_CONTAINER", launch_container })).status).toBe(200);
-  expect(await exec(["backup", "--", "pwd"])).toMatchObject({ stdout: `${cluster.folder}/agent/containers/backup\n`, status: 0 });
+  expect(await exec(["backup", "--", "pwd"])).toMatchObject({
+    stdout: `${cluster.directory}/agent/containers/backup\n`,
+    status: 0,
+  });
   const listed = async (...options: readonly string[]) => (await run(mesolite, ["ps", ...options], [])).stdout;
   expect(await listed("--standalone")).toMatch(/\n- +backup +backup +running +- +- +127\.0\.0\.1 +-\n/);
   expect(await listed()).not.toContain("backup");

@@ -24,7 +24,7 @@ beforeAll(async () => {
   cluster = await startCluster("fairness", [], undefined, resources);
   const [port = 0] = await freePorts(1);
   secondFlags = [
-    ...["work_dir", "runtime_dir", "fetcher_cache_dir"].map((name) => `--${name}=${cluster.folder}/second/${name}`),
+    ...["work_dir", "runtime_dir", "fetcher_cache_dir"].map((name) => `--${name}=${cluster.directory}/second/${name}`),
     ...[`--master=${cluster.masterAddress}`, "--ip=127.0.0.1", `--port=${port}`, "--no-hostname_lookup", resources],
     "--registration_backoff_factor=10ms",
   ];

@@ -69,7 +69,7 @@ async function removeReserve(storeDir: string): Promise<void> {
 }
 
 async function expectNoSpaceLogged(program: Program): Promise<void> {
-  await program.says("no space to save state", 15_000);
+  await program.waitForOutput("no space to save state", 15_000);
   await sleep(2_500); // Several save attempts must still log only one line.
   expect(program.output().match(noSpaceMessage)).toHaveLength(1);
   expect(isAlive(program.pid)).toBe(true);
@@ -81,11 +81,11 @@ async function clusterOn(
   { isAllOnDisk = false, masterFlags = [] as readonly string[] } = {},
 ): Promise<{ cluster: TestCluster; framework: TestFramework; disk: string }> {
   let disk = "";
-  const prepare = (folder: string): (() => void) => {
-    const unmount = mountSmall((disk = `${folder}/agent`));
+  const prepare = (directory: string): (() => void) => {
+    const unmount = mountSmall((disk = `${directory}/agent`));
     for (const dir of isAllOnDisk ? ["run", "fetch"] : []) {
       mkdirSync(`${disk}/${dir}`);
-      symlinkSync(`${disk}/${dir}`, `${folder}/${dir}`);
+      symlinkSync(`${disk}/${dir}`, `${directory}/${dir}`);
     }
     return unmount;
   };
@@ -138,11 +138,11 @@ test.each(resources)("an agent without free %s rejects launches, restarts, kills
   await eventually("the task is healthy", () => framework.updates.some(({ healthy }) => healthy));
   // The task consumes any space that is freed, such as that of the agent's lock file.
   const take = resource === "blocks" ? "head -c 1000000 /dev/zero" : "i=$((i + 1)); true > $i";
-  const command = `until [ -e ${cluster.folder}/go ]; do sleep 0.05; done; while :; do ${take}; sleep 0.01; done`;
+  const command = `until [ -e ${cluster.directory}/go ]; do sleep 0.05; done; while :; do ${take}; sleep 0.01; done`;
   await framework.launch({ name: "chatty", id: "chatty", command });
   await framework.reaches("chatty", "TASK_RUNNING");
   const free = fill(disk, resource);
-  writeFileSync(`${cluster.folder}/go`, "");
+  writeFileSync(`${cluster.directory}/go`, "");
 
   for (const signal of ["SIGKILL", "SIGTERM"] as const) {
     await framework.launch({ name: signal, id: signal, command: "sleep 1000", labels: { big } });
@@ -158,7 +158,7 @@ test.each(resources)("an agent without free %s rejects launches, restarts, kills
   await framework.kill("chatty");
   await framework.reaches("chatty", "TASK_KILLED");
   free();
-  await cluster.agent.says("has free space again");
+  await cluster.agent.waitForOutput("has free space again");
   await framework.launch(
     { name: "next", id: "next", command: "sleep 1000" },
     {
@@ -191,7 +191,7 @@ test("an agent without a reserve responds to pings while it waits for space", as
 
   free();
   await framework.reaches("killed", "TASK_KILLED");
-  await cluster.agent.says("saving state succeeded after");
+  await cluster.agent.waitForOutput("saving state succeeded after");
   cluster.killAgent();
   await cluster.startAgent();
   await expect.poll(() => agentTasks(cluster)).toEqual(["kept TASK_RUNNING"]);
@@ -205,7 +205,7 @@ test("an agent that starts on a disk full of old sandboxes removes them", async 
   await cluster.agent.stop("SIGKILL");
   fill(disk);
   await cluster.startAgent();
-  await cluster.agent.says("has free space again");
+  await cluster.agent.waitForOutput("has free space again");
   await framework.launch({ name: "new", id: "new", command: "sleep 1000", labels: { big } });
   await framework.reaches("new", "TASK_RUNNING");
 });
@@ -219,7 +219,7 @@ test("an agent that crashes while it waits for space has acted on nothing that i
   const free = fill(disk);
   rmSync(`${disk}/spare`);
   await framework.launch({ name: "unsaved", id: "unsaved", command: "sleep 1000", labels: { big: big.repeat(150) } });
-  await cluster.agent.says("no space to save state");
+  await cluster.agent.waitForOutput("no space to save state");
   cluster.killAgent();
   free();
   await cluster.startAgent();
@@ -245,10 +245,10 @@ test.each(resources)(
 
 test("the log writer starts and restarts when the runtime directory has no free inodes", async () => {
   const disk = smallDisk("full-writer");
-  const directory = `${disk}/logs`;
-  mkdirSync(directory);
+  const logDir = `${disk}/logs`;
+  mkdirSync(logDir);
   for (const containerId of ["first", "second"]) {
-    const writer = new WriterConnection({ directory, outlivingCgroups: [], isNeeded: () => false, log: () => undefined });
+    const writer = new WriterConnection({ directory: logDir, outlivingCgroups: [], isNeeded: () => false, log: () => undefined });
     cleanups.push(() => writer.close());
     fill(disk, "inodes");
     expect(await writer.request(containerId, { kind: "flush" })).toEqual({ ok: true, value: undefined });
@@ -354,7 +354,7 @@ test("a master restarts on a full disk and stores what fits into its reserve; a 
   const weights = async (): Promise<number> => (await json<unknown[]>(`${url}/weights`)).length;
   let master = start("mesos-master", flags);
   cleanups.push(() => master.stop("SIGKILL"));
-  await master.says("leads at");
+  await master.waitForOutput("leads at");
   await json(`${url}/api/v1`, { method: "POST", body: weigh(["kept"]) });
 
   await waitForReserve(`${disk}/registry`);
@@ -363,7 +363,7 @@ test("a master restarts on a full disk and stores what fits into its reserve; a 
   const free = fill(disk);
   fill(disk, "inodes");
   master = start("mesos-master", [...flags, `--log_dir=${disk}/logs`]);
-  await master.says("leads at");
+  await master.waitForOutput("leads at");
   await json(`${url}/api/v1`, { method: "POST", body: weigh(Array.from({ length: 200 }, (_, i) => `reserve-${i}`)) });
   const many = Array.from({ length: 1_000 }, (_, i) => `${"long".repeat(400)}-${i}`);
   expect(await rejectedWrite(`${url}/api/v1`, weigh(many))).toMatch(/No space to save state: .*may still be applied/);

@@ -44,8 +44,8 @@ function run(program: string, args: readonly string[], login = {}): Promise<{ st
 
 test.each(["password", "token"] as const)(
   "a client with a %s can launch and list tasks, read their logs and exec into them",
-  async (way) => {
-    const login = logins[way];
+  async (loginKind) => {
+    const login = logins[loginKind];
     expect((await run("mesolite", ["apply", app], login)).output).toContain("/web runs at");
     expect((await run("mesolite", ["ps"], login)).output).toMatch(/\/web .* running/);
     expect((await run("mesolite", ["logs", "/web"], login)).output).toContain("the shop is open");
@@ -56,7 +56,7 @@ test.each(["password", "token"] as const)(
     const master = `--master=${new URL(cluster.masterUrl).host}`;
     const once = ["--name=once", "--command=true"];
     expect((await run("mesos-execute", [master, ...once], login)).status).toBe(0);
-    const typed = way === "token" ? [`--token=${login["MESOLITE_TOKEN"]}`] : ["--principal=ann", "--secret=s3cret"];
+    const typed = loginKind === "token" ? [`--token=${login["MESOLITE_TOKEN"]}`] : ["--principal=ann", "--secret=s3cret"];
     expect((await run("mesos-execute", [master, ...once, ...typed])).status).toBe(0);
     expect((await run("mesos-ps", [master], login)).output).toContain("marathon");
   },
@@ -68,9 +68,12 @@ test("a token gives access to a task's terminal and files through the master, al
     tasks: { id: string; state: string; framework_id: string; slave_id: string }[];
   };
   const web = tasks.find(({ state }) => state === "TASK_RUNNING");
-  const directory = `/frameworks/${web?.framework_id}/executors/${web?.id}/runs/latest/stdout`;
+  const stdoutPath = `/frameworks/${web?.framework_id}/executors/${web?.id}/runs/latest/stdout`;
   for (const login of [`Bearer ${token}`, `Basic ${btoa(`:${token}`)}`]) {
-    const file = await requestMaster(`/agents/${web?.slave_id}/files/read?offset=0&path=${encodeURIComponent(directory)}`, login);
+    const file = await requestMaster(
+      `/agents/${web?.slave_id}/files/read?offset=0&path=${encodeURIComponent(stdoutPath)}`,
+      login,
+    );
     expect(await file.text()).toContain("the shop is open");
     const terminal = await requestMaster(`/terminals?framework_id=${web?.framework_id}&task_id=${web?.id}`, login, "POST");
     expect([terminal.status, terminal.headers.get("mesolite-terminal")]).toEqual([200, expect.any(String)]);
@@ -85,8 +88,8 @@ function requestMaster(path: string, authorization: string, method = "GET"): Pro
 test("the audit log names the token's principal, and no file contains the token", () => {
   const token = logins.token["MESOLITE_TOKEN"] ?? "";
   expect(readFileSync(`${scratch.path}/audit`, "utf8")).toMatch(/"by":"ann","did":"POST \/terminals","status":200/);
-  for (const folder of [scratch.path, cluster.dir]) {
-    const found = spawnSync("grep", ["-rlF", token, folder], { encoding: "utf8" });
+  for (const directory of [scratch.path, cluster.dir]) {
+    const found = spawnSync("grep", ["-rlF", token, directory], { encoding: "utf8" });
     expect(found.stdout).toBe("");
   }
 });
@@ -94,7 +97,7 @@ test("the audit log names the token's principal, and no file contains the token"
 const wrong = { MESOLITE_PRINCIPAL: "ann", MESOLITE_SECRET: "wrong" };
 
 test.each([
-  ["nobody", {}, "requires valid credentials[^\n]* MESOLITE_PRINCIPAL and MESOLITE_SECRET"],
+  ["a client without credentials", {}, "requires valid credentials[^\n]* MESOLITE_PRINCIPAL and MESOLITE_SECRET"],
   ["a wrong password", wrong, "requires valid credentials[^\n]* MESOLITE_PRINCIPAL and MESOLITE_SECRET"],
   [
     "a wrong token",

@@ -19,10 +19,10 @@ beforeAll(async () => {
     "--http_address=127.0.0.1",
     `--http_port=${port}`,
     "--hostname=127.0.0.1",
-    `--data_dir=${cluster.folder}/marathon`,
-    `--backup_location=file://${cluster.folder}/before-upgrade`,
+    `--data_dir=${cluster.directory}/marathon`,
+    `--backup_location=file://${cluster.directory}/before-upgrade`,
   ]);
-  await marathon.says("Connected to master");
+  await marathon.waitForOutput("Connected to master");
 });
 
 afterAll(async () => {
@@ -41,15 +41,15 @@ test("a restore recreates a deleted app and leaves the other app unchanged", asy
   await eventually("both run", async () => (await running()).length === 2);
   const [deleted, kept] = (await running()).sort();
 
-  const copy = encodeURIComponent(`file://${cluster.folder}/copy`);
+  const copy = encodeURIComponent(`file://${cluster.directory}/copy`);
   await json(`${url}/leader?backup=${copy}`, { method: "DELETE" });
-  await marathon.says(`Backed up the state to ${cluster.folder}/copy`);
+  await marathon.waitForOutput(`Backed up the state to ${cluster.directory}/copy`);
   await eventually("Marathon leads again", async () => (await running()).length === 2);
   await json(`${url}/apps//deleted`, { method: "DELETE" });
   await eventually("one is gone", async () => (await running()).length === 1);
 
   await json(`${url}/leader?restore=${copy}`, { method: "DELETE" });
-  await marathon.says(`Restored the state from ${cluster.folder}/copy`);
+  await marathon.waitForOutput(`Restored the state from ${cluster.directory}/copy`);
   // The backup still lists the app's old task, which has since been killed.
   await eventually("the restored app has a new task", async () =>
     (await running()).some((id) => id.startsWith("deleted") && id !== deleted),
@@ -58,5 +58,5 @@ test("a restore recreates a deleted app and leaves the other app unchanged", asy
 
   const elsewhere = await fetch(`${url}/leader?backup=file:///etc/copy`, { method: "DELETE" });
   expect(elsewhere.status).toBe(422);
-  expect(await elsewhere.text()).toContain(`must be in ${cluster.folder}`);
+  expect(await elsewhere.text()).toContain(`must be in ${cluster.directory}`);
 });

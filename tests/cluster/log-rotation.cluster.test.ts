@@ -33,7 +33,7 @@ async function launch(command: string, env: Record<string, string> = {}) {
   const id = await framework.launch({ name: "chatty", command, env });
   const { agent_id, container_status } = await framework.reaches(id, "TASK_RUNNING");
   const path = `/frameworks/${framework.id}/executors/${id}/runs/latest`;
-  const sandboxDir = `${cluster.folder}/agent/slaves/${agent_id?.value}${path}`;
+  const sandboxDir = `${cluster.directory}/agent/slaves/${agent_id?.value}${path}`;
   const signal = (file: string): void => writeFileSync(`${sandboxDir}/${file}`, "");
   return { id, containerId: container_status?.container_id, stdout: `${path}/stdout`, sandboxDir, signal };
 }
@@ -52,7 +52,7 @@ function callAgent(body: object, headers: Record<string, string> = {}): Promise<
 test("logs -f prints every byte once, although the agent is killed and the log rotates while it is down", async () => {
   const task = await launch(`seq 10000; ${waitFor("down")}; seq 10001 20000; ${waitFor("up")}; seq 20001 30000`);
   const logs = follow("mesolite", ["logs", task.id, "-f", "--stdout"]);
-  await logs.says("\n10000\n");
+  await logs.waitForOutput("\n10000\n");
   cluster.killAgent();
   task.signal("down");
   await expect.poll(() => keptOutput(task.sandboxDir) === numberedLines(20_000)).toBe(true);
@@ -84,7 +84,7 @@ test("mesos-tail, /files/read and ATTACH_CONTAINER_OUTPUT follow a log while it 
     read += (await json<{ data: string }>(url)).data;
   }
   const streamed = [...(await attached.text()).matchAll(/"data":"([^"]*)"/g)].map(([, data = ""]) => atob(data)).join("");
-  await tail.says("\n30000\n");
+  await tail.waitForOutput("\n30000\n");
   expect([read === all, streamed === all, tail.output() === all]).toEqual([true, true, true]);
 });
 

@@ -27,7 +27,7 @@ test("an agent that is given the master's host name reconnects after a master re
   const masterFlags = [`--work_dir=${scratch.path}/master`, "--ip=0.0.0.0", "--no-hostname_lookup"];
 
   const master = run("mesos-master", ...masterFlags);
-  await master.says(`leads at master@${address}:5050`);
+  await master.waitForOutput(`leads at master@${address}:5050`);
   const agent = run(
     "mesos-agent",
     `--work_dir=${scratch.path}/agent`,
@@ -39,10 +39,10 @@ test("an agent that is given the master's host name reconnects after a master re
     "--resources=cpus:1;mem:64;disk:64",
     "--registration_backoff_factor=10ms",
   );
-  await agent.says(`Registered with master master@${address}:5050`);
+  await agent.waitForOutput(`Registered with master master@${address}:5050`);
   await master.stop("SIGKILL");
-  await agent.says("looking for the leading master again");
+  await agent.waitForOutput("looking for the leading master again");
   const again = run("mesos-master", ...masterFlags);
-  await again.says(`leads at master@${address}:5050`);
-  await agent.says(`Registered again with master master@${address}:5050`, 20_000);
+  await again.waitForOutput(`leads at master@${address}:5050`);
+  await agent.waitForOutput(`Registered again with master master@${address}:5050`, 20_000);
 });

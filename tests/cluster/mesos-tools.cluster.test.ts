@@ -21,11 +21,11 @@ beforeAll(async () => {
   // Let the system choose the port, because the two ports after a free port may be in use.
   const flags = [`--work_dir=${scratch.path}/work`, `--log_dir=${scratch.path}/log`, "--port=0", "--num_slaves=2"];
   local = start("mesos-local.sh", [...flags, "--no-hostname_lookup", "--resources=cpus:2;mem:256;ports:[31000-31009]"]);
-  await local.says("leads at");
+  await local.waitForOutput("leads at");
   master = /leads at master@(\S+)/.exec(local.output())?.[1] ?? "";
   await eventually("two agents are active", async () => (await json<State>(`http://${master}/state`)).activated_slaves === 2);
   execute = start("mesos-execute", [`--master=${master}`, ...task]);
-  await execute.says("TASK_RUNNING");
+  await execute.waitForOutput("TASK_RUNNING");
 });
 
 afterAll(async () => {
@@ -93,7 +93,7 @@ test("mesos-cat prints a sandbox file and reports a missing one", async () => {
 
 test("mesos-tail waits for more output", async () => {
   const tail = start("mesos-tail", [`--master=${master}`, ...(await idsOfTask()), "--file=stdout"]);
-  await tail.says("first");
+  await tail.waitForOutput("first");
   expect(await tail.stop("SIGINT")).toBe(130);
 });
 

@@ -58,7 +58,7 @@ describe.each<DriverProtocol>(["calls", "messages"])("a driver that sends %s", (
     const driver = await newDriver(protocol);
     await driver.register(`old-${protocol}`);
     const command = `${process.execPath} ${repository}/tests/support/old-executor.mjs`;
-    const options = { name: "own", data: `${cluster.folder}/never`, executor: { id: "own", command } };
+    const options = { name: "own", data: `${cluster.directory}/never`, executor: { id: "own", command } };
     const { task: launched, agentPid } = await launchOne(driver, options);
     const id = launched.task_id.value;
     expect((await driver.reaches(id, "TASK_RUNNING")).pid).toBe(agentPid);

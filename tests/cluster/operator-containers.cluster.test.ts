@@ -60,7 +60,7 @@ async function waitForExit(container_id: ContainerID): Promise<object> {
 
 /** Returns the stdout of a standalone container. */
 async function stdoutOf({ value }: ContainerID): Promise<string> {
-  const path = encodeURIComponent(`${cluster.folder}/agent/containers/${value}/stdout`);
+  const path = encodeURIComponent(`${cluster.directory}/agent/containers/${value}/stdout`);
   const response = await fetch(`http://${cluster.agentAddress}/files/download?path=${path}`);
   return response.ok ? response.text() : "";
 }
@@ -128,7 +128,7 @@ test("a standalone container survives an agent restart and is recovered", async 
   const pidsOf = (all: typeof after) => all.map((one) => [one.container_id.value, one.container_status?.executor_pid]);
   expect(pidsOf(after)).toEqual(expect.arrayContaining(pidsOf(before).filter(([id]) => id !== brief.value)));
   expect(await waitForExit(brief)).toEqual({ exit_status: 4 << 8 });
-  expect(await stdoutOf(web)).toBe(`${cluster.folder}/agent/containers/web\n`);
+  expect(await stdoutOf(web)).toBe(`${cluster.directory}/agent/containers/web\n`);
   expect(await call("REMOVE_CONTAINER", { container_id: web })).toMatchObject({ status: 500 });
   expect(await call("KILL_CONTAINER", { container_id: web })).toMatchObject({ status: 200 });
   expect(await waitForExit(web)).toEqual({ exit_status: 9 });

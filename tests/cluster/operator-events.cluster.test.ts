@@ -72,7 +72,7 @@ test("SUBSCRIBE sends the state and then every change, in JSON and in protobuf",
 
   // The third subscriber exceeded the limit, so the oldest was disconnected.
   expect(oldest.types()).toEqual(["SUBSCRIBED"]);
-  await cluster.master.says("--max_operator_event_stream_subscribers");
+  await cluster.master.waitForOutput("--max_operator_event_stream_subscribers");
   const metrics = await json<Record<string, number>>(`http://${masterAddress}/metrics/snapshot`);
   expect(metrics["master/operator_event_stream_subscribers"]).toBe(2);
   for (const subscription of [oldest, ...both]) subscription.close();

@@ -33,10 +33,10 @@ describe("an agent that is killed with its launch helper", () => {
   }
 
   test("leaves a running task alone and reports its exit later", async () => {
-    const file = `${cluster.folder}/running.pid`;
+    const file = `${cluster.directory}/running.pid`;
     const id = await framework.launch({
       name: "running",
-      command: `echo $$ > ${file}; while [ ! -e ${cluster.folder}/stop ]; do sleep 0.1; done; exit 3`,
+      command: `echo $$ > ${file}; while [ ! -e ${cluster.directory}/stop ]; do sleep 0.1; done; exit 3`,
     });
     await framework.reaches(id, "TASK_RUNNING");
     const pid = await pidIn(file);
@@ -46,14 +46,14 @@ describe("an agent that is killed with its launch helper", () => {
     expect(isAlive(pid)).toBe(true);
     await cluster.startAgent();
     expect(isAlive(pid)).toBe(true);
-    writeFileSync(`${cluster.folder}/stop`, "");
+    writeFileSync(`${cluster.directory}/stop`, "");
     const last = await framework.reaches(id, "TASK_FAILED");
     expect(last.message).toBe("Command exited with status 3");
     expect(framework.states(id)).toEqual(["TASK_STARTING", "TASK_RUNNING", "TASK_FAILED"]);
   });
 
   test("reports the real status of a task that exited during the downtime", async () => {
-    const file = `${cluster.folder}/ended.pid`;
+    const file = `${cluster.directory}/ended.pid`;
     const id = await framework.launch({ name: "ended", command: `echo $$ > ${file}; sleep 1; exit 42` });
     await framework.reaches(id, "TASK_RUNNING");
     const pid = await pidIn(file);
@@ -64,7 +64,7 @@ describe("an agent that is killed with its launch helper", () => {
   });
 
   test("distinguishes termination by a signal from an exit status", async () => {
-    const file = `${cluster.folder}/signalled.pid`;
+    const file = `${cluster.directory}/signalled.pid`;
     const id = await framework.launch({ name: "signalled", command: `echo $$ > ${file}; exec sleep 1000` });
     await framework.reaches(id, "TASK_RUNNING");
     const pid = await pidIn(file);
@@ -76,7 +76,7 @@ describe("an agent that is killed with its launch helper", () => {
   });
 
   test("resumes a kill and keeps its deadline", async () => {
-    const file = `${cluster.folder}/stubborn.pid`;
+    const file = `${cluster.directory}/stubborn.pid`;
     const id = await framework.launch({
       name: "stubborn",
       command: `trap '' TERM; echo $$ > ${file}; while :; do sleep 0.1; done`,
@@ -102,7 +102,7 @@ describe("an agent that is killed with its launch helper", () => {
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     try {
       const { port } = server.address() as AddressInfo;
-      const started = `${cluster.folder}/fetched.starts`;
+      const started = `${cluster.directory}/fetched.starts`;
       const id = await framework.launch({
         name: "fetched",
         command: `echo start >> ${started}; cat file`,
@@ -121,7 +121,7 @@ describe("an agent that is killed with its launch helper", () => {
   });
 
   test("exits cleanly on SIGTERM, stopping its helpers but not its tasks", async () => {
-    const file = `${cluster.folder}/kept.pid`;
+    const file = `${cluster.directory}/kept.pid`;
     const id = await framework.launch({ name: "kept", command: `echo $$ > ${file}; exec sleep 1000` });
     await framework.reaches(id, "TASK_RUNNING");
     const pid = await pidIn(file);
@@ -136,7 +136,7 @@ describe("an agent that is killed with its launch helper", () => {
   });
 
   test("leaves the cluster permanently on SIGUSR1, which a master ignores", async () => {
-    const file = `${cluster.folder}/left.pid`;
+    const file = `${cluster.directory}/left.pid`;
     const id = await framework.launch({ name: "left", command: `echo $$ > ${file}; exec sleep 1000` });
     await framework.reaches(id, "TASK_RUNNING");
     const pid = await pidIn(file);

@@ -45,14 +45,14 @@ afterAll(async () => {
 
 function startMarathon(): Program {
   const listens = ["--http_address", "127.0.0.1", "--http_port", `${port}`, "--hostname", "127.0.0.1"];
-  return start("marathon", ["--master", cluster.masterAddress, ...listens, "--data_dir", `${cluster.folder}/marathon`]);
+  return start("marathon", ["--master", cluster.masterAddress, ...listens, "--data_dir", `${cluster.directory}/marathon`]);
 }
 
 function url(path: string): string {
   return `http://127.0.0.1:${port}${path}`;
 }
 
-const volumes = (app = "db"): string => `${cluster.folder}/agent/volumes/roles/${app}`;
+const volumes = (app = "db"): string => `${cluster.directory}/agent/volumes/roles/${app}`;
 
 /** Returns the lines that the app's tasks have written. Each task writes its ID. */
 function written(app: string): readonly string[] {

@@ -70,7 +70,7 @@ beforeAll(async () => {
       ...["--authenticate_agents", "--authenticate_frameworks", "--authenticate_http_frameworks"],
     ]),
   );
-  await daemons[0]?.says("leads at");
+  await daemons[0]?.waitForOutput("leads at");
   agentFlags = [
     ...[...common, `--port=${agent}`, `--master=127.0.0.1:${master}`, "--resources=cpus:8;mem:2048;disk:4096"],
     ...[`--work_dir=${dir}/agent`, `--runtime_dir=${dir}/run`, `--fetcher_cache_dir=${dir}/fetch`],
@@ -87,7 +87,7 @@ beforeAll(async () => {
       `--mesos_authentication_secret_file=${privateFile("secret", "marathon-pw")}`,
     ]),
   );
-  await daemons[2]?.says("as framework");
+  await daemons[2]?.waitForOutput("as framework");
   const volumes = [{ containerPath: "data", mode: "RW", persistent: { size: 16 } }];
   await Promise.all([
     deploy("eng", { id: "/eng/web", cmd: "echo eng-output; exec sleep 1000" }),
@@ -220,7 +220,11 @@ test("doctor accepts this cluster, and warns about a master without ACLs", async
   const [port] = await freePorts(1);
   const open = start("mesos-master", ["--ip=127.0.0.1", "--no-hostname_lookup", `--port=${port}`, "--registry=in_memory"]);
   onTestFinished(async () => void (await open.stop()));
-  const [admin, team] = await Promise.all([mesolite("admin", "doctor"), mesolite("eng", "doctor"), open.says("leads at")]);
+  const [admin, team] = await Promise.all([
+    mesolite("admin", "doctor"),
+    mesolite("eng", "doctor"),
+    open.waitForOutput("leads at"),
+  ]);
   expect(admin).toEqual({ status: 0, output: "Authentication is enabled on: master, marathon, 1 agent.\n" });
   expect(team).toEqual({ status: 1, output: expect.stringMatching(/ACLs were not checked: .*view_flags/) as string });
   const { output } = await mesolite("admin", "doctor", `--master=http://127.0.0.1:${port}`);

@@ -67,7 +67,7 @@ const make = (id: string): readonly Offer_Operation[] => [
   { type: "CREATE", create: { volumes: [volume(id)] } },
 ];
 
-const volumeDir = (id: string): string => `${cluster.folder}/agent/volumes/roles/db/${id}`;
+const volumeDir = (id: string): string => `${cluster.directory}/agent/volumes/roles/db/${id}`;
 
 async function agentId(): Promise<string> {
   const { slaves } = await json<{ slaves: { id: string }[] }>(`http://${cluster.masterAddress}/slaves`);
@@ -91,7 +91,7 @@ test("data survives its task and an agent crash, until the volume is destroyed",
   expect(readdirSync(volumeDir("kept"))).toEqual(["file"]);
   expect(await post("/destroy-volumes", "volumes", [volume("kept")])).toBe("202");
   await eventually("its directory is gone", () => !existsSync(volumeDir("kept")));
-  await eventually("the volume's data is gone", () => readdirSync(`${cluster.folder}/agent/volumes/destroyed`).length === 0);
+  await eventually("the volume's data is gone", () => readdirSync(`${cluster.directory}/agent/volumes/destroyed`).length === 0);
   expect(await post("/unreserve", "resources", [disk(64)])).toBe("202");
 });
 
@@ -99,7 +99,7 @@ test("a task does not start on a volume whose directory is missing", async () =>
   expect(await post("/reserve", "resources", [disk(64)])).toBe("202");
   expect(await post("/create-volumes", "volumes", [volume("lost")])).toBe("202");
   await eventually("the directory exists", () => existsSync(volumeDir("lost")));
-  renameSync(volumeDir("lost"), `${cluster.folder}/elsewhere`);
+  renameSync(volumeDir("lost"), `${cluster.directory}/elsewhere`);
   const { state, message } = await run("true", "lost");
   expect({ state, message }).toEqual({
     state: "TASK_FAILED",

@@ -20,7 +20,7 @@ function rowsBelow(start: string): readonly Row[] {
 }
 
 /** Path parameters are in capitals on the page, and in braces in the route table. */
-function sameForAll(name: string): string {
+function maskParameters(name: string): string {
   return name.replace(/(?<=\/)[A-Z]+/g, "?").replace(/\{\w+\}/g, "?");
 }
 
@@ -48,9 +48,11 @@ function leavesOf({ properties = {}, items, anyOf = [] }: JsonSchema, path: stri
 
 test("every endpoint has one row, and unsupported endpoints have no route", () => {
   const rows = rowsBelow("Endpoints");
-  const names = rows.flatMap((row) => row.names).map(sameForAll);
+  const names = rows.flatMap((row) => row.names).map(maskParameters);
   expect(repeated(names)).toEqual([]);
-  expect(routes.map(({ method, path }) => `${method} ${path}`).filter((name) => !names.includes(sameForAll(name)))).toEqual([]);
+  expect(routes.map(({ method, path }) => `${method} ${path}`).filter((name) => !names.includes(maskParameters(name)))).toEqual(
+    [],
+  );
   for (const name of rows.filter(({ state }) => state === "unsupported").flatMap((row) => row.names)) {
     const [method = "", path = ""] = name.split(" ");
     expect([name, findRoute(method, normalizePath(path)).kind]).toEqual([name, "notFound"]);

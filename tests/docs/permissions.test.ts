@@ -336,7 +336,7 @@ describe.each([
         // Metrics are not filtered for clients that may read them.
         if (!target.includes("METRICS")) expect(without.text).not.toContain(secret);
       }
-      const isRead = hides || /GET|^\/(explain|prospects|flags|files|agents|containers|monitor)/.test(target);
+      const isRead = hides || /GET|^\/prospects|^\/(explain|flags|files|agents|containers|monitor)/.test(target);
       const served = await requestTarget(target, `ann${way}`, isRead ? ids : missingIds);
       expect([401, 403]).not.toContain(served.status);
       if (hides && refusedFor.length === 0 && !empty.has(target)) expect(served.text).toContain(secret);

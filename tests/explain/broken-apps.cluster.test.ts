@@ -220,7 +220,7 @@ test.each([
   expect(killed.message).toMatch(/^Task was killed since health check failed\. Reason: /);
   expect(killed.message).toMatch(reason);
   const pattern = ["-path", `*/${killed.taskId}/runs/*/stderr`];
-  const stderr = execFileSync("find", [`${it.cluster.folder}/agent`, ...pattern], { encoding: "utf8" }).trim();
+  const stderr = execFileSync("find", [`${it.cluster.directory}/agent`, ...pattern], { encoding: "utf8" }).trim();
   expect(readFileSync(stderr, "utf8")).toMatch(reason);
   await it.destroy(id);
 });

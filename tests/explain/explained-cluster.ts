@@ -45,7 +45,7 @@ export async function startExplained(name: string, agentFlags: readonly string[]
     cluster.masterAddress,
     ...listens,
     "--data_dir",
-    `${cluster.folder}/marathon`,
+    `${cluster.directory}/marathon`,
   ]);
   await eventually("Marathon is registered", async () => {
     const { frameworkId } = await json<{ frameworkId?: string }>(`${marathonUrl}/v2/info`);

@@ -53,31 +53,31 @@ describe("installed from a git URL", { tags: ["slow"] }, () => testInstallation(
 
 function testInstallation(way: keyof typeof sources): void {
   const source = sources[way];
-  const folder = join(scratch.path, way.replace(" ", "-"));
+  const directory = join(scratch.path, way.replace(" ", "-"));
 
   beforeAll(async () => {
-    mkdirSync(folder);
-    await npm(["install", source()], folder);
+    mkdirSync(directory);
+    await npm(["install", source()], directory);
   }, 300_000);
 
   test("installs no dependencies, sources or tests", () => {
-    expect(readdirSync(join(folder, "node_modules")).filter((name) => !name.startsWith("."))).toEqual(["mesolite"]);
-    const files = readdirSync(join(folder, "node_modules/mesolite"), { recursive: true }).map(String);
+    expect(readdirSync(join(directory, "node_modules")).filter((name) => !name.startsWith("."))).toEqual(["mesolite"]);
+    const files = readdirSync(join(directory, "node_modules/mesolite"), { recursive: true }).map(String);
     expect(files.filter((file) => /\.test\.|(?<!\.d)\.ts$|^packages|\.map$/.test(file))).toEqual([]);
   });
 
   test("npm install -g puts it on the PATH", { timeout: 300_000 }, async () => {
-    const prefix = join(folder, "everybody");
-    await npm(["install", "-g", "--prefix", prefix, source()], folder);
-    const result = await runProgram(join(prefix, "bin/mesolite"), ["--version"], { env, cwd: folder });
+    const prefix = join(directory, "everybody");
+    await npm(["install", "-g", "--prefix", prefix, source()], directory);
+    const result = await runProgram(join(prefix, "bin/mesolite"), ["--version"], { env, cwd: directory });
     expect(result).toMatchObject({ status: 0, output: expect.stringMatching(/^mesolite \d/) });
   });
 
   test("every program starts", async () => {
-    const programs = readdirSync(join(folder, "node_modules/.bin"));
+    const programs = readdirSync(join(directory, "node_modules/.bin"));
     expect(programs.toSorted()).toEqual(Object.keys(manifest.bin).toSorted());
     for (const program of programs) {
-      const result = await runProgram(join(folder, "node_modules/.bin", program), ["--version"], { env, cwd: folder });
+      const result = await runProgram(join(directory, "node_modules/.bin", program), ["--version"], { env, cwd: directory });
       expect(result, program).toMatchObject({ status: 0, output: expect.stringMatching(/\d+\.\d+\.\d+/) });
     }
   });
@@ -87,10 +87,10 @@ function testInstallation(way: keyof typeof sources): void {
       const ports = await freePorts(3);
       const dir = ["--dir", `var-${index}`];
       const flags = [...dir, "--master-port", `${ports[0]}`, "--agent-port", `${ports[1]}`, "--marathon-port", `${ports[2]}`];
-      const program = join(folder, "node_modules/.bin/mesolite");
-      const up = start(node, [program, "up", ...flags], { env, cwd: folder });
+      const program = join(directory, "node_modules/.bin/mesolite");
+      const up = start(node, [program, "up", ...flags], { env, cwd: directory });
       try {
-        await up.says("Mesolite is up", 60_000);
+        await up.waitForOutput("Mesolite is up", 60_000);
         const marathon = `http://127.0.0.1:${ports[2]}`;
         const app = { id: "/hello", cmd: "echo hello; sleep 300", cpus: 0.1, mem: 32 };
         await json(`${marathon}/v2/apps`, { method: "POST", body: app });
@@ -103,21 +103,21 @@ function testInstallation(way: keyof typeof sources): void {
         await json(`${marathon}/v2/apps//hello?force=true`, { method: "DELETE" });
       } finally {
         await up.stop();
-        await runProgram(node, [program, "down", ...dir], { env, cwd: folder });
+        await runProgram(node, [program, "down", ...dir], { env, cwd: directory });
       }
     }
   });
 }
 
 test("the framework test of the manual runs where the package and vitest are installed", async () => {
-  const folder = join(scratch.path, "framework");
-  mkdirSync(folder);
-  await npm(["install", sources.file(), `vitest@${manifest.devDependencies.vitest}`], folder);
+  const directory = join(scratch.path, "framework");
+  mkdirSync(directory);
+  await npm(["install", sources.file(), `vitest@${manifest.devDependencies.vitest}`], directory);
   const example =
     /```ts\n(import \{ task \}[^]*?)```/.exec(readFileSync(join(repository, "docs/frameworks/testing.md"), "utf8"))?.[1] ?? "";
-  writeFileSync(join(folder, "web.test.ts"), example);
+  writeFileSync(join(directory, "web.test.ts"), example);
   for (const node of nodes()) {
-    const ran = await runProgram(node, ["node_modules/vitest/vitest.mjs", "run"], { env, cwd: folder, timeoutMs: 120_000 });
+    const ran = await runProgram(node, ["node_modules/vitest/vitest.mjs", "run"], { env, cwd: directory, timeoutMs: 120_000 });
     expect(ran.output).toMatch(/1 passed/);
   }
 });

@@ -29,7 +29,8 @@ test("a non-root user can run and stop tasks, and is warned about missing featur
     context.skip("needs setpriv, and a Node that every user can run");
   // Copy the programs, because other users may be unable to read the checkout.
   chmodSync(scratch.path, 0o755);
-  for (const folder of ["bin", "dist"]) cpSync(join(repository, folder), join(scratch.path, folder), { recursive: true });
+  for (const directory of ["bin", "dist"])
+    cpSync(join(repository, directory), join(scratch.path, directory), { recursive: true });
   const cwd = join(scratch.path, "home");
   mkdirSync(cwd);
   chownSync(cwd, uid, uid);
@@ -41,7 +42,7 @@ test("a non-root user can run and stop tasks, and is warned about missing featur
   const ports = ["--master-port", `${master}`, "--agent-port", `${agent}`, "--marathon-port", `${port}`];
   const up = start(setpriv, typed("up", ...ports), options);
   try {
-    await up.says("Ctrl-C ends it", 60_000);
+    await up.waitForOutput("Ctrl-C ends it", 60_000);
     expect(up.output()).toMatch(/Tasks run without CPU, memory and process limits: .+/);
     const app = {
       id: "/web",

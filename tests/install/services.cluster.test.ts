@@ -39,10 +39,10 @@ test("mesos-init-wrapper and marathon read their flags from /etc and run a task"
   try {
     for (const [program, ...args] of [["mesos-init-wrapper", "master"], ["mesos-init-wrapper", "slave"], ["marathon"]] as const)
       programs.push(start(program, args, { env, cwd: scratch.path }));
-    await programs[0]?.says(`--port from PORT in ${scratch.path}/etc/default/mesos-master`);
+    await programs[0]?.waitForOutput(`--port from PORT in ${scratch.path}/etc/default/mesos-master`);
     const app = { id: "/limit", cmd: "ulimit -n; sleep 300", cpus: 0.1, mem: 32, constraints: [["rack", "CLUSTER", "north"]] };
     const apps = `http://127.0.0.1:${marathon}/v2/apps`;
-    await programs[2]?.says(`127.0.0.1:${marathon}`);
+    await programs[2]?.waitForOutput(`127.0.0.1:${marathon}`);
     await json(apps, { method: "POST", body: app });
     await eventually("the task runs", async () => {
       const now = await json<{ app: { tasksRunning: number } }>(`${apps}//limit`);

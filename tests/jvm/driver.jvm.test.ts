@@ -38,7 +38,7 @@ afterAll(async () => {
 });
 
 function classPathOf(jars: Jars): string {
-  const known = classPaths.get(jars) ?? compilePuppet(jars, cluster.folder);
+  const known = classPaths.get(jars) ?? compilePuppet(jars, cluster.directory);
   classPaths.set(jars, known);
   return known;
 }
@@ -60,7 +60,7 @@ async function frameworkNames(): Promise<readonly string[]> {
 
 /** Returns the framework ID that the master assigned. */
 async function idOf(puppet: Puppet): Promise<string> {
-  return (await puppet.says("registered ")).split(" ")[1] ?? "";
+  return (await puppet.waitForOutput("registered ")).split(" ")[1] ?? "";
 }
 
 describe.each(Object.keys(mesosJars) as Jars[])("a framework with Mesos %s", (jars) => {
@@ -68,25 +68,25 @@ describe.each(Object.keys(mesosJars) as Jars[])("a framework with Mesos %s", (ja
     const puppet = newPuppet([], cluster.masterAddress, jars);
     const id = await idOf(puppet);
     puppet.send("launch", "good", "true");
-    await puppet.says("good TASK_FINISHED");
+    await puppet.waitForOutput("good TASK_FINISHED");
     puppet.send("launch", "bad", "exit 3");
-    expect(await puppet.says("bad TASK_FAILED")).toContain("Command exited with status 3");
+    expect(await puppet.waitForOutput("bad TASK_FAILED")).toContain("Command exited with status 3");
 
     const command = `java -Xmx64m -XX:+UseSerialGC -cp ${classPathOf(jars)} EchoExecutor`;
     puppet.send("execute", "first", command);
-    await puppet.says("first TASK_RUNNING");
+    await puppet.waitForOutput("first TASK_RUNNING");
     puppet.send("execute", "second", command);
-    await puppet.says("second TASK_RUNNING");
+    await puppet.waitForOutput("second TASK_RUNNING");
     puppet.send("message", "first"); // This message makes that task finish.
-    await puppet.says("message first");
-    await puppet.says("first TASK_FINISHED");
+    await puppet.waitForOutput("message first");
+    await puppet.waitForOutput("first TASK_FINISHED");
     puppet.send("kill", "second");
-    await puppet.says("second TASK_KILLED");
+    await puppet.waitForOutput("second TASK_KILLED");
 
     puppet.send("launch", "endless", "sleep 1000");
-    await puppet.says("endless TASK_RUNNING");
+    await puppet.waitForOutput("endless TASK_RUNNING");
     puppet.send("stop");
-    await puppet.says("ended DRIVER_STOPPED");
+    await puppet.waitForOutput("ended DRIVER_STOPPED");
     expect(await frameworkNames()).not.toContain(id);
     expect(await puppet.exited()).toBe(0);
   });
@@ -95,7 +95,7 @@ describe.each(Object.keys(mesosJars) as Jars[])("a framework with Mesos %s", (ja
 test("an executor survives an agent restart", async () => {
   const puppet = newPuppet();
   puppet.send("execute", "long", `java -Xmx64m -XX:+UseSerialGC -cp ${classPathOf("1.11.0 with protobuf 3.5")} EchoExecutor`);
-  await puppet.says("long TASK_RUNNING");
+  await puppet.waitForOutput("long TASK_RUNNING");
   cluster.killAgent();
   await cluster.startAgent();
   await eventually("the task finishes", () => {
@@ -108,9 +108,9 @@ test("an executor survives an agent restart", async () => {
 
 test("with explicit acknowledgements, a task's next update waits until the previous one is acknowledged", async () => {
   const puppet = newPuppet(["explicit"]);
-  const file = `${cluster.folder}/written`;
+  const file = `${cluster.directory}/written`;
   puppet.send("launch", "slow", `touch ${file}`);
-  await puppet.says("slow TASK_");
+  await puppet.waitForOutput("slow TASK_");
   await eventually("the task has done its work", () => existsSync(file));
   expect(puppet.output).not.toContain("slow TASK_FINISHED");
   await eventually("the task has finished", () => {
@@ -137,12 +137,12 @@ test.each(["lost", "carried out"] as const)("a launch that is %s without a respo
   const relay = await startRelay(cluster.masterAddress, fate);
   cleanups.push(() => relay.close());
   const puppet = newPuppet([], relay.address);
-  await puppet.says("registered");
+  await puppet.waitForOutput("registered");
   puppet.send("launch", "doubtful", "true");
-  await puppet.says("disconnected");
-  await puppet.says(fate === "lost" ? "doubtful TASK_LOST Reconciliation: " : "doubtful TASK_FINISHED");
+  await puppet.waitForOutput("disconnected");
+  await puppet.waitForOutput(fate === "lost" ? "doubtful TASK_LOST Reconciliation: " : "doubtful TASK_FINISHED");
   puppet.send("launch", "another", "true");
-  await puppet.says("another TASK_FINISHED");
+  await puppet.waitForOutput("another TASK_FINISHED");
   expect(puppet.output.match(/^disconnected$/gm)).toHaveLength(1);
   puppet.send("stop");
   await puppet.exited();
@@ -169,19 +169,19 @@ test("another scheduler takes over the framework ID and its tasks", async () => 
   const first = newPuppet();
   const id = await idOf(first);
   first.send("launch", "inherited", "sleep 1000");
-  await first.says("inherited TASK_RUNNING");
+  await first.waitForOutput("inherited TASK_RUNNING");
   const second = newPuppet([`id=${id}`]);
   expect(await idOf(second)).toBe(id);
-  await first.says("error Framework failed over");
-  await first.says("ended DRIVER_ABORTED");
+  await first.waitForOutput("error Framework failed over");
+  await first.waitForOutput("ended DRIVER_ABORTED");
   expect(await frameworkNames()).toContain(id); // The framework still exists after the first scheduler stops.
   second.send("reconcile");
-  await second.says("inherited TASK_RUNNING");
+  await second.waitForOutput("inherited TASK_RUNNING");
   second.send("stop", "failover");
-  await second.says("ended DRIVER_STOPPED");
+  await second.waitForOutput("ended DRIVER_STOPPED");
   expect(await frameworkNames()).toContain(id);
   const third = newPuppet([`id=${id}`]);
-  await third.says("registered");
+  await third.waitForOutput("registered");
   third.send("stop");
   await third.exited();
   expect(await frameworkNames()).not.toContain(id);
@@ -191,8 +191,8 @@ test("a callback that throws aborts the driver, and stop() still tears the frame
   const puppet = newPuppet();
   const id = await idOf(puppet);
   puppet.send("launch", "poison", "sleep 1000");
-  await puppet.says("ended DRIVER_ABORTED");
-  await puppet.says("stopped DRIVER_ABORTED");
+  await puppet.waitForOutput("ended DRIVER_ABORTED");
+  await puppet.waitForOutput("stopped DRIVER_ABORTED");
   expect(puppet.output).toContain("the framework has a bug");
   await eventually("the framework is gone", async () => !(await frameworkNames()).includes(id));
 });
@@ -206,7 +206,7 @@ test("a framework gets no offers for suppressed roles, including roles suppresse
   await eventually("the role is suppressed", isSuppressed);
   expect(puppet.output).not.toContain("offers");
   puppet.send("revive");
-  await puppet.says("offers");
+  await puppet.waitForOutput("offers");
   puppet.send("suppress");
   await eventually("the role is suppressed again", isSuppressed);
   puppet.send("stop");
@@ -223,8 +223,8 @@ test("sends credentials to the master, and aborts with the master's message if t
   cleanups.push(() => server.close());
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const puppet = newPuppet(["secret=pässword"], address);
-  await puppet.says(`error ${address} rejected the subscription: 401 Wrong secret`);
-  await puppet.says("ended DRIVER_ABORTED");
+  await puppet.waitForOutput(`error ${address} rejected the subscription: 401 Wrong secret`);
+  await puppet.waitForOutput("ended DRIVER_ABORTED");
   expect(headers).toEqual([`Basic ${Buffer.from("puppet:pässword").toString("base64")}`]);
 });
 
@@ -241,7 +241,7 @@ test.each([invalidResponses.slice(0, 4), invalidResponses.slice(4, 8), invalidRe
     );
     const port = await misbehavingServer(() => left.shift() ?? redirect);
     const puppet = newPuppet([], `127.0.0.1:${port}`);
-    await puppet.says("registered");
+    await puppet.waitForOutput("registered");
     expect(left).toEqual([]);
     puppet.send("stop");
     await puppet.exited();
@@ -251,11 +251,11 @@ test.each([invalidResponses.slice(0, 4), invalidResponses.slice(4, 8), invalidRe
 test("a framework can start before its master", async () => {
   const [port = 0] = await freePorts(1);
   const puppet = newPuppet([], `127.0.0.1:${port}`);
-  await puppet.says(`WARNING: No master: 127.0.0.1:${port}: Connection refused`);
-  const flags = [`--work_dir=${cluster.folder}/late`, "--ip=127.0.0.1", `--port=${port}`, "--no-hostname_lookup"];
+  await puppet.waitForOutput(`WARNING: No master: 127.0.0.1:${port}: Connection refused`);
+  const flags = [`--work_dir=${cluster.directory}/late`, "--ip=127.0.0.1", `--port=${port}`, "--no-hostname_lookup"];
   const master = start("mesos-master", flags);
   cleanups.push(() => master.stop());
-  await puppet.says("registered");
+  await puppet.waitForOutput("registered");
   expect(puppet.output.match(/No master/g)).toHaveLength(1); // The warning is not repeated for each attempt.
   puppet.send("stop");
   await puppet.exited();
@@ -275,7 +275,7 @@ test("the driver follows the leader in ZooKeeper, and reports tasks launched wit
   const [firstPort = 0, secondPort = 0, agentPort = 0] = await freePorts(3);
   const startMaster = (port: number): Program => {
     const flags = [
-      `--work_dir=${cluster.folder}/m${port}`,
+      `--work_dir=${cluster.directory}/m${port}`,
       "--ip=127.0.0.1",
       `--port=${port}`,
       "--no-hostname_lookup",
@@ -286,9 +286,9 @@ test("the driver follows the leader in ZooKeeper, and reports tasks launched wit
     return master;
   };
   const first = startMaster(firstPort);
-  await first.says("leads at");
+  await first.waitForOutput("leads at");
   startMaster(secondPort);
-  const folders = ["work", "runtime", "fetcher_cache"].map((name) => `--${name}_dir=${cluster.folder}/zk-${name}`);
+  const folders = ["work", "runtime", "fetcher_cache"].map((name) => `--${name}_dir=${cluster.directory}/zk-${name}`);
   const agentFlags = [
     ...folders,
     `--master=${zk}`,
@@ -305,19 +305,19 @@ test("the driver follows the leader in ZooKeeper, and reports tasks launched wit
   await registered(`127.0.0.1:${firstPort}`);
 
   const puppet = newPuppet([], zk);
-  expect(await puppet.says("registered")).toMatch(new RegExp(` at ${firstPort}$`));
+  expect(await puppet.waitForOutput("registered")).toMatch(new RegExp(` at ${firstPort}$`));
   puppet.send("launch", "survivor", "sleep 1000");
-  await puppet.says("survivor TASK_RUNNING");
-  await puppet.says("offers", 2);
+  await puppet.waitForOutput("survivor TASK_RUNNING");
+  await puppet.waitForOutput("offers", 2);
   await first.stop("SIGKILL");
-  await puppet.says("disconnected");
+  await puppet.waitForOutput("disconnected");
   puppet.send("launch", "early", "true");
-  expect(await puppet.says("early TASK_LOST")).toContain("not connected");
-  await puppet.says(`reregistered at ${secondPort}`);
+  expect(await puppet.waitForOutput("early TASK_LOST")).toContain("not connected");
+  await puppet.waitForOutput(`reregistered at ${secondPort}`);
   puppet.send("launch", "late", "true");
-  await puppet.says("late TASK_FINISHED", 1);
+  await puppet.waitForOutput("late TASK_FINISHED", 1);
   puppet.send("kill", "survivor");
-  await puppet.says("survivor TASK_KILLED");
+  await puppet.waitForOutput("survivor TASK_KILLED");
   puppet.send("stop");
   await puppet.exited();
 });

@@ -11,8 +11,8 @@ export type Jars = keyof typeof mesosJars;
  * Compiles the framework and the executor in `java/` against a Mesos jar, as a framework author would.
  * @returns the class path to run them with
  */
-export function compilePuppet(jars: Jars, folder: string): string {
-  const classes = join(folder, jars.replaceAll(" ", "-"));
+export function compilePuppet(jars: Jars, directory: string): string {
+  const classes = join(directory, jars.replaceAll(" ", "-"));
   mkdirSync(classes, { recursive: true });
   const mesos = mesosJars[jars].map(downloadJar).join(":");
   const sources = ["PuppetFramework", "EchoExecutor", "StateKeeper"].map((name) =>
@@ -61,7 +61,7 @@ export class Puppet {
    * Waits until `times` output lines start with the prefix.
    * @returns the last of those lines
    */
-  says(prefix: string, times = 1): Promise<string> {
+  waitForOutput(prefix: string, times = 1): Promise<string> {
     const lines = (): readonly string[] => this.#output.split("\n").filter((line) => line.startsWith(prefix));
     return eventually(
       () => `the framework prints "${prefix}"; its output:\n${this.#output.slice(-5_000)}`,

@@ -69,13 +69,15 @@ test("works with a ZooKeeper that requires TLS, a client certificate and SASL, a
     return (await runProgram("/usr/bin/env", args, { env: { ...right, ...env }, timeoutMs: 60_000 })).output;
   };
   expect(await keep({}, "task=running", "task")).toBe("stored true false true\ntask is running!\n");
-  const nobody = {
+  const anonymous = {
     MESOS_ZK_SASL_CREDENTIAL: "",
     MESOS_ZK_SSL_CERT_FILE: another.cert,
     MESOS_ZK_SSL_KEY_FILE: another.key,
   };
-  expect(await keep(nobody, "task")).toBe("task is running!\n");
-  expect(await keep(nobody, "-task")).toMatch(/ZooKeeper at 127\.0\.0\.1:\d+ rejected \/framework\/state\/task \(error -102\)/);
+  expect(await keep(anonymous, "task")).toBe("task is running!\n");
+  expect(await keep(anonymous, "-task")).toMatch(
+    /ZooKeeper at 127\.0\.0\.1:\d+ rejected \/framework\/state\/task \(error -102\)/,
+  );
   expect(await keep({ MESOS_ZK_SASL_CREDENTIAL: password("wrong") }, "task")).toMatch(
     /ZooKeeper at 127\.0\.0\.1:\d+ rejected the SASL login: wrong user or password/,
   );

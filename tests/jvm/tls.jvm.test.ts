@@ -22,11 +22,11 @@ test("the JVM driver connects to masters and agents over TLS and verifies their 
   for (const [name, value] of Object.entries(variablesOf(certificates, "marathon"))) vi.stubEnv(name, value);
   const puppet = new Puppet(classPath, [master]);
   try {
-    await puppet.says("registered ");
+    await puppet.waitForOutput("registered ");
     puppet.send("execute", "first", `java -Xmx64m -XX:+UseSerialGC -cp ${classPath} EchoExecutor`);
-    await puppet.says("first TASK_RUNNING");
+    await puppet.waitForOutput("first TASK_RUNNING");
     puppet.send("message", "first");
-    await puppet.says("first TASK_FINISHED");
+    await puppet.waitForOutput("first TASK_FINISHED");
     puppet.send("stop");
     expect(await puppet.exited()).toBe(0);
   } finally {

@@ -42,7 +42,7 @@ async function statisticsOf(name: string): Promise<Readonly<Record<string, numbe
 
 // Without the isolator, the greedy task gets more than ten times the bandwidth of the modest one.
 test.each(["sending", "receiving"] as const)("%s: a greedy task leaves a modest neighbour its share", async (direction) => {
-  await link.agent(...bandwidthFlags).says("egistered ");
+  await link.agent(...bandwidthFlags).waitForOutput("egistered ");
   const greedy = link.run("greedy", 1, direction, 16);
   link.run("modest", 4, direction, 1);
   const measured = () => [link.speedOf("greedy", 3), link.speedOf("modest", 3)] as const;
@@ -61,7 +61,9 @@ test.each(["sending", "receiving"] as const)("%s: a greedy task leaves a modest 
     const { net_rx_rate_limit: limit, net_rx_dropped: dropped } = await statisticsOf("greedy");
     return isThrottled(limit, dropped);
   });
-  await greedy.says("throttled: it tries to receive more than its share of 20 of 100 Mbit/s on e0 while the link is congested");
+  await greedy.waitForOutput(
+    "throttled: it tries to receive more than its share of 20 of 100 Mbit/s on e0 while the link is congested",
+  );
 });
 
 test.each(["sending", "receiving"] as const)(
@@ -72,8 +74,8 @@ test.each(["sending", "receiving"] as const)(
     const groups = ["greedy", "modest"].map((name) => `${hierarchy}/${root}/${name}`);
     for (const group of groups) mkdirSync(group, { recursive: true });
     const program = join(import.meta.dirname, "share-groups.mjs");
-    const sharing = link.start(process.execPath, program, hierarchy, root, link.folder, "greedy=1", "modest=4");
-    await sharing.says("shares the link");
+    const sharing = link.start(process.execPath, program, hierarchy, root, link.directory, "greedy=1", "modest=4");
+    await sharing.waitForOutput("shares the link");
     const tasks = [link.runIn(groups[0] ?? "", "greedy", direction, 16), link.runIn(groups[1] ?? "", "modest", direction, 1)];
     const measured = () => [link.speedOf("greedy", 3), link.speedOf("modest", 3)] as const;
     await eventually(
@@ -89,7 +91,7 @@ test.each(["sending", "receiving"] as const)(
 
 test("shares survive an agent crash, exited tasks are cleaned up, and disabling the isolator restores the link", async () => {
   const first = link.agent(...bandwidthFlags);
-  await first.says("egistered ");
+  await first.waitForOutput("egistered ");
   link.run("modest", 4, "sending", 1);
   const short = link.run("short", 1, "sending", 1);
   await eventually("both have classes", () => classes().length === 3);
@@ -99,18 +101,18 @@ test("shares survive an agent crash, exited tasks are cleaned up, and disabling 
   await short.stop("SIGKILL"); // Its task is killed as soon as the agent restarts.
 
   const second = link.agent(...bandwidthFlags);
-  await second.says("egistered ");
+  await second.waitForOutput("egistered ");
   const after = await statisticsOf("modest");
   expect(after["net_tx_bytes"]).toBeGreaterThan(before["net_tx_bytes"] ?? Infinity);
   await second.stop("SIGKILL");
   const third = link.agent(...bandwidthFlags);
-  await third.says("egistered ");
+  await third.waitForOutput("egistered ");
   await eventually("the exited task's class is gone", () => classes().length === 2);
   await third.stop();
 
   const plain = link.agent();
-  await plain.says("Restored the original queueing discipline of e0");
-  await plain.says("egistered ");
+  await plain.waitForOutput("Restored the original queueing discipline of e0");
+  await plain.waitForOutput("egistered ");
   expect(queue()).toEqual(["noqueue"]);
   expect(link.inside("nft", "list", "tables")).toBe("");
   expect(existsSync("/sys/fs/cgroup/net_cls/mesos")).toBe(false);
@@ -119,7 +121,7 @@ test("shares survive an agent crash, exited tasks are cleaned up, and disabling 
 });
 
 test("recreates the rules after a firewall restart flushes them", async () => {
-  await link.agent(...bandwidthFlags).says("egistered ");
+  await link.agent(...bandwidthFlags).waitForOutput("egistered ");
   link.run("modest", 4, "sending", 1);
   await eventually("the task has a class", () => classes().length === 2);
   link.inside("nft", "flush", "ruleset");
@@ -168,8 +170,8 @@ test.each<[string, readonly string[], string, string]>([
     "this kernel cannot classify packets by cgroup; it needs nf_tables",
   ],
 ])("%s: the agent fails to start with a one-line error", async (_name, flags, prepare, expectedError) => {
-  const [empty, fake] = [`${link.folder}/empty`, `${link.folder}/fake`];
-  for (const directory of [empty, fake]) mkdirSync(directory);
+  const [empty, fake] = [`${link.directory}/empty`, `${link.directory}/fake`];
+  for (const binDir of [empty, fake]) mkdirSync(binDir);
   const tc = `case "$*" in *-batch*) echo "Error: Specified qdisc kind is unknown." >&2; exit 1;; *qdisc*) echo "[]";; esac`;
   const nft = `[ "$1" = -v ] || { echo "netlink: Error: cache initialization failed: Protocol not supported" >&2; exit 1; }`;
   for (const [name, text] of [
@@ -177,7 +179,7 @@ test.each<[string, readonly string[], string, string]>([
     ["nft", nft],
   ] as const)
     writeFileSync(`${fake}/${name}`, `#!/bin/sh\n${text}\n`, { mode: 0o755 });
-  const agent = `bin/mesos-agent --master=127.0.0.1:5050 --ip=127.0.0.1 --work_dir=${link.folder}/a --runtime_dir=${link.folder}/r`;
+  const agent = `bin/mesos-agent --master=127.0.0.1:5050 --ip=127.0.0.1 --work_dir=${link.directory}/a --runtime_dir=${link.directory}/r`;
   const command = `${prepare || ":"} && exec ${agent} --isolation=network/bandwidth ${flags.join(" ")}`;
   const program = start("/usr/bin/unshare", ["--mount", ...link.near.prefix, "sh", "-c", command], {
     env: { EMPTY: empty, FAKE: fake },

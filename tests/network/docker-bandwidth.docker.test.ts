@@ -27,8 +27,10 @@ test.each([
   ["BRIDGE", "sending"],
   ["BRIDGE", "receiving"],
 ] as const)("network %s, %s: a greedy container leaves a modest task its share", async (network, direction) => {
-  await link.agent(...bandwidthFlags, `--docker_socket=${engine.socket}`, "--containerizers=docker,mesos").says("egistered ");
-  await link.run("greedy", 1, direction, 16, { image: "traffic", network }).says("TASK_RUNNING");
+  await link
+    .agent(...bandwidthFlags, `--docker_socket=${engine.socket}`, "--containerizers=docker,mesos")
+    .waitForOutput("egistered ");
+  await link.run("greedy", 1, direction, 16, { image: "traffic", network }).waitForOutput("TASK_RUNNING");
   link.run("modest", 4, direction, 1);
   const measured = () => [link.speedOf("greedy", 3), link.speedOf("modest", 3)] as const;
   await eventually(

@@ -14,7 +14,7 @@ export type Direction = "sending" | "receiving";
 
 export interface SharedLink {
   readonly near: Netns;
-  readonly folder: string;
+  readonly directory: string;
   /**
    * Starts an agent in the near namespace, without waiting for it to register.
    * @param flags added to the default agent flags
@@ -49,7 +49,7 @@ export const bandwidthFlags = [
 
 export async function makeSharedLink(): Promise<SharedLink> {
   const scratch = scratchDir("link");
-  const folder = scratch.path;
+  const directory = scratch.path;
   const [near, other] = [addNetns(), addNetns()];
   const ip = (...args: readonly string[]) => execFileSync("ip", args);
   ip("-n", near.name, "link", "add", "e0", "type", "veth", "peer", "name", "e0", "netns", other.name);
@@ -65,15 +65,15 @@ export async function makeSharedLink(): Promise<SharedLink> {
     start(nsenter, [...netns.prefix.slice(1), program, ...args]);
   const server = startIn(other, process.execPath, [traffic, "serve", far]);
   const master = startIn(near, join(repository, "bin/mesos-master"), [
-    `--work_dir=${folder}/master`,
+    `--work_dir=${directory}/master`,
     "--ip=127.0.0.1",
     "--no-hostname_lookup",
   ]);
-  await master.says("leads at");
+  await master.waitForOutput("leads at");
   const agentFlags = [
-    `--work_dir=${folder}/agent`,
-    `--runtime_dir=${folder}/run`,
-    `--fetcher_cache_dir=${folder}/fetch`,
+    `--work_dir=${directory}/agent`,
+    `--runtime_dir=${directory}/run`,
+    `--fetcher_cache_dir=${directory}/fetch`,
     "--master=127.0.0.1:5050",
     "--ip=127.0.0.1",
     "--no-hostname_lookup",
@@ -87,20 +87,20 @@ export async function makeSharedLink(): Promise<SharedLink> {
     keep(startIn(near, join(repository, "bin/mesos-agent"), [...agentFlags, ...flags]));
   const commandOf = (name: string, direction: Direction, connections: number): readonly string[] => {
     const port = direction === "sending" ? 9000 : 9001;
-    return [process.execPath, traffic, far, String(port), String(connections), `${folder}/${name}`];
+    return [process.execPath, traffic, far, String(port), String(connections), `${directory}/${name}`];
   };
   /** Returns the samples as pairs of milliseconds and bytes. */
   const rowsOf = (name: string): readonly (readonly number[])[] => {
-    const file = `${folder}/${name}`;
+    const file = `${directory}/${name}`;
     const lines = existsSync(file) ? readFileSync(file, "utf8").trim().split("\n") : [];
     return lines.map((line) => line.split(" ").map(Number));
   };
   return {
     near,
-    folder,
+    directory,
     agent,
     run(name, cpus, direction, connections, docker) {
-      const mounted = [folder, dirname(traffic)].map((path) => ({ host_path: path, container_path: path, mode: "RW" }));
+      const mounted = [directory, dirname(traffic)].map((path) => ({ host_path: path, container_path: path, mode: "RW" }));
       const words = commandOf(name, direction, connections);
       const task = {
         name,

@@ -6,29 +6,29 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runProgram } from "../support/program.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "mesolite-start-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "mesolite-start-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Uses Node's coverage output, which lists every file that ran, however it was imported. */
 async function loadedBy(
   program: string,
   args: readonly string[],
 ): Promise<{ readonly output: string; readonly files: readonly string[] }> {
-  const into = mkdtempSync(join(folder, "run-"));
+  const into = mkdtempSync(join(directory, "run-"));
   const { output } = await runProgram(program, args, { env: { NODE_V8_COVERAGE: into } });
   const [report = ""] = readdirSync(into);
   const { result } = JSON.parse(readFileSync(join(into, report), "utf8")) as { result: { url: string }[] };
   return { output, files: result.map(({ url }) => url).filter((url) => url.startsWith("file:")) };
 }
 
-const nobody = ["--master", "http://127.0.0.1:1", "--marathon", "http://127.0.0.1:1"];
+const unreachable = ["--master", "http://127.0.0.1:1", "--marathon", "http://127.0.0.1:1"];
 
 test.each([
   ["--version", ["--version"], 5, /^mesolite \d/],
   ["--help", ["--help"], 5, /^Usage: mesolite COMMAND/],
-  ["explain", ["explain", "/web", ...nobody], 26, /^No response from/],
-  ["logs", ["logs", "/web", ...nobody], 26, /^No response from/],
-  ["ps", ["ps", ...nobody], 26, /^No response from/],
+  ["explain", ["explain", "/web", ...unreachable], 26, /^No response from/],
+  ["logs", ["logs", "/web", ...unreachable], 26, /^No response from/],
+  ["ps", ["ps", ...unreachable], 26, /^No response from/],
 ])("mesolite %s loads few files and no daemon code", async (_, args, maxFiles, expected) => {
   const { output, files } = await loadedBy("mesolite", args);
   expect(output).toMatch(expected);

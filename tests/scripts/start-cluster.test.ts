@@ -5,26 +5,26 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { repository, runProgram } from "../support/program.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "mesolite-start-cluster-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
-const env = { MESOS_DEPLOY_DIR: folder, PATH: `${folder}:${process.env["PATH"]}` };
+const directory = mkdtempSync(join(tmpdir(), "mesolite-start-cluster-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const env = { MESOS_DEPLOY_DIR: directory, PATH: `${directory}:${process.env["PATH"]}` };
 
-writeFileSync(join(folder, "ssh"), `#!/bin/sh\necho "$*" >>${folder}/asked\n`);
-chmodSync(join(folder, "ssh"), 0o755);
-writeFileSync(join(folder, "masters"), "m1\r\n#m2\r\n");
-writeFileSync(join(folder, "slaves"), "a1\r\ra2\n");
-writeFileSync(join(folder, "mesos-deploy-env.sh"), 'SSH_OPTS="-o ConnectTimeout=2"\n');
+writeFileSync(join(directory, "ssh"), `#!/bin/sh\necho "$*" >>${directory}/asked\n`);
+chmodSync(join(directory, "ssh"), 0o755);
+writeFileSync(join(directory, "masters"), "m1\r\n#m2\r\n");
+writeFileSync(join(directory, "slaves"), "a1\r\ra2\n");
+writeFileSync(join(directory, "mesos-deploy-env.sh"), 'SSH_OPTS="-o ConnectTimeout=2"\n');
 
 /**
  * Runs the script through a symlink with this name, as npm installs it.
  * @returns the output and the sorted ssh invocations
  */
 async function call(name: string, args: readonly string[] = []): Promise<{ readonly output: string; readonly asked: string[] }> {
-  writeFileSync(join(folder, "asked"), "");
-  symlinkSync(join(repository, "bin/mesos-start-cluster.sh"), join(folder, name));
-  const { status, output } = await runProgram(join(folder, name), args, { env });
+  writeFileSync(join(directory, "asked"), "");
+  symlinkSync(join(repository, "bin/mesos-start-cluster.sh"), join(directory, name));
+  const { status, output } = await runProgram(join(directory, name), args, { env });
   expect(status).toBe(0);
-  return { output, asked: readFileSync(join(folder, "asked"), "utf8").trimEnd().split("\n").toSorted() };
+  return { output, asked: readFileSync(join(directory, "asked"), "utf8").trimEnd().split("\n").toSorted() };
 }
 
 const start = (machine: string, program: string): string =>
@@ -42,7 +42,7 @@ test("starts or stops part of the cluster, depending on the script name", async 
 });
 
 test("names the file to create if the machine list is missing", async () => {
-  const none = join(folder, "none");
+  const none = join(directory, "none");
   const { status, output } = await runProgram("mesos-start-cluster.sh", [], { env: { ...env, MESOS_DEPLOY_DIR: none } });
   expect([status, output]).toEqual([1, expect.stringContaining(`${none}/masters`)]);
 });

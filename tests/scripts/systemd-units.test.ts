@@ -6,16 +6,16 @@ import { need } from "../support/needs.ts";
 import { repository } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
 
-const folder = join(repository, "systemd");
+const directory = join(repository, "systemd");
 
 test("systemd-analyze accepts the units, and they run the package's programs", (context) => {
   need(context, "systemdAnalyze");
   const scratch = scratchDir("units");
   try {
     // systemd-analyze rejects programs that are not installed, so point the units at the checkout.
-    const files = readdirSync(folder).map((name) => {
+    const files = readdirSync(directory).map((name) => {
       const file = join(scratch.path, name);
-      writeFileSync(file, readFileSync(join(folder, name), "utf8").replace(/^ExecStart=/m, `$&${repository}/bin/`));
+      writeFileSync(file, readFileSync(join(directory, name), "utf8").replace(/^ExecStart=/m, `$&${repository}/bin/`));
       return file;
     });
     expect(files).toHaveLength(3);
@@ -27,7 +27,7 @@ test("systemd-analyze accepts the units, and they run the package's programs", (
 });
 
 test("stopping or restarting the agent unit kills no tasks", () => {
-  expect(readFileSync(join(folder, "mesos-slave.service"), "utf8")).toMatch(/^KillMode=process$/m);
+  expect(readFileSync(join(directory, "mesos-slave.service"), "utf8")).toMatch(/^KillMode=process$/m);
 });
 
 test("the package includes the units", () => {

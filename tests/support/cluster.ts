@@ -6,7 +6,7 @@ import { freePorts, scratchDir } from "./scratch.ts";
 
 /** A master and an agent as separate processes, with ports and directories that are private to the test. */
 export interface TestCluster {
-  readonly folder: string;
+  readonly directory: string;
   readonly masterAddress: string;
   readonly agentAddress: string;
   agent: Program;
@@ -27,28 +27,28 @@ export interface TestCluster {
 export async function startCluster(
   name: string,
   agentFlags: readonly string[] = [],
-  prepare: (folder: string) => () => void = () => () => {},
+  prepare: (directory: string) => () => void = () => () => {},
   resources = "--resources=cpus:8;mem:2048;disk:4096;ports:[31000-32000]",
   masterFlags: readonly string[] = [],
 ): Promise<TestCluster> {
   const scratch = scratchDir(name);
-  const folder = scratch.path;
-  const undo = prepare(folder);
+  const directory = scratch.path;
+  const undo = prepare(directory);
   const [masterPort = 0, agentPort = 0] = await freePorts(2);
   const masterAddress = `127.0.0.1:${masterPort}`;
   const agentAddress = `127.0.0.1:${agentPort}`;
   const lead = (): Program =>
     start("mesos-master", [
-      `--work_dir=${folder}/master`,
+      `--work_dir=${directory}/master`,
       "--ip=127.0.0.1",
       `--port=${masterPort}`,
       "--no-hostname_lookup",
       ...masterFlags,
     ]);
   const flags = [
-    `--work_dir=${folder}/agent`,
-    `--runtime_dir=${folder}/run`,
-    `--fetcher_cache_dir=${folder}/fetch`,
+    `--work_dir=${directory}/agent`,
+    `--runtime_dir=${directory}/run`,
+    `--fetcher_cache_dir=${directory}/fetch`,
     `--master=${masterAddress}`,
     "--ip=127.0.0.1",
     `--port=${agentPort}`,
@@ -60,7 +60,7 @@ export async function startCluster(
   ];
   const launch = (): Program => start("mesos-agent", flags);
   const cluster: TestCluster = {
-    folder,
+    directory,
     masterAddress,
     agentAddress,
     master: lead(),
@@ -91,7 +91,7 @@ export async function startCluster(
       scratch.remove();
     },
   };
-  await cluster.master.says("leads at");
+  await cluster.master.waitForOutput("leads at");
   await registered(masterAddress);
   return cluster;
 }

@@ -61,8 +61,8 @@ export class OldDriver {
     if (this.#protocol === "calls") return this.#node.send("scheduler(1)", to, name, bytes);
     const [id, address] = to.split("@");
     const headers = { "Libprocess-From": this.pid, "Content-Type": "application/x-protobuf" };
-    const answer = await fetch(`http://${address}/${id}/${name}`, { method: "POST", headers, body: bytes.slice() });
-    if (answer.status !== 202) throw new Error(`${name} got the response status ${answer.status}`);
+    const reply = await fetch(`http://${address}/${id}/${name}`, { method: "POST", headers, body: bytes.slice() });
+    if (reply.status !== 202) throw new Error(`${name} got the response status ${reply.status}`);
   }
 
   /**
@@ -76,8 +76,8 @@ export class OldDriver {
     await this.send("mesos.internal.AuthenticationStartMessage", { mechanism: "CRAM-MD5" }, session);
     const { data } = await this.waitForMessage<authentication.AuthenticationStepMessage>("AuthenticationStep");
     const digest = createHmac("md5", secret).update(data).digest("hex");
-    const answer = { data: new TextEncoder().encode(`${principal} ${digest}`) };
-    await this.send("mesos.internal.AuthenticationStepMessage", answer, session);
+    const reply = { data: new TextEncoder().encode(`${principal} ${digest}`) };
+    await this.send("mesos.internal.AuthenticationStepMessage", reply, session);
     return eventually("the master completes or rejects the authentication", () =>
       ["AuthenticationCompleted", "AuthenticationFailed"].find((name) => this.all(name).length > 0),
     );

@@ -11,7 +11,7 @@ export interface Program {
   readonly pid: number;
   output(): string;
   /** Resolves when the output contains the text. */
-  says(text: string, timeoutMs?: number): Promise<void>;
+  waitForOutput(text: string, timeoutMs?: number): Promise<void>;
   /** Sends the signal (SIGTERM by default) and waits for the exit. Escalates to SIGKILL after 10 s. */
   stop(signal?: NodeJS.Signals): Promise<number | null>;
   /** Resolves with the exit status, or null if a signal killed the process. */
@@ -54,7 +54,7 @@ export function start(program: string, args: readonly string[], options: Options
     pid: child.pid ?? -1,
     output: () => text,
     exited,
-    says: async (wanted, timeoutMs) => {
+    waitForOutput: async (wanted, timeoutMs) => {
       await eventually(
         () => `${program} prints "${wanted}"; its output:\n${text.slice(-3000)}`,
         () => text.includes(wanted),

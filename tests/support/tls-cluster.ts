@@ -17,15 +17,15 @@ export function variablesOf(certificates: string, owner: Owner, more: Record<str
  */
 export async function startableCluster(under: string) {
   const [master = 0, agent = 0, marathon = 0, https = 0] = await freePorts(4);
-  const folder = `${under}/${master}`;
+  const directory = `${under}/${master}`;
   const here = ["--ip=127.0.0.1", "--no-hostname_lookup"];
   const agentFlags = [
     ...here,
     `--port=${agent}`,
     `--master=127.0.0.1:${master}`,
-    `--work_dir=${folder}/agent`,
-    `--runtime_dir=${folder}/run`,
-    `--fetcher_cache_dir=${folder}/fetch`,
+    `--work_dir=${directory}/agent`,
+    `--runtime_dir=${directory}/run`,
+    `--fetcher_cache_dir=${directory}/fetch`,
     "--registration_backoff_factor=100ms",
     "--resources=cpus:2;mem:512;ports:[31000-31100]",
   ];
@@ -34,7 +34,7 @@ export async function startableCluster(under: string) {
     for (const program of running) await program.stop("SIGKILL");
     await start("mesos-agent", [...agentFlags, "--recover=cleanup"]).exited(20_000);
   });
-  const marathonFlags = [`--master=127.0.0.1:${master}`, "--hostname=127.0.0.1", `--data_dir=${folder}/marathon`];
+  const marathonFlags = [`--master=127.0.0.1:${master}`, "--hostname=127.0.0.1", `--data_dir=${directory}/marathon`];
   const daemon = (program: string, flags: readonly string[], env: Record<string, string>): Program => {
     const started = start(program, flags, { env });
     running.push(started);
@@ -43,7 +43,7 @@ export async function startableCluster(under: string) {
   return {
     ports: { master, agent, marathon, https },
     master: (env: Record<string, string>) =>
-      daemon("mesos-master", [...here, `--port=${master}`, `--work_dir=${folder}/master`], env),
+      daemon("mesos-master", [...here, `--port=${master}`, `--work_dir=${directory}/master`], env),
     agent: (env: Record<string, string>) => daemon("mesos-agent", agentFlags, env),
     marathon: (env: Record<string, string>, ...flags: string[]) =>
       daemon(

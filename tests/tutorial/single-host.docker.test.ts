@@ -70,11 +70,11 @@ test("the tutorial's single master and slave, Marathon and nginx", async () => {
   const master = type(
     `mesos-master --work_dir=${dir}/q/mesos/data --log_dir=${dir}/q/mesos/logs --no-hostname_lookup --ip=0.0.0.0`,
   );
-  await master.says("leads at");
+  await master.waitForOutput("leads at");
   const slave = type(
     `mesos-slave --containerizers="mesos,docker" --work_dir=${dir}/q/slave/data --log_dir=${dir}/q/slave/logs --master=${host}:5050 --no-hostname_lookup --ip=0.0.0.0`,
   );
-  await slave.says("agent listens at");
+  await slave.waitForOutput("agent listens at");
   // The agent must advertise the address of its route to the master, never 0.0.0.0.
   const state = await eventually("the slave is registered", async () => {
     const response = await curlJson<{ pid: string; activated_slaves: number; slaves: { pid: string; hostname: string }[] }>(
@@ -87,7 +87,7 @@ test("the tutorial's single master and slave, Marathon and nginx", async () => {
   expect(state.slaves[0]?.hostname).toBe(host);
 
   const marathon = type(`${repository}/bin/start --hostname ${host} --master ${host}:5050 --http_address 0.0.0.0`);
-  await marathon.says("Marathon listens at");
+  await marathon.waitForOutput("Marathon listens at");
   await eventually(
     "Marathon is registered",
     async () => (await curlJson<{ frameworkId?: string }>(`http://${host}:8080/v2/info`)).frameworkId,

@@ -66,28 +66,28 @@ function type(ip: string, line: string, env: Record<string, string> = {}): Progr
 
 /** Starts ZooKeeper with the tutorial's zoo.cfg, data directories and myid. */
 function startZooKeeper(ip: string, index: number): void {
-  const folder = `${scratch.path}/zookeeper-${index + 1}`;
-  mkdirSync(`${folder}/data`, { recursive: true });
-  mkdirSync(`${folder}/datalog`);
-  writeFileSync(`${folder}/data/myid`, `${index + 1}\n`);
+  const directory = `${scratch.path}/zookeeper-${index + 1}`;
+  mkdirSync(`${directory}/data`, { recursive: true });
+  mkdirSync(`${directory}/datalog`);
+  writeFileSync(`${directory}/data/myid`, `${index + 1}\n`);
   const servers = masterIps.map((server, i) => `server.${i + 1}=${server}:2888:3888`);
   const lines = [
     "tickTime=500",
     "initLimit=10",
     "syncLimit=5",
     "clientPort=2181",
-    `dataDir=${folder}/data`,
-    `dataLogDir=${folder}/datalog`,
+    `dataDir=${directory}/data`,
+    `dataLogDir=${directory}/datalog`,
     "admin.enableServer=false",
     "4lw.commands.whitelist=*",
   ];
-  writeFileSync(`${folder}/zoo.cfg`, [...lines, ...servers, ""].join("\n"));
+  writeFileSync(`${directory}/zoo.cfg`, [...lines, ...servers, ""].join("\n"));
   const jars = ["zookeeper", "slf4j-api", "slf4j-simple"].map((name) => `/usr/share/java/${name}.jar`).join(":");
   const [program = "", ...words] = hostOf(ip).prefix;
-  const log = openSync(`${folder}/log`, "a");
+  const log = openSync(`${directory}/log`, "a");
   const main = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
   zookeepers.push(
-    spawn(program, [...words, "java", "-Xmx128m", "-cp", jars, main, `${folder}/zoo.cfg`], { stdio: ["ignore", log, log] }),
+    spawn(program, [...words, "java", "-Xmx128m", "-cp", jars, main, `${directory}/zoo.cfg`], { stdio: ["ignore", log, log] }),
   );
   closeSync(log);
 }
@@ -223,7 +223,7 @@ test.for([
     );
     expect(masterIps.map((ip) => `master@${ip}:5050`)).toContain(states[0]?.pid);
     // By default, Marathon stores its state next to that of the masters.
-    if (name === "open") for (const marathon of marathons) await marathon.says(`zk://${zk}/marathon`);
+    if (name === "open") for (const marathon of marathons) await marathon.waitForOutput(`zk://${zk}/marathon`);
 
     writeFileSync(`${dir}/nginx.json`, nginxJson);
     const post = async (ip: string): Promise<string> =>
@@ -247,9 +247,9 @@ test.for([
       async () => (await curlJson<{ frameworkId?: string }>(marathonIp, `${marathonAt(marathonIp)}/v2/info`)).frameworkId,
       60_000,
     );
-    const asNobody = [...login.slice(2), "-o", "/dev/null", "-w", "%{http_code}"];
+    const withoutLogin = [...login.slice(2), "-o", "/dev/null", "-w", "%{http_code}"];
     for (const url of [`${scheme}://${marathonIp}:5050/state`, `${marathonAt(marathonIp)}/v2/apps`])
-      expect(await hostOf(marathonIp).curl(...asNobody, "-L", url)).toBe(name === "locked" ? "401" : "200");
+      expect(await hostOf(marathonIp).curl(...withoutLogin, "-L", url)).toBe(name === "locked" ? "401" : "200");
     expect(await post(marathonIp)).toBe("201");
     const running = (ip: string): Promise<AppAnswer["app"]> =>
       eventually(

@@ -33,7 +33,7 @@ test("streams, files and terminals work after a single login", async (context) =
   await page.goto(`${cluster.marathonUrl}/ui/`);
   await page.getByRole("link", { name: "web" }).first().waitFor();
   // The 401 that precedes the browser's authenticated request is expected.
-  expect(browser.errors.filter((trouble) => !trouble.includes("401"))).toEqual([]);
+  expect(browser.errors.filter((error) => !error.includes("401"))).toEqual([]);
 });
 
 test("a user with few permissions sees complete pages, and each disabled button names the permission that it needs", async (context) => {
@@ -83,5 +83,5 @@ test("a user with few permissions sees complete pages, and each disabled button 
     .click();
   await page.getByText("This requires the get_quotas permission").waitFor();
   // The page requests an agent's container usage, which this user is denied.
-  expect(browser.errors.filter((trouble) => !/401|403/.test(trouble))).toEqual([]);
+  expect(browser.errors.filter((error) => !/401|403/.test(error))).toEqual([]);
 });

@@ -201,7 +201,7 @@ test("the page switches to the new leader when its master is killed", async (con
   const [first, second] = await freePorts(2);
   const flags = [`--zk=zk://${zookeeper.connectString}/mesos`, "--ip=127.0.0.1", "--no-hostname_lookup", "--registry=in_memory"];
   const leader = start("mesos-master", [...flags, `--port=${first}`, "--cluster=ours"]);
-  await leader.says("Elected as the leading master!");
+  await leader.waitForOutput("Elected as the leading master!");
   const [session = 0n] = zookeeper.sessions;
   const standby = start("mesos-master", [...flags, `--port=${second}`, "--cluster=ours"]);
   try {

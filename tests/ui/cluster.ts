@@ -26,8 +26,8 @@ export interface Ended {
  * files.
  */
 export async function startCluster(flags: readonly string[] = []): Promise<Cluster> {
-  const folder = scratchDir("pages");
-  const dir = join(folder.path, "cluster");
+  const directory = scratchDir("pages");
+  const dir = join(directory.path, "cluster");
   const [master, agent, marathon] = await freePorts(3);
   const up = start("mesolite", [
     "up",
@@ -44,10 +44,10 @@ export async function startCluster(flags: readonly string[] = []): Promise<Clust
   let ended: Promise<Ended> | undefined;
   const end = (): Promise<Ended> => (ended ??= endCluster(up.stop, dir));
   const dispose = async (): Promise<void> => {
-    await end().finally(folder.remove);
+    await end().finally(directory.remove);
   };
   try {
-    await up.says("Mesolite is up");
+    await up.waitForOutput("Mesolite is up");
   } catch (error) {
     await dispose();
     throw error;

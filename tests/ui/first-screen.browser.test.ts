@@ -96,9 +96,9 @@ test("a link that is clicked while the page is still loading leads to its target
     await released;
     await route.continue();
   });
-  const asked = page.waitForRequest(/\/v2\/info$/); // The main script sends this request. The first screen does not need it.
+  const requested = page.waitForRequest(/\/v2\/info$/); // The main script sends this request. The first screen does not need it.
   await page.goto(`${cluster.marathonUrl}/ui/`);
-  await asked;
+  await requested;
   await page.waitForTimeout(500); // By then the main script has prepared the list.
   await page.getByRole("link", { name: "/rest" }).click();
   release();

@@ -47,5 +47,5 @@ test("creates a job with the form, runs it, shows its output, changes its schedu
   await page.getByText("There are no jobs yet").waitFor();
   expect(barriers).toEqual([]);
   // Marathon rejects February 30 with a 422.
-  expect(errors.filter((trouble) => !trouble.includes("422"))).toEqual([]);
+  expect(errors.filter((error) => !error.includes("422"))).toEqual([]);
 });

@@ -56,7 +56,7 @@ test("creates a pod with one form per container, kept in sync with its JSON", as
   await eventually("two are healthy", async () => (await healthy.count()) === 2);
   expect(barriers).toEqual([]);
   // Marathon rejects a name that contains an exclamation mark with a 422.
-  expect(errors.filter((trouble) => !trouble.includes("422"))).toEqual([]);
+  expect(errors.filter((error) => !error.includes("422"))).toEqual([]);
 });
 
 const resources = { cpus: 0.1, mem: 32 };

@@ -55,7 +55,7 @@ test("apps of one deployment are promoted and rolled back separately; its rollba
 
   await page.getByRole("link", { name: "Deployments" }).click();
   const promoteCart = page.getByRole("button", { name: "Promote /shop/cart" });
-  const barriers = [...(await checkAppearance(page, "deployment-paused", promoteCart))];
+  const violations = [...(await checkAppearance(page, "deployment-paused", promoteCart))];
   await promoteCart.click();
   await pausedAre("/shop/web");
 
@@ -79,7 +79,7 @@ test("apps of one deployment are promoted and rolled back separately; its rollba
   expect(errors).toEqual([]);
   await dialog.getByRole("button", { name: "Roll back" }).click();
   await volumeIn(cluster, "/shop/db", "retained");
-  expect(barriers).toEqual([]);
+  expect(violations).toEqual([]);
 });
 
 test("a pod keeps its canaries when it is edited, and can be rolled back to the last healthy version", async (context) => {

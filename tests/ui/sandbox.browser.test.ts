@@ -54,14 +54,14 @@ test("a directory of 20,000 files can be counted, scrolled and searched; a hidde
   await page.mouse.wheel(0, 1e7);
   await row("file-020000").waitFor();
 
-  const asked: string[] = [];
-  page.on("request", (request) => asked.push(request.url()));
+  const requested: string[] = [];
+  page.on("request", (request) => requested.push(request.url()));
   await showTab(page, false);
-  asked.length = 0;
+  requested.length = 0;
   await page.clock.fastForward("05:00");
-  expect(asked.filter((url) => url.includes("/files/"))).toEqual([]);
+  expect(requested.filter((url) => url.includes("/files/"))).toEqual([]);
   await showTab(page, true);
-  await eventually("the directory is requested again", () => asked.some((url) => url.includes("/files/browse")));
+  await eventually("the directory is requested again", () => requested.some((url) => url.includes("/files/browse")));
 
   await page.getByLabel("Find sandbox files by name").fill("E-01234");
   await page.getByText("10 found").waitFor();
@@ -133,9 +133,9 @@ test("keeps the scroll position when files above it are added or removed", async
   await page.route("**/files/browse?*", (route) => {
     const { searchParams } = new URL(route.request().url());
     const [offset, limit] = [Number(searchParams.get("offset")), Number(searchParams.get("limit"))];
-    const folder = searchParams.get("path") ?? "";
+    const directory = searchParams.get("path") ?? "";
     const entry = (i: number): object => ({
-      path: `${folder}/${i < before ? `a-${i}` : `file-${i - before}`}`,
+      path: `${directory}/${i < before ? `a-${i}` : `file-${i - before}`}`,
       nlink: 1,
       size: 1,
       mtime: 1,

@@ -26,11 +26,11 @@ const waits = { id: "/shop/recommender", cmd: serves, cpus: 1, mem: 3072, instan
 
 const ports = { master: 15050, agent: 15051, marathon: 18080 };
 const marathon = `http://127.0.0.1:${ports.marathon}`;
-const folder = mkdtempSync(join(tmpdir(), "mesolite-pictures-"));
+const directory = mkdtempSync(join(tmpdir(), "mesolite-pictures-"));
 const program = join(root, "bin/mesolite");
 const flags = Object.entries(ports).flatMap(([name, port]) => [`--${name}-port`, String(port)]);
 const agents = ["--agents", "8", "--resources", "cpus:4;mem:8192;disk:65536", "--attributes", "rack:r1"];
-const up = spawn(program, ["up", "--dir", folder, ...flags, ...agents], { stdio: ["ignore", "pipe", "inherit"] });
+const up = spawn(program, ["up", "--dir", directory, ...flags, ...agents], { stdio: ["ignore", "pipe", "inherit"] });
 
 try {
   await isUp();
@@ -42,8 +42,8 @@ try {
 } finally {
   up.kill("SIGTERM");
   if (up.exitCode === null) await once(up, "exit");
-  spawnSync(program, ["down", "--dir", folder], { stdio: "ignore" });
-  rmSync(folder, { recursive: true, force: true });
+  spawnSync(program, ["down", "--dir", directory], { stdio: "ignore" });
+  rmSync(directory, { recursive: true, force: true });
 }
 
 async function isUp() {

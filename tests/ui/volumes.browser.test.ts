@@ -33,7 +33,7 @@ test("a retained volume is listed, named in a plan and deleted; destroying an ap
   await retained.getByText("A rollback or a group update removed its owner").waitFor();
   expect(await retained.innerText()).toMatch(/\/old\/orders.*data.*10 MiB.*Retained.*ago/s);
   expect(await rowOf(page, shortId(db)).getByRole("button").count(), "a volume in use has no delete button").toBe(0);
-  const barriers = [...(await checkAppearance(page, "volumes", retained))];
+  const violations = [...(await checkAppearance(page, "volumes", retained))];
 
   await page.goto(`${cluster.marathonUrl}/ui/#/create`);
   await page.getByLabel("JSON of the application").fill(JSON.stringify(residentApp("/old/orders")));
@@ -63,7 +63,7 @@ test("a retained volume is listed, named in a plan and deleted; destroying an ap
   await dialog.getByRole("region", { name: "1 volume is deleted with its data" }).getByText(shortId(db)).waitFor();
   await destroy.click();
   await page.getByText("There are no applications yet").waitFor();
-  expect(barriers).toEqual([]);
+  expect(violations).toEqual([]);
   expect(errors).toEqual([]);
 });
 

@@ -10,10 +10,10 @@ export interface CertificateFiles {
 
 /** Creates a CA in a directory. `sign` issues certificates for 127.0.0.1. */
 export function createCa(
-  folder: string,
+  directory: string,
   name: string,
 ): { readonly ca: string; readonly sign: (name: string) => CertificateFiles } {
-  const at = (file: string): string => `${folder}/${name}-${file}`;
+  const at = (file: string): string => `${directory}/${name}-${file}`;
   const openssl = (...args: string[]): void => void execFileSync("openssl", args, { stdio: ["ignore", "ignore", "pipe"] });
   const newKey = (file: string): string[] => [
     "-newkey",

@@ -51,7 +51,7 @@ async function startDaemons(
     { env: variablesOf(certificates, "marathon") },
   );
   onTestFinished(async () => void (await Promise.all([master.stop(), marathon.stop()])));
-  await master.says("Elected as the leading master!");
+  await master.waitForOutput("Elected as the leading master!");
   await eventually("Marathon leads", () => marathon.output().includes("as framework"));
   const doctor = async (login: string): Promise<string> => {
     const addresses = [`--master=https://127.0.0.1:${port}`, `--marathon=https://${login}127.0.0.1:${https}`];

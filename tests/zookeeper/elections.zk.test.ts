@@ -70,7 +70,7 @@ describe("elections", () => {
     let actedUntilMs = 0;
     while (!second.election.mayAct()) {
       if (first.election.mayAct()) actedUntilMs = performance.now();
-      if (performance.now() > cutAtMs + 20_000) throw new Error("nobody took over");
+      if (performance.now() > cutAtMs + 20_000) throw new Error("no candidate took over");
       await sleep(5);
     }
     const ledAtMs = performance.now();

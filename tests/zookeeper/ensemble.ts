@@ -35,7 +35,7 @@ export interface EnsembleServer {
   /** Undefined if the server is not running. */
   readonly pid: number | undefined;
   /** The directory with the server's zoo.cfg, data and log. */
-  readonly folder: string;
+  readonly directory: string;
 }
 
 export interface Ensemble {
@@ -134,18 +134,18 @@ class Server implements EnsembleServer {
   readonly host = "127.0.0.1";
   readonly port: number;
   readonly securePort: number;
-  readonly folder: string;
+  readonly directory: string;
   readonly #properties: Readonly<Record<string, string>>;
   child?: ChildProcess;
 
-  constructor(folder: string, index: number, all: readonly Address[], options: EnsembleOptions, own: Address) {
-    this.folder = folder;
+  constructor(directory: string, index: number, all: readonly Address[], options: EnsembleOptions, own: Address) {
+    this.directory = directory;
     this.port = own.client;
     this.securePort = own.secure;
     this.#properties = { "zookeeper.forceSync": options.sync ? "yes" : "no", ...options.properties };
-    mkdirSync(join(folder, "data"), { recursive: true });
-    writeFileSync(join(folder, "data/myid"), `${index + 1}\n`);
-    writeFileSync(join(folder, "zoo.cfg"), configuration(folder, all, options, own));
+    mkdirSync(join(directory, "data"), { recursive: true });
+    writeFileSync(join(directory, "data/myid"), `${index + 1}\n`);
+    writeFileSync(join(directory, "zoo.cfg"), configuration(directory, all, options, own));
   }
 
   get pid(): number | undefined {
@@ -153,7 +153,7 @@ class Server implements EnsembleServer {
   }
 
   start(): void {
-    const log = openSync(join(this.folder, "log"), "a");
+    const log = openSync(join(this.directory, "log"), "a");
     const properties = {
       "zookeeper.preAllocSize": "1024",
       "org.slf4j.simpleLogger.defaultLogLevel": "info",
@@ -162,7 +162,7 @@ class Server implements EnsembleServer {
     };
     const flags = Object.entries(properties).map(([name, value]) => `-D${name}=${value}`);
     const main = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
-    const args = ["-Xmx256m", "-XX:+UseSerialGC", ...flags, "-cp", jars, main, join(this.folder, "zoo.cfg")];
+    const args = ["-Xmx256m", "-XX:+UseSerialGC", ...flags, "-cp", jars, main, join(this.directory, "zoo.cfg")];
     this.child = spawn("java", args, { stdio: ["ignore", log, log] });
     closeSync(log);
   }
@@ -189,18 +189,18 @@ class Server implements EnsembleServer {
   }
 
   log(): string {
-    return readFileSync(join(this.folder, "log"), "utf8").slice(-4000);
+    return readFileSync(join(this.directory, "log"), "utf8").slice(-4000);
   }
 }
 
-function configuration(folder: string, all: readonly Address[], options: EnsembleOptions, own: Address): string {
+function configuration(directory: string, all: readonly Address[], options: EnsembleOptions, own: Address): string {
   const peers = all.map(({ quorum, election }, index) => `server.${index + 1}=127.0.0.1:${quorum}:${election}`);
   return [
     `tickTime=${options.tickTimeMs ?? 500}`,
     `maxSessionTimeout=${options.maxSessionTimeoutMs ?? -1}`,
     "initLimit=20",
     "syncLimit=10",
-    `dataDir=${join(folder, "data")}`,
+    `dataDir=${join(directory, "data")}`,
     `clientPort=${own.client}`,
     "clientPortAddress=127.0.0.1",
     "maxClientCnxns=0",

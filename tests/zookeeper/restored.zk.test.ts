@@ -25,7 +25,7 @@ afterEach(async () => {
 
 /** Copies a data directory of the only server, which must be stopped. */
 function copyData({ servers }: Ensemble, from: string, to: string): void {
-  const at = (name: string): string => join(servers[0]!.folder, name);
+  const at = (name: string): string => join(servers[0]!.directory, name);
   rmSync(at(to), { recursive: true, force: true });
   cpSync(at(from), at(to), { recursive: true });
 }
@@ -71,8 +71,8 @@ test("a master regains leadership", async () => {
   copyData(ensemble, "data", "copy");
   await ensemble.restart(0);
   const flags = ["--ip=127.0.0.1", "--port=0", "--quorum=1", `--zk=zk://${ensemble.connectString}/mesos`];
-  const folder = ensemble.servers[0]!.folder;
-  const master = start("mesos-master", [...flags, `--work_dir=${folder}/master`, "--zk_session_timeout=2secs"]);
+  const directory = ensemble.servers[0]!.directory;
+  const master = start("mesos-master", [...flags, `--work_dir=${directory}/master`, "--zk_session_timeout=2secs"]);
   const elections = (): number => master.output().split("Elected as the leading master!").length - 1;
   try {
     await eventually("the master is elected", () => elections() === 1);

@@ -16,10 +16,10 @@ export interface SecureEnsemble extends Ensemble {
 export const sasl = { user: "mesos", password: 'gehe"im\\ß' };
 
 /** Starts a server with TLS and SASL, configured as the ZooKeeper documentation describes. */
-export async function startSecureEnsemble(folder: string): Promise<SecureEnsemble> {
-  const authority = createCa(folder, "ours");
+export async function startSecureEnsemble(directory: string): Promise<SecureEnsemble> {
+  const authority = createCa(directory, "ours");
   const server = authority.sign("server");
-  const jaas = `${folder}/jaas.conf`;
+  const jaas = `${directory}/jaas.conf`;
   const module = "org.apache.zookeeper.server.auth.DigestLoginModule required";
   writeFileSync(jaas, `Server { ${module} user_mesos="gehe\\"im\\\\ß" user_wörk="ключ"; };\n`);
   const ensemble = await startEnsemble(1, {
@@ -34,7 +34,7 @@ export async function startSecureEnsemble(folder: string): Promise<SecureEnsembl
     isSecure: true,
   });
   const securePort = ensemble.servers[0]?.securePort ?? 0;
-  const untrusted = createCa(folder, "others").sign("client");
+  const untrusted = createCa(directory, "others").sign("client");
   const [own, another] = [authority.sign("client"), authority.sign("another")];
   return Object.assign(ensemble, { securePort, ca: authority.ca, own, another, untrusted });
 }

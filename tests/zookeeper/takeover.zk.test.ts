@@ -55,7 +55,7 @@ async function launchAsMarathon(
   await scheduler.start();
   const offer = await eventually("an offer", () => offers[0]);
   const ids = [...old(scheduler.frameworkId ?? "", offer)];
-  const command = `echo $$ > ${cluster.folder}/$MESOS_TASK_ID; exec sleep 1000`;
+  const command = `echo $$ > ${cluster.directory}/$MESOS_TASK_ID; exec sleep 1000`;
   const task_infos = ids.map((id) => ({
     ...task({ name: "web", id, command, env: { MESOS_TASK_ID: id }, cpus: 0.1, memMiB: 32 }),
     agent_id: offer.agent_id,
@@ -66,7 +66,7 @@ async function launchAsMarathon(
   return ids;
 }
 
-const pidOf = (id: string): number => Number(readFileSync(`${cluster.folder}/${id}`, "utf8"));
+const pidOf = (id: string): number => Number(readFileSync(`${cluster.directory}/${id}`, "utf8"));
 
 async function store(path: string, old: OldMarathon): Promise<void> {
   for (const [node, data] of old.nodes) {
@@ -130,7 +130,7 @@ test.for<Release>(["1.4", "1.11"])(
     // The two must not run concurrently if the old Marathon is restarted.
     const again = await zk.create(latch, Buffer.from("old:8080"), { mode: "ephemeralSequential" });
     const early = startMarathon(address, port);
-    await early.says("Apache Marathon is also running at old:8080");
+    await early.waitForOutput("Apache Marathon is also running at old:8080");
     expect(await early.exited()).not.toBe(0);
     await zk.delete(again);
 
@@ -187,7 +187,7 @@ test("a Marathon that finds only the old Marathon's state explains how to import
   await store(path, old);
   const [port = 0] = await freePorts(1);
   const marathon = startMarathon(address, port);
-  await marathon.says(`mesolite import marathon --zk=${address}`);
+  await marathon.waitForOutput(`mesolite import marathon --zk=${address}`);
   await eventually("Marathon is registered", async () => {
     const { frameworkId } = await json<{ frameworkId?: string }>(`http://127.0.0.1:${port}/v2/info`);
     return frameworkId !== undefined;
@@ -202,18 +202,18 @@ test("the state can be imported into the data directory of a Marathon without Zo
   const old = new OldMarathon("1.9", "framework-of-nobody");
   old.root(versionMs, [{ id: "/web", versionMs, fields: appFields("/web", versionMs, [host, [3, 0]]) }]);
   await store(path, old);
-  const folder = `${cluster.folder}/data`;
+  const directory = `${cluster.directory}/data`;
   const done = await runProgram("mesolite", [
     "import",
     "marathon",
     `--zk=zk://${ensemble.connectString}${path}`,
-    `--to=${folder}`,
+    `--to=${directory}`,
   ]);
-  expect(done.output).toContain(`Import complete. Now start Marathon with --data_dir=${folder}`);
+  expect(done.output).toContain(`Import complete. Now start Marathon with --data_dir=${directory}`);
   const [port = 0] = await freePorts(1);
   const listens = ["--http_address=127.0.0.1", `--http_port=${port}`, "--hostname=127.0.0.1"];
-  const marathon = start("marathon", [`--master=${cluster.masterAddress}`, ...listens, `--data_dir=${folder}`]);
-  await marathon.says("as framework framework-of-nobody");
+  const marathon = start("marathon", [`--master=${cluster.masterAddress}`, ...listens, `--data_dir=${directory}`]);
+  await marathon.waitForOutput("as framework framework-of-nobody");
   const { apps } = await json<{ apps: { id: string }[] }>(`http://127.0.0.1:${port}/v2/apps`);
   expect(apps.map(({ id }) => id)).toEqual(["/web"]);
   await marathon.stop();

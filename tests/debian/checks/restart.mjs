@@ -26,12 +26,12 @@ async function outlives(t, act) {
 void test("a task survives a restart of the agent service", (t) => outlives(t, restartAgent));
 
 void test("a task survives a restart with KillMode=control-group", async (t) => {
-  const folder = "/etc/systemd/system/mesos-slave.service.d";
-  mkdirSync(folder);
-  writeFileSync(`${folder}/kill.conf`, "[Service]\nKillMode=control-group\n");
+  const directory = "/etc/systemd/system/mesos-slave.service.d";
+  mkdirSync(directory);
+  writeFileSync(`${directory}/kill.conf`, "[Service]\nKillMode=control-group\n");
   run("systemctl", "daemon-reload");
   t.after(() => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
     run("systemctl", "daemon-reload");
   });
   await outlives(t, restartAgent);
