@@ -1,7 +1,7 @@
 import { pathParameters, type ServerOperationId, serverOperations } from "@mesolite/api";
 import type { IncomingMessage, RequestListener } from "node:http";
 import {
-  type ApiResponse as CoreAnswer,
+  type ApiResponse as CoreResponse,
   forbidden,
   handleApi,
   type MarathonAction,
@@ -75,7 +75,7 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     const { steps } = parts.state();
     openRequests++;
     try {
-      const found = await answer(parts, request, client, openRequests);
+      const found = await handleApiRequest(parts, request, client, openRequests);
       if (isMetronomePath(path)) return await withContentLength(found);
       return cache.of({ method, path, query, principal: client.principal }, found, steps);
     } finally {
@@ -98,9 +98,9 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     url: options.core.leaderUrl,
   });
   const withEvents =
-    (answer: (request: HttpRequest, sees: CanView) => HttpResponse | typeof taken): Handler =>
+    (respond: (request: HttpRequest, sees: CanView) => HttpResponse | typeof taken): Handler =>
     (request) =>
-      refuse(request, "view_marathon", "events") ?? answer(request, viewOf(parts.state(), caller(request)));
+      refuse(request, "view_marathon", "events") ?? respond(request, viewOf(parts.state(), caller(request)));
   const { authorization } = parts;
   // Never forward Marathon's passwords to agents.
   const own = authorization === undefined && options.credentials === undefined ? undefined : { authorization };
@@ -144,7 +144,7 @@ function redirectTo(location: string): Handler {
   return () => ({ status: 302, headers: { Location: location } });
 }
 
-async function answer(
+async function handleApiRequest(
   parts: MarathonHttpParts,
   request: HttpRequest,
   { principal }: Caller,
@@ -187,10 +187,10 @@ async function answer(
 
 function toResponse({
   contentType,
-  ...answer
-}: Omit<CoreAnswer, "body"> & { readonly body?: string | Uint8Array | Iterable<string> | undefined }): HttpResponse {
-  const type = contentType ?? (answer.body === undefined ? undefined : "application/json");
-  return type === undefined ? answer : { ...answer, contentType: type };
+  ...response
+}: Omit<CoreResponse, "body"> & { readonly body?: string | Uint8Array | Iterable<string> | undefined }): HttpResponse {
+  const type = contentType ?? (response.body === undefined ? undefined : "application/json");
+  return type === undefined ? response : { ...response, contentType: type };
 }
 
 function subscribe(parts: MarathonHttpParts, request: HttpRequest, sees: CanView): HttpResponse | typeof taken {

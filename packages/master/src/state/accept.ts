@@ -24,6 +24,7 @@ export interface Accept {
 
 /** A framework's multi-step ACCEPT and the later calls queued behind it, in arrival order. */
 export interface AcceptQueue {
+  /** The ACCEPT in progress. The field keeps its name because recorded snapshots contain it. */
   underWay: Accept | undefined;
   readonly waiting: (SchedulerCalled | DriverCalled)[];
 }

@@ -22,6 +22,7 @@ export type Job =
   | {
       readonly kind: "reconcileOperations";
       readonly frameworkId: string;
+      /** The operations that remain to be reconciled. */
       readonly asked: readonly scheduler.Call_ReconcileOperations_Operation[];
     }
   /** Cleans up the remaining offers and agents of a removed framework. */

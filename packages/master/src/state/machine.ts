@@ -17,6 +17,7 @@ export interface MachineRecord {
 export interface InverseOfferState {
   /** The outstanding inverse offer. */
   readonly open?: { readonly offer: InverseOffer; readonly madeAtMs: number };
+  /** The latest response from the framework to an inverse offer for this agent. */
   readonly answer?: allocator.InverseOfferStatus;
   /** No new inverse offer is sent before this time. */
   readonly quietUntilMs?: number;

@@ -40,18 +40,18 @@ export async function fetchText(
 ): Promise<{ readonly status: number; readonly text: string; readonly headers: IncomingHttpHeaders }> {
   const signal = deadlineMs === undefined ? undefined : AbortSignal.timeout(deadlineMs);
   try {
-    const answer = await openUrl(url, { ...options, signal });
-    const text = await textOf(answer, maxBytes);
-    return { status: answer.statusCode ?? 0, text, headers: answer.headers };
+    const message = await openUrl(url, { ...options, signal });
+    const text = await textOf(message, maxBytes);
+    return { status: message.statusCode ?? 0, text, headers: message.headers };
   } catch (error) {
     throw signal?.aborted ? new Error(`no complete response within ${(deadlineMs ?? 0) / 1000} s`) : error;
   }
 }
 
-async function textOf(answer: IncomingMessage, maxBytes: number): Promise<string> {
+async function textOf(message: IncomingMessage, maxBytes: number): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;
-  for await (const chunk of answer as AsyncIterable<Buffer>) {
+  for await (const chunk of message as AsyncIterable<Buffer>) {
     bytes += chunk.length;
     if (bytes > maxBytes) throw new Error(`the response is larger than ${maxBytes} bytes`); // Leaving the loop closes the connection.
     chunks.push(chunk);

@@ -56,7 +56,7 @@ class BoxWithUnsavedKey extends SecretBox {
     this.#unsaved = key;
   }
 
-  override close(value: Uint8Array, associatedData?: string): Uint8Array {
+  override encrypt(value: Uint8Array, associatedData?: string): Uint8Array {
     try {
       // This process holds the directory's lock by now, so a key that another process left there has never been used.
       if (this.#unsaved) writeKey(this.#path, this.#unsaved, renameSync);
@@ -64,6 +64,6 @@ class BoxWithUnsavedKey extends SecretBox {
     } catch (error) {
       this.#log.error(`Failed to save the secret key to ${this.#path}: ${(error as Error).message}`);
     }
-    return super.close(value, associatedData);
+    return super.encrypt(value, associatedData);
   }
 }
