@@ -284,7 +284,7 @@ describe("calls from the wrong client", () => {
       call: { ...revive, framework_id: { value: framework.id ?? "" } },
     };
     expect(world.ask(event).status).toBe(400); // No stream id.
-    expect(world.ask({ ...event, streamId: framework.streamId, principal: "somebody" }).status).toBe(400);
+    expect(world.ask({ ...event, streamId: framework.streamId, principal: "other" }).status).toBe(400);
     expect(framework.call({ type: "KILL" })).toMatchObject({
       status: 400,
       body: "Failed to validate scheduler::Call: Expecting 'kill' to be present",
