@@ -162,7 +162,7 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
       return; // Queued offers are matched at the end of every step.
     case "launchTokens":
       return refreshLaunchTokens(turn);
-    case "agenda":
+    case "cronTick":
       return onCronTimer(turn);
     case "runStartDue":
       return onRunStartDue(turn, timer.specId);

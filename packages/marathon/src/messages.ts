@@ -90,7 +90,7 @@ export type MarathonTimer =
   | { readonly kind: "changeContinued" }
   | { readonly kind: "launchTokens" }
   /** Job schedules may be due. */
-  | { readonly kind: "agenda" }
+  | { readonly kind: "cronTick" }
   /** A job run has reached its start deadline. */
   | { readonly kind: "runStartDue"; readonly specId: string }
   | { readonly kind: "healthCheck"; readonly instanceId: string; readonly index: number }

@@ -5,6 +5,8 @@ import { type Put, type Store, StoreError } from "@mesolite/coordination";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { prepareStore } from "./prepare-store.ts";
 
+const pendingBackupKey = "errand";
+
 let dir = "";
 const logged: string[] = [];
 const say = (line: string): void => void logged.push(line);
@@ -38,12 +40,12 @@ const ready = (store: Store, location?: string, build = "1") => prepareStore(sto
 
 test("backs up the state, and restores a backup in one commit", async () => {
   const file = join(dir, "copy");
-  const first = storeWith({ "apps/a": { id: "/a" }, "root-version": "1", errand: { backup: file } });
+  const first = storeWith({ "apps/a": { id: "/a" }, "root-version": "1", [pendingBackupKey]: { backup: file } });
   await ready(first.store);
   expect(first.now()).toEqual({ "apps/a": '{"id":"/a"}', "root-version": '"1"' });
   expect(statSync(file).mode & 0o777).toBe(0o600);
 
-  const later = storeWith({ "apps/b": { id: "/b" }, "root-version": "2", errand: { restore: file } });
+  const later = storeWith({ "apps/b": { id: "/b" }, "root-version": "2", [pendingBackupKey]: { restore: file } });
   const contents = await ready(later.store);
   expect(later.now()).toEqual(first.now());
   expect([...contents.keys()].sort()).toEqual(["apps/a", "root-version"]);
@@ -57,7 +59,7 @@ test.each([
 ])("keeps the state instead of restoring %s", async (_, pending) => {
   writeFileSync(join(dir, "foreign"), "apps\n");
   const paths = Object.fromEntries(Object.entries(pending).map(([name, file]) => [name, join(dir, file)]));
-  const { store, now } = storeWith({ "apps/b": { id: "/b" }, errand: paths });
+  const { store, now } = storeWith({ "apps/b": { id: "/b" }, [pendingBackupKey]: paths });
   await ready(store);
   expect(now()).toEqual({ "apps/b": '{"id":"/b"}' });
   expect(logged.join()).toMatch(/Failed to (restore|back up) the state/);
@@ -77,8 +79,8 @@ test("--backup_location is written before a new build runs, not for every new le
 
 test("cancels a restore that does not fit on the disk, and keeps the state", async () => {
   const file = join(dir, "copy");
-  await ready(storeWith({ "apps/a": { id: "/a" }, "root-version": "1", errand: { backup: file } }).store);
-  const { store, now } = storeWith({ "apps/b": { id: "/b" }, errand: { restore: file } });
+  await ready(storeWith({ "apps/a": { id: "/a" }, "root-version": "1", [pendingBackupKey]: { backup: file } }).store);
+  const { store, now } = storeWith({ "apps/b": { id: "/b" }, [pendingBackupKey]: { restore: file } });
   const commit: Store["commit"] = (puts) =>
     puts.some(({ value }) => value) ? Promise.reject(new StoreError("full", "no space")) : store.commit(puts);
   expect([...(await ready({ ...store, commit })).keys()]).toEqual(["apps/b"]);

@@ -76,7 +76,7 @@ export function setCronTimer(turn: Turn): void {
 
 function wakeAt(turn: Turn, atMs: number): void {
   turn.state.jobs.cron.wakeAtMs = atMs;
-  if (atMs < Infinity) setTimer(turn, "agenda", atMs, { kind: "agenda" });
+  if (atMs < Infinity) setTimer(turn, "cronTick", atMs, { kind: "cronTick" });
 }
 
 /** Reevaluates all schedules after a clock change: future times may now be in the past, and vice versa. */

@@ -157,8 +157,8 @@ export class SimSession {
       return ensemble.touch(this.#id) ? this.#id : undefined;
     };
     this.#exchange(greet, (id) => (id === undefined ? this.#sessionEnded() : this.#greeted(id, sentAtMs)));
-    const patienceMs = this.#parts.ensemble.sessionTimeoutMs / 3;
-    queue.after(patienceMs + random.int(retryMs), () => {
+    const connectTimeoutMs = this.#parts.ensemble.sessionTimeoutMs / 3;
+    queue.after(connectTimeoutMs + random.int(retryMs), () => {
       if (!connection.isOpen) this.#inProcess(() => connection.isOpen || this.#disconnected(connection));
     });
   }

@@ -146,7 +146,7 @@ export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "
   SUBSCRIBED: true,
   UPDATE: true,
   UPDATE_OPERATION_STATUS: true,
-  agenda: true,
+  cronTick: true,
   apiRequest: true,
   backoffEnded: true,
   changeContinued: true,

@@ -24,14 +24,14 @@ export class MarathonBackups {
 
   /** Returns the writes that a leader must commit before it starts. There are none unless a backup or a restore is pending. */
   prepare(store: Contents, nowMs: number): readonly Put[] {
-    const errand = pendingBackupIn(store);
-    if (!errand) return [];
+    const pending = pendingBackupIn(store);
+    if (!pending) return [];
     const current = new Map([...store].filter(([key]) => key !== storeKeys.pendingBackup));
-    if (errand.backup !== undefined) this.#files.set(errand.backup, current);
-    const backup = this.#files.get(errand.restore ?? "");
+    if (pending.backup !== undefined) this.#files.set(pending.backup, current);
+    const backup = this.#files.get(pending.restore ?? "");
     if (!backup) return [{ key: storeKeys.pendingBackup, value: undefined }];
     this.#onRestore();
-    const next = errand.restore?.endsWith(rawCopySuffix) ? backup : restoredStore(current, backup, nowMs);
+    const next = pending.restore?.endsWith(rawCopySuffix) ? backup : restoredStore(current, backup, nowMs);
     return [...new Set([...store.keys(), ...next.keys()])].map((key) => ({ key, value: next.get(key) }));
   }
 }

@@ -22,9 +22,9 @@ const client: SchedulerClient = {
 };
 
 function newStreams(): SchedulerStreams {
-  const door = { incarnation: () => 1, deliver: (event: MasterEvent) => void master.push(event) };
+  const endpoint = { incarnation: () => 1, deliver: (event: MasterEvent) => void master.push(event) };
   const random = new Random(1);
-  return new SchedulerStreams({ queue, random, master: door, received: () => undefined, slowness: new Slowness(random) });
+  return new SchedulerStreams({ queue, random, master: endpoint, received: () => undefined, slowness: new Slowness(random) });
 }
 
 /** Returns the events that the master received since the previous call. */
