@@ -28,7 +28,8 @@ const terms = [
 const releasedNames = [/["`](mend|errand)["`]/g, /\/prospects\b/g, /\b(underWay|mendedAtMs)\b/g];
 
 /** Generated code, stored data of old releases, and the two files that have to name the terms. */
-const exempt = /^(package-lock\.json|LICENSE|packages\/wire\/src\/gen\/|tests\/(stored|released)\/.*(?<!\.ts)$|.*\/terminology\.)|\.png$/;
+const exempt =
+  /^(package-lock\.json|LICENSE|packages\/wire\/src\/gen\/|tests\/(stored|released)\/.*(?<!\.ts)$|.*\/terminology\.)|\.png$/;
 
 const repository = process.argv[2] ?? root;
 const problems = listFiles().flatMap((file) =>
@@ -41,7 +42,10 @@ console.log(`terminology: ${problems.length} problems`);
 process.exitCode = problems.length === 0 ? 0 : 1;
 
 function listFiles() {
-  return execFileSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], { cwd: repository, encoding: "utf8" })
+  return execFileSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], {
+    cwd: repository,
+    encoding: "utf8",
+  })
     .split("\0")
     .filter((file) => file !== "" && !exempt.test(file) && existsSync(join(repository, file)));
 }

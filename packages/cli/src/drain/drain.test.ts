@@ -4,7 +4,7 @@ import type { master } from "@mesolite/wire";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { serve } from "../../test/serve.ts";
 import { drain, undrain } from "./drain.ts";
-import type { Agent } from "./agents.ts";
+import type { AgentSummary as Agent } from "@mesolite/client";
 
 const id = "c18d1dd9-be8b-46b6-ad77-b84219aa44ad-S0";
 const other: Agent = { id: id.replace("S0", "S1"), hostname: "node-b", port: 5051, deactivated: false };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { appReport } from "./app-report.ts";
-import type { Explanation, RoleExplanation } from "@mesolite/api";
+import type { Explanation, RoleOffers } from "@mesolite/api";
 import { frameworksReport } from "./role-report.ts";
 
 const nowMs = 1_000_000;
@@ -24,7 +24,7 @@ const app: Explanation = {
   ],
 };
 
-const role: RoleExplanation = {
+const role: RoleOffers = {
   role: "*",
   text: "1 agent: nothing free",
   summary: [{ kind: "nothingFree", agents: 7, text: "nothing free: held by frameworks or reserved for other roles" }],
@@ -117,7 +117,7 @@ Offer status on the master for role *
 
 describe("the framework report", () => {
   it("shows a suppressed role and a waiting role", () => {
-    const suppressed: RoleExplanation = {
+    const suppressed: RoleOffers = {
       role: "dev",
       reason: { kind: "suppressed" },
       text: "the framework suppressed offers of role dev 3 min ago: receives none until it revives them",

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type ClusterState, tasksOf } from "../cluster/master-tasks.ts";
+import { tasksOf } from "../cluster/master-tasks.ts";
 import { ofPresentApps, withMarathon } from "../cluster/marathon-tasks.ts";
 import { rowsOf, taskTable } from "./task-table.ts";
 
@@ -35,7 +35,7 @@ function task(taskId: string, name: string, { state = "TASK_RUNNING", agoS = 60,
 
 const failed = { state: "TASK_FAILED", message: "Command exited\nwith status 3" };
 
-function state(tasks: ClusterState["get_state"]["get_tasks"]): ClusterState {
+function state(tasks: object) {
   return {
     get_state: {
       get_tasks: tasks,
