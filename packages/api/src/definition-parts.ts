@@ -224,7 +224,8 @@ export const checkDescriptions = {
   timeoutSeconds: "The time after which a check counts as failed.",
   delaySeconds: "The time between the start of the task and the first check that the agent runs.",
   gracePeriodSeconds: "Failures are ignored for this long after the task starts, or until the first success.",
-  maxConsecutiveFailures: "The task is killed after this many consecutive failures. With 0 it is never killed.",
+  maxConsecutiveFailures:
+    "The task is killed after this many consecutive failures. With 0, a check that Marathon runs never kills the task, and a check that the agent runs kills it at the first failure.",
 } as const;
 
 export const constraintOperators = ["UNIQUE", "CLUSTER", "GROUP_BY", "LIKE", "UNLIKE", "MAX_PER", "IS"] as const;

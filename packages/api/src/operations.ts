@@ -136,8 +136,12 @@ const core = {
     path: "/v2/leader",
     summary: "Make the leader step down",
     query: {
-      backup: optionalText("A `file:///` URI next to --backup_location. The next leader writes a backup to it before it starts."),
-      restore: optionalText("A `file:///` URI next to --backup_location. The next leader replaces its state with this backup."),
+      backup: optionalText(
+        "A `file:///` URI in the same directory as --backup_location. The next leader writes a backup to it before it starts.",
+      ),
+      restore: optionalText(
+        "A `file:///` URI in the same directory as --backup_location. The next leader replaces its state with this backup.",
+      ),
     },
     responses: { 200: returns(messageSchema) },
     errors: { 422: ["invalidParameter"] },

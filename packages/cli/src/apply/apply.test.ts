@@ -257,7 +257,7 @@ test("shows the changes of all files before sending any, and sends none if one i
   const { url, requests } = await marathon({ ...plans, [put]: () => [200, { deploymentId: "d" }] });
   const printedErrors = output("stdout");
   await apply([file(web)], { ...options, wait: false, marathon: url });
-  expect(printedErrors()).toMatch(/^\/web: new, 1 instance started\n\n.*deployment d started\n$/s);
+  expect(printedErrors()).toMatch(/^\/web: new, 1 instance to start\n\n.*deployment d started\n$/s);
   await expect(apply([file(web), file('{"id":"/bad"}')], { ...options, marathon: url })).rejects.toThrow("unknown");
   expect(requests.filter((route) => route === put)).toHaveLength(1);
 });

@@ -73,11 +73,11 @@ function shortened(places: readonly string[]): readonly string[] {
 function whatHappens({ change, restarts, start, stop, keep, isJob }: AppPlan): string {
   if (isJob) return change === "create" ? "a new job" : "a changed job; active runs are not affected";
   if (change === "remove") return `removed, with ${count(stop)}`;
-  if (restarts && stop === 0) return `${count(start)} started`;
+  if (restarts && stop === 0) return `${count(start)} to start`;
   if (restarts) return `${count(stop)} replaced by ${start} new${keep > 0 ? `, ${keep} unchanged` : ""}`;
   const parts = [
-    ...(start > 0 ? [`${count(start)} started`] : []),
-    ...(stop > 0 ? [`${count(stop)} stopped`] : []),
+    ...(start > 0 ? [`${count(start)} to start`] : []),
+    ...(stop > 0 ? [`${count(stop)} to stop`] : []),
     ...(keep > 0 ? [`${keep} unchanged`] : []),
   ];
   return `${change === "create" ? "new, " : ""}${parts.join(", ") || "no instances"}`;

@@ -17,7 +17,7 @@ ${notes.map((note) => `\n  ${note}`).join("")}${notes.length === 0 ? "" : "\n"}
   Try:
     curl -X POST -H "Content-type: application/json" ${marathonUrl}/v2/apps \\
       -d '{"id":"/web","cmd":"python3 -m http.server $PORT0","cpus":0.1,"mem":32}'
-    curl ${marathonUrl}/v2/apps//web/tasks
+    curl ${marathonUrl}/v2/apps/web/tasks
     ${typed("mesos-execute")} --master=${masterUrl.replace("http://", "")} --name=hello --command='echo hi'
 
   Ctrl-C ends it; tasks keep running.
