@@ -40,7 +40,7 @@ export function appInfo(state: MarathonState, app: App, embed: ReadonlySet<AppEm
 
 /**
  * Like `appInfo`, but returns JSON text. Definitions rarely change, so their text is cached and only the runtime state is
- * serialized for each request. This speeds up lists of thousands of apps.
+ * serialized for each request. This speeds up requests that list thousands of apps.
  */
 export function appInfoText(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, nowMs: number): string {
   if (app.onEveryAgent) return JSON.stringify(appInfo(state, app, embed, nowMs)); // Not cached, because its instance count depends on the agents.
@@ -49,7 +49,7 @@ export function appInfoText(state: MarathonState, app: App, embed: ReadonlySet<A
 }
 
 const texts = new WeakMap<App, string>();
-/** Longer definitions are not cached: some contain files of a megabyte. */
+/** The maximum length of a cached definition. Some definitions embed files of a megabyte, which would take too much memory. */
 const maxCachedChars = 10_000;
 
 /** Returns the JSON text of the definition without its closing brace. */
@@ -71,7 +71,8 @@ function embedded(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, 
     fields.tasksHealthy = counts.healthy;
     fields.tasksUnhealthy = counts.unhealthy;
   }
-  // This Mesolite field has its own embed, so that other clients never see a key that Marathon lacks.
+  // `tasksUnreachable` is a Mesolite extension. It has its own embed, so that Marathon clients never see a key that they do not
+  // know.
   if (embed.has("unreachable")) fields.tasksUnreachable = state.instances.tallyOf(app.id).unreachable;
   if (embed.has("deployments")) fields.deployments = deploymentsOf(state, app.id);
   if (embed.has("readiness")) fields.readinessCheckResults = readinessResults(state, app.id);

@@ -48,7 +48,7 @@ export const applyDefinitions: Change = function* (now, _params, request) {
   const update = updateRoot(now, applyEdit(now, definitions, applied), {
     by: request,
     force: flag(request.query, "force"),
-    // Unrelated definitions get separate deployments, so that the deadline or the canaries of one do not affect the others.
+    // Unrelated definitions get separate deployments, so that one app's deadline or canaries do not affect unrelated apps.
     partition: (after, appIds) => linkedApps(after, appIds, indexOf),
   });
   return yield* prepareWithResponse(update, (plan, turn) => {
@@ -70,7 +70,10 @@ function idOf(definition: unknown): string | undefined {
   return typeof id === "string" ? absoluteId(id) : undefined;
 }
 
-/** Groups come first, outer ones before inner ones: a group removes the members that it does not list, and other definitions may add them. */
+/**
+ * Applies groups before apps and pods, and outer groups before inner ones. The order matters because applying a group removes the
+ * members that it does not list, and other definitions in the same request may add such members.
+ */
 function applyEdit(now: ReadContext, definitions: readonly unknown[], applied: Applied): Edit {
   return function* (draft) {
     for (const [index, definition] of definitions.entries()) {

@@ -15,7 +15,9 @@ import { tasksOf } from "./task-json.ts";
 import { textTasks } from "./tasks-text.ts";
 import { versionHistory } from "./versions.ts";
 
-/** Clients confuse the embed prefixes, so all of them are accepted, as is a name without a prefix. */
+/**
+ * The accepted prefixes of `?embed=` values. Clients often use the wrong prefix, so all are accepted, including the empty one.
+ */
 const prefixes = ["group.apps.", "apps.", "app.", ""];
 
 export const listApps: Read = (state, _params, request, nowMs) => {
@@ -40,8 +42,8 @@ export const listApps: Read = (state, _params, request, nowMs) => {
 };
 
 /**
- * This exceeds the number of fields in an app, including nested ones. The limit exists because every name is looked up in every
- * object.
+ * The maximum number of names in `?fields=`. It is limited because every name is looked up in every object. The value is higher
+ * than the number of fields in an app, including nested fields.
  */
 const maxFields = 200;
 

@@ -139,7 +139,7 @@ export const patchApps: Change = changeApps(false);
 interface ResolveOptions {
   readonly mayCreate: boolean;
   readonly partial: boolean;
-  /** The version and the groups of the draft, if the app is part of one. */
+  /** If the app is being added to a draft of the root group, the version and the groups of that draft. */
   readonly version?: string;
   readonly groups?: Root["groups"];
 }
@@ -154,7 +154,8 @@ export function resolveApp(now: ReadContext, sent: RawApp, options: ResolveOptio
   const counted = withoutInstances(now.state, sent, current, !partial);
   if (!counted.ok) return counted;
   const raw = counted.value;
-  // In a full replacement, `version` is only a leftover of an exported definition and does not request a rollback.
+  // If the request replaces the whole definition, its `version` is assumed to be left over from an export and does not trigger a
+  // rollback.
   if (raw.version !== undefined && current && partial) {
     const others = Object.entries(raw).filter(([key, value]) => value !== undefined && key !== "id" && key !== "version");
     if (others.length > 0) return err(invalid([violation("/", "The 'version' field may only be combined with the 'id' field.")]));
@@ -192,7 +193,7 @@ function restart(find: (root: Root, id: string) => App | undefined, notFound: "a
 }
 
 export const restartApp: Change = restart(appAt, "appNotFound");
-/** Apache Marathon can restart only apps. */
+/** Restarts a pod. This is a Mesolite extension: Apache Marathon can restart only apps. */
 export const restartPod: Change = restart(podAt, "podNotFound");
 
 /** `force` defaults to true here, as it always has in Marathon. */

@@ -20,8 +20,8 @@ export interface OverdueDeployment {
 }
 
 /**
- * The queue of changes, most of which are REST requests: the one in progress, which may take several steps, and those that wait
- * for it.
+ * The queue of changes, most of which come from REST requests. One change is in progress at a time, possibly across several
+ * events, and the others wait for it.
  */
 export interface ChangeState {
   /** The change in progress. It has no `requestId` if no client waits for a response. */

@@ -23,8 +23,8 @@ import type { Change, Params } from "./request.ts";
 /** A change that was prepared but will not be applied. */
 export interface DryRun {
   /**
-   * The roles of the apps to launch. The capacity available to these roles determines the placement. If the list is empty, the
-   * master is not queried.
+   * The roles of the apps to launch. Placement is simulated on the capacity that the master reports for these roles. If the list
+   * is empty, the master is not queried.
    */
   readonly roles: readonly string[];
   /** @param capacities the available capacity of each role, or the reason why it is unknown */
@@ -37,8 +37,8 @@ export interface DryRunResponse extends ApiResponse {
 }
 
 /**
- * Implements `?dryRun=true`: prepares a change like a real one and reports what it would do. The dry run only reads the state and
- * runs between the steps of the core, so it does not block other changes.
+ * Implements `?dryRun=true`: prepares the change as usual, but only reports what it would do. The dry run does not modify the
+ * state and runs between the events that the core handles, so it does not block other changes.
  */
 export function* dryRunChange(
   state: MarathonState,
@@ -47,8 +47,8 @@ export function* dryRunChange(
   request: ApiRequestEvent,
   nowMs: number,
 ): Sliced<DryRun> {
-  // The copy pins the current root group. It has its own random generator, so that the dry run does not consume the core's IDs
-  // and ports.
+  // Use a shallow copy of the state, so that the root group stays the same throughout the dry run. The copy has its own random
+  // generator, so that the dry run does not affect the IDs and ports that the core generates.
   const now: ReadContext = { state: { ...state, random: state.random.copy() }, nowMs, isDryRun: true };
   const { update } = yield* change(now, params, request);
   if (update === undefined) return withFixedResponse(errorResponse(400, "badRequest", unsupportedMessage));

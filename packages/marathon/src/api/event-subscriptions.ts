@@ -10,7 +10,7 @@ import type { ApiRequestEvent } from "../messages.ts";
 import type { Turn } from "../turn.ts";
 import type { Read, Write } from "./request.ts";
 
-/** Every URL receives every event, so more than this is either a mistake or abuse. */
+/** The maximum number of callback URLs. Every event is posted to every URL, so a higher number indicates a mistake or abuse. */
 const maxUrls = 100;
 
 const notRunning =
@@ -38,7 +38,7 @@ export const removeCallback: Write = (turn, _params, request) =>
 /** @param change applies the change and returns undefined, or returns an error message if the URL is rejected */
 function changeCallbacks(turn: Turn, request: ApiRequestEvent, change: (urls: Set<string>, url: string) => string | undefined) {
   const { config, callbackUrls } = turn.state;
-  // A callback receives the events of all apps.
+  // A callback receives the events of all apps, so the caller needs permission to view all apps.
   const refusal =
     forbidden(turn.state, request, "update_marathon", "events") ??
     (request.method === "DELETE" ? undefined : forbiddenToViewAll(turn.state, request));

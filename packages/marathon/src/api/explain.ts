@@ -10,7 +10,7 @@ import { getApp } from "./apps-read.ts";
 import { jobNotFound } from "./jobs-read.ts";
 import type { Explain, PendingExplanation } from "./request.ts";
 
-/** If an app is itself named "explain", the path refers to that app. */
+/** Serves `<app>/explain`. If an app exists whose own ID ends in "/explain", the path refers to that app instead. */
 export const explainApp: Explain = (state, [path = ""], request, nowMs) => {
   const id = absoluteId(path);
   const isApp = state.root.apps.has(`${id}/explain`);

@@ -20,7 +20,7 @@ export const getGroup: Read = (state, [path = "/"], request, nowMs) => {
   return { status: 200, body: groupPieces(state, visible.value, id, parseGroupEmbed(request.query["embed"] ?? []), nowMs) };
 };
 
-/** Returns the root group filtered to what the caller may view, or an error if the group `id` is not in it. */
+/** Returns the part of the root group that the caller may view, or an error if that part does not contain the group `id`. */
 function visibleRootWith(
   state: MarathonState,
   root: Root | undefined,

@@ -101,7 +101,7 @@ function* restore({ state }: ReadContext, draft: RootDraft, id: string, text: st
 /** As in Marathon, scaling a group that does not exist changes nothing and is not an error. */
 function* scaleGroup(draft: RootDraft, id: string, factor: number): Sliced<Result<void, Refusal>> {
   for (const app of appsWithin(rootOf(draft), id)) {
-    if (app.onEveryAgent) continue; // Its instance count depends on the agents.
+    if (app.onEveryAgent) continue; // The app's instance count depends on the agents, so it cannot be scaled.
     putApp(draft, scaled(app, Math.ceil(app.instances * factor), draft.version));
     yield 0.1;
   }
@@ -117,7 +117,7 @@ export const deleteGroup: Change = function* (now, [path = "/"], request) {
   );
 };
 
-/** Only enforceRole of a top-level group can be changed this way. */
+/** Handles PATCH of a group. The only field that can be patched is `enforceRole`, and only on a top-level group. */
 export const patchGroup: Change = function* (now, [path = "/"], request) {
   const id = absoluteId(path);
   const node = now.state.root.groups.get(id);

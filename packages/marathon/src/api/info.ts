@@ -24,8 +24,8 @@ export const ping: Read = (_state, _params, { headers }) => {
 export const getLeader: Read = (state) => json<Leader>({ leader: state.config.leaderHostPort });
 
 /**
- * Sends the response first, and then the driver steps down as leader. The next leader performs any backup or restore, at a point
- * where nothing else modifies the state.
+ * Abdicates leadership. The response is sent before this process steps down. Any requested backup or restore is performed by the
+ * next leader when it starts, while nothing else modifies the state.
  */
 export const deleteLeader: Write = (turn, _params, request) => {
   const refusal = forbidden(turn.state, request, "update_marathon", "leader");
@@ -40,8 +40,8 @@ export const deleteLeader: Write = (turn, _params, request) => {
 export const listPlugins: Read = () => json<PluginList>({ plugins: [] });
 
 /**
- * UIs and tools need the framework ID to find Marathon's tasks, so a caller who may not view the configuration still gets the
- * other fields.
+ * A caller without permission to view the configuration still gets the other fields, because UIs and tools need the framework ID
+ * to find Marathon's tasks.
  */
 export const getInfo: Read = (state, _params, request) => {
   const { config } = state;
@@ -62,7 +62,7 @@ export const getInfo: Read = (state, _params, request) => {
   });
 };
 
-/** The release of Metronome whose API `/v1/jobs` follows. */
+/** The Metronome release whose API is implemented under `/v1/jobs`. */
 const metronomeVersion = "0.6.48";
 
 /** Metronome's `/info`. `libVersion` is the version of Marathon, and `config` has the settings that both products share. */
@@ -88,8 +88,8 @@ function redacted(url: string): string {
 }
 
 /**
- * Third-party UIs use the address of the leading master to link to task logs. `--mesos_leader_ui_url` is spread in afterwards and
- * overrides it.
+ * Includes the URL of the leading master, which third-party UIs use to link to task logs. `--mesos_leader_ui_url`, if set,
+ * overrides that URL.
  */
 function marathonConfig({ config, masterUrl }: MarathonState): Record<string, unknown> {
   return {

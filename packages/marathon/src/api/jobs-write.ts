@@ -1,4 +1,4 @@
-/** The write routes of Metronome's `/v1/jobs` API. Each completes within one step. */
+/** The write routes of Metronome's `/v1/jobs` API. Each route completes synchronously. */
 import type { ErrorCode, JobDefinition as Job, ScheduleDefinition as Schedule } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { differencesBetween } from "../dry-run/differences.ts";
@@ -70,7 +70,7 @@ function asObject(body: unknown): object {
   return typeof body === "object" && body !== null && !Array.isArray(body) ? body : {};
 }
 
-/** Builds a route that changes a job definition and supports `dryRun`. */
+/** Builds a route that changes a job definition. The route also supports `dryRun`. */
 function definitionRoute(wanted: Resolve): { readonly write: Write; readonly preview: Preview } {
   const resolve: Resolve = (state, params, request, nowMs) => {
     const [id] = params;
@@ -96,7 +96,7 @@ function definitionRoute(wanted: Resolve): { readonly write: Write; readonly pre
       const change = resolve(turn.state, params, request, turn.nowMs);
       return change.ok ? putJob(turn, change.value) : refusalResponse(change.error);
     },
-    // Dependencies are not checked, because the client may be about to create those jobs too.
+    // A dry run does not check that the job's dependencies exist, because the client may be about to create those jobs too.
     preview: (state, params, request, nowMs) => {
       const change = resolve(state, params, request, nowMs);
       if (!change.ok) return refusalResponse(change.error);
@@ -155,7 +155,10 @@ function checkDependencies(jobs: ReadonlyMap<string, Job>, job: Job): Result<Job
   return ok(job);
 }
 
-/** A dependent job that the caller cannot view or change must not block a deletion: the caller could not resolve the conflict. */
+/**
+ * Whether the caller may view and update a dependent job, and could therefore remove its dependency. Only such jobs block a
+ * deletion, because the caller could not resolve a conflict with any other job.
+ */
 function canDetach(state: MarathonState, caller: Caller, { id }: Job): boolean {
   return (["view_apps", "update_apps"] as const).every((action) => !forbidden(state, caller, action, jobPath(id)));
 }

@@ -3,7 +3,10 @@ import type { Labels } from "../runspec/app/app.ts";
 
 type Predicate = (labels: Labels) => boolean;
 
-/** Every condition is evaluated for every app. Real selectors have only a few. */
+/**
+ * The maximum number of conditions in a selector. It is limited because every condition is evaluated for every app. Real
+ * selectors have only a few conditions.
+ */
 const maxConditions = 100;
 
 /**
@@ -31,7 +34,8 @@ export function parseLabelSelector(input: string): Result<Predicate> {
 function readCondition(text: string): Predicate | undefined {
   const [, name, operator, operand = ""] = comparison.exec(text) ?? membership.exec(text) ?? [];
   if (name === undefined) return undefined;
-  // Interns the key by using it as a property name. Otherwise the engine would read the whole string again for each app.
+  // Intern the key by using it as a property name. Otherwise the JavaScript engine would read the whole string again each time it
+  // looks up the key in an app's labels.
   const [key = ""] = Object.keys({ [unescapeToken(name)]: true });
   if (operator === undefined) return (labels) => Object.hasOwn(labels, key);
   const isList = operator === "in" || operator === "notin";

@@ -2,8 +2,8 @@ import { decodeText, err, ok, parseJsonText, type Result } from "@mesolite/base"
 import type { ApiRequest } from "./request.ts";
 
 /**
- * Bodies are processed recursively, so their depth is limited. The deepest legitimate bodies are nested groups, with two levels
- * per group.
+ * The maximum nesting depth of a request body, limited because bodies are processed recursively. The deepest legitimate bodies
+ * are nested groups, which use two levels per group.
  */
 const maxLevels = 100;
 
@@ -20,7 +20,10 @@ export function parseBody({ body, headers }: Pick<ApiRequest, "body" | "headers"
   return parseJsonText(text.value);
 }
 
-/** Runs before parsing, because the parser would first allocate ten million arrays for ten million brackets. */
+/**
+ * Checks the nesting depth on the raw text. This must happen before parsing, because the parser would allocate ten million arrays
+ * for a body of ten million brackets.
+ */
 function isDeeperThan(levels: number, text: string): boolean {
   let depth = 0;
   for (let i = 0; i < text.length; i++) {

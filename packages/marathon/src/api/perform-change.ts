@@ -1,5 +1,5 @@
 /**
- * Applies changes one at a time. A long change takes several steps, so that other events are handled in between, while later
+ * Applies changes one at a time. A long change is split into slices, so that other events can be handled in between. Later
  * changes wait in a queue.
  */
 import { prepareOverdueRollback } from "../deployments/roll-back.ts";
@@ -11,8 +11,8 @@ import type { ChangeState, PreparedChange, OverdueDeployment } from "./change-st
 import { findRoute, normalizePath, withCommonHeaders } from "./find-route.ts";
 
 /**
- * The maximum number of requests that wait behind a long change. Further ones are rejected. The longest change takes seconds, and
- * legitimate clients do not send this many in that time.
+ * The maximum number of requests that may wait behind a long change. Further requests are rejected. The longest change takes only
+ * seconds, and legitimate clients do not send this many requests in that time.
  */
 const maxWaiting = 1_000;
 

@@ -57,7 +57,7 @@ function instanceStatus(state: MarathonState, app: PodAsApp, instance: Instance,
 }
 
 function stateOf(instance: Instance): { readonly state: InstanceState; readonly message?: string } {
-  if (isScheduled(instance)) return { state: "PENDING" }; // Regardless of how its previous tasks terminated.
+  if (isScheduled(instance)) return { state: "PENDING" }; // A scheduled instance is pending, regardless of how its previous tasks terminated.
   switch (instance.condition) {
     case "Provisioned":
       return { state: "PENDING" };
@@ -113,7 +113,10 @@ function containerStatus(pod: Pod, run: ContainerRun, nowMs: number): ContainerS
   };
 }
 
-/** A container is not healthy until its check has passed. One that has not started yet, or has exited 0, has no such condition. */
+/**
+ * Returns the health condition of a container, which is unhealthy until its check has passed. Returns undefined for a container
+ * that has not started yet or has exited with status 0.
+ */
 function healthCondition({
   isChecked,
   condition,

@@ -43,7 +43,10 @@ export const getPodStatus: Read = (state, [path = ""], _request, nowMs) => {
   return pod ? json(podStatus(state, pod, nowMs)) : refusalResponse({ kind: "podNotFound", id });
 };
 
-/** Marathon returns a bare list. With `?embed=history` the response has the same form as for an app. */
+/**
+ * Returns a plain list of versions, as Marathon does. With `?embed=history`, the response has the same format as the version
+ * history of an app.
+ */
 export const listPodVersions: Read = (state, [path = ""], { query }) => {
   const id = absoluteId(path);
   if (!podAt(state.root, id)) return refusalResponse({ kind: "podNotFound", id });

@@ -72,7 +72,10 @@ function unusedOfferJson({ offer, mismatches, atMs }: UnusedOffer): UnusedOfferJ
   return { offer: offerJson(offer), reason: reasonsOf(mismatches), timestamp: timestampOf(atMs) };
 }
 
-/** Returns the distinct reasons. Marathon checks ports only if every other check passed, apart from the role. */
+/**
+ * Returns the distinct reasons why an offer did not match. As in Marathon, a port mismatch is reported only if no check other
+ * than the role check failed.
+ */
 function reasonsOf(mismatches: readonly Mismatch[]): MismatchReason[] {
   const reasons = [...new Set(mismatches.map(({ reason }) => reason))];
   const arePortsChecked = reasons.every((reason) => reason === "InsufficientPorts" || reason === "UnfulfilledRole");

@@ -40,15 +40,21 @@ export type Read = (state: MarathonState, params: Params, request: ApiRequest, n
 /** A read whose response also needs facts from the master and the agents. */
 export type Explain = (...parameters: Parameters<Read>) => ApiResponse | PendingExplanation;
 
-/** The server fetches the facts of `query` and passes them to `respond`. */
+/**
+ * An explanation that still needs facts from the cluster. The server fetches the facts that `query` lists and passes them to
+ * `respond`.
+ */
 export interface PendingExplanation {
   readonly query: FactQuery;
   readonly respond: (facts: ClusterFacts) => ApiResponse;
 }
 
-/** A handler for a small write, which completes within one step. */
+/** A handler for a small write, which completes synchronously. */
 export type Write = (turn: Turn, params: Params, request: ApiRequestEvent) => ApiResponse;
 /** A handler that reports what a small write would do, for requests with `dryRun`. */
 export type Preview = (state: MarathonState, params: Params, request: ApiRequestEvent, nowMs: number) => ApiResponse;
-/** A handler for a write that may take long. It is prepared in slices from the state in `now`, and applied in one step. */
+/**
+ * A handler for a write that may take a long time. The write is prepared in slices from the state in `now`, and then applied
+ * atomically.
+ */
 export type Change = (now: ReadContext, params: Params, request: ApiRequestEvent) => Sliced<PreparedChange>;

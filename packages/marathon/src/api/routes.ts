@@ -1,4 +1,4 @@
-/** Connects each route of `@mesolite/api` that the core serves to its handler. */
+/** Maps the routes declared in `@mesolite/api` to their handlers in the core. */
 import { appFields, type CoreOperationId, coreOperations, openApiDocument, pathPatternOf, toJsonSchema } from "@mesolite/api";
 import { forbidden, type MarathonAction } from "../permissions/permissions.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
@@ -42,7 +42,10 @@ type Handler =
 
 export type Route = Handler & { readonly method: string; readonly pattern: RegExp };
 
-/** A read that requires permission to view one app. For all apps below a group, as in `/eng/*`, the handler filters instead. */
+/**
+ * Wraps a read handler so that it requires permission to view the app. A path such as `/eng/*` selects all apps below a group and
+ * is not checked here: the handler filters the apps itself.
+ */
 function readApp(read: Read): Handler {
   return {
     read: (state, params, request, nowMs) => {
@@ -83,7 +86,7 @@ function writeJob(write: Write, action: MarathonAction = "update_apps"): Handler
   };
 }
 
-/** Built on the first request, because that takes several milliseconds. */
+/** The OpenAPI document. It is built lazily on the first request, because building it takes several milliseconds. */
 let openApiText: string | undefined;
 
 const handlers: Readonly<Record<CoreOperationId, Handler>> = {

@@ -27,7 +27,10 @@ import type { Params, Read, Write } from "./request.ts";
 /** The encrypted form of a request body. The core never sees the plaintext. */
 type SealedBody = Pick<StoredSecret, "sealed" | "keyId">;
 
-/** Linux limits an environment variable to 128 KiB, and every launch sends its secrets to the agent. */
+/**
+ * The maximum size of a secret. It is small because Linux limits an environment variable to 128 KiB, and because every launch
+ * sends the task's secrets to the agent.
+ */
 const maxBytes = 64 * 1024;
 
 /** Returns the body of a PUT request with the value encrypted. */
@@ -127,7 +130,10 @@ function usersBySecret(state: MarathonState, caller: Caller, hiddenName?: () => 
   return found;
 }
 
-/** Current definitions, older ones that instances still run, and those that a deployment in progress would roll back to. */
+/**
+ * Returns the definitions in use: the current ones, older ones that some instances still run, and those that a deployment in
+ * progress would roll back to.
+ */
 function definitionsInUse(state: MarathonState): ReadonlySet<App> {
   const { root, instances, deployments } = state;
   const found = new Set<App | null | undefined>(root.apps.values());
@@ -144,7 +150,9 @@ function definitionsInUse(state: MarathonState): ReadonlySet<App> {
   return new Set([...found].flatMap((app) => app ?? []));
 }
 
-/** Lets apps and jobs that were waiting for this secret launch. Running tasks keep their current value. */
+/**
+ * Unblocks the launches of apps and jobs that were waiting for this secret. Running tasks keep the value that they started with.
+ */
 function wakeUsers(turn: Turn, name: string): void {
   const specs = [...definitionsInUse(turn.state), ...[...turn.state.jobs.runs.all()].map(({ spec }) => spec)];
   for (const app of specs) {

@@ -128,7 +128,10 @@ function killNow(turn: Turn, withTask: readonly Instance[], wipe: boolean): ApiR
   return json<TaskList>({ tasks });
 }
 
-/** Kills an instance at a client's request. An unreachable one cannot be killed, so it is removed unless it has data. */
+/**
+ * Kills an instance at a client's request. An unreachable instance cannot be killed, so it is removed instead, unless it has
+ * persistent volumes.
+ */
 export function killInstance(turn: Turn, instance: Instance, wipe: boolean): void {
   if (wipe) wipeInstance(turn, instance);
   else if (isUnreachable(instance) && !instance.reservation) decommission(turn, instance);

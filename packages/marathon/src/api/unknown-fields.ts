@@ -25,8 +25,8 @@ interface KnownFields {
 const anything: KnownFields = {};
 
 /**
- * Marathon returns these fields with a definition, or used to accept them. Exporting an app and submitting it again must not
- * cause warnings.
+ * Fields that Marathon adds to a definition in responses, or that it used to accept. They count as known, so that exporting an
+ * app and submitting it again causes no warnings.
  */
 const responseOnlyFields = [...Object.keys(appStatusSchema.fields), "storeUrls"].sort();
 
@@ -37,7 +37,7 @@ function knownOf({ shape }: AnySchema): KnownFields {
   return { fields: new Map(Object.entries(shape.fields).map(([name, field]) => [name, knownOf(field)])) };
 }
 
-/** Adds fields that only responses have, so that clients may send them back. */
+/** Adds response-only fields to the known fields, so that clients may send them back. */
 function withExtraFields(
   { fields = new Map<string, KnownFields>() }: KnownFields,
   names: readonly string[],
@@ -70,7 +70,10 @@ function documentAt(method: string, path: string): KnownFields | undefined {
   return /^\/v2\/groups(?:\/|$)/.test(path) ? group : undefined;
 }
 
-/** Returns true if an empty body can only be a mistake, such as `curl -d @FILE` with a file that does not exist. */
+/**
+ * Returns true if the route requires a body. An empty body is then a mistake, such as `curl -d @FILE` with a file that does not
+ * exist.
+ */
 export function needsBody(method: string, path: string): boolean {
   return documentAt(method, path) !== undefined;
 }
@@ -89,7 +92,7 @@ const maxReported = 5;
 
 /**
  * Returns a warning for each of the first few unknown fields in a body. The warnings are safe to use in a header.
- * @param path a path that `plainPath` has normalized
+ * @param path a path that `normalizePath` has normalized
  */
 export function findUnknownFields(method: string, path: string, body: unknown): readonly string[] {
   if (path === "/v2/apply" && Array.isArray(body)) return [...firstOf(unknownInDefinitions(body), maxReported)];
@@ -127,10 +130,16 @@ function* unknownFields(known: KnownFields, value: unknown, path: string, whole:
   }
 }
 
-/** Longer names are unlikely to be typos, and would be slow to compare. */
+/**
+ * The maximum length of a field name to compare with the known names. Longer names are unlikely to be typos, and would be slow to
+ * compare.
+ */
 const maxNameLength = 40;
 
-/** Synonyms from Docker Compose and Kubernetes. Health checks and apps also use different names for their command. */
+/**
+ * Maps field names from Docker Compose and Kubernetes to their Marathon equivalents. `cmd` and `command` map to each other,
+ * because apps use `cmd` and health checks use `command`.
+ */
 const synonyms = new Map([
   ["command", "cmd"],
   ["cmd", "command"],
@@ -148,8 +157,8 @@ function advice(fields: ReadonlyMap<string, KnownFields>, name: string, whole: K
 }
 
 /**
- * Returns the path of the object where a misplaced field belongs, such as `image` at the top level of an app, if exactly one
- * object has such a field.
+ * Returns the path of the object where a misplaced field belongs, if exactly one object has a field of that name. An example of a
+ * misplaced field is `image` at the top level of an app.
  */
 function parentOfField(name: string, whole: KnownFields): string | undefined {
   const places = [...parentsOfField(name, whole, "")];

@@ -1,4 +1,4 @@
-/** The health of versions, and rollbacks of one app or pod. Apache Marathon has neither. */
+/** Routes that report the health of each version, and that roll back a single app or pod. Apache Marathon has no such routes. */
 import type { VersionRecord } from "@mesolite/api";
 import { rollBackApp } from "../deployments/roll-back.ts";
 import { resetDelay } from "../launch-queue/delay-launches.ts";
@@ -24,7 +24,7 @@ export function versionHistory(state: MarathonState, id: string): readonly Versi
   }));
 }
 
-/** Also finds an app that a deployment in progress removes. */
+/** Builds the rollback handler for apps or for pods. The handler also works for an app that a running deployment is removing. */
 function rollBack(notFound: "appNotFound" | "podNotFound"): Change {
   return function* (now, [path = ""], request) {
     const { root, deployments, versions } = now.state;

@@ -13,7 +13,7 @@ import { json, refusalResponse } from "./responses.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import type { Preview, Read, Write } from "./request.ts";
 
-/** `?app=` selects the volumes of one app or pod, or of all in a group. */
+/** Lists persistent volumes. `?app=` restricts the list to one app, pod or group. */
 export const listVolumes: Read = (state, _params, request) => {
   const canView = viewOf(state, request);
   const scope = absoluteId(request.query["app"]?.[0] ?? "/");
@@ -34,7 +34,10 @@ function deletableVolume(...[state, [id = ""], request]: Parameters<Preview>): R
   return err({ kind: "conflict", code: "inUse", message });
 }
 
-/** A suspended instance is removed with its volume. Its other volumes are retained. */
+/**
+ * Destroys a volume. If the volume belongs to a suspended instance, the instance is removed too, and its other volumes are
+ * retained.
+ */
 function destroy(turn: Turn, { id, instanceId }: Volume): void {
   const isNamed = ({ uuid }: ReservedVolume): boolean => uuid === id;
   const instance = turn.state.instances.get(instanceId);

@@ -11,7 +11,8 @@ import type { MarathonState } from "../state/marathon-state.ts";
 type Wait = InstanceWait["waitsFor"];
 
 /**
- * The maximum number of apps per step, and of instances per app, that are listed individually. The counts include all instances.
+ * The maximum number of apps to list per deployment step, and of instances to list per app. The reported counts still include all
+ * instances.
  */
 const maxApps = 20;
 const maxInstances = 20;

@@ -18,7 +18,7 @@ export function* backupLines(store: ReadonlyMap<string, Uint8Array>): Generator<
   yield trailer(keys.length);
 }
 
-/** Almost all values are JSON, and are embedded as such to keep them readable. */
+/** Formats one entry of the backup. Almost all values are JSON, which is embedded directly so that the backup stays readable. */
 function lineOf(key: string, value: Uint8Array): string {
   const name = JSON.stringify(key);
   const text = decodeUtf8(value);

@@ -8,8 +8,8 @@ type Contents = ReadonlyMap<string, Uint8Array>;
 
 /**
  * Returns the contents of the store after a backup is restored over it. A restore rolls back definitions, but not the agents'
- * disks, so volumes that are not in the backup are retained. A pending deletion stays pending, unless the backup has an owner for
- * its volumes.
+ * disks, so volumes that are not in the backup are retained. Volumes that are waiting to be deleted are still deleted, unless the
+ * backup assigns them an owner.
  */
 export function restoredStore(current: Contents, backup: Contents, nowMs: number): Contents {
   const result = new Map(backup);
@@ -34,7 +34,7 @@ export function restoredStore(current: Contents, backup: Contents, nowMs: number
   return result;
 }
 
-/** A restore is also the remedy for a damaged store, so a record that cannot be parsed is skipped. */
+/** Skips a record that cannot be parsed, because a restore is also used to repair a damaged store. */
 function read<T>(store: Contents, key: string): T | undefined {
   const value = store.get(key);
   try {

@@ -41,12 +41,14 @@ export function advanceAction(turn: Turn, plan: DeploymentPlan, action: Deployme
   return "done";
 }
 
-/** Replaces lost instances of an app whose update waits for an earlier step of its deployment, which may be paused for days. */
+/**
+ * Replaces lost instances of an app while its update is waiting for an earlier deployment step. That step may be paused for days.
+ */
 export function keepStableScale(turn: Turn, appId: string): void {
   const app = turn.state.root.apps.get(appId);
   const held = heldUpdateOf(turn.state, appId);
   if (!app || held?.canaries !== 0 || turn.state.deployments.ofApp(appId).some(({ open }) => open.has(appId))) return;
-  // After a failover a deployment repeats its finished steps, although the update of this app may have begun.
+  // The update of this app may already have begun, because a deployment repeats its finished steps after a failover.
   if (turn.state.instances.countWhere(appId, (instance) => isNew(app, instance)) > 0) return;
   fillWithStable(turn, app, held.stable, Math.min(app.instances, held.stable.instances));
 }
@@ -80,9 +82,9 @@ function stop(turn: Turn, appId: string): boolean {
 }
 
 /**
- * Retires inactive unreachable instances of an old definition when the action finishes. They do not block the deployment, but one
- * that returned later would be kept instead of a new instance.
- * @returns false if some remain because the kill budget of this step is used up
+ * Retires inactive unreachable instances of an old definition when the action finishes. They do not block the deployment, but if
+ * one of them became reachable again later, it would be kept instead of a new instance.
+ * @returns false if some instances remain because the limit on kills per event has been reached
  */
 function retireReplaced(turn: Turn, app: App): boolean {
   const { instances } = turn.state;
@@ -92,13 +94,16 @@ function retireReplaced(turn: Turn, app: App): boolean {
   return instances.countWhere(app.id, isReplaced) === 0;
 }
 
-/** Returns true once the surplus instances are gone and enough instances are running and healthy, and the new ones are ready. */
+/**
+ * Scales an app. Returns true once the surplus instances are gone, enough instances are running and healthy, and the new
+ * instances are ready.
+ */
 function scale(turn: Turn, app: App, preferred: ReadonlySet<string>): boolean {
   scaleTo(turn, app, app.instances, preferred);
   const { instances } = turn.state;
   const { leaving, counted, healthy, notUnhealthy } = instances.tallyOf(app.id);
   if (leaving > 0) return false;
-  if (counted > app.instances) return false; // The surplus exceeds the kill budget of this step.
+  if (counted > app.instances) return false; // Some surplus instances remain, because only a limited number are killed per event.
   if (notUnhealthy < app.instances) return false;
   if (healthy >= app.instances && app.readinessChecks.length === 0 && !requiresSteadyInstances(app)) return true;
   const isFit = (instance: Instance): boolean =>
@@ -110,19 +115,22 @@ function scale(turn: Turn, app: App, preferred: ReadonlySet<string>): boolean {
 }
 
 /**
- * A new instance must pass the app's health checks, if any. An old instance may have no checks, so it counts as healthy until one
- * fails.
+ * A new instance must pass the app's health checks, if any. An old instance may come from a definition without checks, so it
+ * counts as healthy unless a check has failed.
  */
 export function isHealthyForDeployment(app: App, instance: Instance): boolean {
   return isHealthy(instance, isNew(app, instance) && app.healthChecks.length > 0);
 }
 
-/** The minimum uptime of an instance without checks. A missing program, or one with an invalid option, exits within this time. */
+/**
+ * How long an instance without checks must run before it counts as working. A task whose program is missing or has an invalid
+ * option exits within this time.
+ */
 const minUptimeMs = 2_000;
 
 /**
- * Returns the time until an instance counts as steady, or 0 if it already does. Only apps with a deadline or canaries wait, so
- * that a crash at startup is detected while a rollback is still possible.
+ * Returns the time until an instance has run long enough to count as steady, or 0 if it already has. Only apps with a deadline or
+ * canaries have this wait. It ensures that a crash at startup is detected while a rollback is still possible.
  */
 export function steadyInMs(app: App, { sinceMs }: Instance, nowMs: number): number {
   return requiresSteadyInstances(app) ? Math.max(0, sinceMs + steadyMs - nowMs) : 0;
@@ -208,15 +216,19 @@ function trimLost(turn: Turn, app: App): void {
   retireInstances(turn, app.id, orderOfKills(turn, app, lost).slice(0, surplus));
 }
 
-/** There are too many new instances after the app is scaled down, or when an unreachable one returns after it was replaced. */
+/**
+ * Retires surplus instances of the new definition. A surplus arises when the app is scaled down, or when an unreachable instance
+ * returns after it was replaced.
+ */
 function trimNew(turn: Turn, app: App, max: number): void {
   const fresh = turn.state.instances.ofApp(app.id).filter((instance) => counts(instance) && isNew(app, instance));
   if (fresh.length > max) retireInstances(turn, app.id, orderOfKills(turn, app, fresh).slice(0, fresh.length - max));
 }
 
 /**
- * Instances that return from unreachable agents use capacity that new instances were scheduled for. This retires the excess
- * instances that have no task yet. `replaceMoves` then chooses an old instance to kill, and schedules a new one once it is gone.
+ * Retires instances that have no task yet if the app exceeds its instance limit. This happens when instances return from
+ * unreachable agents after new instances were scheduled in their place. `replaceMoves` then chooses an old instance to kill, and
+ * schedules a new instance once the old one is gone.
  */
 function trimWaiting(turn: Turn, app: App): void {
   const maxInstances = maxConcurrentInstances(app);

@@ -1,6 +1,6 @@
 /**
- * Timers for deployment deadlines and for the automatic promotion of canaries. A new leader restarts both, because there may have
- * been no leader for a long time.
+ * Timers for deployment deadlines and for the automatic promotion of canaries. A new leader restarts both timers from zero,
+ * because the cluster may have been without a leader for a long time.
  */
 import { type Deployment, type DeploymentPlan, isPaused } from "../model/deployment.ts";
 import type { MarathonState } from "../state/marathon-state.ts";

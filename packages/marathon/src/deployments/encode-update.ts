@@ -8,7 +8,7 @@ import { storeKeys } from "../store-keys.ts";
 
 /** The encoded values that an update writes to the store. */
 export interface EncodedUpdate {
-  /** Writes for each changed app and its new version, and deletions of its evicted versions. */
+  /** The store operations that write each changed app and its new version, and that delete its evicted versions. */
   readonly apps: readonly Put[];
   /** The stored versions that exceed `--zk_max_versions`, by app ID. */
   readonly evicted: ReadonlyMap<string, readonly string[]>;
@@ -17,9 +17,9 @@ export interface EncodedUpdate {
 }
 
 /**
- * Serializes each app only once, although it is stored under four keys: the app, its version, the root version and the
- * deployment. The last two contain all changed apps and are assembled from chunks. With 10,000 apps each is 10 MB, which takes 30
- * ms to encode in one call.
+ * Encodes an update for the store. Each app is serialized only once, although it is stored under four keys: the app, its version,
+ * the root version and the deployment. The last two values contain all changed apps, so they are assembled from chunks: with
+ * 10,000 apps, each is 10 MB and would take 30 ms to encode in one call.
  */
 export function* encodeUpdate(
   plan: DeploymentPlan,

@@ -10,7 +10,8 @@ export function onPauseEnded(turn: Turn, deploymentId: string, appId: string): v
 }
 
 /**
- * Returns the apps with unpromoted canaries in the first unfinished step that has any. The apps of later steps pause separately.
+ * Finds the first unfinished deployment step that has unpromoted canaries, and returns the apps that have them. The apps of later
+ * steps are promoted separately.
  */
 export function nextToPromote({ plan, stepIndex }: Deployment): readonly string[] {
   const hasCanaries = (id: string): boolean =>

@@ -7,8 +7,8 @@ import { healthOf, healthyVersionsOf, isRunningWell } from "../versions/version-
 
 /**
  * Returns the last working definition of an app that a deployment updates. Usually this is the definition from before the
- * deployment. If that one never worked, because the deployment replaced another failing deployment, the result is an earlier
- * definition at the current scale.
+ * deployment. However, if the deployment replaced another failing deployment, that definition may never have worked. The result
+ * is then an earlier definition with the current instance count.
  * @param version the version to give the result if it differs from the stored definition
  * @returns undefined if no definition of the app has worked
  */

@@ -12,7 +12,10 @@ import { advanceAction } from "./actions.ts";
 import { clearDeploymentTimers, recordPause, updateDeadline, watchDeadline, watchPause } from "./deployment-timers.ts";
 import { deploymentOfApps } from "./split-plan.ts";
 
-/** Starts a deployment. It advances at the end of this turn, and of every later turn that touches one of its apps. */
+/**
+ * Starts a deployment. The deployment advances once the current event has been handled, and again after every later event that
+ * affects one of its apps.
+ */
 export function startDeployment(turn: Turn, deployment: Deployment, encoded: Uint8Array): void {
   const { plan } = deployment;
   turn.state.deployments.set(plan.id, deployment);
@@ -25,7 +28,7 @@ export function startDeployment(turn: Turn, deployment: Deployment, encoded: Uin
   if (affected.length > appsPerSlice) turn.leaveAppsUnsettled();
   checkReadinessOfRunning(turn, plan);
   watchDeadline(turn, plan);
-  if (deployment.open.size === 0) advance(turn, deployment, []); // The plan is empty, so no app would trigger this.
+  if (deployment.open.size === 0) advance(turn, deployment, []); // The plan is empty, so no change to an app would ever advance the deployment.
 }
 
 /** Resumes the deployments of the previous leader, and repeats the readiness checks of the instances that they launched. */
@@ -40,8 +43,8 @@ export function resumeDeployments(turn: Turn): void {
 }
 
 /**
- * Starts readiness checks for instances that are already running. A restart waits for all that have the new definition, which
- * happens in a rollback. Scaling waits only for those that started at or after `sinceMs`.
+ * Starts readiness checks for instances that are already running. A restart action checks all instances that already have the new
+ * definition, as they can in a rollback. A scale action checks only the instances that started at or after `sinceMs`.
  */
 function checkReadinessOfRunning(turn: Turn, plan: DeploymentPlan, sinceMs = Infinity): void {
   const { root, instances } = turn.state;
@@ -58,7 +61,7 @@ function checkReadinessOfRunning(turn: Turn, plan: DeploymentPlan, sinceMs = Inf
 
 /**
  * Cancels a deployment without undoing the changes that it has made.
- * @param successor the plan that replaces it, which keeps the readiness results of the apps that both change
+ * @param successor the plan that replaces the deployment; readiness results are kept for the apps that are in both plans
  */
 export function cancelDeployment(turn: Turn, deployment: Deployment, reason: CancelReason, successor?: DeploymentPlan): void {
   remove(turn, deployment, successor);
@@ -70,7 +73,10 @@ export function cancelDeployment(turn: Turn, deployment: Deployment, reason: Can
   publishFailed(turn, deployment.plan, reason);
 }
 
-/** Moves the apps of `successor` out of a deployment, which continues with its other apps. It is cancelled if it has no others. */
+/**
+ * Removes the apps of the plan `successor` from a deployment. The deployment continues with its remaining apps, or is cancelled
+ * if none remain.
+ */
 export function detachApps(turn: Turn, deployment: Deployment, reason: CancelReason, successor: DeploymentPlan): void {
   const others = new Set(affectedApps(deployment.plan).filter((id) => !successor.change.apps[id]));
   if (others.size === 0) return cancelDeployment(turn, deployment, reason, successor);
@@ -86,8 +92,8 @@ export function detachApps(turn: Turn, deployment: Deployment, reason: CancelRea
 }
 
 /**
- * A request that changes nothing also creates a deployment, because the response and the events refer to one. Such deployments
- * are not logged.
+ * Logs a deployment unless it affects no apps. Even a request that changes nothing creates a deployment, because the response and
+ * the events need a deployment ID.
  */
 function logChange(turn: Turn, plan: DeploymentPlan, what: string): void {
   if (affectedApps(plan).length > 0) log(turn, "info", `Deployment ${plan.id} of ${namesOf(plan)} ${what}`);

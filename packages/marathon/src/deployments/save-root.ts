@@ -12,7 +12,7 @@ export function saveRoot(turn: Turn, after: Root, change: RootChange, encoded: E
   const { state } = turn;
   state.root = after;
   turn.persist(storeKeys.root, after.version);
-  for (const put of encoded.apps) turn.puts.push(put); // Nothing else in this turn writes these keys.
+  for (const put of encoded.apps) turn.puts.push(put); // No other code writes these keys while this event is handled.
   for (const [id, { before, after: app }] of Object.entries(change.apps)) {
     if (app) keepVersion(turn, app, encoded.evicted.get(id));
     else state.versions.delete(id); // The app can still be restored from a root version.

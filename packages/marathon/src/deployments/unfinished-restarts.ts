@@ -15,7 +15,7 @@ export function unfinishedRestarts(cancelled: readonly Deployment[], target: Roo
   return new Set(restarting.filter((app) => target.apps.has(app)));
 }
 
-/** Adds these apps to a change so that the new deployment locks them too. Reverting the change leaves them unchanged. */
+/** Adds these apps to a change so that the new deployment locks them too. Rolling the change back does not modify these apps. */
 export function withApps(change: RootChange, apps: ReadonlySet<string>, target: Root): RootChange {
   const added = [...apps].flatMap((id) => {
     const app = target.apps.get(id);

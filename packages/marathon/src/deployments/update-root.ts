@@ -63,9 +63,9 @@ export function nextVersion({ state, nowMs }: ReadContext): string {
 }
 
 /**
- * All changes to app definitions go through this function. It runs in slices to edit a draft, assign ports and versions,
- * validate, plan and encode. `make` then checks for conflicts, stores the change and starts the deployment in a single turn. Only
- * one update may be in progress, so that the root group cannot change in between.
+ * All changes to app definitions go through this function. It edits a draft, assigns ports and versions, validates, plans and
+ * encodes, all in slices. `make` then atomically checks for conflicts, stores the change and starts the deployment. Only one
+ * update may be in progress, so that the root group cannot change before `make` is called.
  */
 export function* updateRoot(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<RootUpdate> {
   const prepared = yield* prepare(now, edit, options);
@@ -73,7 +73,8 @@ export function* updateRoot(now: ReadContext, edit: Edit, options: UpdateOptions
     const result = prepared.ok ? apply(turn, prepared.value, options) : prepared;
     if (!result.ok) {
       const { status, message } = errorResponseOf(result.error);
-      // All subscribers receive this event, and the message may name an app that some of them may not view.
+      // With ACLs, omit the error message: all subscribers receive this event, and the message may name an app that some of them
+      // may not view.
       const reason = turn.state.config.acls ? `The change was rejected with status ${status}` : message;
       turn.publish("group_change_failed", { groupId: "/", version: nextVersion(turn), reason });
     }
@@ -117,7 +118,8 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   yield changed;
   const after = rootOf(draft);
   yield changed;
-  // Some of these may finish before the change is applied. The new deployment then has no work left for their apps.
+  // Some conflicting deployments may finish before the change is applied. The new deployment then has no work left for their
+  // apps.
   const conflicting = conflictsOf(state, diff);
   const refusal =
     options.by === "marathon"
@@ -158,7 +160,8 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
 }
 
 /**
- * The first part keeps the ID of the whole plan. Returns no parts if there is only one, or more than `--max_running_deployments`.
+ * Splits a plan into one deployment per set of apps. The first deployment keeps the ID of the whole plan. Returns an empty list
+ * if there would be only one deployment, or more than `--max_running_deployments`.
  */
 function* partsOf(
   state: MarathonState,
@@ -175,7 +178,7 @@ function* partsOf(
   return parts;
 }
 
-/** In a cheap pass over all apps of a change, this many apps count as one unit of a slice's budget. */
+/** The number of apps that count as one unit of work towards a slice's budget, in loops that do little work per app. */
 const appsPerWorkUnit = 100;
 
 const emptyEncoding: EncodedUpdate = {
@@ -251,10 +254,10 @@ function* setVersions(before: Root, draft: RootDraft): Sliced<void> {
 function versioned(old: App, app: App, version: string): App {
   if (app.versionInfo.lastConfigChangeAt === forcedRestart)
     return { ...app, versionInfo: { lastScalingAt: version, lastConfigChangeAt: version } };
-  // A rollback restores an earlier configuration under its own configuration version.
+  // In a rollback, the restored definition keeps its original configuration version.
   const configVersion = app.versionInfo.lastConfigChangeAt;
   if (configVersion !== version && configVersion !== old.versionInfo.lastConfigChangeAt) return app;
-  // Definitions that differ only in how different releases store them do not cause a restart.
+  // Do not restart the app if the two definitions differ only because different releases stored them in different formats.
   if (!isSameConfig(old, app) && !isSameConfig(inCurrentFormat(old), inCurrentFormat(app))) return app;
   if (old.instances === app.instances) return old;
   return { ...app, versionInfo: { lastScalingAt: version, lastConfigChangeAt: old.versionInfo.lastConfigChangeAt } };

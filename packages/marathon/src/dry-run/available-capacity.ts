@@ -8,8 +8,8 @@ export interface AvailableCapacity {
   readonly role: string;
   readonly agents: readonly AgentCapacity[];
   /**
-   * The cluster-wide amounts that the role's quota limit, and the guarantees of other roles, still allow. Unlimited resources are
-   * absent.
+   * How much more the role may use across the cluster before it reaches its quota limit (`limitLeft`) or cuts into the guarantees
+   * of other roles (`headroomLeft`). Unlimited resources are absent.
    */
   readonly limitLeft: Amounts;
   readonly headroomLeft: Amounts;

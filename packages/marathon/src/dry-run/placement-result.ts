@@ -13,7 +13,10 @@ export interface PlacementResult {
   readonly placed: PlacedInstance[];
   /** The number of instances that could not be placed. */
   waiting: number;
-  /** The waiting instances that can run only on the agent with their volumes, with the reason why they cannot start there. */
+  /**
+   * The waiting instances that can run only on the agent that holds their volumes, each with the reason why it cannot start
+   * there.
+   */
   readonly atHome: Omit<WaitsForData, "kind">[];
   /** Set if quota or a missing secret blocks the launch, regardless of the agents. */
   lack?: QuotaLack | UnavailableSecrets | undefined;

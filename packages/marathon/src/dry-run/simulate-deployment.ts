@@ -110,7 +110,7 @@ function* advance(cluster: SimulatedCluster, simulated: SimulatedApp): Sliced<bo
   const { outcome, old, homes } = simulated;
   const { start, stop } = movesOf(simulated);
   for (const instance of old.splice(0, stop)) {
-    if (instance.reservation) homes.unshift(instance); // The data that was used last is reused first.
+    if (instance.reservation) homes.unshift(instance); // Reuse the most recently used volumes first.
     else cluster.end(instance);
   }
   outcome.waiting += start;

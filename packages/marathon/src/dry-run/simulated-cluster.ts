@@ -26,8 +26,8 @@ import type { PlacementResult } from "./placement-result.ts";
 import { type Budget, budgetOf, quotaShortfall, spend } from "./quota-budget.ts";
 
 /**
- * The maximum number of attempts to fit a task on an agent: about half a second of work, done in slices. Instances that have not
- * been tried by then get no predicted placement.
+ * The maximum number of attempts to fit a task on an agent. This is about half a second of work, which is done in slices. No
+ * placement is predicted for the instances that remain when the limit is reached.
  */
 const maxAttempts = 100_000;
 
@@ -73,8 +73,8 @@ export class SimulatedCluster {
   }
 
   /**
-   * Starts an instance on the agent that has its volumes. It keeps the resources that its last task had reserved, and anything
-   * beyond that must be free.
+   * Starts an instance on the agent that has its volumes. The instance keeps the resources that were reserved for its last task.
+   * Any additional resources must be free on that agent.
    */
   resume(outcome: PlacementResult, instance: Instance): void {
     if (outcome.lack?.kind === "waitsForSecrets") return;
@@ -160,7 +160,7 @@ export class SimulatedCluster {
     }
   }
 
-  /** Launches up to as many instances on one agent as a single offer may be used for. */
+  /** Launches instances on one agent, up to the maximum number of instances per offer. */
   *#launchAt(
     outcome: PlacementResult,
     site: SimulatedAgent,
@@ -220,8 +220,8 @@ function growth(from: App | undefined, to: App): { readonly name: (typeof scalar
 }
 
 /**
- * Estimates the resources of an instance's task. Marathon can only be sure that they are reserved if the app does not accept
- * unreserved resources.
+ * Estimates the resources of an instance's task. They are treated as reserved only if the app does not accept unreserved
+ * resources, because Marathon cannot tell otherwise.
  */
 function resourcesOf(app: App, { task }: Instance): Resource[] {
   const isReserved = app.acceptedResourceRoles?.includes(unreserved) === false;

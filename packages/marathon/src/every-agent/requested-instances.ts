@@ -6,9 +6,9 @@ import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
 /**
- * Validates `instances` in a request for an app with `onEveryAgent`, where the number of agents determines the count. A client
- * may send back the value that it read, which is ignored; any other value is rejected. An app that turns `onEveryAgent` off keeps
- * its current count.
+ * Validates `instances` in a request for an app with `onEveryAgent`, where the number of agents determines the count. If the
+ * client sends back the value that it read, the value is ignored. Any other value is rejected. An app that turns `onEveryAgent`
+ * off keeps its current count.
  * @param isReplacement the request replaces the whole definition, so omitted fields are reset
  */
 export function withoutInstances(
@@ -19,7 +19,7 @@ export function withoutInstances(
 ): Result<RawApp, Refused> {
   const shown = present?.onEveryAgent ? instancesOf(state, present) : undefined;
   if (raw.onEveryAgent ?? (!isReplacement && present?.onEveryAgent)) {
-    // Stored definitions have the default value of 1.
+    // Also accept 1, which is the default value that stored definitions contain.
     const isStored = raw.onEveryAgent === true && raw.instances === 1;
     const isEcho = raw.instances === undefined || raw.instances === shown || isStored;
     return isEcho ? ok({ ...raw, instances: undefined }) : err({ kind: "invalid", violations: [notScalable] });

@@ -11,14 +11,20 @@ import { heldUpdateOf, nextSpec } from "../versions/canaries.ts";
 
 /** How long to collect offers after a REVIVE. All agents are offered within one or two seconds. */
 const discoveryMs = 3_000;
-/** Offers that were declined without matching return after Mesos's default filter of five seconds. */
+/**
+ * How long to collect offers if some were declined without being matched. The master offers those agents again after its default
+ * filter of five seconds.
+ */
 const extendedDiscoveryMs = 7_000;
 /**
- * How long to wait before sending REVIVE. When a task exits, its agent has more free resources than were declined, so it is
- * usually offered without one.
+ * How long to wait for an agent's offer before sending REVIVE. A REVIVE is usually unnecessary: when a task exits, its agent has
+ * more free resources than Marathon last declined, so the master offers the agent again.
  */
 const reviveAfterMs = 5_000;
-/** An agent that sends no offers for this long is forgotten. Usually it left the cluster while Marathon was disconnected. */
+/**
+ * How long an agent may send no offers before Marathon forgets it. Such an agent has usually left the cluster while Marathon was
+ * disconnected.
+ */
 const forgetAfterMs = 10 * 60_000;
 
 /** Updates the agent coverage of an app. Called before the app's desired and actual state are compared. */
@@ -27,11 +33,13 @@ export function updateCoverage(turn: Turn, appId: string): void {
   const app = state.root.apps.get(appId);
   if (!app?.onEveryAgent) return void state.coverage.delete(appId);
   const known = state.coverage.get(appId);
-  // Agents that match only the new definition are declined while an update is held, so they must be offered again afterwards.
+  // While an update is on hold, Marathon declines the agents that match only the new definition. The " held" suffix makes the
+  // version change when the hold ends, which restarts discovery so that those agents are offered again.
   const configVersion = `${app.versionInfo.lastConfigChangeAt}${isPlacementChangeHeld(turn, app) ? " held" : ""}`;
   const coverage = known?.configVersion === configVersion ? known : startDiscovery(turn, app, configVersion);
   if (state.instances.tallyOf(appId).scheduled > 0) {
-    // Such apps have no scheduled instances. Whatever happened to the last task, the agent's next offer creates a new instance.
+    // Apps with `onEveryAgent` keep no scheduled instances. Regardless of how the last task terminated, the agent's next offer
+    // creates a new instance.
     for (const instance of state.instances.ofApp(appId)) if (isScheduled(instance)) expungeInstance(turn, instance);
   }
   waitForOffers(turn, app, coverage);
@@ -104,7 +112,8 @@ function waitForOffers(turn: Turn, app: App, coverage: Coverage): void {
 }
 
 /**
- * Retires duplicate instances on an agent. They exist after `onEveryAgent` is enabled, or when an unreachable instance returns.
+ * Retires duplicate instances on an agent. Duplicates arise when `onEveryAgent` is enabled for an existing app, or when an
+ * unreachable instance returns.
  */
 export function keepOnePerAgent(turn: Turn, { id }: App): void {
   const first = new Map<string, Instance>();

@@ -15,7 +15,7 @@ interface Findings {
 const maxSuggestions = 3;
 
 /**
- * Returns the actions that would let the app run, smallest first. Each is sufficient by itself.
+ * Returns the actions that would let the app run, smallest change first. Each action is sufficient by itself.
  * @param capacity absent if the size of the agents is unknown
  */
 export function adviceFor(findings: Findings, capacity?: ClusterCapacity): Advice[] {

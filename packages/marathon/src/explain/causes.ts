@@ -25,7 +25,10 @@ export type QuotaLack = CauseOf<"quotaLimit" | "headroom">;
 type TasksFail = CauseOf<"tasksFail">;
 type Blocker = CauseOf<"waitsForDeployment">["blockers"][number];
 
-/** Whether the cause is a lack of matching offers. The last offers and the master's reasons then explain it further. */
+/**
+ * Whether the cause is a lack of matching offers. For such causes, the explanation also includes the last offers and the master's
+ * reasons.
+ */
 export function isOfferCause({ kind }: CauseData): boolean {
   return kind === "noOffers" || kind === "offersDoNotFit" || kind === "agentsWithoutInstance" || kind === "noAgentMatches";
 }
@@ -36,7 +39,7 @@ export function isOfferCause({ kind }: CauseData): boolean {
  */
 const recentFailureMs = 10 * 60_000;
 
-/** A deployment step may have thousands of apps, so only this many are listed. */
+/** The maximum number of blocking apps to list. A deployment step may contain thousands of apps. */
 const maxBlockers = 10;
 
 /** Returns the reasons why an app is not running as specified, with the most immediate obstacle first. */
@@ -206,8 +209,8 @@ function replacedInMs(lost: readonly Instance[], nowMs: number): number | undefi
 }
 
 /**
- * Ignores failures of an older configuration, which say nothing about the current one. The exception is a recent failure of its
- * `beforeKill` command.
+ * Returns the app's last task failure as a cause. Failures of an older configuration are ignored, because they say nothing about
+ * the current one. The exception is a recent failure of the older configuration's `beforeKill` command.
  */
 function failureOf({ failures, failureReasons, versions }: MarathonState, app: App, nowMs: number): TasksFail[] {
   const failure = failures.get(app.id);

@@ -7,7 +7,10 @@ import type { WithoutProblem } from "./messages.ts";
 export interface FactQuery {
   readonly frameworkId: string | undefined;
   readonly role: string;
-  /** Present if the master's explanation is needed: the resources of one task, and the agents whose size is needed. */
+  /**
+   * Present if the master must explain its offers. Contains the resources of one task and the IDs of the agents whose size to
+   * look up.
+   */
   readonly offers: { readonly needs: Amounts; readonly agentIds: readonly string[] } | undefined;
   /** The agents whose status is needed. */
   readonly agentIds: readonly string[];
@@ -19,7 +22,7 @@ export interface MasterFacts {
   readonly offers: RoleOffers;
   /** Absent if the master is too old to report it. */
   readonly capacity?: ClusterCapacity | undefined;
-  /** The master's clock. */
+  /** The time according to the master's clock. */
   readonly atMs: number;
 }
 

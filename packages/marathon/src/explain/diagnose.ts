@@ -29,7 +29,7 @@ export interface AgentMismatch {
   /** The minimal set of changes that would have let a task use the offer. Empty if the task would fit now. */
   readonly changes: readonly FitChange[];
   /**
-   * A change of the definition that lets all instances run. Present only if the app can be made to fit without changing the
+   * A patch to the definition that would let all instances run. Present only if the app can be made to fit without changing the
    * agent.
    */
   readonly patch?: Patch | undefined;
@@ -40,7 +40,7 @@ export function diagnoseApp(state: MarathonState, app: App, nowMs: number, mayVi
   const entry = state.queue.get(app.id);
   const stats = entry?.stats;
   const causes = causesOf(state, app, nowMs);
-  // Earlier offers are irrelevant unless the app is being matched against offers now.
+  // Past offers are relevant only while the app is still being matched against offers.
   const isMatchingOffers = causes.some((cause) => cause.kind !== "noOffers" && isOfferCause(cause));
   return {
     appId: app.id,
@@ -118,16 +118,16 @@ export function agentMismatchOf(
 }
 
 /**
- * If the app accepts none of the roles of an agent's resources, every resource is short as a consequence, so the shortages are
- * omitted.
+ * Omits resource shortages if the app accepts none of the roles of the agent's resources. In that case, the shortages are only a
+ * consequence of the role mismatch.
  */
 function causesAmong(mismatches: readonly Mismatch[]): readonly Mismatch[] {
   return mismatches.some(isForeignRoles) ? mismatches.filter((mismatch) => !isShortage(mismatch)) : mismatches;
 }
 
 /**
- * Scores how far an agent is from matching. Fewer changes score lower. Ties are broken by the relative shortfall, which always
- * adds less than 1.
+ * Scores how far an agent is from matching: the number of changes needed, plus the relative resource shortfall as a tie-breaker.
+ * The tie-breaker is always less than 1.
  */
 function effort(changes: readonly FitChange[]): number {
   const part = (change: FitChange): number =>

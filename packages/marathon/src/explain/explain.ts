@@ -39,7 +39,10 @@ function withFacts(cause: CauseData, { agents, stderr }: ClusterFacts): CauseDat
   return cause.kind === "healthUnknown" && checkResult !== undefined ? { ...cause, stderr: { lines: [checkResult] } } : cause;
 }
 
-/** Whether Marathon knows why each matching agent has no instance. The master's reasons are then about other agents. */
+/**
+ * Whether Marathon already knows, for every matching agent, why it has no instance. If so, any reasons that the master reports
+ * concern other agents.
+ */
 function explainsEveryAgent(causes: readonly CauseData[]): boolean {
   return causes.some(
     (cause) => cause.kind === "agentsWithoutInstance" && cause.agents.every(({ mismatches }) => mismatches.length > 0),
@@ -70,7 +73,10 @@ export function explainPlacement(
   };
 }
 
-/** A task that needs more than the quota allows fits nowhere, regardless of what is freed. */
+/**
+ * Returns the quota shortfall if a task needs more than the quota allows. Such a task fits on no agent, even if resources are
+ * freed.
+ */
 function quotaCause(role: string, needs: Amounts, { limitLeft = {}, headroomLeft = {} }: ClusterCapacity): QuotaLack | undefined {
   for (const [kind, left] of [["quotaLimit", limitLeft] as const, ["headroom", headroomLeft] as const]) {
     const lacking = Object.entries(needs)

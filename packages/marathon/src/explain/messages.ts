@@ -131,7 +131,7 @@ function secretsText({ missing, closed }: CauseOf<"waitsForSecrets">): string {
 function failureText({ runId, atMs, host, state, message }: CauseOf<"tasksFail">, nowMs: number): string {
   const when = `${spanText(nowMs - atMs)} ago${host === "" ? "" : ` on ${host}`}`;
   if (runId !== undefined) return `the last run, ${runId}, failed ${when}: ${message || "no message"}`;
-  // Mesos appends pages of kernel statistics after an empty line.
+  // Keep only the first paragraph, because Mesos appends pages of kernel statistics after an empty line.
   return `the last task ended ${when} with ${state}${detail(message.split("\n\n", 1)[0])}`;
 }
 
@@ -306,7 +306,7 @@ function scalarText(change: ChangeOf<"scalar">): string {
     : `lower ${fieldOf(resource)} to ${total} or less, and free that amount on the agent`;
 }
 
-/** @param patch contains the reduced amount at which all instances fit, rather than just one more */
+/** @param patch contains the reduced amount that lets all instances fit, not just the next instance */
 function lowerText({ resource, by, wanted }: ChangeOf<"scalar">, patch: Patch = {}): string {
   const field = fieldOf(resource);
   return `lower ${field} from ${wanted} to ${rounded(patch[field] ?? wanted - by)}`;
@@ -364,7 +364,7 @@ export function adviceText(advice: WithoutText<Advice>): string {
     case "freeResources":
       return `free ${amountsText(advice.amounts)} on ${advice.host}`;
     case "changeAgent": {
-      // A fixed port can be made available on any agent.
+      // The advice need not name an agent if only fixed ports are missing, because they can be made available on any agent.
       const isAnyAgent = advice.changes.every((change) => change.kind === "ports" && change.missing.length > 0);
       return `${advice.changes.map(({ text }) => text).join("; and ")}${isAnyAgent ? "" : ` (${advice.host})`}`;
     }

@@ -18,14 +18,14 @@ type ScalarChange = Extract<FitChange, { kind: "scalar" }>;
 const unit: Readonly<Record<ScalarName, number>> = { cpus: 0.01, mem: 1, disk: 1, gpus: 1, network_bandwidth: 1 };
 
 /**
- * An app is unlikely to work with less than this fraction of its requested resources. In that case the advice is to run fewer
- * instances.
+ * The smallest fraction of an app's requested resources to suggest. An app is unlikely to work with less, so below this fraction
+ * the advice is to run fewer instances.
  */
 const minFraction = 0.5;
 
 /**
- * Returns a patch that lets all instances of an app run, judging by the last offers. The patch of a single agent only lets the
- * next instance run there, but a new definition applies to every instance.
+ * Returns a patch that would let all instances of an app run, based on the last offers. A patch computed for a single agent is
+ * not enough: it only makes the next instance fit there, whereas a new definition applies to every instance.
  * @param target the agent that the advice is for
  * @param all every agent that sent an offer
  * @param placed the running instances, whose resources the app can reuse
@@ -38,7 +38,7 @@ export function patchForAll(
 ): Patch | undefined {
   if (app.onEveryAgent) return target.patch; // The instance count is not part of the definition.
   const patch = wholePatch(app, target, all, placed);
-  // Only the pod's owner can decide which container gets fewer resources.
+  // Suggest no resource changes for a pod, because only its owner can decide which container should get less.
   return app.pod && patch?.instances === undefined ? undefined : patch;
 }
 
@@ -63,9 +63,9 @@ export function fieldOf(resource: ScalarName): "cpus" | "mem" | "disk" | "gpus" 
 }
 
 /**
- * Returns the largest amount at which every instance fits. An agent's capacity is its free resources plus those of the app's own
- * instances. However, old instances stop only once more instances are ready than the upgrade strategy requires, so the first new
- * ones must fit into the free resources alone.
+ * Returns the largest amount of a resource per instance at which all instances fit. An agent's capacity is its free resources
+ * plus those that the app's own instances use. However, an update stops old instances only when more instances are ready than the
+ * upgrade strategy requires, so the first new instances must fit into the free resources alone.
  */
 function loweredAmount(
   app: App,

@@ -49,8 +49,8 @@ export function isAgentLogLine(line: string): boolean {
 type UnknownField = Pick<Extract<Cause, { kind: "unknownField" }>, "path" | "suggestion" | "parent">;
 
 /**
- * Recovers the parameters of an unknown-field warning. The released formats of the store and of recorded events contain only the
- * message.
+ * Extracts the parameters of an unknown-field warning from its text. This is necessary because the store and recorded events,
+ * whose formats are already released, contain only the text.
  */
 export function parseUnknownField(warning: string): UnknownField {
   return {

@@ -41,8 +41,8 @@ function killUnhealthy(turn: Turn, instance: Instance, result: HealthResult): vo
 }
 
 /**
- * Reports that Marathon or the executor kills a task for failing its health checks. A kill is not a task failure, so the cause
- * would otherwise be invisible.
+ * Reports that Marathon or the executor is killing a task because it failed its health checks. A kill does not normally count as
+ * a task failure, so without this report the operator would not see the cause.
  */
 export function reportUnhealthyKill(turn: Turn, instance: Instance, reason: string): void {
   turn.publish("unhealthy_instance_kill_event", {

@@ -10,8 +10,8 @@ import { applyHealth } from "./apply-health.ts";
 import { nextResult } from "./check-result.ts";
 
 /**
- * The maximum check interval during the grace period, until the first success. Otherwise a deployment would wait a whole interval
- * (a minute by default) for a service that came up just after the first check.
+ * The maximum check interval during the grace period, until a check first succeeds. Without this limit, a deployment would wait a
+ * whole interval (a minute by default) for a service that came up just after the first check.
  */
 const startingIntervalMs = 5_000;
 

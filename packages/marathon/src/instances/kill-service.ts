@@ -50,8 +50,8 @@ export function sendKills(turn: Turn): void {
 const firstRetryMs = 1_000;
 
 /**
- * The delay equals the age of the subscription when the KILL was sent. Retries therefore happen 1, 2, 4, ... s after subscribing,
- * and eventually every `killRetryTimeoutMs`.
+ * Returns how long to wait before retrying a KILL. The delay equals the time between subscribing to the master and sending the
+ * KILL. Retries therefore happen 1, 2, 4, ... seconds after subscribing, and eventually every `killRetryTimeoutMs`.
  */
 function retryDelayMs({ state }: Turn, sentAtMs: number): number {
   return Math.min(Math.max(sentAtMs - state.kills.subscribedAtMs, firstRetryMs), state.config.killRetryTimeoutMs);

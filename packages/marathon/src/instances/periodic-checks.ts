@@ -39,7 +39,10 @@ function launchLimitMs({ condition }: Instance, config: MarathonConfig): number 
   return condition === "Staging" || condition === "Starting" ? config.taskLaunchTimeoutMs : Number.POSITIVE_INFINITY;
 }
 
-/** The most instances that one check may expire, about 10 ms of work. Losing a rack can make thousands unreachable. */
+/**
+ * The maximum number of unreachable instances to expire in one check, which is about 10 ms of work. Losing a rack can make
+ * thousands of instances unreachable.
+ */
 const maxExpired = 500;
 
 /**
@@ -65,8 +68,8 @@ export function checkUnreachable(turn: Turn): void {
 }
 
 /**
- * Returns the time at which an unreachable instance with persistent volumes is replaced by one without its data. The volumes are
- * kept for a later instance. Returns Infinity if the app waits indefinitely, as most resident apps do.
+ * Returns the time at which an unreachable instance with persistent volumes is replaced by a new instance that does not have its
+ * data. The volumes are kept for a later instance. Returns Infinity if the app waits indefinitely, as most resident apps do.
  */
 export function escalatesAtMs({ root }: Pick<MarathonState, "root">, { appId, goal, reservation, task }: Instance): number {
   const residency = root.apps.get(appId)?.residency;
@@ -76,7 +79,7 @@ export function escalatesAtMs({ root }: Pick<MarathonState, "root">, { appId, go
 }
 
 /**
- * Re-evaluates every app. This also decommissions the instances of apps that no longer exist and that no deployment is stopping.
+ * Re-evaluates every app. This also decommissions the instances of deleted apps, unless a deployment is already stopping them.
  */
 export function checkScale(turn: Turn): void {
   const { config, instances, root } = turn.state;

@@ -24,8 +24,8 @@ export function reconcileUnconfirmed(turn: Turn): void {
 }
 
 /**
- * Reconciles the tasks of a lost agent. A master that was elected after they were launched does not know them and reports only
- * the loss of the agent. The next periodic reconciliation may be ten minutes away.
+ * Reconciles the tasks of a lost agent. If the master was elected after the tasks were launched, it does not know about them and
+ * reports only the loss of the agent. The next periodic reconciliation may be ten minutes away.
  */
 export function reconcileAgent(turn: Turn, agentId: string): void {
   const isOnAgent = (instance: Instance): boolean => instance.agent?.agentId === agentId && hasLiveTask(instance);

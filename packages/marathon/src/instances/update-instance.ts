@@ -37,7 +37,9 @@ function hasChanged(before: Instance | undefined, next: Instance): boolean {
   return keys.some((key) => before?.[key] !== next[key]);
 }
 
-/** Includes Killing, because the health check results may explain the kill. */
+/**
+ * Whether the instance is up. Killing counts as up, because the health check results may explain why the task is being killed.
+ */
 function isUp({ condition }: Instance): boolean {
   return condition === "Running" || condition === "Killing";
 }
@@ -62,8 +64,8 @@ export function expungeInstance(turn: Turn, instance: Instance): void {
 }
 
 /**
- * Removes an instance permanently. It is expunged immediately if it has no live task or is unreachable, and killed otherwise. If
- * an unreachable task returns, it belongs to no instance and is killed then.
+ * Removes an instance permanently. The instance is expunged immediately if it has no live task or is unreachable. Otherwise its
+ * task is killed. If an unreachable task returns later, it is killed because it belongs to no instance.
  */
 export function decommission(turn: Turn, instance: Instance): void {
   if (!hasLiveTask(instance) || isUnreachable(instance)) {

@@ -6,7 +6,10 @@ import { type InstanceVolumes, retainedOf, type RetainedVolumes, type VolumeDele
 import { storeKeys } from "../store-keys.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 
-/** Long enough for a REVIVE that waits for `--min_revive_offers_interval`, and for some other roles to get their offers first. */
+/**
+ * How long to request offers in order to clean up a reservation. This allows time for a REVIVE that is delayed by
+ * `--min_revive_offers_interval`, and for some other roles to get their offers first.
+ */
 const cleanupWindowMs = 30_000;
 /** The shortest interval between two polls of the master's reservations. */
 export const minPollIntervalMs = 5_000;
@@ -31,8 +34,8 @@ export function retain(turn: Turn, found: RetainedVolumes): void {
   const known = turn.state.volumes.retained.get(found.instanceId);
   const added = volumesExcept(found.volumes, known?.volumes);
   const volumes = [...volumesExcept(known?.volumes ?? [], found.volumes), ...found.volumes];
-  // An existing record keeps its metadata when more volumes are discovered, because the instance did not use those and its own
-  // record is newer.
+  // When more volumes are discovered, keep the metadata of the existing record. The instance did not use the discovered volumes,
+  // and the existing record is more recent.
   const base = known && found.reason === "discovered" ? known : found;
   putRetained(turn, { ...base, agent: found.agent, role: found.role, volumes });
   turn.touchedApps.add(found.appId);
@@ -62,8 +65,8 @@ export function recordDeletion(turn: Turn, owner: InstanceVolumes, volumes: read
 }
 
 /**
- * Called when an instance is removed. Its volumes are retained unless a client has deleted them. A reservation that no agent has
- * confirmed gets no record: if it exists, the next offer or poll discovers it.
+ * Called when an instance is removed. Its volumes are retained unless a client has deleted them. No record is kept for a
+ * reservation that no agent has confirmed. If such a reservation does exist, the next offer or poll discovers it.
  */
 export function releaseReservation(turn: Turn, instance: Instance): void {
   const record = retainedOf(instance, "appRemoved", turn.nowMs);

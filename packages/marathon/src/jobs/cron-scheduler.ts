@@ -8,14 +8,14 @@ import { saveMarks } from "./save-jobs.ts";
 import { startRun, setStartDeadline } from "./start-run.ts";
 
 /**
- * The maximum number of due jobs to handle in one step, which takes about 5 ms. Ten thousand jobs may be due at midnight, and
- * other events must be handled in between.
+ * The maximum number of due jobs to handle in one batch, which takes about 5 ms. Ten thousand jobs may be due at midnight, and
+ * other events must be handled between batches.
  */
 const maxPerStep = 20;
 
 /**
- * If the clock is set back by less than this, runs may be late but never run twice. After a larger correction, the schedule
- * restarts from the current time.
+ * The largest backward jump of the clock that schedules wait out. After a smaller jump, runs may be late but never run twice.
+ * After a larger jump, the schedule restarts from the current time.
  */
 const maxAheadMs = 3_600_000;
 
@@ -56,8 +56,8 @@ function nextOf({ state, nowMs }: Turn, { id }: Job, schedule: Schedule): number
 }
 
 /**
- * Resets progress that lies far in the future. Otherwise a clock that was wrong for a minute could suspend a schedule for ten
- * years.
+ * Resets a schedule's recorded progress if it lies far in the future. Otherwise a clock that briefly showed a date ten years
+ * ahead would suspend the schedule for ten years.
  */
 function resetFutureProgress(turn: Turn, job: Job, schedule: Schedule): void {
   const marks = marksOf(turn.state.jobs, job.id);
@@ -103,8 +103,8 @@ export function onCronTimer(turn: Turn): void {
 }
 
 /**
- * Starts the earliest due run that has not been handled. A new leader catches up on the runs that were due in the meantime, one
- * at a time, and skips those whose starting deadline has passed.
+ * Starts the earliest due run that has not been handled. A new leader catches up, one run at a time, on the runs that became due
+ * while there was no leader. It skips runs whose starting deadline has passed.
  */
 function startDue(turn: Turn, job: Job, schedule: Schedule): void {
   const { jobs } = turn.state;

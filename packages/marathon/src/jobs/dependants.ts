@@ -12,7 +12,10 @@ export function startDependants(turn: Turn, jobId: string): void {
   }
 }
 
-/** Whether the last finished run of every other dependency succeeded, and did so after the job last started. Active runs do not count. */
+/**
+ * Whether a dependent job should start: for each of its other dependencies, the last finished run must have succeeded after the
+ * dependent job last started. Active runs do not count.
+ */
 function isDue(state: JobState, job: Job, succeededId: string): boolean {
   const { lastStartAtMs = -Infinity } = marksOf(state, job.id);
   return (

@@ -22,7 +22,9 @@ export function saveHistory(turn: Turn, history: JobHistory): void {
   turn.persist(storeKeys.jobHistory(history.jobId), history);
 }
 
-/** Also marks the run for reconciliation, because it may need an instance, or have one that must be stopped. */
+/**
+ * Stores a run and marks it for reconciliation, because the run may need an instance or have an instance that must be stopped.
+ */
 export function saveRun(turn: Turn, active: ActiveRun): void {
   turn.state.jobs.runs.set(active);
   turn.touchedApps.add(active.spec.id);

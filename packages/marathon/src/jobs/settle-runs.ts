@@ -12,8 +12,8 @@ import { forgetRun, saveHistory, saveRun } from "./save-jobs.ts";
 import { setStartDeadline } from "./start-run.ts";
 
 /**
- * Updates the runs that the current step has affected. It must process all of them before any offer is used. Otherwise an
- * instance whose task has terminated would be relaunched like that of an app.
+ * Updates the job runs that the current event has affected. All of them must be updated before any offer is used. Otherwise a
+ * job's instance whose task has terminated would be relaunched as if it belonged to an app.
  */
 export function settleRuns(turn: Turn): void {
   const { runs } = turn.state.jobs;
@@ -64,7 +64,10 @@ function endedTask({ nowMs }: Turn, { condition, task, agent }: Instance): Ended
   };
 }
 
-/** The instance on an unreachable agent is expunged, so its task is reconstructed from the recorded failure. */
+/**
+ * Reconstructs the task of an instance on an unreachable agent from the recorded failure, because the instance has already been
+ * expunged.
+ */
 function lostTask({ state, nowMs }: Turn, specId: string): EndedTask | undefined {
   const failure = state.failures.get(specId);
   if (failure?.state !== "TASK_UNREACHABLE") return undefined;

@@ -20,7 +20,10 @@ export function startRun(turn: Turn, job: Job, due?: JobRun["due"]): ActiveRun {
   return active;
 }
 
-/** Sets the timer for the time by which a run's next task must be launched: the schedule's starting deadline, or the one for retries. */
+/**
+ * Sets the timer for the deadline by which a run's next task must be launched. This is either the schedule's starting deadline or
+ * the retry deadline.
+ */
 export function setStartDeadline(turn: Turn, { run, spec }: ActiveRun): void {
   const atMs = run.due && run.taskCount === 0 ? run.due.startByMs - turn.state.jobs.cron.aheadMs : retryDeadlineMs(run);
   if (run.ends || !Number.isFinite(atMs)) return;
@@ -48,8 +51,8 @@ const capitals = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 const alphanumeric = `${capitals}${capitals.toLowerCase()}0123456789`;
 
 /**
- * Generates an ID such as `20261224020251Kx3dE`: a timestamp and five letters or digits. The first of these is an uppercase
- * letter, which an app ID cannot contain.
+ * Generates an ID such as `20261224020251Kx3dE`: a timestamp and a suffix of five letters or digits. The suffix starts with an
+ * uppercase letter, which an app ID cannot contain.
  */
 function newRunId(turn: Turn, jobId: string): string {
   const { random, jobs } = turn.state;

@@ -14,7 +14,7 @@ import type { Turn } from "../turn.ts";
 import { nextSpec } from "../versions/canaries.ts";
 import { canLaunchMore, launch, placedOf, type MatchRound, type OfferUse } from "./use-offer.ts";
 
-/** Launches an instance of each app with `onEveryAgent` that matches the offer's agent and has no instance there. */
+/** Launches an instance on the offer's agent for each `onEveryAgent` app that matches the agent and has no instance there yet. */
 export function coverAgent(turn: Turn, round: MatchRound, use: OfferUse): void {
   const { state } = turn;
   for (const [appId, coverage] of state.coverage) {

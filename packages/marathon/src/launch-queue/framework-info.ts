@@ -19,7 +19,7 @@ function rolesOfApps({ root, jobs, config }: MarathonState): readonly string[] {
 
 /**
  * Returns the roles of apps with `onEveryAgent`.
- * @param ids the candidate apps, if known, to avoid scanning thousands of others
+ * @param ids the apps to consider; pass these, if known, to avoid scanning thousands of apps
  */
 export function rolesOnEveryAgent({ apps }: Root, ids: Iterable<string> = apps.keys()): ReadonlySet<string> {
   const roles = new Set<string>();

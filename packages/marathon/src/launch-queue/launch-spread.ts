@@ -10,8 +10,9 @@ import { launchSpecs } from "./launchable-apps.ts";
 import { canLaunchMore, launch, moveToEnd, placedOf, type MatchRound, scheduledOf, useOf } from "./use-offer.ts";
 
 /**
- * Launches the instances of apps with `spread` before other apps are matched offer by offer, so that each instance gets the best
- * of all queued offers. Instances with persistent volumes still return to the agent that has their data.
+ * Launches the instances of apps with `spread`. This runs before the other apps are matched against offers one by one, so that
+ * each instance gets the best of all queued offers. Instances with persistent volumes still return to the agent that has their
+ * data.
  */
 export function launchSpread(turn: Turn, round: MatchRound, maxAttempts: number): void {
   for (const appId of [...round.candidates]) {

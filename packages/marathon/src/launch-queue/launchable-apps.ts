@@ -28,13 +28,13 @@ export function mayLaunch(turn: Turn, entry: QueueEntry, app: App): boolean {
 }
 
 function isUnblocked({ state, nowMs }: Turn, spec: App): boolean {
-  // An offer can arrive between the deadline of a job's retry and the timer that fails its run.
+  // The retry deadline of a job run may have passed although the timer that fails the run has not fired yet.
   const run = state.jobs.runs.get(spec.id)?.run;
   if (run && nowMs >= retryDeadlineMs(run)) return false;
   return delayLeftMs(state.queue.get(spec.id), spec, nowMs) === 0 && !unavailableSecrets(state, spec);
 }
 
-/** While an update is held: the definitions that have scheduled instances, the stable one first. */
+/** Returns the definitions that have scheduled instances while an update is on hold, with the stable definition first. */
 export function waitingSpecs(state: MarathonState, app: App): readonly App[] | undefined {
   const held = heldUpdateOf(state, app.id);
   if (!held) return undefined;
@@ -42,7 +42,10 @@ export function waitingSpecs(state: MarathonState, app: App): readonly App[] | u
   return [held.stable, app].filter((spec) => scheduled.some(launchedFrom(state, spec)));
 }
 
-/** The definitions to match an offer with, for an app that may launch. The queue entry is not used, because it may be stale. */
+/**
+ * Returns the definitions of a launchable app to match against an offer. They are not taken from the queue entry, because the
+ * entry may be stale.
+ */
 export function launchSpecs(turn: Turn, app: App): readonly App[] {
   const held = heldUpdateOf(turn.state, app.id);
   if (!held) return turn.state.queue.get(app.id)?.specs && !isUnblocked(turn, app) ? [] : [app];

@@ -26,13 +26,16 @@ import {
   useOf,
 } from "./use-offer.ts";
 
-/** The most app-to-offer match attempts in one step, about 10 ms of work. The remaining offers wait for the next step. */
+/**
+ * The maximum number of attempts to match an app against an offer in one batch, which is about 10 ms of work. The remaining
+ * offers wait for the next batch.
+ */
 const maxAttemptsPerStep = 1_000;
 /** The capacity of the offer queue, like Marathon's --max_queued_offers. Further offers are declined without matching. */
 const maxQueuedOffers = 1_024;
 /**
- * The decline filter for roles that only watch for new agents. The filter does not apply to new agents, or to agents with more
- * free resources than were declined. With 10,000 agents, this duration results in three offers per second.
+ * How long to refuse declined offers for roles that need offers only to discover new agents. The master still offers new agents,
+ * and agents with more free resources than were declined. With 10,000 agents, this duration results in three offers per second.
  */
 const watchedRoleFilterMs = 3_600_000;
 
@@ -49,7 +52,7 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
   if (surplus.length > 0) extendDiscovery(turn);
 }
 
-/** Matches queued offers, up to the limit for one step. */
+/** Matches one batch of queued offers. */
 export function processOffers(turn: Turn): void {
   const { offers, config, coverage, revive } = turn.state;
   if (offers.size === 0) return;
@@ -71,7 +74,7 @@ export function processOffers(turn: Turn): void {
   }
   launchSpread(turn, round, maxAttemptsPerStep);
   for (const offer of [...offers.values()]) {
-    // An offer that is already partly used must be accepted in this step, even beyond the limit.
+    // An offer that is already partly used must be accepted in this batch, even if the attempt limit has been reached.
     if (round.attempts > maxAttemptsPerStep && !round.uses.has(offer.id.value)) continue;
     if (useOffer(turn, round, offer)) offers.delete(offer.id.value);
   }
@@ -89,7 +92,7 @@ export function processOffers(turn: Turn): void {
   if (round.resent.length > 0) turn.state.revive.ranOutOfTokens = true;
 }
 
-/** Without a duration, Mesos applies its short default filter and the offer returns soon. */
+/** Declines offers. Without a duration, the master applies its short default filter and soon offers the resources again. */
 function decline(turn: Turn, offers: readonly Offer[], durationMs: number | undefined): void {
   if (offers.length === 0) return;
   turn.state.counters["mesos.offers.declined"] += offers.length;
@@ -97,7 +100,7 @@ function decline(turn: Turn, offers: readonly Offer[], durationMs: number | unde
   turn.call({ type: "DECLINE", decline: { offer_ids: offers.map((offer) => offer.id), filters } });
 }
 
-/** @returns false if no app has matched so far and the remaining apps must be tried in the next step */
+/** @returns false if no app has matched so far and the remaining apps must be tried in the next batch */
 function useOffer(turn: Turn, round: MatchRound, offer: Offer): boolean {
   const { state } = turn;
   const use = useOf(turn, round, offer);
@@ -117,8 +120,8 @@ function useOffer(turn: Turn, round: MatchRound, offer: Offer): boolean {
   if (use.tasks.length > 0) use.operations.push({ type: "LAUNCH", launch: { task_infos: use.tasks } });
   use.operations.push(...use.groups);
   if (use.operations.length > 0) {
-    // While launches are pending, request the rest of the offer back immediately instead of after Mesos's default five seconds.
-    // This speeds up large scale-ups.
+    // While launches are pending, let the master offer the unused resources again immediately, instead of after its default of
+    // five seconds. This speeds up large scale-ups.
     const filters = round.candidates.length > 0 || use.isWantedBack ? { refuse_seconds: 0 } : undefined;
     turn.call({ type: "ACCEPT", accept: { offer_ids: [offer.id], operations: use.operations, filters } });
   } else if (state.launchTokens <= 0 && (round.candidates.length > 0 || use.isWantedBack)) round.resent.push(offer);
@@ -144,7 +147,7 @@ function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse): voi
       const result = matchOffer(spec, offer, start.pool, others, { config, random, nowMs, homeRegion });
       if (!result.ok) {
         unused ??= result.mismatches;
-        if (start.pool === use.pool) break; // The remaining instances have the same requirements.
+        if (start.pool === use.pool) break; // The remaining instances have the same requirements, so they would not fit either.
         continue;
       }
       launch(turn, round, spec, use, start, result.match);

@@ -46,8 +46,8 @@ function versionsText(specs: readonly App[] | undefined): string | undefined {
 }
 
 /**
- * For an app with `onEveryAgent`, the queue entry counts the agents without an instance. If no agent matches, the entry is kept
- * because it holds the reasons.
+ * Updates the queue entry of an app with `onEveryAgent`, which counts the agents without an instance. If no agent matches, the
+ * entry is kept because it records why the agents did not match.
  */
 function refreshVacancies(turn: Turn, app: App, { open, full }: Coverage): void {
   const { state, nowMs } = turn;

@@ -2,13 +2,14 @@ import { mismatchReasons, type RejectStep } from "@mesolite/api";
 import type { MismatchReason } from "../model/mismatch.ts";
 import type { OfferStats } from "../state/offer-stats.ts";
 
-/** Returns the matching steps in Marathon's order, each with the number of offers that it processed and declined. */
+/** Returns the stages of offer matching in Marathon's order, each with the number of offers that it processed and declined. */
 export function rejectFunnel(processed: number, declined: ReadonlyMap<MismatchReason, number>): readonly RejectStep[] {
   let left = processed;
   return mismatchReasons.flatMap((reason) => {
     const step = { reason, declined: declined.get(reason) ?? 0, processed: left };
     left -= step.declined;
-    // Apache Marathon has no such step and clients may not expect it, so it is omitted when empty.
+    // Apache Marathon does not check network bandwidth and clients may not expect this entry, so omit it if no offer was
+    // declined.
     return step.declined === 0 && reason === "InsufficientNetworkBandwidth" ? [] : [step];
   });
 }
