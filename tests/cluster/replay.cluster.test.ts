@@ -79,7 +79,7 @@ describe("a recorded master", () => {
     expect(rotated()).toBe(true);
     await cluster.master.stop();
     const { output, status } = await runProgram("mesolite", ["replay", records.path]);
-    expect(output).toMatch(/^Recording \S+\n\d+ events from \S+ to \S+, after a snapshot that covers \d+\n/);
+    expect(output).toMatch(/^Recording \S+\n\d+ events from \S+ to \S+, after a snapshot that covers \d+ earlier events\n/);
     expect(output).toMatch(/The state matches the recording at all \d+ checkpoints/);
     expect(status).toBe(0);
     const early = await runProgram("mesolite", ["replay", records.path, "--until", "+0secs"]);

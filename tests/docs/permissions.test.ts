@@ -175,7 +175,7 @@ test("mesolite ps names the missing permissions that hide tasks", async () => {
     return (await runProgram("mesolite", ["ps"], { env })).output;
   };
   expect(await seen("eve")).toMatch(
-    /^Some tasks may be hidden: at http:\S+ you are not authorized for view_frameworks and view_tasks on all objects\n/,
+    /^Some tasks may be hidden: the master at http:\S+ does not grant you view_frameworks and view_tasks on all objects\n/,
   );
   const all = await seen("ann");
   expect(all).toContain(`/${secret}-app`);

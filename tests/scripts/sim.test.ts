@@ -36,7 +36,7 @@ test("prints a failing seed with its last events and a replay command, and exits
   expect(failure, stderr).not.toBeNull();
   const [, seed, what, replay = "", events] = failure ?? [];
   // The planted bug releases resources twice. Either the agent's accounting or the allocator detects it.
-  expect(what).toMatch(/of which|were held by it$/);
+  expect(what).toMatch(/of which|that it does not hold$/);
   expect(stdout).toMatch(/^2 seeds, [12] failed, /m);
   const again = await sim(replay.split(" "), planted);
   expect(again.status).toBe(1);

@@ -16,7 +16,7 @@ test("creates a job with the form, runs it, shows its output, changes its schedu
   await page.getByLabel("ID", { exact: true }).fill("prod.report");
   await page.getByLabel("Command").fill("echo all is well");
   await page.getByLabel("Runs at").fill("0 0 30 2 *");
-  await page.getByText("is never due").waitFor();
+  await page.getByText("matches no date in the future").waitFor();
   await page.getByLabel("Runs at").fill("30 2 * * 1-5");
   await page.getByLabel("Time zone").fill("Europe/Berlin");
   await page.getByRole("button", { name: "See the plan" }).click();

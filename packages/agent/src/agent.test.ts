@@ -190,7 +190,7 @@ describe("every event in every agent phase", () => {
   it("requires exactly one started event, before any other", () => {
     expect(() => new Agent().step({ kind: "pingTimedOut" }, 0)).toThrow("'started'");
     const world = new World().start();
-    expect(() => world.start()).toThrow("started once");
+    expect(() => world.start()).toThrow("started more than once");
   });
 });
 

@@ -74,7 +74,7 @@ export class Agent implements Core<AgentEvent, AgentEffect> {
   }
 
   #start(event: AgentStarted, nowMs: number): readonly AgentEffect[] {
-    assert(this.#state === undefined, "an agent is started once");
+    assert(this.#state === undefined, "the agent was started more than once");
     const { state, random, effects } = initialize(event, nowMs);
     this.#state = state;
     this.#random = random;

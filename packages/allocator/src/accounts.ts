@@ -68,7 +68,7 @@ function indexOf(holdings: readonly Holding[], client: number): number {
 /** Releases resources that a client holds and returns them as a split. If `free` is set, they go back to the free pool. */
 export function releaseResources(pool: Pool, agent: number, client: number, resources: Resources, free: boolean): Split {
   const holding = holdingOf(pool, agent, client);
-  assert(holding !== undefined, `client ${client} holds something of agent ${pool.agents.ids[agent]}`);
+  assert(holding !== undefined, `client ${client} releases resources on agent ${pool.agents.ids[agent]}, but holds none there`);
   const whole = resourcesEqual(holding.resources, resources);
   const returned = whole ? resources : heldOf(pool, agent, client, holding, resources);
   const split = whole ? holding.split : splitOf(unallocate(returned), pool.names);
@@ -90,7 +90,7 @@ function heldOf(pool: Pool, agent: number, client: number, holding: Holding, res
   if (containsResources(holding.resources, resources)) return resources;
   assert(
     containsResources(holding.resources, resources.filter(isScalar)),
-    `resources given back by ${pool.clients.path[client]} on agent ${pool.agents.ids[agent]} were held by it`,
+    `client ${pool.clients.path[client]} releases resources on agent ${pool.agents.ids[agent]} that it does not hold`,
   );
   return subtractResources(resources, subtractResources(resources, holding.resources));
 }

@@ -65,7 +65,7 @@ export class AgentTable {
   }
 
   add(id: string, traits: AgentTraits, active: boolean): number {
-    assert(!this.rowsById.has(id), `agent ${id} is added to the allocator for the first time`);
+    assert(!this.rowsById.has(id), `agent ${id} was already added to the allocator`);
     const row = this.vacant.pop() ?? this.ids.length;
     this.rowsById.set(id, row);
     this.ids[row] = id;

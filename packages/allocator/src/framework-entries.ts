@@ -7,7 +7,7 @@ import { noteGrowth, noteQuotaChange, noteWidened, type Pool } from "./pool.ts";
 // Adds, updates and removes frameworks. A client is a framework in one role; see ClientTable.
 
 export function addFramework(pool: Pool, id: string, spec: FrameworkSpec, active: boolean, nowMs: number): void {
-  assert(!pool.frameworks.has(id), `framework ${id} is added to the allocator for the first time`);
+  assert(!pool.frameworks.has(id), `framework ${id} was already added to the allocator`);
   const suppressed = new Map(spec.suppressedRoles.map((role) => [role, nowMs]));
   const framework: Framework = { id, active, activeSinceMs: nowMs, spec, suppressed, clients: new Map() };
   pool.frameworks.set(id, framework);

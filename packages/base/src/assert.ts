@@ -10,7 +10,7 @@ export function assert(condition: unknown, message: string): asserts condition {
 
 /** For the default branch of an exhaustive switch. The call fails to compile if a case is missing. */
 export function unreachable(value: never): never {
-  throw new InvariantError(`no case for ${JSON.stringify(value)}`);
+  throw new InvariantError(`unhandled value in a switch statement: ${JSON.stringify(value)}`);
 }
 
 /** Returns the value, or throws an {@link InvariantError} that names `what` if the value is missing. */

@@ -152,7 +152,7 @@ export class Connection {
         throw responseError(context, status, await readText(response.body, context), headers);
       close();
       if (redirects === maxRedirects || !URL.canParse(location, url))
-        throw new ClientError("unreachable", `${first.url}: too many redirects, or an invalid one`, context);
+        throw new ClientError("unreachable", `${first.url}: too many redirects, or a redirect to an invalid URL`, context);
       url = new URL(location, url).href;
     }
   }

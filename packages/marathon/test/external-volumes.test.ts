@@ -23,7 +23,7 @@ test("only one app in the cluster may use a volume, unless all its users declare
     [
       {
         path: "/container/volumes(0)/external/name",
-        errors: ["the volume ledger is already used by /a: set shared in both apps, or use another name"],
+        errors: ['the volume ledger is already used by /a: set "shared" to true in both apps, or use another name'],
       },
     ],
   ]);

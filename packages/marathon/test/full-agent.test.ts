@@ -25,7 +25,7 @@ it("explains that the only agent is full, and how to fix that", () => {
   c.advance(30_000);
   const explained = JSON.stringify(c.http("GET", "/v2/apps/web/explain").json);
   expect(explained).toContain("the agent's disk is full");
-  expect(explained).toContain("free disk space");
+  expect(explained).toContain("free up disk space");
 });
 
 it("keeps the instance of an app with onEveryAgent when its agent becomes full", () => {

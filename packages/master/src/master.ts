@@ -59,7 +59,10 @@ export class Master implements Core<MasterEvent, MasterEffect> {
   }
 
   step(event: MasterEvent, nowMs: number): readonly MasterEffect[] {
-    assert((event.kind === "started") !== this.state.started, `event ${event.kind} while started is ${this.state.started}`);
+    assert(
+      (event.kind === "started") !== this.state.started,
+      `unexpected event ${event.kind}: the master's 'started' flag is ${this.state.started}`,
+    );
     if (event.kind === "started")
       this.deciding = { allocator: makeAllocator(event.flags, event.masterInfo), random: new Random(event.seed) };
     const turn: Turn = { state: this.state, ...this.deciding, nowMs, effects: [], puts: [] };

@@ -75,7 +75,7 @@ const refused: [string, (offer: Offer) => readonly TaskInfo[], ExecutorInfo | un
     "another executor in a task",
     (o) => [taskOn(o, "a", "cpus:1", { executor: { ...executor, executor_id: { value: "x" } } })],
     executor,
-    /not the executor of its group/,
+    /must be the same as the executor of its group/,
   ],
 ];
 

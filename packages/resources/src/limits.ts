@@ -12,7 +12,7 @@ export function limitsProblem(
   for (const [name, { value }] of Object.entries(limits)) {
     if (name !== "cpus" && name !== "mem") return `has a limit for '${name}': only 'cpus' and 'mem' may have one`;
     const given = scalarTotal(resources, name);
-    if (given === undefined) return `has a limit for '${name}' but uses no '${name}'`;
+    if (given === undefined) return `has a limit for '${name}' but does not request any '${name}'`;
     if (!(value >= given)) return `has a limit of ${value} for '${name}', which is less than its request of ${given}`;
   }
   return undefined;

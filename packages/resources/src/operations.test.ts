@@ -140,7 +140,7 @@ it.each<[Result<Conversion>, string]>([
     reserveConversion([{ ...reservedTo(cpus(1), "a"), ...revocable }]),
     "'cpus(reservations: [(DYNAMIC,a,ops)]){REV}:1' is revocable and cannot be reserved",
   ],
-  [reserveConversion([volume("v", 1, "a")]), "is a persistent volume: reserve the disk before you create it"],
+  [reserveConversion([volume("v", 1, "a")]), "is a persistent volume: reserve the disk first, and then create the volume"],
   [reserveConversion([reservedTo(cpus(3), "b")], [reservedTo(cpus(2), "a")]), "the resources differ in kind or quantity"],
   [
     reserveConversion([reservedTo(disk(1), "b")], [volume("v", 1, "a")]),

@@ -52,7 +52,7 @@ export function reserveConversion(resources: Resources, source: Resources = []):
     const problem = reservationProblem(resource) ?? revocableProblem(resource, "reserved");
     if (problem !== undefined) return err(problem);
     if (isPersistentVolume(resource))
-      return err(`${nameOf(resource)} is a persistent volume: reserve the disk before you create it`);
+      return err(`${nameOf(resource)} is a persistent volume: reserve the disk first, and then create the volume`);
   }
   if (source.length === 0) return ok({ consumed: resources.map(withoutLastReservation), converted: resources });
   const volume = source.find(isPersistentVolume);

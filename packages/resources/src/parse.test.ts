@@ -63,7 +63,7 @@ describe("parsing --resources", () => {
     ['[{"name":"cpus","type":"SCALAR","scalar":{"value":1},"disk":{}}]', "is not allowed"],
     [
       '[{"name":"cpus","type":"SCALAR","scalar":{"value":1},"reservations":[{"type":"STATIC","role":"a"},{"type":"DYNAMIC","role":"b"}]}]',
-      "does not refine",
+      "cannot refine a reservation",
     ],
   ])("rejects %s", (text, reason) => {
     expect(problem(text)).toContain(reason);

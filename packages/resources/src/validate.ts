@@ -107,7 +107,8 @@ function stackProblem(stack: readonly Reservation[]): string | undefined {
     if (problem !== undefined) return problem;
     if (role === "*") return 'role "*" cannot be reserved';
     if (ancestor !== undefined && type === "STATIC") return "a refined reservation cannot be STATIC";
-    if (ancestor !== undefined && !isStrictSubrole(role, ancestor)) return `role '${role}' does not refine '${ancestor}'`;
+    if (ancestor !== undefined && !isStrictSubrole(role, ancestor))
+      return `role '${role}' cannot refine a reservation for '${ancestor}', because it is not a subrole of that role`;
     ancestor = role;
   }
   return undefined;

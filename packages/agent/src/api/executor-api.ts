@@ -106,7 +106,7 @@ function validationError({ type, update, message, executor_id, framework_id }: e
     if (!update) return "Expecting 'update' to be present";
     const { uuid } = update.status;
     if (uuid === undefined) return "Expecting 'uuid' to be present";
-    if (uuid.length !== uuidLength) return `Not a valid UUID: ${uuid.length} bytes instead of ${uuidLength}`;
+    if (uuid.length !== uuidLength) return `Not a valid UUID: expected ${uuidLength} bytes, got ${uuid.length}`;
     if (update.status.state === "TASK_STAGING")
       return `Received TASK_STAGING from executor ${executor_id.value} of framework ${framework_id.value} which is not allowed`;
   }

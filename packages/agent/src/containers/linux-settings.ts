@@ -37,7 +37,9 @@ export function linuxParameters(container: ContainerInfo): Result<readonly Param
     // Docker has a single set for effective and bounding capabilities.
     const { effective = capabilities.bounding, bounding } = capabilities;
     if (effective.length < bounding.length)
-      return err("The container has fewer effective than bounding capabilities: Docker requires both sets to be equal");
+      return err(
+        "The container's effective capabilities are fewer than its bounding capabilities, but Docker requires both sets to be equal",
+      );
     add("cap-drop", "ALL");
     for (const name of bounding) add("cap-add", name.toUpperCase());
   }

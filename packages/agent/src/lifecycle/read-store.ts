@@ -190,5 +190,5 @@ export function openContainers(frameworks: Iterable<FrameworkRecord>): readonly 
 }
 
 function specToFind({ spec }: TaskRun | ExecutorRecord): ContainerSpec {
-  return must(spec, "the spec of a container that is not over");
+  return must(spec, "the spec of a container that has not terminated");
 }

@@ -227,7 +227,11 @@ function hasHadExecutors({ frameworks, completedFrameworks }: AgentState): boole
 
 /** The master may now associate this address with the other ID and ping it, so the agent reregisters under its own ID. */
 function rejectId(turn: Turn, ours: string, theirs: string): void {
-  log(turn, "warn", `Master ${turn.state.masterPid} assigned the ID ${theirs} to this agent: keeping the ID ${ours}`);
+  log(
+    turn,
+    "warn",
+    `Master ${turn.state.masterPid} assigned the ID ${theirs} to this agent, which already has an ID: keeping the ID ${ours}`,
+  );
   if (turn.state.phase === "running") beginRegistration(turn);
 }
 

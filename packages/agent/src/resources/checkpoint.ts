@@ -36,7 +36,7 @@ export function onCheckpointResources(turn: Turn, body: internal.CheckpointResou
   const resources = normalize(unallocate(toPostRefinement(body.resources ?? [])));
   if (resourcesEqual(resources, state.kept.resources)) return; // A duplicate.
   if (body.before && !resourcesEqual(normalize(toPostRefinement(body.before.resources ?? [])), state.kept.resources)) {
-    log(turn, "warn", "The master does not know the reservations and volumes of this agent: registering again");
+    log(turn, "warn", "The master's record of this agent's reservations and volumes is out of date: registering again");
     return reregister(turn);
   }
   const problem = checkpointResources(turn, resources);

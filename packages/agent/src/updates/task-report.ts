@@ -16,7 +16,7 @@ export function report(turn: Turn, run: TaskRun, fields: StatusFields): TaskRun 
   replaceRun(turn.state, { ...run, task: withStatus(run.task, update) });
   const framework = must(turn.state.frameworks.get(run.frameworkId), "the framework of an executor");
   if (!framework.terminating) enqueueUpdate(turn, update);
-  return must(runOfTask(turn.state, run.frameworkId, taskIdOf(run)), "the task that reports");
+  return must(runOfTask(turn.state, run.frameworkId, taskIdOf(run)), "the task whose status is being reported");
 }
 
 /** Sends TASK_KILLING if the framework supports it, except for a task that exceeded its max_completion_time. */

@@ -74,7 +74,10 @@ class Conversion {
   #aliased({ source, range }: Alias.Parsed): unknown {
     const anchored = this.#anchors.get(source);
     if (!anchored)
-      throw this.#fail(range[0], `*${source} has no anchor; &${source} must be complete earlier in the same document`);
+      throw this.#fail(
+        range[0],
+        `*${source} has no anchor; define &${source} earlier in the same document, on a value that does not contain this alias`,
+      );
     this.#aliasedLength += anchored.length;
     if (this.#aliasedLength > maxAliasedLength)
       throw this.#fail(range[0], `aliases expand to more than ${maxAliasedLength / 1e6} MB`);

@@ -27,7 +27,10 @@ export function addAddresses(command: Command): Command {
         .argParser(plain),
     )
     .addOption(
-      new Option("--master <url>", "URL of the Mesos master; if only --marathon is set, the master that Marathon uses")
+      new Option(
+        "--master <url>",
+        "URL of the Mesos master; if only --marathon is set, defaults to the master that Marathon uses",
+      )
         .default("127.0.0.1:5050", '"http://127.0.0.1:5050"')
         .env("MESOLITE_MASTER")
         .argParser(plain),

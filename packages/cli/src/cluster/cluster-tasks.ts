@@ -39,5 +39,5 @@ export async function clusterTasks(addresses: Addresses): Promise<ClusterTasks> 
 
 function hiddenText(lacked: readonly string[], master: string): string {
   const permissions = oneLine(lacked.join(" and "), 100);
-  return `Some tasks may be hidden: at ${displayUrl(master)} you are not authorized for ${permissions} on all objects`;
+  return `Some tasks may be hidden: the master at ${displayUrl(master)} does not grant you ${permissions} on all objects`;
 }

@@ -30,5 +30,5 @@ test("doctor does not warn if all daemons have ACLs, or if Marathon limits no pr
 
 test("doctor names the ACL checks that it could not make", async () => {
   expect(await warningFor(limited, withAcls, undefined)).toBe("ACLs were not checked on agent a: /flags could not be read.\n");
-  expect(await warningFor({}, {}, withAcls)).toMatch(/not set on master m\. .* was not checked/);
+  expect(await warningFor({}, {}, withAcls)).toMatch(/not set on master m\. Could not check whether/);
 });

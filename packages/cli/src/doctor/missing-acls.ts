@@ -26,7 +26,7 @@ function warningText(names: readonly string[]): string {
 
 function hiddenConfigText(names: readonly string[]): string {
   return (
-    `--acls is not set on ${headOf(names)}. Whether that bypasses Marathon's ACLs was not checked: ` +
+    `--acls is not set on ${headOf(names)}. Could not check whether this lets principals bypass Marathon's ACLs: ` +
     "run doctor as a principal that may view Marathon's configuration.\n"
   );
 }

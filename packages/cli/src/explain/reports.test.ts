@@ -136,7 +136,7 @@ Role *
       To receive an offer: free cpus 0.01 on the agent
     and 6 more agents
 
-2 more pairs of framework and role are not shown. Specify a single framework to see them.
+2 more combinations of framework and role are not shown. Specify a single framework to see them.
 `,
     );
   });

@@ -5,7 +5,7 @@ import { bullet, details, joined, maxAgents, more } from "./layout.ts";
 export function frameworksReport({ frameworks, leftOut }: OfferExplanation): string {
   const lines = frameworks.flatMap((framework) => [...frameworkLines(framework), ""]);
   if (leftOut > 0)
-    lines.push(`${leftOut} more pairs of framework and role are not shown. Specify a single framework to see them.`);
+    lines.push(`${leftOut} more combinations of framework and role are not shown. Specify a single framework to see them.`);
   return joined(lines);
 }
 

@@ -15,7 +15,7 @@ test("the import report lists counts, then warnings, then blocking problems", ()
   if (!takeover.ok) throw new Error(takeover.error);
   const warnings = [
     { kind: "lacks", about: "/shop/pay", text: "/env/KEY: there is no such secret" },
-    { kind: "ends", about: "/batch", text: "1 task without a migrated app" },
+    { kind: "ends", about: "/batch", text: "1 task whose app is not migrated" },
     { kind: "lost", about: "/batch", text: "cannot read the app definition:\nmissing" },
   ] as const;
   const blockers = ["a Marathon is still running at 10.0.0.1:8080"];
@@ -32,7 +32,7 @@ test("the import report lists counts, then warnings, then blocking problems", ()
   last failures 0
 
 Tasks that would be killed
-  /batch: 1 task without a migrated app
+  /batch: 1 task whose app is not migrated
 
 Tasks that keep running, but would lose settings on restart
   /shop/pay: /env/KEY: there is no such secret

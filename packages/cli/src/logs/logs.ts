@@ -65,7 +65,7 @@ async function appWithoutTasks(name: string, { marathon, follow }: LogsOptions, 
   const appId = `/${name.replace(/^\/+|\/+$/g, "")}`;
   const outcome = await attempt(client.apps.get(appId));
   if (outcome.kind !== "found" || outcome.value === undefined) {
-    const unsure = outcome.kind === "failed" ? ` Could not check for an app without tasks: ${outcome.message}` : "";
+    const unsure = outcome.kind === "failed" ? ` Could not check whether it is an app without tasks: ${outcome.message}` : "";
     throw none(`App, job or task ${name} not found. Run "mesolite ps -a" to list all tasks.${unsure}`);
   }
   if (follow !== true) throw none(`${appId} has not had any tasks yet. Run "mesolite explain ${appId}" to see why`);

@@ -14,7 +14,7 @@ export async function dryRunOf(definition: Definition, marathon: string, { isQui
 
 /** Whether this Marathon supports dry runs. Apache Marathon ignores `dryRun` for an app and makes the change. */
 export function supportsDryRuns(marathon: string): Promise<boolean> {
-  return change("Checking for dry runs", marathonAt(marathon).plans.isSupported());
+  return change("Checking whether Marathon supports dry runs", marathonAt(marathon).plans.isSupported());
 }
 
 /** @throws CommandError if this Marathon would ignore `dryRun` and make the change */

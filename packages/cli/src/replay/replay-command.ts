@@ -15,7 +15,10 @@ export function addReplayCommand(program: Command): void {
       ),
     )
     .addOption(
-      new Option("--recording <name>", "the recording to replay, if the master recorded several terms; default: the newest"),
+      new Option(
+        "--recording <name>",
+        "the recording to replay, if the master made several (one each time it became the leader); default: the newest",
+      ),
     )
     .action((dir: string, options: ReplayOptions) =>
       report(async () => {

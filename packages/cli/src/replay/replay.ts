@@ -71,7 +71,7 @@ function beginningOf(recording: RecordingReader, segment: number): { readonly fi
 
 function outcome(replay: Omit<Replay<unknown>, "core">): string[] {
   const { events, replayed, fromMs, lastMs, compared, differing, hash, end, failure } = replay;
-  const before = events === replayed ? "" : `, after a snapshot that covers ${events - replayed}`;
+  const before = events === replayed ? "" : `, after a snapshot that covers ${events - replayed} earlier events`;
   return [
     `${replayed} events from ${iso(fromMs)} to ${iso(lastMs)}${before}${endings[end]}`,
     ...(failure === undefined
@@ -91,7 +91,7 @@ const endings: Readonly<Record<Replay<unknown>["end"], string>> = {
 
 function comparison(compared: number, differing: readonly number[]): string {
   if (differing.length > 0)
-    return `The state DIFFERS from the recording after ${differing.slice(0, 10).join(", ")} events: another version made the recording, or the core is not deterministic`;
+    return `The state DIFFERS from the recording after ${differing.slice(0, 10).join(", ")} events: either another Mesolite version made the recording, or the master's logic is not deterministic`;
   if (compared === 0) return "The replayed events contain no recorded hash to compare with";
   const moments = compared === 1 ? "at the only checkpoint" : `at all ${compared} checkpoints`;
   return `The state matches the recording ${moments}`;

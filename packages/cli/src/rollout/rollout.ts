@@ -53,7 +53,7 @@ export async function listVersions(name: string, { marathon, json }: Addresses &
     version,
     healthTexts[health],
     String(instances ?? "-"),
-    [isCurrent ? "current" : [], lastConfigChangeAt === version ? [] : `configuration of ${lastConfigChangeAt}`]
+    [isCurrent ? "current" : [], lastConfigChangeAt === version ? [] : `same configuration as ${lastConfigChangeAt}`]
       .flat()
       .join("; "),
   ]);

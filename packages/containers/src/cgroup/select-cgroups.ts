@@ -82,12 +82,12 @@ function missingV1(hierarchy: string, wanted: readonly OptionalController[]): st
  */
 function howToEnable(
   controller: string,
-  mount = "the agent seems to run in a container that hides it; start the agent directly on the host",
+  mount = "the agent seems to run in a container that hides this controller; start the agent directly on the host",
 ): string {
   const known = (kernelCgroupFiles.read("/proc/cgroups") ?? "").split("\n").map((line) => line.split("\t"));
   const names = controller === "io" ? ["io", "blkio"] : [controller];
   const line = known.find(([name = ""]) => names.includes(name));
-  if (line === undefined) return "this kernel was built without it";
+  if (line === undefined) return "this kernel was built without that controller";
   return line[3] === "0" ? `boot the kernel without cgroup_disable=${line[0]}` : mount;
 }
 

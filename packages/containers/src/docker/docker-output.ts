@@ -147,7 +147,7 @@ export class DockerOutput implements OutputSource {
     if (state.Running || state.Status === "created" || delayMs < 0) return false;
     if (delayMs >= engineDrainTimeoutMs && this.#receivedBytes >= engineBufferBytes)
       this.#files.stderr.note(
-        "the container exited while its output was backed up; the Docker Engine may have discarded the end",
+        "the container exited before all of its output was read; the Docker Engine may have discarded the last part",
       );
     return true;
   }

@@ -94,5 +94,5 @@ test("when a backed-up stream ends long after the container's exit, stderr repor
   );
   await flushOutput();
   expect(statSync(join(directory, "stdout")).size).toBe(2 ** 20);
-  expect(readFileSync(join(directory, "stderr"), "utf8")).toContain("the Docker Engine may have discarded the end");
+  expect(readFileSync(join(directory, "stderr"), "utf8")).toContain("the Docker Engine may have discarded the last part");
 });

@@ -108,7 +108,9 @@ export class LogWriter {
     const wasInterrupted = state === "open";
     const source = job.docker ? dockerOutputOf(job, job.docker, files, wasInterrupted) : openPipeOutput(pathOf, files);
     if (wasInterrupted && !job.docker)
-      files.stderr.note("the log writer was restarted; up to 64 KB of stdout or stderr from just before may be missing");
+      files.stderr.note(
+        "the log writer was restarted; up to 64 KB of stdout or stderr written just before the restart may be missing",
+      );
     if (!source) {
       if (wasInterrupted) this.#finish(containerId, job, files);
       return undefined;

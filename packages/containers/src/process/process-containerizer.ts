@@ -169,7 +169,7 @@ export class ProcessContainerizer implements Containerizer {
     const container = this.#containers.get(containerId);
     if (container?.phase === "running" && !container.isHeld) return signalCommand(container, signal);
     if (!container || container.phase === "ended") return err("the container is not running");
-    if (signal !== constants.signals.SIGTERM) return err(`the container has no command to receive signal ${signal}`);
+    if (signal !== constants.signals.SIGTERM) return err(`cannot send signal ${signal}: the container does not run a command`);
     await this.kill(containerId, "SIGTERM");
     return ok(undefined);
   }

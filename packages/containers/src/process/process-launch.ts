@@ -93,7 +93,8 @@ async function prepareLaunch(
 ): Promise<Result<PreparedLaunch>> {
   const { command, containerId, parent } = spec;
   if (cancel.aborted) return err(killedBefore);
-  if (command.kind === "image") return err("no command is specified, and the container has no image to take one from");
+  if (command.kind === "image")
+    return err("no command is specified, and the container has no image that provides a default command");
   const { environment, secretVariables, linux } = spec;
   if (linux && command.kind === "none")
     return err("Linux settings require a container that runs a command, but this one only holds nested containers");

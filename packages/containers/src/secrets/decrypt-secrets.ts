@@ -110,7 +110,9 @@ function decryptBytes(text: string, where: string, { decrypt }: Decryptor): Resu
   const value = decrypt(Buffer.from(text.slice(secretPrefix.length), "base64"));
   return value
     ? ok(value)
-    : err(`cannot decrypt the secret in ${where}: the agent no longer has the key that it had when it received the task`);
+    : err(
+        `cannot decrypt the secret in ${where}: the agent's encryption key has been lost or replaced since the task was received`,
+      );
 }
 
 function decryptText(text: string, where: string, options: Decryptor): Result<string> {

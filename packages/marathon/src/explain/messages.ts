@@ -64,7 +64,7 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
     case "notSteady":
       return `${count(cause.instances, "new instance")} must keep running for another ${spanText(cause.leftMs)} before the deployment continues`;
     case "starting":
-      return `${count(cause.instances, "instance has", "instances have")} been starting for ${spanText(nowMs - cause.sinceMs)}: images and files are being fetched, or the agent is slow. An instance that is not running in ${spanText(cause.leftMs)} is launched again`;
+      return `${count(cause.instances, "instance has", "instances have")} been starting for ${spanText(nowMs - cause.sinceMs)}: images and files are being fetched, or the agent is slow. Marathon relaunches any instance that is still not running in ${spanText(cause.leftMs)}`;
     case "unreachable":
       return `${are(cause.instances)} on an unreachable agent${cause.leftMs === undefined ? "" : `: replacement starts in ${spanText(cause.leftMs)} unless the agent reconnects`}`;
     case "waitsForData":
@@ -253,7 +253,7 @@ export function mismatchText(mismatch: Mismatch): string {
         ? `${portList(mismatch.missing)} ${plural(mismatch.missing.length, "is", "are")} in use or outside the agent's port ranges`
         : `not enough ports (needs ${mismatch.wanted}, offered ${mismatch.available})`;
     case "DeclinedScarceResources":
-      return "the agent is kept for apps that request GPUs";
+      return "the agent is set aside for apps that request GPUs";
     default:
       return unreachable(mismatch);
   }
@@ -286,7 +286,7 @@ export function fitText(change: WithoutText<FitChange>): string {
     case "upgradeAgent":
       return "upgrade the agent to a release that supports persistent volumes";
     case "freeDisk":
-      return "free disk space in the agent's work directory";
+      return "free up disk space in the agent's work directory";
     case "label":
       return `set the label ${change.name} to ${change.value}`;
     default:
@@ -327,7 +327,7 @@ function constraintText({ drop, instead }: ChangeOf<"constraint">): string {
 }
 
 const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
-  diskFull: "free disk space on the agent",
+  diskFull: "free up disk space on the agent",
   memoryLimit: "raise mem: the tasks exceed their memory limit",
   diskLimit: "raise disk: the tasks exceed their disk limit",
   commandNotFound: "fix the command: the program was not found on the agent or in the image",
@@ -384,7 +384,7 @@ export function warningText(warning: WithoutText<PlanWarning>): string {
     case "missingDependency":
       return `the dependency ${warning.dependency} does not exist and is ignored`;
     case "deadlineTooShort":
-      return `no new instance can meet the deadline of ${warning.deadlineSeconds} s, because an instance must run for ${warning.minSeconds} s before it counts`;
+      return `no new instance can meet the deadline of ${warning.deadlineSeconds} s, because an instance must run for ${warning.minSeconds} s before the deployment can continue`;
     case "canariesCoverAll":
       return "the canaries cover all instances, so the update runs without a pause";
     case "volumeKeepsSize":
@@ -414,9 +414,9 @@ function masterProblemText(problem: WithoutProblem<MasterProblem>): string {
     case "masterRecovering":
       return "the master was elected recently and is still waiting for agents to reregister";
     case "tooManyRoles":
-      return `a dry run can place apps of at most ${problem.maxRoles} roles, but this change has ${problem.roles}`;
+      return `a dry run supports at most ${problem.maxRoles} roles, but the apps in this change use ${problem.roles}`;
     case "searchLimitReached":
-      return "the change is too large to try every agent, so some instances that are reported as waiting may fit";
+      return "the change is too large for a dry run to try every agent, so some instances that are reported as waiting may actually fit";
     default:
       return unreachable(problem);
   }

@@ -19,6 +19,6 @@ export function forbiddenSecret(
   if (!refusal || (before && runsSameCode(before, after))) return undefined;
   return {
     ...refusal,
-    message: `${refusal.message}. The definition uses that secret, so changing what it runs needs this permission`,
+    message: `${refusal.message}. The definition uses that secret, so this permission is required to change the code that it runs`,
   };
 }

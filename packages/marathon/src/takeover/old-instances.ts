@@ -105,5 +105,5 @@ function configVersionOf(version: string, app: App, apps: OldApps): string {
 
 function strayWarning(appId: string, count: number): ImportWarning {
   const tasks = count === 1 ? "1 task" : `${count} tasks`;
-  return { kind: "ends", about: appId, text: `${tasks} without a migrated app` };
+  return { kind: "ends", about: appId, text: `${tasks} whose app is not migrated` };
 }

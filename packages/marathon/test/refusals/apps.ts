@@ -228,7 +228,7 @@ export const refusedApps: readonly Refusal[] = [
     "external volume without driver",
     external({ options: {} }),
     "/container/volumes(0)/external/options",
-    "must name the volume's driver as dvdi/driver",
+    "must set dvdi/driver to the name of the volume's driver",
   ],
   ["external volume without name", external({ name: undefined }), "/container/volumes(0)/external/name", "must not be empty"],
   [
@@ -341,7 +341,7 @@ export const refusedApps: readonly Refusal[] = [
     "bridge combined with another network",
     { ...ok, networks: [{ mode: "container/bridge" }, { name: "n" }] },
     "/networks",
-    /^may name one host network/,
+    /^must contain either one host network/,
   ],
   [
     "host's network with a name",

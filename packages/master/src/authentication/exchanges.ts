@@ -29,7 +29,7 @@ export function beginAuthentication(turn: Turn, from: string, pid: string): void
   if (timeoutMs === undefined) return reject(turn, from, "No authenticator loaded");
   const client = parsePid(pid);
   if (client === undefined || client.ip !== parsePid(from)?.ip)
-    return reject(turn, from, "The pid to authenticate is not on the sender's host");
+    return reject(turn, from, "The pid to authenticate must have the same IP address as the sender");
   state.authenticated.delete(pid);
   drop(turn, pid);
   for (const oldest of state.authenticating.keys()) {

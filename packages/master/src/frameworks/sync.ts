@@ -80,6 +80,6 @@ export function recoverFramework(turn: Turn, id: string, info: FrameworkInfo): F
   putFramework(turn, framework);
   const timeoutMs = Math.max(failoverTimeoutMs(info), turn.state.flags.agentReregisterTimeoutMs);
   setTimer(turn, timeoutMs, { kind: "failoverTimedOut", frameworkId: id });
-  log(turn, "info", `Framework ${id} (${info.name}) recovered from an agent`);
+  log(turn, "info", `Framework ${id} (${info.name}) recovered from an agent's report`);
   return framework;
 }

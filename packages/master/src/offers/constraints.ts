@@ -30,7 +30,7 @@ export function constraintProblem(
 
 function problemOf({ selector, predicate }: scheduler.AttributeConstraint, maxProgramSize: number): string | undefined {
   if (selector.attribute_name === undefined && (selector.pseudoattribute_type ?? "UNKNOWN") === "UNKNOWN") {
-    return "An offer constraint selects neither an attribute nor a known pseudoattribute";
+    return "An offer constraint must select an attribute or a known pseudoattribute";
   }
   const { regex } = predicate.text_matches ?? predicate.text_not_matches ?? {};
   if (regex !== undefined) {

@@ -17,7 +17,11 @@ export function acknowledgeOperation(
   const found = agent?.connected ? find(operationsOn(turn.state, agent.id), framework.id, uuid) : undefined;
   if (!agent || !found) {
     count(turn, "invalid_operation_status_update_acknowledgements");
-    const because = !agent ? "is not registered" : agent.connected ? "has sent no such status" : "is disconnected";
+    const because = !agent
+      ? "is not registered"
+      : agent.connected
+        ? "has not sent a status update with that UUID"
+        : "is disconnected";
     const what = `operation '${operation_id.value}' by framework ${framework.id}`;
     return log(turn, "warn", `Ignoring the acknowledgement of ${what}: agent ${agent_id?.value} ${because}`);
   }

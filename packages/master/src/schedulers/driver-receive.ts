@@ -44,7 +44,7 @@ function register(
   const problem =
     schedulerCallProblem({ type: "SUBSCRIBE", framework_id: { value: callId ?? "" }, subscribe: request }) ??
     driverAuthenticationProblem(turn, pid, request.framework_info) ??
-    (turn.state.agentsByPid.has(pid) ? `An agent is registered at ${pid}` : undefined);
+    (turn.state.agentsByPid.has(pid) ? `The address ${pid} is already in use by a registered agent` : undefined);
   if (problem !== undefined) return rejectSubscription(turn, connection, request.framework_info, problem);
   const frameworkId = callId === "" ? undefined : callId;
   const registered = turn.state.frameworks.get(turn.state.frameworksByPid.get(pid) ?? "");

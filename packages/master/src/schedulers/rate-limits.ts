@@ -87,6 +87,6 @@ function wake(turn: Turn, { limit, freeAtMs }: Throttle): void {
 /** The driver aborts when it receives this error. */
 function reject(turn: Turn, { from, message: { name } }: MessageReceived, { capacity }: Limit): void {
   const message = `Message ${name} dropped: capacity(${capacity}) exceeded`;
-  logPeer(turn, from, `${message} by ${from} (--rate_limits)`);
+  logPeer(turn, from, `${message}; the sender is ${from} (--rate_limits)`);
   send(turn, from, { name: "mesos.internal.FrameworkErrorMessage", body: { message } });
 }

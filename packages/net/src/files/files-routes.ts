@@ -126,7 +126,7 @@ async function sendFrom(
         at += next.value.bytes.length;
         yield next.value.bytes;
       }
-      if (at < file.size) throw new Error("the rest of the file was deleted");
+      if (at < file.size) throw new Error("the file was truncated or deleted while it was being read");
     };
     await pipeline(body, response).catch(() => response.destroy());
     return taken;

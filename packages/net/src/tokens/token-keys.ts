@@ -64,7 +64,9 @@ function keysInBytes(file: Uint8Array): Result<readonly TokenKey[]> {
   }
   if (file.length === 0) return err(`the file is empty. ${secretExample}`);
   if (file.length < minSecretBytes)
-    return err(`a secret of ${file.length} bytes is too short and could be guessed from a token. ${secretExample}`);
+    return err(
+      `a secret of ${file.length} bytes is too short: an attacker who has a token could guess the secret. ${secretExample}`,
+    );
   return ok([{ algorithm: "HS256", key: createSecretKey(file) }]);
 }
 

@@ -182,7 +182,7 @@ describe("errors report the reason, offset and field", () => {
     ["a group that ends unbegun", "0c", "without a matching start-group tag"],
     ["a group that ends as another", "0b 14", "is closed by the end tag of group 2"],
     ["wire type 6", "0e", "Unknown wire type 6"],
-    ["field number 0", "00 00", "Field number 0"],
+    ["field number 0", "00 00", "Invalid field number 0"],
   ])("%s", (_, hex, reason) => {
     expect(failure(() => scheduler.Call.decode(bytes(hex))).reason).toContain(reason);
   });

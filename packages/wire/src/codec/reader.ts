@@ -46,7 +46,7 @@ export class Reader {
   tag(): number {
     const start = this.pos;
     const tag = this.uint32();
-    if (tag >>> 3 === 0) this.fail("Field number 0", start);
+    if (tag >>> 3 === 0) this.fail("Invalid field number 0", start);
     return tag;
   }
 

@@ -110,7 +110,7 @@ describe("messages from a stream", () => {
     ["GET /master/x HTTP/1.1\r\n\r\n", "not of the form 'POST /id/name HTTP/1.1'"],
     ["POST /master HTTP/1.1\r\n\r\n", "not of the form"],
     ["POST /%zz/x HTTP/1.1\r\nLibprocess-From: a@1.2.3.4:5\r\n\r\n", "percent-encoding"],
-    ["POST /a/b HTTP/1.1\r\nHost: x\r\n\r\n", "names a sender"],
+    ["POST /a/b HTTP/1.1\r\nHost: x\r\n\r\n", "the sender is missing"],
     [`${pong}Origin: null\r\n\r\n`, "web pages"],
     ["POST /a/b HTTP/1.1\r\nLibprocess-From: me\r\n\r\n", "sender 'me'"],
     ["POST /a/b HTTP/1.1\r\nno colon\r\n\r\n", "not a header line"],

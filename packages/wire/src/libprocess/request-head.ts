@@ -24,7 +24,8 @@ export function parseHead(lines: readonly string[]): RequestHead {
   const userAgent = headers.get("user-agent") ?? "";
   const isLibprocess = userAgent.startsWith(agentPrefix);
   const sender = headers.get("libprocess-from") ?? (isLibprocess ? userAgent.slice(agentPrefix.length) : undefined);
-  if (sender === undefined) throw malformed("neither 'Libprocess-From' nor 'User-Agent: libprocess/…' names a sender");
+  if (sender === undefined)
+    throw malformed("the sender is missing: expected the header 'Libprocess-From' or 'User-Agent: libprocess/…'");
   const from = parseUpid(sender);
   if (from === undefined) throw malformed(`sender '${sender.slice(0, 80)}' is not of the form id@ip:port`);
   // A libprocess sender discards responses. Any other sender waits for one.

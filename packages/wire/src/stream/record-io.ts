@@ -72,7 +72,7 @@ export class RecordDecoder {
   private header(): number | undefined {
     const line = this.queue.takeLine();
     if (line === undefined) {
-      if (this.queue.length > maxLengthDigits) throw this.malformed("a record's length prefix is not terminated");
+      if (this.queue.length > maxLengthDigits) throw this.malformed("a record's length prefix is not terminated by a newline");
       return undefined;
     }
     if (!/^[0-9]{1,16}$/.test(line)) throw this.malformed(`'${line.slice(0, 40)}' is not a valid record length`);

@@ -256,7 +256,8 @@ export class Session {
     if (safeUntilMs === undefined || this.#atRisk || nowMs < safeUntilMs) return;
     this.#atRisk = true;
     this.#effects.push({ kind: "reportRisk" });
-    if (this.#link.kind === "online") this.#lost("the server has not acknowledged any request for too long", nowMs);
+    if (this.#link.kind === "online")
+      this.#lost("the server has not acknowledged any request recently, so the session may expire", nowMs);
     else this.#suspend("no server could be reached in time");
   }
 

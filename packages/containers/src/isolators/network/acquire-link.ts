@@ -146,9 +146,9 @@ async function install(link: Link, tables: Tables, version: 1 | 2): Promise<Resu
 /** Blames the kernel only if nft reports a kernel error. Other errors come from nft's own parser. */
 export function rulesProblem(nftError: string, version: 1 | 2): string {
   if (/not permitted/i.test(nftError))
-    return `the agent may not change nftables rules; it needs CAP_NET_ADMIN (nft: ${nftError})`;
+    return `the agent is not permitted to change nftables rules; it needs CAP_NET_ADMIN (nft: ${nftError})`;
   if (!/could not process rule|not supported|cache initialization/i.test(nftError))
-    return `nft rejected the rules that classify packets by cgroup; they are tested with nftables 1.0.6 and 1.1.3 (nft: ${nftError})`;
+    return `nft rejected the rules that classify packets by cgroup; the rules are known to work with nftables 1.0.6 and 1.1.3 (nft: ${nftError})`;
   const needs = `nf_tables${version === 2 ? " and nft_socket (Linux 5.13)" : ""}`;
   return `this kernel cannot classify packets by cgroup; it needs ${needs}, which Debian's kernel includes (nft: ${nftError})`;
 }

@@ -32,7 +32,7 @@ export function validateExternal(
   if (!external.name) add("external/name", "must not be empty");
   if (external.provider !== "dvdi") add("external/provider", "must be dvdi");
   const { [driverOption]: driver, ...others } = external.options ?? {};
-  if (!driver) add("external/options", `must name the volume's driver as ${driverOption}`);
+  if (!driver) add("external/options", `must set ${driverOption} to the name of the volume's driver`);
   if (containerPath === "." || containerPath === "..") add("containerPath", "must be the path of a directory");
   if (type === "DOCKER") {
     // Docker receives only the driver and the name when it creates a container, so the volume must already exist with the desired
@@ -45,7 +45,7 @@ export function validateExternal(
   if (!features.includes(feature))
     add(
       "external",
-      `external volumes are supported for container type DOCKER only; for agents of Apache Mesos with the isolator docker/volume, start Marathon with --enable_features ${feature}`,
+      `external volumes are supported for container type DOCKER only; if your agents run Apache Mesos with the docker/volume isolator, start Marathon with --enable_features ${feature}`,
     );
   if (containerPath.includes("/")) add("containerPath", 'must not contain "/": the volume appears in the sandbox');
   if (mode === "RO") add("mode", "must be RW in a container of type MESOS");
@@ -109,7 +109,7 @@ export function heldByOthers(
     return [
       violation(
         `/container/volumes(${i})/external/name`,
-        `the volume ${name} is already used by ${users}: set shared in both apps, or use another name`,
+        `the volume ${name} is already used by ${users}: set "shared" to true in both apps, or use another name`,
       ),
     ];
   });

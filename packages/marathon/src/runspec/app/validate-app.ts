@@ -46,7 +46,7 @@ export function validateIds(app: App): Violation[] {
   if (!id.ok) found.push(violation("/id", id.error));
   const maxLength = maxIdLengthOf(app);
   if (app.id.length > maxLength) {
-    const message = `must not be longer than ${maxLength} characters, because it is a part of each task id; it has ${app.id.length}`;
+    const message = `must not be longer than ${maxLength} characters, because the app ID is part of each task ID; this ID has ${app.id.length} characters`;
     found.push(violation("/id", message));
   }
   app.dependencies.forEach((dependency, i) => {

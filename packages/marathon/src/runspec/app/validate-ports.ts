@@ -49,7 +49,7 @@ export function validateNetworks(app: Pick<App, "networks" | "container">): Viol
   const count = (mode: string): number => app.networks.filter((network) => network.mode === mode).length;
   const others = app.networks.length - count("container");
   if (others > 1 || (others === 1 && count("container") > 0)) {
-    found.push(violation("/networks", "may name one host network, or one bridge network, or only container networks"));
+    found.push(violation("/networks", "must contain either one host network, one bridge network, or only container networks"));
   }
   if (app.container?.type === "DOCKER" && count("container") > 1) {
     found.push(violation("/networks", "may only specify a single container network when using the Docker container engine"));

@@ -29,7 +29,7 @@ export function validateResident(app: App): readonly Violation[] {
   // The volume ID, `APP#PATH#UUID`, is used as a directory name on the agent.
   const maxPathBytes = maxIdLength - underscoredId(app.id).length - "##".length - uuidLength;
   if (localVolumesOf(app).some(({ containerPath }) => encodeUtf8(containerPath).length > maxPathBytes)) {
-    const message = `the name of a persistent volume must not be longer than ${Math.max(maxPathBytes, 0)} bytes with this id: shorten the name or the id`;
+    const message = `the name of a persistent volume must not be longer than ${Math.max(maxPathBytes, 0)} bytes with this app ID: shorten the volume name or the app ID`;
     found.push(violation("/container/volumes", message));
   }
   return found;

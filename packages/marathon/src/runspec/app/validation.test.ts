@@ -249,7 +249,12 @@ describe("the length of an id", () => {
   it("is limited by the length of task ids, even after many restarts", () => {
     expect(violations({ ...ok, id: idOf(196) })).toEqual([]);
     expect(violations({ ...ok, id: idOf(197) })).toEqual([
-      { path: "/id", errors: ["must not be longer than 196 characters, because it is a part of each task id; it has 197"] },
+      {
+        path: "/id",
+        errors: [
+          "must not be longer than 196 characters, because the app ID is part of each task ID; this ID has 197 characters",
+        ],
+      },
     ]);
   });
 

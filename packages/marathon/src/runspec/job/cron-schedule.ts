@@ -37,7 +37,7 @@ export function cronScheduleProblem(
   if (year !== undefined && !/\d{4}|^[*/]/.test(year))
     return { cron: "the sixth field is the year, and seconds are not supported; for example, 0 2 * * * is 02:00 every day" };
   try {
-    return nextAfter(schedule, nowMs) === undefined ? { cron: "is never due: it matches no date in the future" } : {};
+    return nextAfter(schedule, nowMs) === undefined ? { cron: "matches no date in the future, so the job would never run" } : {};
   } catch (error) {
     return { cron: error instanceof Error ? error.message.replace(/^CronPattern: /, "") : String(error) };
   }

@@ -134,7 +134,7 @@ function validateVolumes(app: App, { volumes }: Pod): Violation[] {
 
 function validateHostPath({ host }: PodVolume, path: string): Violation[] {
   const isPlain = host === undefined || (host.startsWith("/") && !host.split("/").includes(".."));
-  return isPlain ? [] : [violation(`${path}/host`, "must be an absolute path of the agent, without '..'")];
+  return isPlain ? [] : [violation(`${path}/host`, "must be an absolute path on the agent, without '..'")];
 }
 
 function validatePodLinuxInfo({ linuxInfo }: Pod): Violation[] {
@@ -163,7 +163,10 @@ function validateForMesoliteAgents(pod: Pod): Violation[] {
   containers.forEach(({ image }, i) => {
     if (!image)
       found.push(
-        violation(`/containers(${i})/image`, "is required, because either all containers of a pod or none must have an image"),
+        violation(
+          `/containers(${i})/image`,
+          "is required: if one container of a pod has an image, all of its containers must have one",
+        ),
       );
   });
   if (networks.length > 1) found.push(violation("/networks", "must list only one network if the containers have images"));

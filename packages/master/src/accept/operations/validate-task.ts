@@ -49,7 +49,8 @@ function memberProblem(
   executor: ExecutorInfo,
   task: TaskInfo,
 ): string | undefined {
-  if (task.executor && !sameExecutor(task.executor, executor)) return "Task's 'executor' is not the executor of its group";
+  if (task.executor && !sameExecutor(task.executor, executor))
+    return "Task's 'executor' must be the same as the executor of its group";
   if (executor.type === "DEFAULT" && !task.command) return "'TaskInfo.command' must be set for the default executor";
   if (task.container?.type === "DOCKER") return "Docker containers are not supported in a task group: use type MESOS";
   if (task.container?.network_infos?.length)

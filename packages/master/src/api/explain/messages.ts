@@ -43,7 +43,7 @@ export function throttledText(messages: number, { perSecond, principal }: Thrott
 }
 
 export function unacknowledgedText(tasks: number, waitedMs: number): string {
-  return `${tasks === 1 ? "1 task has" : `${tasks} tasks have`} a status update that the framework has not acknowledged for up to ${spanText(waitedMs)}: later updates are not sent until it does`;
+  return `${tasks === 1 ? "1 task has" : `${tasks} tasks have`} a status update that the framework has not acknowledged (longest wait: ${spanText(waitedMs)}): later updates are not sent until the framework acknowledges it`;
 }
 
 export function reasonText(reason: OfferReason, nowMs: number): string {
@@ -63,11 +63,11 @@ export function reasonText(reason: OfferReason, nowMs: number): string {
     case "region":
       return `the agent is in region ${reason.agentRegion}, the master is in ${reason.masterRegion ?? "no region"}, and the framework lacks the REGION_AWARE capability`;
     case "incapable":
-      return "the free resources are shared, revocable or have refined reservations, and the framework lacks the capability for them";
+      return "the free resources are shared, are revocable or have refined reservations, and the framework lacks the capability to use them";
     case "quotaLimit":
       return quotaText(reason);
     case "headroom":
-      return `the free resources are held for the quota guarantees of other roles (${amounts(reason.required)} missing)`;
+      return `the free resources are held for the quota guarantees of other roles (those roles still need ${amounts(reason.required)})`;
     case "multiRole":
       return "the framework is MULTI_ROLE, and the agent is too old to support that";
     case "hierarchicalRole":
@@ -126,7 +126,7 @@ const summaries: Readonly<Record<ReasonCount["kind"], string>> = {
   agentInactive: "disconnected, drained, deactivated, or excluded by a flag of the master",
   constraint: "excluded by the framework's offer constraints",
   nothingFree: "nothing free: held by frameworks or reserved for other roles",
-  tooSmall: "too little free for an offer",
+  tooSmall: "not enough free resources for an offer",
   gpus: "has GPUs, and the framework lacks the GPU_RESOURCES capability",
   region: "in a different region from the master",
   incapable: "the free resources require a capability that the framework lacks",
