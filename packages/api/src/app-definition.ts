@@ -354,7 +354,10 @@ export const appFields = object(
   "The definition of an app: a long-running service with a number of identical instances.",
 ).named("App");
 
-/** The same fields without top-level defaults, which a generated client would send and so overwrite the current values. */
+/**
+ * The fields of an app without their top-level defaults. A generated client would send those defaults, and so overwrite the app's
+ * current values.
+ */
 export const appUpdateSchema = object(
   withoutDefaults(appFields.fields),
   "A change of an app. Omitted fields keep their values, or get the defaults of `AppInput` if the app is new.",

@@ -42,7 +42,10 @@ const taskStats = object(
   "Task statistics by version. Categories without tasks are omitted.",
 ).named("TaskStats");
 
-/** The fields that `?embed=` adds to a definition. Marathon's strict clients reject unknown keys, so additions need their own embed. */
+/**
+ * The fields that `?embed=` adds to a definition. Marathon's strict clients reject unknown keys, so a new field must be returned
+ * only for a new `embed` value.
+ */
 export const appStatusSchema = object({
   tasksStaged: taskCounts.fields.staged.optional(),
   tasksRunning: taskCounts.fields.running.optional(),

@@ -62,8 +62,9 @@ export function errorCodeOfStatus(status: number): ErrorCode {
 }
 
 /**
- * Returns the code of an error response. Apache Marathon and older Mesolite releases send none, so this is the one place that derives a
- * code from their wording. Their missing resources are all `notFound`, except for agents. A newer server may return an unlisted code.
+ * Returns the code of an error response. Apache Marathon and older Mesolite releases send no code, so this function, and no
+ * other, derives a code from their messages. For those servers, a missing agent gives `agentNotFound`, and any other missing
+ * resource gives `notFound`. A newer server may return a code that is not in `errorCodes`.
  * @param body the parsed JSON, or the text of a body that is not JSON
  */
 export function errorCodeOf(status: number, body: unknown): ErrorCode {

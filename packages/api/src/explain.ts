@@ -1,6 +1,7 @@
 /**
- * Why an app or a job is not running as specified, and what to do about it. Every diagnosis has a code (`kind`, or `reason` or `code` where
- * noted), its parameters in the other fields, and an English rendering in `text`.
+ * Explanations of why an app or a job is not running as specified, and what to do about it. Every diagnosis has a code in the
+ * field `kind` (or in `reason` or `code`, where noted). The field `text` describes the diagnosis in English, and the other fields
+ * hold its parameters.
  */
 import { agentOffersSchema, agentSizeSchema, amountsSchema, roleOffersSchema, textSchema as text } from "./offer-explanation.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, number, object, record, string, union } from "./schema.ts";
@@ -30,7 +31,10 @@ const shortageReasons = [
   "InsufficientNetworkBandwidth",
 ] as const;
 
-/** Why an app cannot use an offer, in the order of checking and reporting. "InsufficientNetworkBandwidth" is a Mesolite extension. */
+/**
+ * The reasons why an app cannot use an offer, in the order in which they are checked and reported. "InsufficientNetworkBandwidth"
+ * is a Mesolite extension.
+ */
 export const mismatchReasons = [
   "UnfulfilledRole",
   "UnfulfilledConstraint",

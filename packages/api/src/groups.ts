@@ -36,7 +36,10 @@ export const groupSchema: Schema<Group, unknown, unknown> = groupWithoutSubgroup
 
 export const unparsedListSchema = array(unknown());
 
-/** A group update with its members unparsed: a body may have thousands, so Marathon parses them one at a time. */
+/**
+ * A group update whose members are left unparsed. A request may contain thousands of members, so Marathon parses them one at a
+ * time.
+ */
 export const groupShellSchema = object({
   id: text("The ID, absolute or relative to the parent group.").optional("the ID in the URL"),
   apps: unparsedListSchema.optional(),

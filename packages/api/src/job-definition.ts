@@ -29,7 +29,7 @@ import {
   string,
 } from "./schema.ts";
 
-/** Task IDs and directory names are built from this ID. */
+/** The schema of an ID. Its characters and length are restricted because task IDs and directory names are built from it. */
 function id(description: string): Schema<string> {
   return string(description, { pattern: /^[a-z0-9]+(?:-+[a-z0-9]+)*(?:\.[a-z0-9]+(?:-+[a-z0-9]+)*)*$/ })
     .min(1)
@@ -143,7 +143,7 @@ const run = object(
   "What each run of the job executes.",
 ).named("JobTask");
 
-/** Ten is more than a crontab usually has for one program. */
+/** The maximum number of schedules per job. A crontab usually has fewer than ten entries for one program. */
 const maxSchedules = 10;
 
 export const jobFields = object(

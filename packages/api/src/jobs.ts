@@ -3,7 +3,7 @@ import { jobFields, scheduleFields } from "./job-definition.ts";
 import { offersSummary } from "./queue.ts";
 import { array, enumOf, type Infer, integer, literal, object, type Schema, string } from "./schema.ts";
 
-/** Metronome's clients parse times with a pattern that does not accept `Z`. */
+/** The schema of a timestamp. The offset is written as `+0000`, because Metronome's clients cannot parse `Z`. */
 function time(description: string): Schema<string> {
   return string(`${description} ISO 8601 with the offset \`+0000\`.`);
 }

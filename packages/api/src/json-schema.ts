@@ -5,12 +5,14 @@ import type { Annotations, AnySchema, Fields } from "./schema.ts";
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
 /**
- * A request has limits and deprecated fields, and may omit fields with defaults. A response has every default filled in, and has no limits,
- * because definitions that were imported from Apache Marathon may exceed them. `parsed` is a response without late defaults.
+ * Selects the variant of a schema to generate.
+ * - `request`: has limits and deprecated fields, and may omit fields that have defaults.
+ * - `response`: has every default filled in. It has no limits, because definitions imported from Apache Marathon may exceed them.
+ * - `parsed`: like `response`, but without late defaults (those that Marathon fills in after parsing).
  */
 export type Direction = "request" | "response" | "parsed";
 
-/** Collects the named schemas that were referred to. Without it, named schemas are inlined. */
+/** Collects the named schemas that a conversion refers to. If the caller passes no such map, named schemas are inlined. */
 export type Components = Map<string, { readonly shape: AnySchema["shape"]; json: JsonSchema }>;
 
 const suffixes: Readonly<Record<Direction, string>> = { request: "Input", response: "", parsed: "AsSent" };
@@ -44,7 +46,7 @@ function referenceTo(
   const known = components.get(key);
   assert(known === undefined || known.shape === schema.shape, `two schemas are named ${key}`);
   if (!known) {
-    // Registered before it is converted, because a schema may contain itself.
+    // Register the schema before converting it, because a schema may contain itself.
     const entry = { shape: schema.shape, json: {} };
     components.set(key, entry);
     entry.json = { description, ...shapeJson(schema, direction, components) };

@@ -14,7 +14,10 @@ import {
   unknown,
 } from "./schema.ts";
 
-/** The value of a role that the caller may not view. No real role has this name, because role names cannot contain spaces. */
+/**
+ * The placeholder for the name of a role that the caller may not view. No real role has this name, because role names cannot
+ * contain spaces.
+ */
 export type HiddenRole = "that is hidden from you";
 
 export const amountsSchema = record(number(), "Amounts by resource name, each in the unit of its resource.");

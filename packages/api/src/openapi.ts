@@ -103,7 +103,7 @@ function contentJson(content: Readonly<Record<string, AnySchema>>, direction: Di
   );
 }
 
-/** Generators group the operations of a client by tag. */
+/** Returns the OpenAPI tag of a path. Client generators group operations by tag. */
 function tagOf(path: string): string {
   if (/^\/v[01]\/(?!metrics)/.test(path)) return "jobs";
   if (path.startsWith("/v2/event")) return "events";

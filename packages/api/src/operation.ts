@@ -26,7 +26,7 @@ export interface Operation {
   readonly forwardsErrors?: true;
 }
 
-/** `hasSlashes`: the value may span several path segments. */
+/** The parameters that path templates can use. If `hasSlashes` is set, the value may span several path segments. */
 export const pathParameters: Readonly<Record<string, { readonly description: string; readonly hasSlashes?: true }>> = {
   appId: { description: "The ID of the app.", hasSlashes: true },
   podId: { description: "The ID of the pod.", hasSlashes: true },
@@ -71,7 +71,9 @@ export const textErrors: Readonly<Record<number, string>> = {
   429: "The client is throttled after repeated failed logins. `Retry-After` says for how long.",
 };
 
-/** Authorization, the proxy to the leader and the limits of the server apply to every route. */
+/**
+ * The errors that any route can return. They come from authorization, from proxying to the leader, and from the server's limits.
+ */
 const errorsOfAllRoutes: Errors = {
   400: ["badRequest"],
   403: ["forbidden"],

@@ -39,7 +39,7 @@ function created(schema: AnySchema, description: string): Response {
   return { ...returns(schema, description), headers: ["Marathon-Deployment-Id", "Location", "Warning"] };
 }
 
-/** A dry run returns status 200 too, so the body has alternatives. */
+/** Describes the response to a change. A dry run also returns status 200, so the body is either one of `schemas` or a plan. */
 function changed(schemas: readonly AnySchema[], description: string): Response {
   return {
     ...returns(union([...schemas, planSchema]), `${description} With \`dryRun\`, the plan.`),

@@ -1,4 +1,4 @@
-/** Every field of a pod. A pod is always sent whole, so most defaults are applied at parse time. */
+/** Every field of a pod. Pods have no partial updates, so most defaults are applied at parse time. */
 import {
   acceptedRolesDescription,
   anyCase,
@@ -243,7 +243,7 @@ const containerDefinition = container
   .extend(optionalFields(container.fields, ["endpoints", "environment", "volumeMounts", "artifacts", "labels"]))
   .named("PodContainerDefinition");
 
-/** A pod as responses show it. They omit empty lists and maps. */
+/** A pod as it appears in responses, which omit empty lists and maps. */
 export const podDefinitionSchema = podFields
   .extend({
     ...optionalFields(podFields.fields, ["labels", "environment", "secrets", "volumes"]),

@@ -48,7 +48,7 @@ export interface Annotations {
   readonly min?: number;
   readonly max?: number;
   readonly isNullable?: boolean;
-  /** Marathon stores the value as parsed, without the late defaults inside it. */
+  /** Whether Marathon stores the value exactly as parsed, without filling in the late defaults of its fields. */
   readonly isStoredAsParsed?: boolean;
   /** The OpenAPI component that this schema refers to. */
   readonly component?: { readonly name: string; readonly description: string | undefined };
@@ -58,7 +58,7 @@ export type AnySchema = Schema<unknown, unknown, unknown>;
 
 /** The value in a response, with all defaults filled in. */
 export type Infer<S extends AnySchema> = S["types"]["output"];
-/** The value after parsing a request, before late defaults. */
+/** The value after a request is parsed, but before Marathon fills in the remaining defaults (see `lateDefault`). */
 export type Parsed<S extends AnySchema> = S["types"]["parsed"];
 /** The value that a client may send. */
 export type Input<S extends AnySchema> = S["types"]["input"];
@@ -111,7 +111,7 @@ export class Schema<Out, Par = Out, In = Par> {
     return annotated(this, { presence: "lateDefault", default: value });
   }
 
-  /** A late default that depends on other fields or on the configuration. */
+  /** Declares a default that Marathon fills in after parsing, because it depends on other fields or on the configuration. */
   computedDefault(defaultText: string): Schema<Out, Par | undefined, In | undefined> {
     return annotated(this, { presence: "lateDefault", defaultText });
   }

@@ -1,4 +1,4 @@
-/** Secrets. No response contains a value. */
+/** The schemas for secrets. No response contains the value of a secret. */
 import { timestamp } from "./definition-parts.ts";
 import { array, type Infer, type Input, object, string } from "./schema.ts";
 

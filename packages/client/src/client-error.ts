@@ -3,7 +3,10 @@ import { type ErrorCode, errorCodeOf } from "@mesolite/api/errors";
 
 export type Service = "marathon" | "master" | "agent";
 
-/** The codes of Marathon's API, and those of failures that the client detects. For the master, the code is derived from the status. */
+/**
+ * The error codes of Marathon's API, plus codes for failures that the client itself detects. For an error from the master, the
+ * code is derived from the HTTP status.
+ */
 export type ClientErrorCode =
   | ErrorCode
   /** The connection could not be established, or it was lost. */
@@ -16,7 +19,7 @@ export type ClientErrorCode =
   /** A 401 response that says why the token was rejected. */
   | "invalidToken";
 
-/** No URL here contains credentials. */
+/** Identifies the request that failed. The URLs never contain credentials. */
 export interface ErrorContext {
   readonly service: Service;
   /** The base URL of the server. */
@@ -35,7 +38,7 @@ interface ErrorFields extends ErrorContext {
 
 const transientCodes: ReadonlySet<ClientErrorCode> = new Set(["unreachable", "timeout", "tlsFailed", "tooManyRequests"]);
 
-/** Socket errors that occur before the first byte of a request is sent. */
+/** The system calls whose errors occur before the first byte of a request is sent. */
 const connectSyscalls: ReadonlySet<unknown> = new Set(["connect", "getaddrinfo"]);
 
 /** A request that failed. Branch on `code`. For an error response, `message` is the server's message, whose wording may change. */
@@ -51,7 +54,7 @@ export class ClientError extends Error implements ErrorContext {
   readonly body: string;
   /** The headers of the error response. Names are in lower case. */
   readonly headers: Readonly<Record<string, string | undefined>>;
-  /** The `details` of Marathon's error: a text, or the same list as `violations`. */
+  /** The `details` field of Marathon's error response: either a string, or the same list as `violations`. */
   readonly details: ApiError["details"];
   /** The invalid fields of a rejected definition. */
   readonly violations: readonly Violation[];
@@ -74,9 +77,9 @@ export class ClientError extends Error implements ErrorContext {
     return transientCodes.has(this.code) || [500, 502, 503, 504].includes(this.status);
   }
 
-  /** Whether the request certainly did not reach the server. Browsers do not reveal this, so there it is always false. */
+  /** Whether it is certain that the request did not reach the server. Always false in browsers, which do not reveal this. */
   get isUnsent(): boolean {
-    // `fetch` of Node.js wraps the socket's error.
+    // In Node.js, `fetch` wraps the socket's error in another error.
     const causes = [this.cause, (this.cause as Error | undefined)?.cause] as (
       | { syscall?: unknown; code?: unknown }
       | undefined
@@ -85,7 +88,7 @@ export class ClientError extends Error implements ErrorContext {
   }
 }
 
-/** Converts an error of the transport. */
+/** Converts an error that the transport threw to a ClientError. */
 export function transportError(context: ErrorContext, cause: unknown): ClientError {
   const { name, message } = cause instanceof Error ? cause : new Error(String(cause));
   if (name === "TlsProblem")
@@ -93,7 +96,7 @@ export function transportError(context: ErrorContext, cause: unknown): ClientErr
   return new ClientError("unreachable", `No response from ${context.url}: ${message}`, { ...context, cause });
 }
 
-/** Converts an error response. Marathon sends JSON, and the master and agents send plain text. */
+/** Converts an error response to a ClientError. Marathon sends errors as JSON, whereas the master and agents send plain text. */
 export function responseError(
   context: ErrorContext,
   status: number,
@@ -106,8 +109,9 @@ export function responseError(
 }
 
 /**
- * Returns the code of an error response. This is the only place that depends on a server's wording: `errorCodeOf` reads it for Marathon
- * releases that send no codes, and the plain-text 401 of a daemon has no other sign of a token that was sent as a password.
+ * Returns the code of an error response. This is the only place that depends on the wording of a server's messages, in two cases.
+ * First, `errorCodeOf` reads the messages of Marathon releases that send no codes. Second, if a token was sent as a password,
+ * only the text of the daemon's 401 response shows that the token was rejected.
  */
 export function codeOfResponse(status: number, body: string): ClientErrorCode {
   return status === 401 && body.startsWith("The token ") ? "invalidToken" : errorCodeOf(status, parseObject(body) ?? body);

@@ -3,8 +3,9 @@ import { fetchTransport, type Method, type Transport, type TransportResponse } f
 
 export interface ClientOptions {
   /**
-   * The base URL of the server, or those of all servers of a high-availability setup, in any order. A URL may have a path prefix, and
-   * credentials as `NAME:PASSWORD@` or `:TOKEN@`, which take precedence over the options below. In a browser it may be relative.
+   * The base URL of the server, or the base URLs of all servers in a high-availability setup, in any order. A URL may have a path
+   * prefix. It may also contain credentials (`NAME:PASSWORD@` or `:TOKEN@`), which take precedence over the options below. In a
+   * browser, a URL may be relative.
    */
   readonly url: string | readonly string[];
   /** For HTTP basic authentication. */
@@ -23,7 +24,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A list repeats the parameter. `undefined` omits it. */
+/** The query parameters of a request. A list value repeats the parameter, and `undefined` omits it. */
 export type Query = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
 
 export interface RequestOptions extends CallOptions {
@@ -54,15 +55,15 @@ interface Server {
 
 const maxRedirects = 5;
 /**
- * Larger than the state of the largest clusters. Protects against another program at the same address that sends an endless
- * response.
+ * The maximum size of a response body, which exceeds the state of the largest clusters. The limit protects the client if another
+ * program listens at the address and sends an endless response.
  */
 const maxBodyBytes = 400_000_000;
 
 /**
- * Sends requests to whichever server of a service is the leader. A request goes first to the server that last responded, follows redirects,
- * and moves on to the next configured server if one is unavailable. A write moves on only if it cannot have reached the server, so it is
- * never applied twice.
+ * Sends requests to the current leader of a service. The connection first tries the server that responded last, and follows
+ * redirects. If a server is unavailable, the request is retried on the next configured server. A write is retried only if it
+ * cannot have reached the previous server, so it is never applied twice.
  */
 export class Connection {
   readonly #service: Service;
@@ -111,7 +112,8 @@ export class Connection {
   ): Promise<T> {
     const target = withQuery(path, options.query);
     const preferred = this.#preferred;
-    // `DELETE /v2/apps/../groups` would reach another resource, and `DELETE /v2/groups/` the root group.
+    // Reject paths that would address the wrong resource: `DELETE /v2/apps/../groups` would leave `/v2/apps`, and `DELETE
+    // /v2/groups/` would delete the root group.
     if (/\/\.\.(\/|\?|$)|\/\.?$/.test(path)) {
       const context = { service: this.#service, server: preferred.url, url: preferred.url + target };
       throw new ClientError("invalidParameter", `${path}: an ID must not be empty or ".", or contain ".."`, context);
@@ -122,19 +124,20 @@ export class Connection {
         return await read(await this.#followRedirects(server, method, target, options));
       } catch (error) {
         if (!(error instanceof ClientError) || !error.isTransient) throw error;
-        // The next request starts with another server, even if this one cannot be retried.
+        // Send the next request to another server first, even if the current request cannot be retried.
         const index = this.#servers.findIndex(({ url }) => url === server.url);
         this.#preferred = this.#servers[(index + 1) % this.#servers.length] ?? server;
         if (!error.isUnsent && !isReadOnly(method, options)) throw error;
         errors.push(error);
       }
     }
-    // A response, such as "no leader", explains more than a refused connection.
+    // Prefer an error that a server returned, such as "no leader", because it explains more than a refused connection.
     throw errors.find(({ status }) => status !== 0) ?? errors[0];
   }
 
   async #followRedirects(first: Server, method: Method, target: string, options: RequestOptions): Promise<OpenResponse> {
-    // A standby Marathon proxies writes, so the target of a redirected write is not its leader and must not receive the credentials.
+    // A standby Marathon proxies writes to the leader and never redirects them. If a write is redirected, the target is therefore
+    // not the leader, and must not receive the credentials.
     const isTrusted = this.#service !== "marathon" || method === "GET";
     let url = first.url + target;
     for (let redirects = 0; ; redirects++) {
@@ -241,7 +244,7 @@ function decode(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    return text; // It contains a literal percent sign.
+    return text; // The text contains a literal percent sign, so it cannot be decoded.
   }
 }
 

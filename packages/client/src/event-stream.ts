@@ -30,7 +30,8 @@ export async function* reconnecting<Event>(
   let backoffMs = minBackoffMs;
   for (;;) {
     if (signal?.aborted) return;
-    // A controller for each connection closes it even if the caller leaves before the body is read.
+    // Each connection has its own AbortController, so that it is closed even if the caller leaves the loop before the body is
+    // read.
     const controller = new AbortController();
     const close = (): void => controller.abort();
     signal?.addEventListener("abort", close);
@@ -73,7 +74,7 @@ interface ServerSentEvent {
   readonly id: string | undefined;
 }
 
-/** An event of Apache Marathon can contain all apps of a cluster twice. */
+/** The maximum size of one event. It is large because an Apache Marathon event can contain all apps of a cluster twice. */
 const maxEventChars = 256 * 2 ** 20;
 
 /** @throws ClientError if the response is not an event stream, for example the login page of a proxy */

@@ -1,4 +1,7 @@
-/** Typed clients for Marathon, the master and agents. This entry point imports nothing from Node.js; `./node` has its transport. */
+/**
+ * Typed clients for Marathon, the master and agents. This entry point imports nothing from Node.js. The Node.js transport is in
+ * the `./node` entry point.
+ */
 export { ClientError, type ClientErrorCode, codeOfResponse } from "./client-error.ts";
 export type { CallOptions, ClientOptions, Connection, RequestOptions } from "./connection.ts";
 export type { StreamItem, StreamOptions } from "./event-stream.ts";

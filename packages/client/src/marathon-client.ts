@@ -46,8 +46,9 @@ type JobEmbed = "activeRuns" | "history" | "historySummary";
 export type JobWith<Embed extends JobEmbed> = api.Job & Required<Pick<api.Job, Embed>>;
 
 /**
- * A client for Marathon's REST API. Every method rejects with a `ClientError`. IDs may be given with or without the leading slash.
- * Routes that Apache Marathon lacks fail there with the code `routeNotFound` or `methodNotAllowed`.
+ * A client for Marathon's REST API. Every method reports a failure by rejecting with a `ClientError`. IDs may be given with or
+ * without the leading slash. If the server is Apache Marathon, requests for routes that it lacks fail with the code
+ * `routeNotFound` or `methodNotAllowed`.
  */
 export class MarathonClient {
   /** Use this for routes that have no method in this class. */
@@ -80,7 +81,9 @@ export class MarathonClient {
     /** Creates or replaces an app. Fields that are omitted return to their defaults. */
     put: (id: string, app: api.AppInput, options?: ChangeOptions): Promise<WriteResult<api.DeploymentResult>> =>
       this.write("PUT", appPath(id), { ...options, query: { partialUpdate: false }, body: app }),
-    /** Changes only the given fields, such as `instances`. With only `version`, it deploys that stored version. */
+    /**
+     * Changes only the given fields, such as `instances`. If `version` is the only field, Marathon deploys that stored version.
+     */
     update: (
       id: string,
       fields: Partial<api.AppInput> | { readonly version: string },
@@ -129,7 +132,7 @@ export class MarathonClient {
   readonly deployments = {
     /** The deployments in progress. */
     list: (options?: EmbedOptions<"waitsFor">): Promise<readonly api.Deployment[]> => this.#get("/v2/deployments", options),
-    /** Starts a deployment that undoes this one. With `force`, only cancels this one. */
+    /** Starts a new deployment that undoes the given one. With `force`, cancels the given deployment without a rollback. */
     rollBack: (id: string, options?: ChangeOptions): Promise<WriteResult> => this.write("DELETE", deploymentPath(id), options),
     /** Promotes the canaries of a deployment, or only those of `app`. */
     promote: (id: string, { app, signal }: CallOptions & { readonly app?: string } = {}): Promise<WriteResult> =>
@@ -141,7 +144,7 @@ export class MarathonClient {
       (await this.#get<api.TaskList>("/v2/tasks", options)).tasks,
     ofApp: async (id: string, options?: CallOptions): Promise<readonly api.Task[]> =>
       (await this.#get<api.TaskList>(`${appPath(id)}/tasks`, options)).tasks,
-    /** Marathon replaces the tasks, unless `scale` is set. `wipe` also destroys their persistent volumes. */
+    /** Kills tasks. Marathon replaces them unless `scale` is set. With `wipe`, their persistent volumes are destroyed too. */
     kill: (
       ids: readonly string[],
       { scale, wipe, ...options }: ChangeOptions & { readonly scale?: boolean; readonly wipe?: boolean } = {},
@@ -185,7 +188,7 @@ export class MarathonClient {
   readonly secrets = {
     list: async (options?: CallOptions): Promise<readonly api.Secret[]> =>
       (await this.#get<api.SecretList>("/v2/secrets", options)).secrets,
-    /** The status is 201 if the secret is new. */
+    /** Creates or replaces a secret. The response status is 201 if the secret is new. */
     set: (name: string, value: api.SecretInput, options?: CallOptions): Promise<WriteResult<api.Secret>> =>
       this.write("PUT", secretPath(name), { ...options, body: value }),
     /** Fails with the code `inUse` while an app or job refers to the secret, unless `force` is set. */
@@ -204,23 +207,24 @@ export class MarathonClient {
   /** Dry runs, which describe what a change would do without applying it. */
   readonly plans = {
     /**
-     * Checks whether Marathon supports dry runs of apps. Apache Marathon has them only for groups: for an app it ignores `dryRun`
-     * and makes the change. The probe is therefore a dry run of an empty update of the root group, whose response has a list of
-     * apps only in Mesolite.
+     * Checks whether Marathon supports dry runs for apps. Apache Marathon supports them only for groups: for an app, it ignores
+     * `dryRun` and makes the change. This check therefore sends a dry run of an empty update to the root group. Only Mesolite
+     * includes a list of apps in the response.
      */
     isSupported: async (options?: CallOptions): Promise<boolean> => {
       try {
         return Array.isArray((await this.#dryRun("PUT", "/v2/groups", { ...options, body: {} })).apps);
       } catch (error) {
         if (!(error instanceof ClientError && error.code === "forbidden")) throw error;
-        // Every release of Mesolite that has ACLs also has dry runs, and serves this document to every caller.
+        // Fall back to requesting the OpenAPI document. Every Mesolite release that has ACLs also supports dry runs, and serves
+        // this document to every caller.
         return this.#get("/v2/openapi.json", options).then(
           () => true,
           () => false,
         );
       }
     },
-    /** Plans `apply`. This is safe with any Marathon, because one without dry runs does not have the route either. */
+    /** A dry run of `apply`. This is safe with any Marathon, because a Marathon that lacks dry runs also lacks this route. */
     apply: (definitions: api.Definitions, options?: ChangeOptions): Promise<api.Plan> =>
       this.#dryRun("POST", "/v2/apply", { ...options, body: definitions }),
     /** Plans the rollback of an app or pod. Like `apply`, this is safe with any Marathon. */
@@ -234,9 +238,9 @@ export class MarathonClient {
   }
 
   /**
-   * Follows Marathon's events until the signal aborts or the caller leaves the loop. After a disconnect the stream resumes after
-   * the last event received. If that is impossible, as after a failover, it yields `missed`. To keep a copy of the state, read
-   * the state at the first `connected` and at every `missed`.
+   * Follows Marathon's events until the signal aborts or the caller leaves the loop. After a disconnect, the stream resumes from
+   * the last event that it received. If it cannot resume, for example after a failover, it yields `missed`. To keep a copy of
+   * Marathon's state, read the state at the first `connected` and at every `missed`.
    */
   events<Type extends api.EventType = api.EventType>({ types, ...options }: EventOptions<Type> = {}): AsyncGenerator<
     StreamItem<api.ApiEvent<Type>>,
@@ -254,7 +258,8 @@ export class MarathonClient {
           })
           .then(requireEventStream),
       async function* (response) {
-        // There is no position to resume from before the first event, or with Apache Marathon, whose events have no IDs.
+        // Resuming requires an event ID. There is none if no event has arrived yet, or if the server is Apache Marathon, whose
+        // events have no IDs.
         if (!isFirst && lastId === undefined) yield { kind: "missed" };
         isFirst = false;
         for await (const { type, data, id } of serverSentEvents(response)) {
@@ -312,7 +317,7 @@ export interface Lifecycle {
  * @returns an empty string for the root, otherwise a path with a leading slash
  */
 function encodeId(id: string): string {
-  if (id === "") return "/"; // The connection rejects this. Only an explicit "/" stands for the root.
+  if (id === "") return "/"; // `Connection` rejects the resulting path. Only the explicit ID "/" means the root group.
   const segments = id.split("/").filter((segment) => segment !== "");
   return segments.map((segment) => `/${encodeSegment(segment)}`).join("");
 }

@@ -14,7 +14,10 @@ export type Json<Message> = Message extends Uint8Array
 export interface OperatorResult<Response> {
   /** Empty for a call that returns nothing. */
   readonly response: Json<Response>;
-  /** ACL actions that the caller is not granted for all objects. The response may omit objects because of them. */
+  /**
+   * The ACL actions that the caller may not perform on every object. The response may omit objects for which the caller lacks
+   * these permissions.
+   */
   readonly lackedPermissions: readonly string[];
 }
 
@@ -23,7 +26,7 @@ export interface AgentSummary {
   readonly id: string;
   readonly hostname: string;
   readonly port?: number;
-  /** `slave(1)@IP:port`. Absent for a recovered agent. */
+  /** The agent's libprocess address, `slave(1)@IP:port`. Absent for the agents in `recovered_slaves`. */
   readonly pid?: string;
   /** Connected, and not deactivated. */
   readonly active?: boolean;
@@ -42,7 +45,10 @@ export interface FilePage {
   readonly data: string;
 }
 
-/** What the master and agents have in common. Every method rejects with a `ClientError`. */
+/**
+ * The methods that the master client and the agent client share. Every method reports a failure by rejecting with a
+ * `ClientError`.
+ */
 export class MesosClient<Call extends { readonly type?: string | undefined }, Response> {
   /** Use this for endpoints that have no method in this class. */
   readonly connection: Connection;

@@ -34,7 +34,7 @@ export const fetchTransport: Transport = async ({ method, url, headers, body, si
   return { status: response.status, headers: received, body: chunksOf(response) };
 };
 
-/** Safari cannot iterate over a ReadableStream. */
+/** Reads the body with a reader, because Safari cannot iterate over a ReadableStream. */
 async function* chunksOf({ body }: Response): AsyncGenerator<Uint8Array> {
   const reader = body?.getReader();
   for (let next = await reader?.read(); next && !next.done; next = await reader?.read()) yield next.value as Uint8Array;

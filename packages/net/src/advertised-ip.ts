@@ -5,8 +5,8 @@ import { hostname, networkInterfaces } from "node:os";
 
 /**
  * Returns the IPv4 address to advertise for a daemon that listens on `bindIp`. A specific address is advertised unchanged. For a
- * wildcard address, the first available of these is used: the source address of the route to `towards` (the master), the address
- * of the hostname, the first interface address, or 127.0.0.1.
+ * wildcard address, the candidates are, in order: the source address of the route to `towards` (the master), the address of the
+ * hostname, the first interface address, and 127.0.0.1.
  * @param towards a host that this daemon connects to, if any
  */
 export async function advertisedIp(bindIp: string | undefined, towards?: string): Promise<string> {
@@ -27,7 +27,10 @@ async function resolve(host: string): Promise<string> {
   return (await lookup(host, { family: 4 })).address;
 }
 
-/** Connecting a UDP socket sends nothing, but makes the kernel choose the source address. */
+/**
+ * Returns the local address that is used to reach `host`. Connecting a UDP socket sends nothing, but makes the kernel choose the
+ * source address.
+ */
 async function routeTo(host: string): Promise<string> {
   const target = await resolve(host);
   const socket = createSocket("udp4");

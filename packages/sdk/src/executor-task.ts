@@ -19,8 +19,8 @@ export interface ExecutorTask {
   /** Aborted when the task must stop, because it was killed or the executor is shutting down. */
   readonly signal: AbortSignal;
   /**
-   * Reports TASK_RUNNING. This is sent automatically when `launch` returns (a promise, for example), unless it has already sent
-   * an update.
+   * Reports TASK_RUNNING. The SDK calls this automatically as soon as `launch` returns, even if it returns a pending promise,
+   * unless the task has already sent an update.
    */
   running(report?: TaskReport): void;
   /** Reports TASK_FINISHED, or TASK_KILLED if `signal` was aborted. Later updates are ignored. */
@@ -38,7 +38,9 @@ interface TaskContext {
   readonly onEnded: () => void;
 }
 
-/** Maximum length of an exception message in a status update. The master keeps these in memory. */
+/**
+ * The maximum length of an exception message in a status update. It is limited because the master keeps these messages in memory.
+ */
 const maxMessageLength = 10_000;
 /** The default grace period of the built-in Mesos executors. */
 const defaultGraceMs = 3_000;
@@ -120,8 +122,8 @@ export class TaskRun implements ExecutorTask {
   }
 
   /**
-   * Aborts the task's signal, and reports the task as killed after its grace period, because a function cannot be stopped by
-   * force. A new policy replaces the grace period of a task that is already being killed.
+   * Aborts the task's signal. A function cannot be stopped by force, so the task is reported as killed when its grace period
+   * expires. If the task is already being killed, a new `policy` replaces its grace period.
    */
   kill(policy?: KillPolicy, maxGraceMs = maxTimerMs): void {
     if (this.isOver || (this.signal.aborted && !policy)) return;

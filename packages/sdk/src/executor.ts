@@ -12,9 +12,9 @@ import { type ExecutorTask, type TaskReport, TaskRun } from "./executor-task.ts"
 /** The handlers and settings that define an executor. */
 export interface ExecutorHandlers {
   /**
-   * Runs one task. Several tasks may run concurrently. With an async function, the task terminates when the promise settles: as
-   * TASK_FINISHED with the returned report (such as `{ data }`), or as TASK_FAILED with the message of the error. Any other
-   * function must call `task.finished()` or `task.failed(…)` when the task is done.
+   * Runs one task. Several tasks may run concurrently. If this is an async function, the task terminates when the promise
+   * settles: as TASK_FINISHED with the returned report (such as `{ data }`), or as TASK_FAILED with the message of the error. A
+   * function that is not async must call `task.finished()` or `task.failed(…)` when the task is done.
    */
   launch(task: ExecutorTask, executor: Executor): void | Promise<TaskReport | void>;
   /** Receives a message from the scheduler. An exception here is not caught, and terminates the process. */
@@ -28,10 +28,16 @@ export interface ExecutorHandlers {
 /** Why an executor exited: it was stopped, or it permanently lost its agent. */
 export type ExecutorEnd = { readonly kind: "stopped" } | { readonly kind: "agentLost"; readonly reason: string };
 
-/** Fractions of the agent's shutdown grace period: one for stopping the tasks, and one for the whole shutdown. */
+/**
+ * The fractions of the agent's shutdown grace period that the executor may spend on stopping its tasks, and on the whole
+ * shutdown.
+ */
 const tasksShare = 0.6;
 const wholeShare = 0.8;
-/** Limits the wait for final acknowledgements, because an agent sends none after the framework has been removed. */
+/**
+ * How long the executor waits for the final acknowledgements. The wait is limited because an agent sends no acknowledgements
+ * after the framework has been removed.
+ */
 const lastUpdatesMs = 1_000;
 
 /**
@@ -92,7 +98,7 @@ export class Executor {
     return this.#subscribed;
   }
 
-  /** Sends a message to the scheduler's `onMessage`. Delivery is not guaranteed. Never rejects. */
+  /** Sends a message to the scheduler's `onMessage`. Delivery is not guaranteed. The promise never rejects. */
   send(data: Data): Promise<CallOutcome> {
     return this.#client.message(bytesOf(data));
   }

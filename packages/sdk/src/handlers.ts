@@ -19,8 +19,8 @@ export interface SchedulerHandlers {
    */
   onUpdate?(status: TaskStatus): void | Promise<void>;
   /**
-   * Called with the result of an operation that has an `id`: OPERATION_FINISHED, or another state with the reason in `message`.
-   * It is acknowledged like a task update, and is redelivered until then, even after a failover.
+   * Called with the result of an operation that has an `id`. The state is OPERATION_FINISHED, or another state with the reason in
+   * `message`. The update is acknowledged like a task update. Until it is acknowledged, it is redelivered, even after a failover.
    */
   onOperationUpdate?(status: OperationStatus): void | Promise<void>;
   onMessage?(event: scheduler.Event_Message): void | Promise<void>;

@@ -27,7 +27,7 @@ import type { SchedulerHandlers } from "./handlers.ts";
 import { describeShortfalls, placeTasks } from "./place-tasks.ts";
 import type { UnplacedTask } from "./task.ts";
 
-/** Captured at load time, because the global never fires under a test runner's fake timers. */
+/** Capture the real `setImmediate` at load time, because a test runner may replace it with a fake that never fires. */
 const nextTurn = globalThis.setImmediate;
 
 export interface SchedulerOptions extends SchedulerHandlers {
@@ -60,7 +60,7 @@ export interface SchedulerOptions extends SchedulerHandlers {
 }
 
 export interface OfferFilter {
-  /** How long the unused resources are not offered to this framework again. Default 5,000. */
+  /** How long the master waits before it offers the unused resources to this framework again. Default 5,000. */
   readonly refuseMs?: number;
 }
 
@@ -80,7 +80,7 @@ export class Scheduler {
   readonly #client: SchedulerClient;
   #started: Promise<string> | undefined;
   #isTearingDown = false;
-  /** Why the scheduler cannot be started again. */
+  /** Once the scheduler has stopped, the reason why it cannot be started again. */
   #end: string | undefined;
   #settle: { resolve(frameworkId: string): void; reject(error: Error): void } | undefined;
 
@@ -114,10 +114,10 @@ export class Scheduler {
   }
 
   /**
-   * Connects to the master, and keeps reconnecting until `stop` is called. Waits for a master without a timeout.
+   * Connects to the master, and keeps reconnecting until `stop` is called. There is no timeout while no master is available.
    * @returns the framework ID, once subscribed
-   * @throws if the master sends ERROR or `stop` is called before the subscription. After either, the scheduler cannot be
-   * restarted: create a new Scheduler with the framework ID.
+   * @throws if the master sends ERROR, or `stop` is called, before the scheduler has subscribed. In both cases the scheduler
+   * cannot be restarted: create a new Scheduler with the framework ID.
    */
   start(): Promise<string> {
     if (this.#end !== undefined) return Promise.reject(new Error(`${this.#end}: create a new Scheduler`));
@@ -147,8 +147,8 @@ export class Scheduler {
   }
 
   /**
-   * Applies Mesos operations, such as reservations, volumes and launches, to offers from one agent. For operations to which the
-   * framework gives an `id`, the result is passed to `onOperationUpdate`.
+   * Applies Mesos operations, such as reservations, volumes and launches, to offers from one agent. If an operation has an `id`,
+   * its result is passed to `onOperationUpdate`.
    */
   accept(offers: Offers, operations: readonly Offer_Operation[], filter?: OfferFilter): Promise<CallOutcome> {
     return this.call({
@@ -250,7 +250,7 @@ export class Scheduler {
     this.#settle = undefined;
   }
 
-  /** The framework's principal defaults to the one that authenticates. */
+  /** The framework's principal defaults to the principal of its token or credential. */
   #info(): FrameworkInfo {
     const token = tokenOf(this.#options)?.();
     const principal = token === undefined ? this.#options.credential?.principal : principalOfToken(token);

@@ -12,7 +12,7 @@ import {
 } from "@mesolite/resources";
 import type { Resource } from "@mesolite/wire";
 
-/** A resource of which an offer has too little. Amounts are text, such as `0.5` or `[8080-8080]`. */
+/** A resource of which the offer has less than the task needs. Amounts are strings, such as `0.5` or `[8080-8080]`. */
 export interface Shortfall {
   readonly name: string;
   readonly wanted: string;
@@ -69,9 +69,9 @@ function takePlain(offered: Resources, want: Resource): readonly Resource[] | un
   for (const source of sourcesOf(offered, want)) {
     const { reservations, allocation_info } = source;
     const bare: Resource = { ...source, reservations: undefined, allocation_info: undefined };
-    if (containsResource(bare, missing)) return [...parts, { ...missing, reservations, allocation_info }]; // Usually the first source is enough.
+    if (containsResource(bare, missing)) return [...parts, { ...missing, reservations, allocation_info }]; // Usually the first offered entry covers the whole amount.
     const [left = missing] = subtractResources([missing], [bare]);
-    // This source's contribution is the part that is no longer missing.
+    // The amount taken from this entry is the difference between what was missing before and what is missing now.
     const [part] = subtractResources([missing], [left]);
     if (part !== undefined && !isEmptyResource(part)) parts.push({ ...part, reservations, allocation_info });
     missing = left;

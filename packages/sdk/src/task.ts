@@ -22,7 +22,7 @@ export interface TaskOptions {
   readonly id?: string;
   /** A command line for /bin/sh, or a program with its arguments (`["sleep", "10"]`). Default: the image's default command. */
   readonly command?: string | readonly string[];
-  /** A custom executor that runs the task, instead of `command`, `dockerImage` and their related options. */
+  /** A custom executor that runs the task. Use it instead of `command`, `dockerImage` and their related options. */
   readonly executor?: ExecutorOptions;
   /** A payload for the executor. */
   readonly data?: Data;
@@ -33,9 +33,9 @@ export interface TaskOptions {
   readonly uris?: readonly string[];
   /** The number of CPUs. Mesos requires at least 0.01. Default 0.1. */
   readonly cpus?: number;
-  /** Default 32. */
+  /** The task's memory. Default 32. */
   readonly memMiB?: number;
-  /** Default: none. */
+  /** The task's disk space. Default: none. */
   readonly diskMiB?: number;
   readonly gpus?: number;
   /** The host ports that the task uses. See {@link pickPorts}. */
@@ -49,7 +49,7 @@ export interface TaskOptions {
   readonly dockerNetwork?: ContainerInfo_DockerInfo_Network;
   readonly labels?: Readonly<Record<string, string>>;
   readonly healthCheck?: HealthCheck;
-  /** The time between SIGTERM and SIGKILL. Default: the agent's, which is 3 s. */
+  /** The time between SIGTERM and SIGKILL. Default: the agent's grace period of 3 s. */
   readonly killGraceMs?: number;
 }
 
@@ -57,7 +57,10 @@ type OfCommand = "command" | "user" | "env" | "uris" | "dockerImage" | "containe
 
 /** Describes a custom executor, such as a program that calls `runExecutor`, with plain values. */
 export interface ExecutorOptions extends Pick<TaskOptions, OfCommand | "cpus" | "diskMiB" | "labels"> {
-  /** Tasks on one agent that use the same executor ID share the executor, and must describe it identically. Default "default". */
+  /**
+   * The executor ID, which defaults to "default". Tasks on one agent that use the same ID share the executor, and must describe
+   * it identically.
+   */
   readonly id?: string;
   /** Memory for the executor, in addition to that of its tasks. Default 128, of which Node.js uses 50. */
   readonly memMiB?: number;
@@ -66,7 +69,7 @@ export interface ExecutorOptions extends Pick<TaskOptions, OfCommand | "cpus" | 
 }
 
 /**
- * Builds a TaskInfo without an agent from plain values. You can add any other TaskInfo field to the result.
+ * Builds a TaskInfo from plain values, leaving out the agent ID. You can add any other TaskInfo field to the result.
  * @throws TypeError if both an executor and a command or image are set, if an amount is not a non-negative number, or if an `env`
  * or label value is not a string
  */
@@ -93,8 +96,9 @@ export function task(options: TaskOptions): UnplacedTask {
 const amounts = ["cpus", "memMiB", "diskMiB", "gpus"] as const;
 
 /**
- * Validates input from untyped callers. An invalid amount would be dropped silently, and a number in place of a string would fail
- * far from here. Numeric strings, as from environment variables, are valid amounts, and a label needs no value.
+ * Validates options from callers that do not use TypeScript. Without this check, an invalid amount would be dropped silently, and
+ * a number in place of a string would cause an error much later. Numeric strings (from environment variables, for example) are
+ * valid amounts, and a label may have no value.
  */
 function checkValues(whose: string, options: Omit<TaskOptions, "name">): void {
   for (const name of amounts) {

@@ -1,6 +1,7 @@
 // Usage: node find-planted.mjs INDEX MAX_SEEDS
-// Plants the bug at INDEX of planted-bugs.json and runs up to MAX_SEEDS seeds until one fails, starting with the bug's known seed
-// if it has one. Prints the failing seed and the violation. Exits with status 1 if no seed fails.
+//
+// Injects the bug at INDEX in planted-bugs.json, and runs up to MAX_SEEDS seeds until one fails. If the bug has a known failing
+// seed, that seed runs first. Prints the failing seed and the violation. Exits with status 1 if no seed fails.
 import { readFileSync } from "node:fs";
 import { register } from "node:module";
 

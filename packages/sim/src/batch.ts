@@ -10,11 +10,13 @@ export interface Batch {
   readonly faults: Readonly<Record<Fault, number>>;
   /** The number of seeds in which each kind of operator request succeeded. */
   readonly operations: Readonly<Record<string, number>>;
-  /** Seeds in which batch frameworks launched more than a few tasks. */
+  /** The number of seeds in which batch frameworks launched more than a few tasks. */
   readonly busy: number;
-  /** Seeds in which Marathon tasks were running at the end. */
+  /** The number of seeds in which Marathon tasks were running at the end. */
   readonly running: number;
-  /** The number of seeds that reached each cell, keyed by `machine: state x event`. */
+  /**
+   * The number of seeds that reached each cell (a pair of state and event in a state machine), keyed by `machine: state x event`.
+   */
   readonly cells: Readonly<Record<string, number>>;
   /** The reports of the failed seeds. */
   readonly failures: readonly string[];
@@ -88,8 +90,8 @@ function sumOfCounts(all: readonly Readonly<Record<string, number>>[]): Record<s
 }
 
 /**
- * Returns the cells reached in at most 1 % of the seeds, rarest first, with their seed counts. Another range of seeds may miss
- * these cells.
+ * Returns the state and event pairs that at most 1 % of the seeds reached, rarest first, with their seed counts. Another range of
+ * seeds may miss these pairs.
  */
 export function rareCells({ cells, seeds }: Batch): readonly string[] {
   return reachableCells()
@@ -104,7 +106,8 @@ export function summarise(batch: Batch): { readonly line: string; readonly probl
   const { share, missing, impossible } = shareOfCells(Object.keys(batch.cells));
   const percent = (part: number): string => `${Math.round(100 * part)} %`;
   const faults = faultKinds.map((kind) => `${kind} ${percent(batch.faults[kind] / Math.max(1, batch.seeds))}`).join(", ");
-  // Some cells are ruled out only because they are extremely unlikely. Reaching one is not a failure, but its rule needs review.
+  // Some state and event pairs are marked unreachable only because they are extremely unlikely. Reaching one is not a failure,
+  // but the rule that marks it needs review.
   const wrong = impossible.length > 0 ? `; reached although marked unreachable: ${impossible.join("; ")}` : "";
   const line =
     `${batch.seeds} seeds, ${batch.failures.length} failed, ${batch.events} events, ` +

@@ -96,7 +96,8 @@ class OpenSession implements RemoteSession {
     this.status = exitStatus(endpoint, container_id);
     const types = { "Content-Type": recordType, "Message-Content-Type": protobuf, Accept: protobuf };
     this.#input = post(endpoint, types);
-    // The agent responds when it stops accepting input. The other two connections report the command's outcome.
+    // The agent responds to the input request when it stops accepting input. Ignore that response, because the other two
+    // connections report the command's outcome.
     this.#input.on("error", () => undefined).on("response", (taken) => taken.resume());
     this.#send({ type: "CONTAINER_ID", container_id });
     const heartbeat = { interval: { nanoseconds: heartbeatMs * 1e6 } };
@@ -155,7 +156,10 @@ async function* outputOf(response: IncomingMessage): AsyncGenerator<RemoteOutput
   }
 }
 
-/** Requested when the session starts, because an Apache Mesos agent forgets a session once it has exited. */
+/**
+ * Waits for the command's exit status. The request is sent when the session starts, because an Apache Mesos agent forgets a
+ * session as soon as its command has exited.
+ */
 async function exitStatus(endpoint: Endpoint, container_id: ContainerID): Promise<number | undefined> {
   const call: agent.Call = { type: "WAIT_NESTED_CONTAINER", wait_nested_container: { container_id } };
   try {
@@ -170,7 +174,7 @@ async function exitStatus(endpoint: Endpoint, container_id: ContainerID): Promis
   }
 }
 
-/** Converts a wait(2) status. */
+/** Converts a wait(2) status to the exit status that a shell would report. */
 function shellStatus(status: number): number {
   const signal = status & 0x7f;
   return signal === 0 ? (status >> 8) & 0xff : 128 + signal;

@@ -27,7 +27,7 @@ export interface ExecutorClientOptions {
 export interface ExecutorClient {
   start(): void;
   /**
-   * Queues an update, which must have a uuid, and retries it in order until the agent has stored it.
+   * Queues an update, which must have a uuid. Updates are sent in order, and each is retried until the agent has stored it.
    * @returns false if the buffer of unacknowledged updates is full; a terminal update is always accepted
    */
   update(status: TaskStatus): boolean;
@@ -44,7 +44,10 @@ interface Waiting {
   readonly settle: (outcome: CallOutcome) => void;
 }
 
-/** Captured at module load, so that fake timers in an executor author's tests affect the tasks but not the connection. */
+/**
+ * Capture the real timer functions at module load. If an executor's tests install fake timers, those affect the tasks but not the
+ * connection.
+ */
 const { setTimeout, clearTimeout } = globalThis;
 
 const firstBackoffMs = 50;
@@ -52,7 +55,7 @@ const firstBackoffMs = 50;
 const updateRetryMs = 200;
 /** The limit on the total size of queued messages. */
 const maxWaitingBytes = 16 * 1024 * 1024;
-/** Node fires timers with a longer delay immediately. */
+/** The longest timer delay that Node supports. A timer with a longer delay fires immediately. */
 const maxTimerMs = 2 ** 31 - 1;
 
 /** A client of Mesos's v1 executor API. */
@@ -66,7 +69,7 @@ class Client implements ExecutorClient {
   /** Calls that are sent one at a time while the client is subscribed. */
   #outbox: Waiting[] = [];
   #waitingBytes = 0;
-  /** The connection that the send loop is currently running for. */
+  /** The connection that the running send loop uses. */
   #sender: ApiConnection<executor.Call> | undefined;
   #connection: ApiConnection<executor.Call> | undefined;
   #isSubscribed = false;
@@ -240,7 +243,8 @@ class Client implements ExecutorClient {
     const wasSubscribed = this.#isSubscribed;
     this.#drop();
     if (wasSubscribed) this.#waitForAgent();
-    // A restarted agent waits for its executors as long as the maximum backoff, so using half of it leaves time to respond.
+    // A restarted agent waits `maxBackoffMs` for its executors to resubscribe. Retry within half of that time, so that the
+    // subscription arrives before the agent stops waiting.
     const maxMs = this.#options.settings.maxBackoffMs / 2;
     const waitMs = Math.min(this.#backoffMs, maxMs) * (0.5 + (this.#options.random ?? Math.random)() / 2);
     this.#backoffMs = Math.min(this.#backoffMs * 2, maxMs);

@@ -14,11 +14,11 @@ export interface ExecutorSettings {
   readonly token: string | undefined;
   /** Whether tasks survive a restart of the agent process. */
   readonly isCheckpointed: boolean;
-  /** How long a checkpointed executor waits for its agent. */
+  /** How long an executor with checkpointing enabled waits for its agent to restart. */
   readonly recoveryTimeoutMs: number;
   /** The maximum delay between subscription attempts. */
   readonly maxBackoffMs: number;
-  /** The time between the SHUTDOWN event and the agent killing the container. */
+  /** How long the agent waits after the SHUTDOWN event before it kills the container. */
   readonly shutdownGraceMs: number;
 }
 
@@ -57,7 +57,7 @@ export function executorSettings(env: Environment): Result<ExecutorSettings> {
   });
 }
 
-/** Agents that share a process are numbered, as in `slave(2)@ip:port`. */
+/** Returns the ID part of the agent's pid. Agents that run in the same process are numbered, as in `slave(2)@ip:port`. */
 function agentProcess(pid: string | undefined): string {
   return /^(slave\(\d+\))@/.exec(pid ?? "")?.[1] ?? "slave(1)";
 }

@@ -1,6 +1,9 @@
 import { type executor, isTerminal, type TaskInfo, TaskStatus } from "@mesolite/wire";
 
-/** Everything must fit into one SUBSCRIBE call, including the tasks, and agents accept at most 64 MiB. */
+/**
+ * The default size limit for buffered updates. All updates and tasks must fit into one SUBSCRIBE call, and agents accept at most
+ * 64 MiB.
+ */
 const defaultMaxBytes = 16 * 1024 * 1024;
 /** The approximate memory overhead of an update beyond its encoded size. */
 const overheadBytes = 256;

@@ -17,10 +17,10 @@ export interface AttachedFiles {
   entries(): ReadonlyMap<string, string>;
   /** @returns undefined if the path is not attached, does not exist, or resolves outside the attached tree */
   open(virtualPath: string): Promise<OpenedFile | undefined>;
-  /** Like `open`, but a task log includes its rotated files. */
+  /** Like `open`, but a task log is opened together with its rotated files. */
   openContinuous(virtualPath: string): Promise<ContinuousFile | undefined>;
   /**
-   * Lists a directory, or one page of it. Requesting a page of a file returns the file itself.
+   * Lists a directory, or one page of it. If the path is a file and `page` is set, the listing contains only that file.
    * @param signal aborted when the response has been sent or the client has disconnected; the work stops when no clients are left
    * @returns undefined in the same cases as `open`, and for a file if `page` is undefined
    * @throws HttpError 503 if too many large listings are in progress
@@ -34,7 +34,10 @@ export interface FileLocation {
   readonly rest: string;
   /** Other real paths that symbolic links may point into. Listings show such links as their targets. */
   readonly linked?: readonly string[] | undefined;
-  /** Receives the path below `root` with all links resolved. A hidden file is treated as missing. */
+  /**
+   * Returns whether a file is hidden, in which case it is treated as missing. `relative` is the path below `root`, with all links
+   * resolved.
+   */
   readonly isHidden?: ((relative: string) => boolean) | undefined;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Reads a file by offsets that survive log rotation. For a task's `stdout` or `stderr`, an offset counts all bytes since the task started,
- * and may lead into a rotated file (log-index.ts in base). For any other file it is the ordinary offset.
+ * Reads a file by offsets that stay valid when the log is rotated. For a task's `stdout` or `stderr`, an offset counts all bytes
+ * since the task started, so it may point into a rotated file (see log-index.ts in the base package). For any other file, an
+ * offset is the ordinary file position.
  */
 import { posix } from "node:path";
 import {
@@ -31,7 +32,7 @@ interface Segment {
 }
 
 const chunkBytes = 64 * 1024;
-/** A lookup is repeated when a rotation interferes with it. */
+/** The maximum number of attempts to find a log file. A lookup is repeated when a rotation interferes with it. */
 const maxAttempts = 20;
 
 export class ContinuousFile {
@@ -87,10 +88,13 @@ export class ContinuousFile {
     }
   }
 
-  /** Returns what `chunks` yields, as one chunk. Its offset is greater than the given one if rotation has deleted the bytes in between. */
+  /**
+   * Returns the bytes that `chunks` yields, as a single chunk. If rotation has deleted the bytes at `offset`, the chunk starts at
+   * a later offset.
+   */
   async read(offset: number, length: number): Promise<FileChunk> {
     const chunks: FileChunk[] = [];
-    // At least one byte is read, in order to find the offset.
+    // Read at least one byte, even if `length` is 0, because the result needs the offset of the first available byte.
     for await (const chunk of this.chunks(offset, Math.max(1, length))) chunks.push(chunk);
     const bytes = Buffer.concat(chunks.map((chunk) => chunk.bytes)).subarray(0, length);
     return { offset: chunks[0]?.offset ?? Math.max(offset, this.#current.start), bytes };
@@ -101,12 +105,15 @@ export class ContinuousFile {
   }
 }
 
-/** Finds the files of one log. A file is always opened first and then looked up in the index, which cannot race with a rotation. */
+/**
+ * Finds the files of one log. Each file is opened first and only then looked up in the index. This order avoids a race with log
+ * rotation.
+ */
 class RotatedFiles {
   readonly #open: OpenFile;
   readonly #stream: LogStream;
 
-  /** @param open takes a name in the log's directory */
+  /** @param open opens a file by its name in the log's directory */
   constructor(open: OpenFile, stream: LogStream) {
     this.#open = open;
     this.#stream = stream;
@@ -117,7 +124,7 @@ class RotatedFiles {
     for (let attempt = 0; attempt < maxAttempts; attempt++) {
       const file = await this.#open(this.#stream);
       const index = await this.#readIndex();
-      // A file that an unchanged index does not list was put there by the task, and is read as an ordinary file.
+      // If the index has not changed and does not list the file, the task created the file itself. Read it as an ordinary file.
       const isStable = index.length === 0 || isSame(index[0], previous);
       const segment = file && (segmentOf(file, index) ?? (isStable ? { file, start: 0, end: file.size } : undefined));
       if (segment || isStable) return segment;
@@ -135,13 +142,15 @@ class RotatedFiles {
       const latest = await this.#readIndex();
       const segment = file && segmentOf(file, latest);
       const isStable = isSame(index[0], latest[0]);
-      // While the log rotates, a file that seems to be deleted may only have moved. Skipping it needs an index that has not changed.
+      // During a rotation, a file that seems to be deleted may only have been renamed. Skip ahead to a later file only if the
+      // index has not changed.
       if (segment && segment.start === entry?.offset && (isStable || segment.start <= offset)) return segment;
       await file?.handle.close();
       if (isStable) return undefined;
       index = latest;
     }
-    // Files are deleted faster than they can be opened. A reader that has already lost bytes continues with the current file.
+    // Rotation deletes files faster than this loop can open them. If the bytes at `offset` are already gone, the reader continues
+    // with the current file.
     if (offset < (index.at(-1)?.offset ?? 0)) return undefined;
     throw rotatesTooFast();
   }
@@ -153,7 +162,7 @@ class RotatedFiles {
   ): Promise<{ readonly file: OpenedFile; readonly entry: LogIndexEntry } | undefined> {
     for (const [position, entry] of [...index.entries()].toReversed()) {
       if (entry.offset >= before || (index[position - 1]?.offset ?? 0) <= offset) continue;
-      // A rotation that is in progress moves the file from the first name to the second.
+      // Try both names, because a rotation in progress renames the file from the first to the second.
       for (const candidate of [position - 1, position]) {
         const file = await this.#open(logFileName(this.#stream, candidate));
         if (file?.inode === entry.inode && entry.offset + file.size > offset && file.size > 0) return { file, entry };

@@ -42,7 +42,10 @@ export interface ListingLimits {
   readonly whole: number;
   /** The maximum page size. Larger requests are clamped to it. */
   readonly page: number;
-  /** The maximum total of entries in unpaged listings being sent (about 150 MB). Further large listings are rejected with 503. */
+  /**
+   * The maximum number of entries in all unpaged listings that are currently being sent (about 150 MB). Further large listings
+   * are rejected with 503.
+   */
   readonly sent: number;
 }
 
@@ -52,13 +55,13 @@ export const listingLimits: ListingLimits = { names: 1_000_000, whole: 100_000, 
 const shortListing = 1_000;
 /** The number of concurrent stat calls: enough to keep the file system thread pool busy without starving other work. */
 const statConcurrency = 8;
-/** How long an unchanged directory's names are cached for the next page. */
+/** How long the names in an unchanged directory are cached, so that the request for the next page can reuse them. */
 const cacheTtlMs = 10_000;
 /** The maximum number of directories whose names are cached. */
 const maxCachedDirectories = 4;
 /**
- * File system timestamps are coarse, so a directory modified this recently can change again without a new mtime. Its names are
- * not cached.
+ * The assumed resolution of file system timestamps. A directory that was modified within this time can change again without
+ * getting a new mtime, so its names are not cached.
  */
 const mtimeResolutionMs = 100;
 
@@ -79,8 +82,9 @@ export class DirectoryListings {
   }
 
   /**
-   * Lists one page of a directory, sorted by the bytes of the names. A link is shown as its target, or as a link if the target is
-   * outside or missing. Without `page`, it lists the whole directory and omits such links.
+   * Lists one page of a directory, sorted bytewise by name. A symbolic link is shown as its target. If the target is missing or
+   * outside the attached tree, the link itself is shown. Without `page`, the whole directory is listed, and such links are
+   * omitted.
    * @param signal aborted when the response has been sent or the client has disconnected
    */
   async list(directory: OpenedFile, page: Page | undefined, signal: AbortSignal): Promise<DirectoryListing> {
@@ -98,7 +102,7 @@ export class DirectoryListings {
     return { total: names.length, entries };
   }
 
-  /** Lists a file as itself, like `ls`. */
+  /** Returns a listing whose only entry is the file, as `ls FILE` does. */
   async listFile(file: OpenedFile, name: string): Promise<DirectoryListing> {
     return { total: 1, entries: [{ name, ...this.#describe(await file.handle.stat()) }], isFile: true };
   }
@@ -128,7 +132,7 @@ export class DirectoryListings {
 
   /** Counts an unpaged listing against the limit until it has been sent, so that slow clients cannot exhaust memory. */
   #reserve(entries: number, signal: AbortSignal): void {
-    signal.throwIfAborted(); // An already aborted signal would never fire the event that releases the count.
+    signal.throwIfAborted(); // The reserved entries are released on the "abort" event, which an already aborted signal would never fire.
     if (entries <= shortListing) return;
     if (this.#sentEntries + entries > this.#limits.sent)
       throw new HttpError(

@@ -3,7 +3,7 @@ import { opendir, readdir } from "node:fs/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { textOfBytes } from "./byte-names.ts";
 
-/** The number of names to read or merge before yielding to the event loop, which takes a few milliseconds. */
+/** The number of names to read or merge between two yields to the event loop. A batch of this size takes a few milliseconds. */
 const namesPerRead = 4096;
 /** The number of names in one sorted run. Sorting them takes about 5 ms. */
 const namesPerRun = 8 * namesPerRead;
@@ -18,8 +18,8 @@ export async function directoryNames(path: string, maxNames: number, signal: Abo
     runs = await readRuns(path, maxNames, signal);
   } catch {
     signal.throwIfAborted();
-    // On file systems that do not report entry types, opendir makes Node stat each entry by name, which fails unless the name is
-    // UTF-8.
+    // Fall back to readdir. If the file system does not report entry types, opendir makes Node call stat on each entry, which
+    // fails for names that are not valid UTF-8.
     runs = [(await readdir(path, "latin1")).slice(0, maxNames).sort()];
   }
   return merged(runs, signal);

@@ -16,15 +16,15 @@ import type { DirectoryEntry, Page } from "./directory-listings.ts";
 /** Returns why the principal may not access a path, or undefined if access is allowed. */
 export type FilesRule = (path: string, principal: string | undefined) => string | undefined;
 
-/** The maximum size of one read: sixteen pages, as in Mesos. Log viewers (pailers) request the rest separately. */
+/** The maximum size of one read: sixteen 4 KiB pages, as in Mesos. Log viewers get the rest with further requests. */
 export const maxReadBytes = 16 * 4096;
 /** The page size if `limit` is not given. */
 const defaultPageSize = 1_000;
 
 /**
  * Adds Mesos's `/files/browse`, `/files/read`, `/files/download` and `/files/debug`, each also with a `.json` suffix. As a
- * Mesolite extension, `browse` with `limit`, `offset` or `contains` returns a page: `{"total", "offset", "entries"}`. `read`, and
- * `download` with `offset`, continue across the rotations of a task log.
+ * Mesolite extension, `browse` with `limit`, `offset` or `contains` returns a page: `{"total", "offset", "entries"}`. For a task
+ * log, `read` also covers the rotated files, and so does `download` if `offset` is given.
  */
 export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles, refusal: FilesRule = () => undefined): void {
   const pathOf = (request: HttpRequest): string => {
@@ -97,8 +97,9 @@ export function entryPath(directory: string, name: string): string {
 }
 
 /**
- * Reads up to 64 KiB of a file as text. Offset -1, which log viewers send first, returns only the size. So does an offset beyond
- * the end, which lets a client that follows a truncated log resynchronize. Invalid UTF-8 becomes U+FFFD.
+ * Reads up to 64 KiB of a file as text. Invalid UTF-8 becomes U+FFFD. For offset -1, which log viewers send first, only the
+ * file's size is returned. The same applies to an offset beyond the end, so that a client can resynchronize after the log was
+ * truncated.
  */
 async function readText(file: ContinuousFile, offset: number, length: number): Promise<{ offset: number; data: string }> {
   if (offset === -1 || offset >= file.size) return { offset: file.size, data: "" };

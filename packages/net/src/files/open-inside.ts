@@ -18,8 +18,8 @@ export interface OpenedFile {
 
 /**
  * Opens a file or directory below `root`. Both paths have one character per byte.
- * @returns undefined if the path does not exist, resolves outside `root`, or is a special file, because opening a pipe or device
- * can have side effects
+ * @returns undefined if the path does not exist, resolves outside `root`, or is a special file (opening a pipe or device can have
+ * side effects)
  */
 export async function openInside(root: string, rest: string): Promise<OpenedFile | undefined> {
   if (isAbsolute(rest)) return undefined;
@@ -51,7 +51,10 @@ export function asBuffer(path: string): Buffer {
   return Buffer.from(path, "latin1");
 }
 
-/** Linux reports the path of a descriptor. Elsewhere the path is resolved again, which leaves a small race window. */
+/**
+ * Returns the real path of an open file. Linux reports it in /proc. On other systems, the path is resolved again, which leaves a
+ * small race window.
+ */
 async function openedPath(handle: FileHandle, path: string): Promise<string> {
   return readlink(`/proc/self/fd/${handle.fd}`, "latin1").catch(() => resolvePath(path));
 }

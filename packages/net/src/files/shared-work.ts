@@ -15,7 +15,8 @@ export class SharedWork<Result> {
   readonly #newest = new Map<string, Work<Result>>();
 
   /**
-   * @param stamp the version of the input; if running work started with a different stamp, the work is run again after it
+   * @param stamp the version of the input. If the active run started with a different stamp, a new run starts after that one
+   * finishes
    * @param signal the caller's signal; when it is aborted, the promise rejects with its reason
    */
   async join(key: string, stamp: string, signal: AbortSignal, act: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
@@ -38,7 +39,7 @@ export class SharedWork<Result> {
   #add(key: string, stamp: string, act: (signal: AbortSignal) => Promise<Result>, before?: Promise<Result>): Work<Result> {
     const stop = new AbortController();
     const begin = async (): Promise<Result> => {
-      await before?.catch(() => {}); // That run's own callers receive its error.
+      await before?.catch(() => {}); // Ignore an error of the previous run: its own callers receive it.
       stop.signal.throwIfAborted();
       work.hasBegun = true;
       return act(stop.signal);

@@ -42,7 +42,7 @@ function collect(request: IncomingMessage, maxBytes: number): Promise<Buffer> {
     const chunks: Buffer[] = [];
     let bytes = 0;
     let refused = false;
-    let ended = false; // "close" also follows "end". Avoid creating an error then, which would cost more than the rest of a small request.
+    let ended = false; // "close" also fires after a normal "end". This flag avoids creating an Error in that case, which would cost more than handling a small request.
     const broken = (): void => {
       if (!ended && !refused) reject(new HttpError(400, "The connection closed before the body was complete"));
     };
@@ -65,7 +65,7 @@ function collect(request: IncomingMessage, maxBytes: number): Promise<Buffer> {
   });
 }
 
-/** How long the rest of a rejected body is drained. */
+/** The time limit for reading and discarding the rest of a rejected body. */
 const drainTimeoutMs = 2_000;
 
 /**

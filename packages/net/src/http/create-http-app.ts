@@ -29,14 +29,16 @@ export function createHttpApp(options: HttpAppOptions): HttpApp {
     },
     listener: (request, response) => {
       handle(options, routes, request, response).catch((error: unknown) => {
-        options.onBug?.(error, request.url ?? "/"); // Even the error response failed.
+        options.onBug?.(error, request.url ?? "/"); // Sending the error response failed too.
         response.destroy();
       });
     },
   };
 }
 
-/** Routes that end in a wildcard rank below exact routes and below longer wildcard routes. */
+/**
+ * Ranks routes for matching. An exact route ranks highest, and among routes that end in a wildcard, the longer one ranks higher.
+ */
 function specificity({ parts }: Route): number {
   return parts.at(-1) === "*" ? parts.length : Number.MAX_SAFE_INTEGER;
 }
@@ -93,7 +95,7 @@ async function dispatch(
   return found.handler(request);
 }
 
-/** Splits before decoding, because IDs may contain encoded slashes. */
+/** Splits a path into decoded segments. It splits before it decodes, because IDs may contain encoded slashes. */
 function decodedParts(path: string): string[] {
   try {
     return path.split("/").map(decodeURIComponent);

@@ -8,7 +8,10 @@ export interface EventFeedOptions {
   readonly contentType: string;
   /** Sent to each reader after its initial data, and periodically to all readers. */
   readonly heartbeat: { readonly frame: Uint8Array; readonly everyMs: number };
-  /** A reader that falls further behind than this is disconnected. All readers share one backlog. Default 64 MiB. */
+  /**
+   * The maximum backlog of a reader. A reader that falls further behind is disconnected. All readers share the same buffered
+   * frames. Default 64 MiB.
+   */
   readonly maxBehindBytes?: number;
   /** Called if producing a reader's initial data throws. That reader's stream is aborted. */
   readonly onBug: (error: unknown) => void;
@@ -64,7 +67,7 @@ export class EventFeed {
 
   /**
    * Starts a response and immediately sends status 200 and the headers.
-   * @param onClose called once if the client disconnects or is too slow, and never for `close`
+   * @param onClose called once if the client disconnects or is too slow; not called when the caller closes the reader
    */
   open(response: ServerResponse, onClose: (reason: "left" | "slow") => void): FeedReader {
     const { contentType, heartbeat, onBug } = this.#options;
@@ -123,7 +126,7 @@ export class EventFeed {
 /** The callbacks from a reader to its feed. */
 interface ReaderCallbacks {
   readonly end: () => FrameNode;
-  /** The reader has caught up and must be woken by the next frame. */
+  /** Called when the reader has caught up. The feed must wake the reader when the next frame is published. */
   readonly idle: () => void;
   readonly closed: (reason: "left" | "slow" | "closed") => void;
   readonly onBug: (error: unknown) => void;
@@ -153,7 +156,7 @@ class Reader implements FeedReader {
     this.schedule();
   }
 
-  /** Schedules the reader's next write in the budget that all streams of the process share. */
+  /** Schedules the reader's next write within the time budget that all streams of the process share. */
   schedule(): void {
     streamBudget.add(() => this.#work());
   }

@@ -5,9 +5,9 @@ import { writeChunks } from "./write-chunks.ts";
 export interface EventStreamOptions {
   readonly contentType: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Above this backlog, a client that stalls is disconnected. Default 16 MiB. */
+  /** The backlog size above which a stalled client is disconnected. Default 16 MiB. */
   readonly slowAboveBytes?: number;
-  /** A client above `slowAboveBytes` counts as stalled if it reads nothing for this long. Default 10 s. */
+  /** A client whose backlog exceeds `slowAboveBytes` counts as stalled if it reads nothing for this long. Default 10 s. */
   readonly stalledAfterMs?: number;
   /** The hard limit on the backlog, above which the stream is closed. Default 128 MiB, or about 250,000 status updates. */
   readonly maxWaitingBytes?: number;
@@ -54,7 +54,10 @@ class OpenStream implements EventStream {
   readonly #nowMs: () => number;
   readonly #heartbeatTimer: NodeJS.Timeout | undefined;
   #isOpen = true;
-  /** Frames not yet written. Frames sent in one turn, typically a core's batch of events, are written together. */
+  /**
+   * Frames that have not been written yet. Frames sent in the same event loop iteration, typically one batch of events, are
+   * written together.
+   */
   #frames: (Uint8Array | string)[] = [];
   #isFlushing = false;
   /** The size of the backlog: the queued frames plus the write in progress. */
@@ -115,8 +118,8 @@ class OpenStream implements EventStream {
   }
 
   /**
-   * Schedules the write in the budget that all streams share, so that an event for a thousand subscribers does not block other
-   * work.
+   * Schedules the write within the time budget that all streams share, so that an event for a thousand subscribers does not block
+   * other work.
    */
   #writeSoon(): void {
     streamBudget.add(() => {

@@ -17,7 +17,10 @@ export interface HttpRequest {
    * @throws HttpError 413 above the limit, 400 if the client disconnected
    */
   readBody(maxBytes?: number): Promise<Uint8Array>;
-  /** For streams and other responses that an {@link HttpResponse} cannot express, use `raw` and `response` and return {@link taken}. */
+  /**
+   * The underlying Node.js objects. To send a stream or another response that {@link HttpResponse} cannot express, a handler uses
+   * `raw` and `response` directly, and returns {@link taken}.
+   */
   readonly raw: IncomingMessage;
   readonly response: ServerResponse;
 }
@@ -48,7 +51,7 @@ export interface HttpAppOptions {
   readonly headers?: (request: IncomingMessage) => Readonly<Record<string, string>>;
   /** Called when a handler throws anything other than an HttpError. The client gets a 500. */
   readonly onBug?: (error: unknown, path: string) => void;
-  /** Default true. */
+  /** Whether responses may be compressed with gzip. Default true. */
   readonly gzip?: boolean;
 }
 
@@ -59,6 +62,6 @@ export interface HttpApp {
    * @param path in `/v2/tasks/:id`, `:id` matches any one segment; `/v2/apps/*` matches everything below `/v2/apps/`
    */
   route(methods: string | readonly string[], path: string, handler: Handler): void;
-  /** For `http.createServer` and LibprocessNode. */
+  /** The request listener to pass to `http.createServer` or a LibprocessNode. */
   readonly listener: RequestListener;
 }

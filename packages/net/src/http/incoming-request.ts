@@ -14,7 +14,10 @@ export function toOriginForm(request: IncomingMessage): void {
   request.headers.host = host;
 }
 
-/** Headers that the Mesos APIs interpret. Node.js would join their repeated lines, or keep the first one. */
+/**
+ * Headers that the Mesos APIs treat as a single value. If such a header is repeated, Node.js by default joins the values or keeps
+ * the first one.
+ */
 const singleValueHeaders: ReadonlySet<string> = new Set([
   "accept",
   "accept-encoding",

@@ -1,6 +1,7 @@
 /**
- * Decides how long an idle HTTP connection stays open. Schedulers and executors on the v1 library of libmesos send their calls on a second
- * connection, and treat its loss as a disconnection. That connection must therefore stay open as long as the subscription does.
+ * Decides how long an idle HTTP connection stays open. Schedulers and executors that use the v1 library of libmesos have one
+ * connection for their subscription and a second one for their calls. They treat the loss of the second connection as a
+ * disconnection, so it must stay open as long as the subscription does.
  */
 import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
@@ -16,7 +17,10 @@ interface ServerTimeouts {
 
 const defaultTimeouts: ServerTimeouts = { idleMs: 30_000, headersMs: 60_000, bodyMs: 300_000 };
 
-/** libmesos needs one. Beyond the limit, the least recently used connection gets the normal idle timeout again. */
+/**
+ * The maximum number of connections per subscription that are exempt from the idle timeout. libmesos needs only one. Beyond this
+ * limit, the least recently used connection loses its exemption.
+ */
 const maxConnectionsPerSubscription = 8;
 
 const owners = new WeakMap<Socket, KeptConnections>();
@@ -52,7 +56,10 @@ export function allowEndlessBody(request: IncomingMessage): void {
   endlessBodies.add(request);
 }
 
-/** Replaces the `requestTimeout` of Node.js, which cannot be lifted for a single request. */
+/**
+ * Limits the time for receiving a request body. This replaces the `requestTimeout` of Node.js, which cannot be disabled for a
+ * single request.
+ */
 function limitBodyTime(request: IncomingMessage, response: ServerResponse, timeoutMs: number): void {
   const { headers, socket } = request;
   if (headers["content-length"] === undefined && headers["transfer-encoding"] === undefined) return;

@@ -24,7 +24,7 @@ export interface ListenHttpOptions {
   readonly allowsSilentConnections?: boolean;
   /** If absent, this server uses plain HTTP, even if the process uses TLS elsewhere. */
   readonly tls?: Tls | undefined;
-  /** Reports connection problems to the operator. A peer can trigger any number of calls. */
+  /** Reports connection problems to the operator. A peer can cause this to be called any number of times. */
   readonly note?: (line: string, peer: string) => void;
 }
 

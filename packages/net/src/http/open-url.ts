@@ -2,7 +2,7 @@ import { type IncomingHttpHeaders, type IncomingMessage, request } from "node:ht
 
 /** A request times out after this long without data. */
 const defaultSilenceMs = 10_000;
-/** Being redirected from a non-leading master to the leader takes only one. */
+/** The default limit on redirects. Reaching the leading master from a standby takes only one. */
 const defaultMaxRedirects = 5;
 
 export interface OpenUrlOptions {
@@ -16,7 +16,7 @@ export interface OpenUrlOptions {
   readonly authorization?: string | undefined;
   /** Whether to also send credentials to redirect targets, which is needed when a master redirects to the leader. */
   readonly trustsRedirects?: boolean | undefined;
-  /** Default 5. */
+  /** The maximum number of redirects to follow. Default 5. */
   readonly maxRedirects?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -27,7 +27,10 @@ interface FetchTextOptions extends Omit<OpenUrlOptions, "signal"> {
   readonly maxBytes?: number;
 }
 
-/** Larger than the state of the largest clusters. The limit protects against a server that sends endless data. */
+/**
+ * The default limit on the size of a response, which exceeds the state of the largest clusters. It protects against a server that
+ * sends endless data.
+ */
 const defaultMaxBytes = 400_000_000;
 
 /**
@@ -62,8 +65,8 @@ async function textOf(message: IncomingMessage, maxBytes: number): Promise<strin
 /**
  * Requests a URL, follows redirects, and returns the response with its body unread. Uses `node:http`, which loads much faster
  * than `fetch`.
- * @param url credentials before the host are sent as basic authentication, or `:TOKEN` as a bearer token. They are only sent to
- * that host, unless redirects are trusted
+ * @param url may contain credentials: `NAME:PASSWORD@` is sent as basic authentication, and `:TOKEN@` as a bearer token. They are
+ * sent only to the URL's host, unless `trustsRedirects` is set
  */
 export async function openUrl(url: string, options: OpenUrlOptions = {}): Promise<IncomingMessage> {
   let at = new URL(url);
@@ -75,7 +78,7 @@ export async function openUrl(url: string, options: OpenUrlOptions = {}): Promis
     const { statusCode = 0, headers } = response;
     if (statusCode < 300 || statusCode > 399 || headers.location === undefined) return response;
     if (maxRedirects === 0) return response; // The caller wants the redirect itself.
-    response.on("error", () => {}).destroy(); // The redirect's body could be endless.
+    response.on("error", () => {}).destroy(); // Discard the redirect's body without reading it, because it could be endless.
     at = new URL(headers.location, at);
   }
   throw new Error(`too many redirects from ${displayUrl(url)}`);
@@ -112,7 +115,7 @@ export function loginOf({ username, password }: URL): { readonly Authorization?:
   if (username === "" && password === "") return {};
   if (username === "") return { Authorization: `Bearer ${decodeURIComponent(password)}` };
   const pair = `${decodeURIComponent(username)}:${decodeURIComponent(password)}`;
-  return { Authorization: `Basic ${Buffer.from(pair).toString("base64")}` }; // Not `basicAuthorization`, because importing its module would slow down CLI startup.
+  return { Authorization: `Basic ${Buffer.from(pair).toString("base64")}` }; // This avoids `basicAuthorization`, because importing its module would slow down CLI startup.
 }
 
 /** Removes the credentials from a URL for display. */

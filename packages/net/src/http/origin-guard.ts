@@ -9,10 +9,12 @@ export interface OriginGuardOptions {
 }
 
 /**
- * Protects an unauthenticated server on a developer's machine from malicious web pages. It responds with 403 to an unknown Host
- * (DNS rebinding) and to requests that a browser marks as coming from another site. Non-browser clients send none of those
- * headers, and HTTP/1.0 health checks from load balancers omit even the Host, which browsers always send. The Host's port is
- * ignored, because a local tunnel or proxy has its own port and a page cannot choose it.
+ * Protects an unauthenticated server on a developer's machine from malicious web pages. The guard responds with 403 if the Host
+ * header is unknown (DNS rebinding), or if a browser marks the request as cross-site.
+ *
+ * Other clients are not affected: they do not send the cross-site headers. A request without a Host header is allowed, because
+ * browsers always send one, whereas HTTP/1.0 health checks from load balancers do not. The port in the Host header is ignored,
+ * because a local tunnel or proxy has its own port, and a web page cannot choose that port.
  */
 export function originGuard({ hosts, ports }: OriginGuardOptions): (request: IncomingMessage) => HttpResponse | undefined {
   const isOurHost = (authority: string): boolean => hosts.includes(split(authority).host);
@@ -31,8 +33,8 @@ export function originGuard({ hosts, ports }: OriginGuardOptions): (request: Inc
     const isRead = request.method === "GET" || request.method === "HEAD";
     if (!isRead && origin !== undefined && !isOurOrigin(origin, host, isSecure) && !isOwnPage(request))
       return textResponse(403, `Requests from the Origin "${origin}" are not allowed to make changes\n`);
-    // A script tag sends no Origin, so detect cross-site reads by these two headers. Following a link is a navigation and is
-    // allowed.
+    // A request from a script tag has no Origin header, so detect cross-site reads by the Sec-Fetch headers. Following a link
+    // counts as a navigation and is allowed.
     const isForeign = request.headers["sec-fetch-site"] === "cross-site" && request.headers["sec-fetch-mode"] !== "navigate";
     if (isForeign) return textResponse(403, "Cross-site read requests are not allowed\n");
     return undefined;
@@ -56,7 +58,7 @@ function isOwnPage({ headers }: IncomingMessage): boolean {
 
 /**
  * CSRF protection: rejects state-changing requests from pages of other origins. Comparing `Origin` with `Host` is not enough,
- * because behind a proxy they differ for the web UI too.
+ * because behind a proxy they also differ for requests from Mesolite's own web UI.
  */
 export function rejectCrossOrigin(request: IncomingMessage): HttpResponse | undefined {
   const { method, headers } = request;

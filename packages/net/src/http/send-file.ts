@@ -5,8 +5,8 @@ import type { HttpRequest } from "./http-app.ts";
 import { closeWhenStalled } from "./stalled-client.ts";
 
 /**
- * Streams an open file as the response and always closes it. Sends only the size that the file had when it was opened, even if it
- * grows.
+ * Streams an open file as the response, and always closes the file. If the file has grown since it was opened, only the first
+ * `size` bytes are sent.
  */
 export async function sendFile(
   request: HttpRequest,
@@ -26,7 +26,8 @@ export async function sendFile(
     response.end();
     return taken;
   }
-  // `end` is inclusive. A file that has shrunk gives an incomplete response, because its length has already been sent.
+  // `end` is inclusive. If the file has shrunk, the response is incomplete, because the Content-Length header has already been
+  // sent.
   closeWhenStalled(response);
   const stream = handle.createReadStream({ start: 0, end: size - 1 });
   pipeline(stream, response, (error) => {

@@ -1,11 +1,14 @@
 import type { Socket } from "node:net";
 
-/** Twice the number of links in a cluster of 10,000 agents, which all connect to a new master before they register. */
+/**
+ * The default limit on silent connections: twice the number that 10,000 agents open when they all connect to a new master and
+ * have not registered yet.
+ */
 const defaultLimit = 20_000;
 
 /**
- * Connections that have not sent a byte yet. They have no timeout: a libprocess link may stay silent forever, and so may the connection that
- * libmesos opens for its calls. At the limit, the oldest one is closed.
+ * Connections that have not sent a byte yet. They have no timeout, because a libprocess link may stay silent forever, and so may
+ * the connection that libmesos opens for its calls. When their number reaches the limit, the oldest connection is closed.
  */
 export class SilentConnections {
   /** Oldest first. */
@@ -19,7 +22,10 @@ export class SilentConnections {
     this.#limit = limit;
   }
 
-  /** Tracks the socket until it receives data or closes. This starts the flow of data, so the caller must listen for it in the same tick. */
+  /**
+   * Tracks the socket until it receives data or closes. This puts the socket into flowing mode, so the caller must add its own
+   * "data" listener in the same tick.
+   */
   add(socket: Socket): void {
     const forget = (): void => {
       this.#sockets.delete(socket);

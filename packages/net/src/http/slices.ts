@@ -7,7 +7,8 @@ export type Slice = string | Uint8Array | "pause" | undefined;
 /** The size of one text write. Concatenating strings is cheap. The last write of a body may be smaller. */
 const sliceChars = 64 * 1024;
 /**
- * The size of one binary write. It is smaller because joining buffers copies them, and larger pieces are written without a copy.
+ * The size of one binary write. It is smaller than a text write because joining buffers copies them. A piece above this size is
+ * written without being copied.
  */
 const sliceBytes = 16 * 1024;
 

@@ -1,8 +1,8 @@
 import type { ServerResponse } from "node:http";
 
 /**
- * A peer whose kernel keeps answering window probes could otherwise hold the connection, and the snapshot behind its response,
- * forever.
+ * How long a client may read nothing before its connection is closed. Without this timeout, a client whose kernel still answers
+ * TCP window probes could hold the connection forever, along with the state snapshot that its response is generated from.
  */
 export const stalledAfterMs = 60_000;
 

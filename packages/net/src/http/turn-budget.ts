@@ -5,8 +5,8 @@
 export type SliceOutcome = "more" | "done" | "blocked";
 
 /**
- * The time per event loop turn that all streams of the process share. Measured: /health stays below 8 ms during five responses of
- * 100,000 tasks.
+ * The time that all streams of the process together may use in one event loop iteration. With this value, the measured latency of
+ * /health stays below 8 ms while five responses of 100,000 tasks each are being sent.
  */
 const budgetMs = 4;
 
@@ -19,8 +19,8 @@ interface Turns {
 const realTurns: Turns = { nowMs: () => performance.now(), next: (turn) => void setImmediate(turn) };
 
 /**
- * Runs streaming work round robin, one slice at a time, within a shared time budget per turn. Slices are never interrupted, so
- * each should take much less than the budget.
+ * Runs streaming work round robin, one slice at a time, within a shared time budget per event loop iteration. Slices are never
+ * interrupted, so each should take much less than the budget.
  */
 export class TurnBudget {
   #round: (() => SliceOutcome)[] = [];

@@ -6,11 +6,11 @@ import { type Slice, Slices, type StreamedBody } from "./slices.ts";
 import { closeWhenStalled } from "./stalled-client.ts";
 import { type SliceOutcome, streamBudget } from "./turn-budget.ts";
 
-/** The size from which Mesos compresses responses. */
+/** The minimum size of a response that is compressed, as in Mesos. */
 const gzipFromBytes = 1024;
 /**
- * The stream pauses when this many bytes are buffered for a client. It is enough to keep a fast client busy for one event loop
- * turn.
+ * The stream pauses when this many bytes are buffered for a client. This is enough to keep a fast client busy for one event loop
+ * iteration.
  */
 const maxBufferedBytes = 256 * 1024;
 
@@ -18,15 +18,15 @@ export interface WriteOptions {
   readonly gzip: boolean;
   readonly headers: Readonly<Record<string, string>>;
   /**
-   * Called if the body's iterator throws, which aborts the response so that the client can tell it is incomplete, or if a header
-   * is invalid, which causes a 500.
+   * Called in two cases. If the body's iterator throws, the response is aborted, so that the client can see that it is
+   * incomplete. If a header is invalid, the client gets a 500.
    */
   readonly onBug: (error: unknown) => void;
 }
 
 /**
- * Sends a response. A complete body is sent with its length, and an iterable is streamed as fast as the client and the turn
- * budget allow.
+ * Sends a response. A complete body is sent with its length. An iterable body is streamed as fast as the client reads it, within
+ * the time budget that all streams share.
  */
 export function writeResponse(
   request: IncomingMessage,
@@ -130,7 +130,8 @@ function streamSlices(body: StreamedBody, sink: Writable, response: ServerRespon
     sink.once("drain", () => streamBudget.add(slice));
     return "blocked";
   };
-  // If the client disconnects while the stream waits for "drain", the iterator would otherwise keep its snapshot alive.
+  // Stop the iterator if the client disconnects while the stream waits for "drain". Otherwise the iterator would keep its state
+  // snapshot in memory.
   response.once("close", () => {
     if (!response.writableFinished) slices.stop();
     if (sink !== response) sink.destroy();

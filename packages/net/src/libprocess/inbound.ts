@@ -11,8 +11,8 @@ import { clusterTls } from "../tls/tls.ts";
 import type { LibprocessNodeOptions } from "./node-options.ts";
 
 /**
- * Once a connection has sent its first byte, it must complete its headers within this time. A connection that sends nothing is a
- * link and may stay open.
+ * The time that a connection has to complete its headers after it sends its first byte. A connection that sends nothing is a
+ * libprocess link, and may stay open.
  */
 const headTimeoutMs = 30_000;
 
@@ -169,7 +169,10 @@ function isMessage(request: HttpMessage): boolean {
   return request.method === "POST" && request.headers["libprocess-from"] !== undefined;
 }
 
-/** Only real libprocess is guaranteed to send nothing but messages on a connection. */
+/**
+ * Returns whether the peer is the real libprocess library, the only client that is guaranteed to send nothing but messages on a
+ * connection.
+ */
 function isLibprocessPeer(head: Buffer): boolean {
   return /\r?\nuser-agent:[ \t]*libprocess\//i.test(head.toString("latin1", 0, 8192));
 }

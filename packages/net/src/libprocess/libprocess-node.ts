@@ -6,7 +6,7 @@ import { Peer } from "./peer.ts";
 export interface LibprocessStats {
   readonly sent: number;
   readonly received: number;
-  /** Messages dropped because a peer's queue was full or the peer unreachable. */
+  /** The number of messages that were dropped because a peer's queue was full or the peer was unreachable. */
   readonly dropped: number;
   readonly peers: number;
 }
@@ -46,7 +46,7 @@ export async function openLibprocessNode(options: LibprocessNodeOptions): Promis
   return new Node(options, inbound);
 }
 
-/** Enough for the agents, frameworks and observers of the largest supported cluster. */
+/** The size of the cache of parsed pids: enough for the agents, frameworks and observers of the largest supported cluster. */
 const maxCachedPids = 50_000;
 
 class Node implements LibprocessNode {
@@ -84,7 +84,7 @@ class Node implements LibprocessNode {
     }
     this.#sent++;
     if (`${to.host}:${to.port}` === this.address) {
-      // Deliver in a later turn, as a socket would, because a core must never be re-entered.
+      // Deliver in a later event loop iteration, as a socket would, because the sender's state machine must never be re-entered.
       setImmediate(() => this.#options.onMessage({ from: this.pid(fromId), to: to.id, name, body }));
     } else if (!this.#peer(to).send(encodeMessage({ from, to, name, body }))) {
       this.#dropped++;

@@ -32,9 +32,15 @@ export interface LibprocessNodeOptions {
    * again.
    */
   readonly onLinkBroken: (pid: string) => void;
-  /** Whether a process with this ID exists here. The sender gets 202 if so, otherwise 404. By default, all IDs exist. */
+  /**
+   * Returns whether this node has a libprocess process with this ID. If so, the sender of a message gets 202, and otherwise 404.
+   * By default, all IDs exist.
+   */
   readonly knows?: (id: string) => boolean;
-  /** Reports connection problems to the operator. `peer` is the peer's host. A peer can trigger any number of calls. */
+  /**
+   * Reports connection problems to the operator. `peer` is the peer's host. A peer can cause this to be called any number of
+   * times.
+   */
   readonly onNote?: (message: string, peer: string) => void;
   /** The send queue limit per peer. Further messages are dropped and counted. Default 64 MiB. */
   readonly queueBytesPerPeer?: number;

@@ -9,18 +9,23 @@ export interface PeerOptions {
   /** Defaults to the process-wide settings. */
   readonly tls?: Tls | undefined;
   readonly queueBytes: number;
-  /** A connection without links and traffic is closed after this long. Default 60 s. */
+  /** A connection that has no links is closed after this long without traffic. Default 60 s. */
   readonly idleMs?: number;
   readonly onNote: (message: string) => void;
   /** Called once when the connection has closed for any reason. This Peer sends nothing afterwards. */
   readonly onGone: (brokenLinks: readonly string[], lostMessages: number) => void;
 }
 
-/** An unanswered SYN would otherwise block the queue for two minutes. */
+/** The timeout for connecting. Without it, an unanswered SYN would block the send queue for two minutes. */
 const connectTimeoutMs = 10_000;
-/** A master can be slow to complete handshakes when thousands of agents reconnect at the same time. */
+/**
+ * The timeout for the TLS handshake. It is long because a master can be slow when thousands of agents reconnect at the same time.
+ */
 const handshakeTimeoutMs = 30_000;
-/** Long enough to reuse the connection to an active peer, and short enough that former peers do not hold descriptors. */
+/**
+ * The default idle timeout: long enough to reuse the connection to an active peer, and short enough that connections to former
+ * peers do not use up file descriptors.
+ */
 const defaultIdleMs = 60_000;
 /** Small messages are batched into writes of about this size. */
 const writeBytes = 256 * 1024;
@@ -95,7 +100,7 @@ export class Peer {
       return this.#end();
     }
     this.#socket = socket;
-    // `setTimeout` also takes a callback, but would only call it once.
+    // Use a "timeout" listener, because a callback passed to `setTimeout` would be called only once.
     socket.setTimeout(this.#idleMs);
     socket.on("timeout", () => this.#timedOut(socket));
     socket.on("drain", () => this.#flush());
@@ -106,7 +111,10 @@ export class Peer {
     this.#flush();
   }
 
-  /** Only reports TLS errors, which an operator has to fix. For links, the reason for a failure does not matter. */
+  /**
+   * Reports only TLS errors, because an operator has to fix those. Any other failure just breaks the links, and its reason does
+   * not matter.
+   */
   #reportTlsError(error: Error | null): void {
     const { host, port, onNote } = this.#options;
     if (isTlsProblem(error)) onNote(`cannot connect to ${host}:${port}: ${error.message}`);

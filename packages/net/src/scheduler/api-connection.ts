@@ -11,9 +11,12 @@ const connectTimeoutMs = 5_000;
 const defaultResponseTimeoutMs = 15_000;
 /** Error response bodies are truncated to about this size. */
 const maxErrorBytes = 4_096;
-/** How long calls in flight get to complete after the connection is closed. */
+/** How long calls in flight may take to complete after `close` is called. */
 const closeGraceMs = 2_000;
-/** The pipelining depth: enough to fill a few packets, and the most that is resent when the connection breaks. */
+/**
+ * The maximum number of pipelined calls. It is enough to fill a few packets, and it also limits how many calls are resent when
+ * the connection breaks.
+ */
 const maxPipelinedCalls = 64;
 
 export type CallOutcome =
@@ -34,8 +37,9 @@ export interface StreamApi<Call> {
   /** The maximum number of redirects to follow. The request, including credentials, is sent to each target. */
   readonly maxRedirects: number;
   /**
-   * Whether a call is idempotent. Such calls are pipelined, so that a thousand acknowledgements do not wait for each other's
-   * responses, and are resent if the connection breaks. They are batched into one request if the server supports it.
+   * Returns whether a call is idempotent. Idempotent calls are pipelined, so that each of a thousand acknowledgements does not
+   * have to wait for the previous response. They are resent if the connection breaks, and are batched into one request if the
+   * server supports batches.
    */
   readonly isRepeatable?: (call: Call) => boolean;
   /** Headers for every call. Use a function if they can change. */
@@ -45,7 +49,8 @@ export interface StreamApi<Call> {
 }
 
 /**
- * The HTTP connections to one leader or agent: one for the event stream, and a single one for calls so that they arrive in order.
+ * The two HTTP connections to a leading master or an agent. One carries the event stream. The other carries all calls, so that
+ * they arrive in order.
  */
 export class ApiConnection<Call> {
   readonly #api: StreamApi<Call>;
@@ -71,7 +76,7 @@ export class ApiConnection<Call> {
     return this.#url;
   }
 
-  /** Follows redirects to the leader, which then also receives later calls. Never rejects. */
+  /** Subscribes, following redirects to the leader. Later calls go to that leader too. Never rejects. */
   async subscribe(call: Call): Promise<SubscribeOutcome> {
     for (let redirects = 0; ; redirects++) {
       let response: Dispatcher.ResponseData;
@@ -178,8 +183,8 @@ function headerOf(response: Dispatcher.ResponseData, name: string): string | und
 }
 
 /**
- * Handles the response to a call with undici's low-level API. There can be thousands of calls per second, and a body stream would
- * cost more than the rest of the call.
+ * Handles the response to a call with undici's low-level API. There can be thousands of calls per second, and creating a body
+ * stream for each response would cost more than the call itself.
  */
 function responseHandler(timeoutMs: number, settle: (outcome: CallOutcome) => void): Dispatcher.DispatchHandler {
   let status = 0;
@@ -216,7 +221,7 @@ function refusalOf(status: number, text: string): Extract<CallOutcome, { kind: "
   return { kind: "refused", status, message: text.trim().slice(0, 1_000) || `HTTP ${status}` };
 }
 
-/** Reads the start of an error response, as much as arrives before the timeout. */
+/** Reads the start of an error response's body, and stops at the timeout. */
 async function readRefusal(
   response: Dispatcher.ResponseData,
   timeoutMs: number,

@@ -12,14 +12,14 @@ export interface MasterLocator {
   stop(): void;
 }
 
-/** Watches a group's leader. The coordination package's Membership implements this. */
+/** Watches the leader of an election group. `Membership` in the coordination package implements this interface. */
 export interface LeaderWatch {
   watchLeader(onChange: (data: Uint8Array | undefined) => void): Promise<{ stop(): void }>;
 }
 
 export interface LocatorOptions {
   readonly readFile: (path: string) => string;
-  /** Creates the watch for a `zk://` address. Without it, such addresses are rejected. */
+  /** Creates the leader watch for a `zk://` address. If this option is absent, such addresses are rejected. */
   readonly watchOf?: (url: string) => LeaderWatch;
 }
 

@@ -12,7 +12,7 @@ export interface SchedulerClientOptions {
   readonly token?: (() => string) | undefined;
   /** Called for each event, in order. Must not throw. */
   readonly onEvent: (event: scheduler.Event) => void;
-  /** Called once for each stream that ends and for each failed attempt. The client retries automatically. */
+  /** Called each time the event stream ends or a subscription attempt fails. The client retries automatically. */
   readonly onDisconnected: (
     reason: string,
     wasSubscribed: boolean,
@@ -20,7 +20,7 @@ export interface SchedulerClientOptions {
   ) => void;
   /** Returns a uniform random number in [0, 1) for retry jitter. */
   readonly random?: () => number;
-  /** Silence for this many heartbeat intervals counts as a broken stream. Default 5, as in Mesos's own client. */
+  /** The stream counts as broken after this many heartbeat intervals without data. Default 5, as in Mesos's own client. */
   readonly heartbeatsMissed?: number;
   /** The initial retry delay, which doubles up to `maxBackoffMs`. The defaults are 500 and 15,000. */
   readonly minBackoffMs?: number;
@@ -36,7 +36,10 @@ export interface Subscription {
 }
 
 export interface SchedulerClient {
-  /** Subscribes, and reconnects automatically until `close` or an ERROR event, after which the framework must not resubscribe. */
+  /**
+   * Subscribes, and reconnects automatically until `close` is called or an ERROR event arrives. After an ERROR event, the
+   * framework must not resubscribe.
+   */
   subscribe(subscription: Subscription): void;
   /** Replaces the subscription that is used for reconnects, for example after UPDATE_FRAMEWORK. */
   updateSubscription(subscription: Subscription): void;
@@ -56,11 +59,12 @@ const schedulerApi: StreamApi<scheduler.Call> = {
   isRepeatable: ({ type }) => type === "ACKNOWLEDGE", // The master ignores duplicate acknowledgements.
 };
 /**
- * The maximum number of calls awaiting a response. A scheduler that is this far behind cannot catch up anyway. Acknowledgements
- * have a separate limit so that they never cause a launch to be rejected: starting 50,000 tasks at once produces as many.
+ * The maximum number of calls that await a response. A scheduler that is this far behind cannot catch up anyway. Acknowledgements
+ * have a separate limit, so that they never cause a launch to be rejected: starting 50,000 tasks at once produces 50,000
+ * acknowledgements.
  */
 const maxPending = { acknowledgements: 200_000, others: 10_000 };
-/** Used until SUBSCRIBED provides the real interval. */
+/** The heartbeat interval to assume until the SUBSCRIBED event provides the real one. */
 const assumedHeartbeatMs = 15_000;
 
 /** A client of Mesos's v1 scheduler API. */
@@ -144,7 +148,7 @@ class Client implements SchedulerClient {
   #leaderChanged(): void {
     if (this.#ended || !this.#isLocatorStarted) return;
     const url = this.#options.locator.current();
-    // The backoff applied to the previous leader.
+    // Reset the backoff, because the failures concerned the previous leader.
     this.#backoffMs = this.#options.minBackoffMs ?? 500;
     if (!this.#connection) return url === undefined ? undefined : this.#attempt();
     if (url === this.#connection.url) return;

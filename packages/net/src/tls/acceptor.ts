@@ -11,7 +11,7 @@ export interface Acceptor {
 }
 
 /**
- * Creates the acceptor that every server gets its connections from.
+ * Creates an acceptor. Every server receives its connections through one.
  * @param tls if undefined or disabled, connections are passed through unchanged
  * @throws TlsProblem if the server certificate is missing or unreadable
  */

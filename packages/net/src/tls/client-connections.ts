@@ -4,7 +4,7 @@ import type { buildConnector } from "undici";
 import { connectTo } from "./connect-to.ts";
 import type { Tls } from "./tls.ts";
 
-/** Request options for `node:http`, which also let it request `https://` URLs. */
+/** Returns request options that make `node:http` work for `https://` URLs too. */
 export function nodeConnection(url: URL, timeoutMs: number, signal?: AbortSignal): RequestOptions {
   // No keep-alive: the server could close a pooled connection just as the next request is sent.
   if (url.protocol !== "https:") return { agent: false };

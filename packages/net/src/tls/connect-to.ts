@@ -16,8 +16,8 @@ export interface Destination {
 export type OnConnected = (error: Error | null, socket: Socket | null) => void;
 
 /**
- * The kernel starts probing an idle peer after this long, then probes every second, so a dead link is detected within half a
- * minute.
+ * The idle time before the kernel sends TCP keep-alive probes. It then probes every second, so a dead connection is detected
+ * within half a minute.
  */
 const keepAliveMs = 10_000;
 

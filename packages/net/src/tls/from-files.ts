@@ -19,7 +19,8 @@ const checkIntervalMs = 1_000;
 
 /**
  * A value that is loaded from files and reloaded when they change. While the new files are invalid, the old value stays in use.
- * The error is logged once, on the second failed check, because a copy may be in progress during the first.
+ * The error is logged only when the second check in a row fails, because the first check may have run while the files were being
+ * copied.
  */
 export class FromFiles<T> {
   readonly #options: FromFilesOptions<T>;
@@ -64,8 +65,8 @@ export class FromFiles<T> {
 }
 
 /**
- * A fingerprint that changes when any of the files does, including when a symlink is retargeted, which is how mounted container
- * secrets are updated.
+ * Returns a fingerprint that changes when any of the files changes. It also changes when a symlink gets a new target, which is
+ * how secrets mounted in containers are updated.
  */
 function signatureOf(files: readonly string[]): string {
   return files.map(signature).join();

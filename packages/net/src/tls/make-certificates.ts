@@ -1,6 +1,6 @@
 /**
- * Generates a CA and certificates for development clusters and tests. This file is only loaded on demand, because Node cannot
- * create certificates and no other code should depend on the library that can.
+ * Generates a CA and certificates for development clusters and tests. Node cannot create certificates, so this file needs a
+ * third-party library. The file is loaded only on demand, so that no other code depends on that library.
  */
 import {
   createPrivateKey,
@@ -81,7 +81,7 @@ export function makeCertificate(
   options: CertificateOptions & { readonly hosts: readonly string[] },
 ): KeyPair {
   const names = options.hosts.map((host) => new GeneralName(isIP(host) === 0 ? { dNSName: host } : { iPAddress: host }));
-  // The first default ciphers of libmesos use RSA key exchange, which needs keyEncipherment.
+  // The first ciphers in the default list of libmesos use RSA key exchange, which needs keyEncipherment.
   const usage = KeyUsageFlags.digitalSignature | (options.keyType === "ec" ? 0 : KeyUsageFlags.keyEncipherment);
   return make(options, authority, [
     extension(id_ce_basicConstraints, new BasicConstraints({ cA: false }), true),
@@ -126,7 +126,10 @@ function make(
   };
 }
 
-/** A CA made by an earlier release has an EC key, and signs RSA certificates with it. */
+/**
+ * Chooses the signature algorithm by the signer's key type. A CA that an earlier release created has an EC key, and uses it to
+ * sign RSA certificates too.
+ */
 function signatureAlgorithmOf({ asymmetricKeyType }: KeyObject): AlgorithmIdentifier {
   return new AlgorithmIdentifier(
     asymmetricKeyType === "rsa" ? { algorithm: sha256WithRsa, parameters: null } : { algorithm: ecdsaWithSha256 },

@@ -9,8 +9,8 @@ type Rules = Pick<TlsSettings, "verifyDepth" | "verifiesAddresses" | "nameScheme
 export type NameOf = (address: string) => Promise<string | undefined>;
 
 /**
- * Checks a certificate that a trusted CA has signed. Returns an error message if it was issued for a different peer or its chain
- * is too long.
+ * Checks a peer's certificate after its CA signature has been verified. Returns an error message if the certificate was issued
+ * for a different peer or its chain is too long.
  * @param host the name or address that was used to connect; undefined if the peer is a client
  */
 export async function peerProblem(

@@ -17,10 +17,10 @@ export async function secured(socket: Socket, host: string, tls: Tls): Promise<T
     ...(isIP(host) === 0 && { servername: host }),
     secureContext: current.context,
     rejectUnauthorized: tls.settings.verifiesServers,
-    checkServerIdentity: () => undefined, // Checked below, where an asynchronous DNS lookup is possible.
+    checkServerIdentity: () => undefined, // The server's name is checked below, where an asynchronous DNS lookup is possible.
   });
-  // Stays attached after the handshake, because a server can reject the client's certificate after the client considers the
-  // handshake complete.
+  // This listener stays attached after the handshake, because a server can still reject the client's certificate when the client
+  // already considers the handshake complete.
   secure.on("error", rewriteMessage);
   try {
     await new Promise<void>((resolve, reject) => {

@@ -13,7 +13,7 @@ export interface TlsAcceptorOptions {
    * Receives connections that are ready for HTTP or libprocess: after the handshake, or in plain text if downgrade is allowed.
    */
   readonly enter: (socket: Socket) => void;
-  /** Reports rejected connections. `peer` is the peer's address. A peer can trigger any number of calls. */
+  /** Reports rejected connections. `peer` is the peer's address. A peer can cause this to be called any number of times. */
   readonly note: (line: string, peer: string) => void;
   readonly limits?: HandshakeLimits | undefined;
 }
@@ -25,7 +25,10 @@ export interface HandshakeLimits {
   readonly waiting: number;
 }
 
-/** After a master failover, ten thousand agents may reconnect at once, and each handshake takes a millisecond of CPU time. */
+/**
+ * The default limits are sized for a master failover: ten thousand agents may reconnect at once, and each handshake takes a
+ * millisecond of CPU time.
+ */
 const defaultLimits: HandshakeLimits = { handshakeMs: 30_000, waiting: 10_000 };
 
 /** The first byte of every TLS handshake. No HTTP request starts with it. */
@@ -36,7 +39,7 @@ export class TlsAcceptor {
   readonly #options: TlsAcceptorOptions;
   readonly #limits: HandshakeLimits;
   readonly #material: FromFiles<TlsMaterial>;
-  /** This server never listens. It is handed its connections. */
+  /** This server never listens on a port. The acceptor passes connections to it. */
   readonly #server: Server;
   #used: TlsMaterial;
   /** Pending handshakes, oldest first. Keyed by the peer's address and port, which the raw socket and its TLS socket share. */

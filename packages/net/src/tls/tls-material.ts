@@ -27,8 +27,8 @@ export function openMaterial(settings: TlsSettings, files: IdentityFiles | undef
     const problem = identity?.certificate && validityProblem(identity.certificate, Date.now());
     if (files && problem !== undefined) {
       const invalid = fileError(files.certificate, problem);
-      // At startup this is only a warning, because a cluster without verification still works. A reload must not install an
-      // invalid certificate.
+      // At startup, an invalid certificate causes only a warning, because a cluster that does not verify certificates still
+      // works. A reload must not install an invalid certificate.
       if (!isFirst) throw invalid;
       log.warn(`${invalid.message}. Peers that verify certificates will reject it`);
     }
@@ -70,7 +70,10 @@ function materialOf(settings: TlsSettings, identity: Identity | undefined, isTru
   }
 }
 
-/** Returns the options that disable all other versions, because a min/max range cannot express gaps. */
+/**
+ * Returns the OpenSSL options that disable every TLS version except `versions`. A min/max range would not do, because it cannot
+ * express gaps.
+ */
 function without(versions: readonly TlsVersion[]): number {
   const { SSL_OP_NO_TLSv1, SSL_OP_NO_TLSv1_1, SSL_OP_NO_TLSv1_2, SSL_OP_NO_TLSv1_3 } = constants;
   const no = { TLSv1: SSL_OP_NO_TLSv1, "TLSv1.1": SSL_OP_NO_TLSv1_1, "TLSv1.2": SSL_OP_NO_TLSv1_2, "TLSv1.3": SSL_OP_NO_TLSv1_3 };

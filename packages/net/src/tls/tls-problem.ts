@@ -5,7 +5,10 @@ export class TlsProblem extends Error {
   readonly exitStatus = 1;
 }
 
-/** Checks by name, so that it also matches Node errors that were given a readable message in place. */
+/**
+ * Returns whether an error is a TlsProblem. It compares the name rather than the class, so that it also matches Node errors whose
+ * name and message were rewritten in place.
+ */
 export function isTlsProblem(error: unknown): error is Error {
   return error instanceof Error && error.name === "TlsProblem";
 }

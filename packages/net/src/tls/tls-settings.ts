@@ -27,8 +27,10 @@ export interface TlsSettings {
   /** Whether IP addresses in certificates are accepted. */
   readonly verifiesAddresses: boolean;
   /**
-   * How hostnames are validated. `openssl`: a server's certificate must match the name used to connect. `legacy`: the reverse DNS
-   * name also matches, and clients are checked too. `any`: no check.
+   * How hostnames are validated.
+   * - `openssl`: a server's certificate must match the name that was used to connect.
+   * - `legacy`: the certificate may also match the peer's reverse DNS name, and client certificates are checked too.
+   * - `any`: hostnames are not checked.
    */
   readonly nameScheme: "legacy" | "openssl" | "any";
   /** Undefined selects the default ciphers. */
@@ -40,7 +42,10 @@ export interface TlsSettings {
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 const defaultDepth = 4;
-/** Unlike Apache Mesos, TLS 1.3 is supported and enabled by default. Peers negotiate the newest version that they share. */
+/**
+ * The variable that enables each TLS version, and its default. Unlike Apache Mesos, Mesolite supports TLS 1.3 and enables it by
+ * default. Peers negotiate the newest version that they share.
+ */
 const versionFlags: readonly (readonly [name: string, version: TlsVersion, isUsual: boolean])[] = [
   ["ENABLE_TLS_V1_0", "TLSv1", false],
   ["ENABLE_TLS_V1_1", "TLSv1.1", false],
@@ -49,9 +54,9 @@ const versionFlags: readonly (readonly [name: string, version: TlsVersion, isUsu
 ];
 
 /**
- * Reads the `LIBPROCESS_SSL_…` variables. The older `SSL_…` names only apply if ENABLED is set under either prefix, because other
- * programs such as OpenSSL use them too. Without ENABLED, the process is assumed to be a client tool and verifies every
- * certificate, as a browser does.
+ * Reads the `LIBPROCESS_SSL_…` variables. The older `SSL_…` names apply only if `LIBPROCESS_SSL_ENABLED` or `SSL_ENABLED` is set,
+ * because other programs such as OpenSSL use those names too. If neither is set, the process is assumed to be a client tool and
+ * verifies every certificate, as a browser does.
  */
 export function tlsSettings(env: Environment): Result<TlsSettings> {
   const errors: string[] = [];

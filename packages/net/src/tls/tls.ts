@@ -6,7 +6,10 @@ import { type Environment, type TlsSettings, tlsSettings } from "./tls-settings.
 
 const silent: FileLog = { info: () => {}, warn: () => {} };
 
-/** A TLS configuration for listening and connecting: the own certificate, the trusted CAs, and how peers are verified. */
+/**
+ * A TLS configuration for listening and connecting: this process's certificate, the trusted CAs, and the rules for verifying
+ * peers.
+ */
 export class Tls {
   readonly settings: TlsSettings;
   readonly #identity: IdentityFiles | undefined;
@@ -25,7 +28,7 @@ export class Tls {
     return this.#identity !== undefined;
   }
 
-  /** The same settings for connections that must never fall back to plain text. */
+  /** Returns the same settings with downgrade disabled, for connections that must never fall back to plain text. */
   withoutDowngrade(): Tls {
     return this.settings.supportsDowngrade
       ? new Tls({ ...this.settings, supportsDowngrade: false }, this.#log, this.#identity)
@@ -33,7 +36,7 @@ export class Tls {
   }
 
   /**
-   * The first call loads the files and Node's TLS module, which most commands never need.
+   * Returns the certificates and keys. The first call loads them together with Node's TLS module, which most commands never need.
    * @throws TlsProblem
    */
   async material(): Promise<FromFiles<TlsMaterial>> {
@@ -62,7 +65,10 @@ export interface ClusterTlsOptions {
   readonly log: FileLog;
   /** Whether the daemon accepts connections from the cluster, and therefore needs a certificate. */
   readonly listens: boolean;
-  /** Enables TLS even if the environment does not, for a daemon that knows from elsewhere that the cluster uses it. */
+  /**
+   * Enables TLS even if the environment variables do not. This is for a daemon that knows from another source that the cluster
+   * uses TLS.
+   */
   readonly isEnabled?: boolean;
 }
 

@@ -13,7 +13,10 @@ const bundles = [
 
 let context: SecureContext | undefined;
 
-/** Cached, because creating the context takes tens of milliseconds. As in curl, `SSL_CERT_FILE` replaces the system bundle. */
+/**
+ * Returns a TLS context with the trusted CAs. It is cached, because creating it takes tens of milliseconds. As in curl,
+ * `SSL_CERT_FILE` replaces the system bundle.
+ */
 export function trustedCertificates(): SecureContext {
   context ??= makeContext();
   return context;

@@ -18,10 +18,13 @@ interface TokenKey {
   readonly key: KeyObject;
 }
 
-/** Anyone with a token can brute-force shorter keys offline (RFC 7518, 3.2 and 3.3). */
+/** The minimum key sizes. Anyone who has a token could brute-force a shorter key offline (RFC 7518, 3.2 and 3.3). */
 const minSecretBytes = 32;
 const minRsaBits = 2_048;
-/** A token without a key ID may be checked against every key. Providers typically publish two or three. */
+/**
+ * The maximum number of keys in a file. It is limited because a token without a key ID may be checked against every key.
+ * Providers typically publish two or three keys.
+ */
 const maxKeys = 20;
 
 export const secretExample = `Generate a secret with \`head -c ${minSecretBytes} /dev/urandom > FILE\``;
@@ -51,8 +54,8 @@ function keysIn(file: Uint8Array): Result<readonly TokenKey[]> {
 }
 
 /**
- * Some providers publish a public key without the PEM header lines. Treating it as a secret would let anyone who has seen it
- * forge tokens.
+ * Some providers publish a public key without the PEM header lines. Such a key must not be treated as a secret, because anyone
+ * who has seen it could then forge tokens.
  */
 function keysInBytes(file: Uint8Array): Result<readonly TokenKey[]> {
   const text = Buffer.from(file).toString("latin1").trim();

@@ -1,4 +1,7 @@
-/** The key that signs tokens: the shared secret that also verifies them, or the private key of a pair. */
+/**
+ * Parses the key that signs tokens. This is either a shared secret, which also verifies the tokens, or the private key of a key
+ * pair.
+ */
 import { createHmac, createPrivateKey, createPublicKey, createSecretKey, type KeyObject, sign } from "node:crypto";
 import { err, ok, type Result } from "@mesolite/base";
 import type { TokenSigner } from "@mesolite/http-api";

@@ -139,7 +139,7 @@ export class FakeAgent {
     await this.#executor?.ended;
   }
 
-  /** Stops the agent and the in-process executor. Tasks that ignore their signal get no grace period. */
+  /** Stops the agent and the in-process executor. Tasks that ignore their abort signal are killed without a grace period. */
   async close(): Promise<void> {
     if (this.#stream) for (const task of this.#launched) task.kill(0);
     await this.#executor?.stop();

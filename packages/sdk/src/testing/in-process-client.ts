@@ -54,7 +54,7 @@ export class InProcessClient implements SchedulerClient {
     try {
       sent = copy(scheduler.Call, { ...call, framework_id });
     } catch (error) {
-      // As over HTTP, a call that cannot be encoded is not sent and does not reject.
+      // As with the HTTP client, a call that cannot be encoded is not sent, and resolves as "failed" instead of rejecting.
       return { kind: "failed", message: error instanceof Error ? error.message : String(error) };
     }
     const problem = schedulerCallProblem(sent);
@@ -95,7 +95,10 @@ export class InProcessClient implements SchedulerClient {
       this.#later(() => this.#disconnected(streamId, "no leader is elected"));
   }
 
-  /** The master is in the middle of a step. Handlers may call it, so they run afterwards, in order. */
+  /**
+   * Defers an action until the master has finished processing its current event, because handlers may call the master again.
+   * Actions run in order.
+   */
   #later(action: () => void): void {
     this.#quiescence.stir();
     this.#inbox.push(action);

@@ -1,14 +1,15 @@
-// Captured at load time, because test runners replace the globals with fake clocks and this module needs real time.
+// Capture the real functions at load time, because test runners replace the globals with fake clocks and this module needs real
+// time.
 const nextTurn = globalThis.setImmediate;
 const realNowMs = globalThis.performance.now.bind(globalThis.performance);
 
-/** An in-process framework counts as idle after this many event loop turns without activity. */
+/** An in-process framework counts as idle after this many event loop iterations without activity. */
 const quietTurns = 8;
 
 /**
- * Detects when the frameworks have finished reacting to their events, so that virtual time can advance. That is the case when no
- * request is open and neither side has sent anything for several event loop turns and, once an HTTP client has connected, for a
- * few real milliseconds.
+ * Detects when the frameworks have finished reacting to their events, so that virtual time can advance. They have finished when
+ * no request is open and no message has been sent for several event loop iterations. Once an HTTP client has connected, there
+ * must also be no message for a few real milliseconds.
  */
 export class Quiescence {
   /** Counts the messages in both directions. */
@@ -18,7 +19,7 @@ export class Quiescence {
   #overHttp = false;
   #lastAtMs = 0;
 
-  /** @param quietMs how many real milliseconds frameworks on HTTP must be idle */
+  /** @param quietMs how long frameworks that use HTTP must be idle, in real milliseconds */
   constructor(quietMs: number) {
     this.#quietMs = quietMs;
   }

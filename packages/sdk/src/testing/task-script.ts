@@ -7,9 +7,9 @@ export const scriptLabel = "mesolite.test";
 const expected = `expected "run", "finish TIME", "fail TIME CODE", "oom TIME", "stubborn" or "hang"`;
 
 /**
- * Returns the script that a task follows on the simulated machine. The source is `chosen`, or else the task's label, or else its
- * command if that is simple (`sleep 5`, `sleep 5; exit 3`, `exit 1`, `true`, `false`). Otherwise the task runs until it is
- * killed.
+ * Returns the script that a task follows on the simulated machine. The script comes from the first of these that applies:
+ * `chosen`, the task's label, or a simple command (`sleep 5`, `sleep 5; exit 3`, `exit 1`, `true`, `false`). If none applies, the
+ * task runs until it is killed.
  * @throws TypeError if the script is invalid
  */
 export function scriptOfTask(task: TaskInfo | undefined, chosen: string | undefined): readonly string[] {

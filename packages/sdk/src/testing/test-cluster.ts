@@ -18,8 +18,8 @@ export interface TestClusterOptions {
   /** The number of identical agents (default 1, at most 1,000), or the resources of each agent in the format of `--resources`. */
   readonly agents?: number | readonly string[] | undefined;
   /**
-   * Chooses a task's behaviour: `"run"`, `"finish 5s"`, `"fail 3s 2"`, `"oom 10s"`, `"stubborn"` or `"hang"`. If it returns
-   * undefined, the task's `mesolite.test` label decides, and then its command.
+   * Chooses a task's behaviour: `"run"`, `"finish 5s"`, `"fail 3s 2"`, `"oom 10s"`, `"stubborn"` or `"hang"`. If the function
+   * returns undefined, the behaviour comes from the task's `mesolite.test` label or, without that label, from its command.
    */
   readonly tasks?: ((task: TaskInfo) => string | undefined) | undefined;
   /** Overrides the master's default flags. */
@@ -28,7 +28,7 @@ export interface TestClusterOptions {
   readonly seed?: number | undefined;
   /** A directory in which to record the master's events for `mesolite replay`, as with `mesos-master --record`. */
   readonly record?: string | undefined;
-  /** How many real milliseconds frameworks on HTTP must be idle before virtual time advances. Default 3. */
+  /** How long frameworks that use HTTP must be idle before virtual time advances, in real milliseconds. Default 3. */
   readonly quietMs?: number | undefined;
 }
 
@@ -44,15 +44,15 @@ export interface TestAgent {
 const defaultResources = "cpus:4;mem:4096;disk:10000;ports:[31000-32000]";
 const maxAgents = 1_000;
 const epochMs = Date.UTC(2026, 0, 1);
-/** Longer than the agents' initial registration backoff. */
+/** The virtual time that the agents have to register. It is longer than their initial registration backoff. */
 const readyWithinMs = 120_000;
-/** The number of simulated events between two turns of the real event loop. */
+/** The number of simulated events to run before yielding to the real event loop. */
 const eventsPerTurn = 200;
 const maxNotes = 60;
 
 /**
- * Starts a Mesos cluster for a test. The real master and agent cores run in this process under a virtual clock, which advances
- * only in `advance` and `until`. See docs/frameworks/testing.md.
+ * Starts a Mesos cluster for a test. The real master and agent state machines run in this process under a virtual clock, which
+ * advances only in `advance` and `until`. See docs/frameworks/testing.md.
  * @throws RangeError or TypeError if an option is invalid
  */
 export async function testCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
@@ -145,7 +145,10 @@ export class TestCluster {
     return this.#queue.nowMs;
   }
 
-  /** Creates a scheduler that connects to the master without sockets, so it does not depend on real time. `close` stops it. */
+  /**
+   * Creates a scheduler that connects to the master without sockets, so it does not depend on real time. Closing the cluster
+   * stops the scheduler.
+   */
   scheduler(options: Omit<SchedulerOptions, "master" | "client">): Scheduler {
     const nowhere = { current: () => undefined, start: async () => {}, stop: () => {} };
     const scheduler = new Scheduler({
@@ -183,7 +186,7 @@ export class TestCluster {
 
   /**
    * Waits, without advancing virtual time, until no messages have been exchanged for `quietMs` real milliseconds. The default is
-   * the cluster's `quietMs`, or a few event loop turns if no framework uses HTTP.
+   * the cluster's `quietMs`, or a few event loop iterations if no framework uses HTTP.
    */
   settle(quietMs?: number): Promise<void> {
     return this.#quiescence.settle(quietMs);
@@ -309,7 +312,10 @@ export class TestCluster {
     return machine;
   }
 
-  /** Saves each TaskInfo, because scripts are chosen from it and the container's description has only part of it. */
+  /**
+   * Saves each TaskInfo, because a task's script is chosen from the full TaskInfo, and the container spec contains only part of
+   * it.
+   */
   #remember(message: unknown): void {
     const { name, body } = message as { name: string; body: unknown };
     if (name !== "mesos.internal.RunTaskMessage") return;

@@ -15,14 +15,14 @@ import type { Quiescence } from "./quiescence.ts";
 import type { SubscriberEnd, TestMaster } from "./test-master.ts";
 
 /**
- * Serves the master's HTTP API from the core's route table. Requests and responses happen at the current virtual time. While the
- * master is down, connections are closed without a response, as after a real crash.
+ * Serves the master's HTTP API from the real master's route table. Requests and responses happen at the current virtual time.
+ * While the master is down, connections are closed without a response, as after a real crash.
  */
 export function testMasterHttp(master: TestMaster, quiescence: Quiescence): RequestListener {
   const app = createHttpApp({
     errorPage: (error) => textResponse(error.status, error.message),
     onBug: (error) => {
-      throw error; // A bug in the cluster must not look like a response.
+      throw error; // Rethrow, so that a bug in the cluster does not look like an ordinary error response.
     },
   });
   app.route("*", "*", (request) => answer(master, quiescence, request));
@@ -124,7 +124,7 @@ function subscribe(
   const stream = openEventStream(response, {
     contentType: mediaTypes[format],
     headers: { "Mesos-Stream-Id": streamId },
-    // Deferred, because the master may still be in the step that closed the stream.
+    // Deferred, because the master may still be processing the event that closed the stream.
     onClose: () => queueMicrotask(() => master.left(streamId)),
   });
   onResponded.get(response)?.(); // The stream stays open, but the request is complete.

@@ -41,11 +41,14 @@ export interface TestMasterParts {
   readonly note: (text: string) => void;
 }
 
-/** The address in the simulated network. Frameworks connect in process or over real HTTP instead. */
+/** The master's address in the simulated network. Frameworks do not use it: they connect in process or over real HTTP. */
 export const masterAddress = "127.0.0.1:5050";
 export const masterPid = `master@${masterAddress}`;
 
-/** The master of a test cluster: its core and disk under virtual time, with entry points for in-process and HTTP frameworks. */
+/**
+ * The master of a test cluster. It runs the real state machine with a simulated disk under virtual time, and has entry points for
+ * in-process and HTTP frameworks.
+ */
 export class TestMaster {
   readonly process: SimulatedProcess<MasterEvent, MasterEffect>;
   readonly #parts: TestMasterParts;
@@ -125,7 +128,9 @@ export class TestMaster {
     });
   }
 
-  /** The disk is preserved. Streams close, pending requests get no response, and agents lose their connections. */
+  /**
+   * Crashes the master, preserving its disk. Streams close, pending requests get no response, and agents lose their connections.
+   */
   crash(): void {
     this.process.crash();
     this.#parts.network.processEnded(masterAddress);

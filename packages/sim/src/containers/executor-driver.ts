@@ -35,7 +35,8 @@ export function connectDriver(process: ExecutorProcess, ids: ExecutorIds, locati
       if (outbound.name === "mesos.internal.ReconnectExecutorMessage") process.reconnect();
       else forwardToProcess(process, outbound);
     },
-    // The break of an earlier connection can be reported after the agent has already reconnected.
+    // Ignore the notification if the link is up: a broken earlier connection can be reported after the agent has already
+    // reconnected.
     linkBroken: () => network.isLinked(address, agentPid) || process.abandoned(),
   });
   return {

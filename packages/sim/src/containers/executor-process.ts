@@ -13,7 +13,10 @@ export interface Unacknowledged {
 export interface ExecutorLink {
   /** Subscribes or resubscribes. The result is either a SUBSCRIBED event or a call to `disconnected`. */
   subscribe(unacknowledged: Unacknowledged): void;
-  /** If the agent rejects the update, `refused` is called, and likewise for the updates that were sent right after it. */
+  /**
+   * Sends a status update. If the agent rejects it, the process's `refused` is called for this update and for the updates that
+   * were sent right after it.
+   */
   update(status: TaskStatus): void;
   sendMessage(data: Uint8Array): void;
   /** Closes the connection so that the executor reconnects. This does nothing for a legacy driver. */

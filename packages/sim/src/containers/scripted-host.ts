@@ -219,8 +219,8 @@ export class ScriptedHost {
   }
 
   /**
-   * Returns the containers whose resources count as used. An executor is excluded until the agent first resizes its container or
-   * nests a container in it, because it may have started with the resources of tasks that have since been killed.
+   * Returns the containers whose resources count as used. An executor's container may have started with the resources of tasks
+   * that have since been killed. It therefore counts only after the agent has resized it or started a nested container in it.
    */
   busy(): ContainerSpec[] {
     const isUsed = ({ spec, isResized }: Container): boolean =>

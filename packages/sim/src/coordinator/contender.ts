@@ -29,7 +29,7 @@ export interface ContenderParts {
   readonly address: string;
   /** Called when the daemon has been elected and has loaded the previous leader's state. */
   readonly begin: (term: Term) => void;
-  /** Called when the daemon loses leadership. The term's core must be discarded. */
+  /** Called when the daemon loses leadership. The daemon must discard the state machine that it ran as the leader. */
   readonly end: () => void;
   readonly note: (text: string) => void;
 }
@@ -43,8 +43,8 @@ export function newGroup(name: string, ensemble: SimEnsemble, faults: SessionFau
 }
 
 /**
- * A daemon that contends for leadership for as long as it runs, like the real daemons. It begins a term when it is elected. When
- * it loses leadership, it ends the term without exiting and contends again.
+ * A daemon that takes part in leader elections for as long as it runs, like the real daemons. When it is elected, it begins a
+ * term (a period of leadership). When it loses leadership, it ends the term and becomes a candidate again without exiting.
  */
 export class Contender {
   readonly #parts: ContenderParts;
@@ -71,7 +71,9 @@ export class Contender {
     return this.#life && this.#lives;
   }
 
-  /** Whether this daemon is the leader according to the ensemble. The daemon may not know that yet, or may have crashed. */
+  /**
+   * Whether the ensemble considers this daemon the leader. The daemon may not know yet that it was elected, or may have crashed.
+   */
   get leads(): boolean {
     const { ensemble, path } = this.#parts.group;
     const node = leadingNodeOf(ensemble, path);
@@ -126,7 +128,7 @@ export class Contender {
     this.#life?.program.resume();
   }
 
-  /** Steps down because the term's core may no longer act or its store rejects writes. */
+  /** Gives up leadership, because the daemon may no longer act as the leader or its store rejects writes. */
   broken(): void {
     this.#candidacy?.end();
   }
