@@ -78,8 +78,8 @@ function handle(turn: Turn, event: MarathonEvent, changes: ChangeState): void {
 }
 
 /**
- * Recovers after a start: resumes pending kills and deployments, and schedules reconciliation with the master. Only instances
- * that were already being stopped are killed.
+ * Recovers after a start: resumes pending kills and deployments, and schedules reconciliation with the master. Recovery kills
+ * only the instances that were already being stopped.
  */
 function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void {
   const { state, nowMs } = turn;
@@ -93,7 +93,8 @@ function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void
     if (instance.goal === "Decommissioned") decommission(turn, instance);
     if (instance.goal === "Stopped") retire(turn, instance);
     if (instance.condition === "Running") watchHealth(turn, instance);
-    // If the store is an older copy, an agent may already have volumes under this instance's id. A new id avoids a second set.
+    // If the store was restored from an older copy, an agent may already have volumes under this instance's ID. Replace the
+    // instance, so that a second set of volumes is not created under the same ID.
     const isUnplaced = isScheduled(instance) && !instance.reservation;
     if (isUnplaced && isResident(state.root.apps.get(instance.appId) ?? {})) expungeInstance(turn, instance);
   }
@@ -116,7 +117,9 @@ function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void
   subscribe(turn);
 }
 
-/** Secrets that cannot be decrypted are kept until Marathon has the right key or a client sets them again. */
+/**
+ * Logs the secrets that cannot be decrypted. They stay in the store until Marathon has the right key or a client sets them again.
+ */
 function logUndecryptableSecrets(turn: Turn): void {
   const { state } = turn;
   const undecryptable = [...state.secrets.values()].filter((secret) => !canDecrypt(state, secret)).map(({ name }) => name);
@@ -159,7 +162,7 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
     case "changeContinued":
       return continueChange(changes, turn);
     case "matchOffers":
-      return; // Queued offers are matched at the end of every step.
+      return; // Nothing to do here, because queued offers are matched after every event.
     case "launchTokens":
       return refreshLaunchTokens(turn);
     case "cronTick":

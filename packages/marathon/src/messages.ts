@@ -22,8 +22,8 @@ export type MarathonEvent =
   | { readonly kind: "reservationsListed"; readonly agents?: readonly AgentReservations[] | undefined }
   | { readonly kind: "probeFinished"; readonly probeId: string; readonly result: ProbeResult }
   /**
-   * The wall clock is `aheadMs` ahead of the core's monotonic clock, because it was set or the machine was suspended. Job
-   * schedules follow the wall clock.
+   * The wall clock is `aheadMs` ahead of the core's monotonic clock, because the system time was changed or the machine was
+   * suspended. Job schedules follow the wall clock.
    */
   | { readonly kind: "clockSet"; readonly aheadMs: number }
   | { readonly kind: "eventStreamAttached"; readonly remoteAddress: string }
@@ -38,7 +38,10 @@ export interface AgentReservations {
   readonly resources: readonly Resource[];
 }
 
-/** A scheduler call failed. Marathon logs it, and relaunches or reconciles the instances of a failed ACCEPT. */
+/**
+ * A scheduler call failed. Marathon logs the failure. If the call was an ACCEPT, Marathon also relaunches or reconciles the
+ * affected instances.
+ */
 export interface SchedulerCallFailedEvent {
   readonly kind: "schedulerCallFailed";
   readonly call: scheduler.Call;
@@ -78,7 +81,7 @@ export type MarathonTimer =
   | { readonly kind: "revive" }
   | { readonly kind: "backoffEnded"; readonly appId: string }
   | { readonly kind: "matchOffers" }
-  /** More apps were touched than one step can process. */
+  /** Processes the apps that were deferred because an earlier event affected too many apps. */
   | { readonly kind: "unsettledApps" }
   /** An instance may have run long enough to count as steady. */
   | { readonly kind: "steadyCheck"; readonly appId: string }

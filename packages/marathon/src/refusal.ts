@@ -26,7 +26,10 @@ export function invalid(violations: readonly Violation[]): Refusal {
   return { kind: "invalid", violations };
 }
 
-/** Returns the status and the body of the error response. Clients match on the messages that Marathon also sends. */
+/**
+ * Returns the status and the body of the error response. Messages that Apache Marathon also sends must not change, because
+ * clients match on them.
+ */
 export function errorResponseOf(refusal: Refusal): ApiError & { readonly status: number } {
   switch (refusal.kind) {
     case "badRequest":

@@ -13,14 +13,14 @@ import { recordIfSteady } from "./versions/version-health.ts";
 import { preferRetained } from "./volumes/reuse-retained.ts";
 
 /**
- * Processing an app may touch it again, but a few rounds always converge. Reaching this limit means that two rules undo each
- * other.
+ * The maximum number of rounds. Processing an app may mark it for processing again, but this always converges within a few
+ * rounds. Reaching the limit means that two rules undo each other.
  */
 const maxRounds = 50;
 
 /**
- * Finishes a step: compares the desired and actual state of the touched apps, advances deployments, matches offers and requests
- * more. If too many apps were touched, some are deferred to later steps.
+ * Runs after every event: compares the desired and actual state of the affected apps, advances deployments, matches offers and
+ * requests more offers. If too many apps are affected, some are deferred.
  */
 export function settle(turn: Turn): void {
   settleApps(turn);

@@ -1,11 +1,14 @@
 /**
- * Work that may take too long for one step. The generator yields the amount of work done, measured in apps. The caller pauses it
- * after {@link appsPerSlice} and resumes it in the next step. Other events are handled between slices, so the work may only read
- * state that they do not change.
+ * Work that takes too long to do without handling other events. The generator yields the amount of work done, measured in apps.
+ * The caller pauses it after {@link appsPerSlice} apps and resumes it later. Other events are handled between slices, so the work
+ * may only read state that those events do not change.
  */
 export type Sliced<T> = Generator<number, T, undefined>;
 
-/** Reading, validating or encoding this many apps takes about 2 ms, or ten times as long in a cold process. */
+/**
+ * The number of apps to process in one slice. Reading, validating or encoding them takes about 2 ms, or ten times as long in a
+ * process that has just started.
+ */
 export const appsPerSlice = 50;
 
 /** Runs one slice. Returns undefined if work remains. */

@@ -1,6 +1,6 @@
 /**
- * The keys of Marathon's store, one per entity. `versions<app id>/<version>` is unambiguous, because app and group IDs start with
- * a slash and have no upper-case letters, whereas versions do.
+ * The keys of Marathon's store, one per entity. The key `versions<app id>/<version>` is unambiguous: app and group IDs start with
+ * a slash and contain no uppercase letters, whereas versions contain uppercase letters.
  */
 export const storeKeys = {
   frameworkId: "framework-id",
@@ -19,7 +19,10 @@ export const storeKeys = {
   instance: (id: string): string => `instances/${id}`,
   retainedVolumes: (instanceId: string): string => `retained-volumes/${instanceId}`,
   volumeDeletion: (instanceId: string): string => `volume-deletions/${instanceId}`,
-  /** The prefix under which release 3a85261 listed reservations to destroy, even if no client had requested that. */
+  /**
+   * The prefix of legacy records. Release 3a85261 stored the reservations to destroy here, even if no client had asked to destroy
+   * them.
+   */
   legacyReleases: "releases/",
   deployment: (id: string): string => `deployments/${id}`,
   failure: (appId: string): string => `failures${appId}`,

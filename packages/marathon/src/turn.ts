@@ -12,8 +12,8 @@ import { countCall } from "./state/metrics.ts";
 export { clearTimer, log } from "@mesolite/base";
 
 /**
- * The context in which a long change is prepared. It has no effects, because the preparation outlives the turn in which it
- * started.
+ * The context in which a long change is prepared. Unlike a `Turn`, it cannot emit effects, because the preparation continues
+ * after the event that started it has been handled.
  */
 export interface ReadContext {
   readonly state: MarathonState;
@@ -22,7 +22,9 @@ export interface ReadContext {
   readonly isDryRun?: boolean;
 }
 
-/** With this many instances, evaluating an app during a rolling update takes a millisecond. */
+/**
+ * The number of instances at which an app counts as large. Evaluating such an app during a rolling update takes a millisecond.
+ */
 const largeApp = 1_000;
 
 interface EventSubject {
@@ -36,7 +38,10 @@ function appIn({ appId, runSpecId, jobId }: EventSubject): string | undefined {
   return appId ?? runSpecId ?? (jobId === undefined ? undefined : jobPath(jobId));
 }
 
-/** The context of one step of the core. It collects effects and limits how much work the step does. */
+/**
+ * The context in which the core handles one event, which is called a step. It collects the effects of the step and limits how
+ * much work the step does.
+ */
 export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
   readonly state: MarathonState;
   readonly nowMs: number;
@@ -46,9 +51,12 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
   readonly touchedApps = new Set<string>();
   /** Apps that were already compared in this step. */
   readonly #settledApps = new Set<string>();
-  /** How many more instances this step may create. The budget is about 10 ms of work, and the rest is deferred to later steps. */
+  /**
+   * How many more instances may be created while this event is handled. The initial budget is about 10 ms of work. Any further
+   * instances are created later.
+   */
   scheduleBudget = 500;
-  /** How many more instances this step may retire. Sized like `scheduleBudget`. */
+  /** How many more instances may be retired while this event is handled. The budget has the same size as `scheduleBudget`. */
   killBudget = 500;
   #timestamp: string | undefined;
   /** The records to store at the end of the step, by key. Bytes are stored as they are, and everything else as JSON. */
@@ -75,12 +83,12 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
     this.#records.set(key, record);
   }
 
-  /** Defers all apps that this step touches, because the step has already done enough work. */
+  /** Defers the processing of all apps that this event affects, because handling the event has already taken enough work. */
   leaveAppsUnsettled(): void {
     this.#settlesApps = false;
   }
 
-  /** Marks as many deferred apps as touched as this step can process. */
+  /** Moves deferred apps into `touchedApps`, up to the number that can be processed for one event. */
   touchUnsettled(): void {
     this.#settlesLeftOvers = true;
     for (const id of this.state.unsettledApps) {
@@ -90,7 +98,7 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
   }
 
   /**
-   * Returns the touched apps to process next. Apps beyond the limit for one step are deferred. Large apps are deferred too, so
+   * Returns the affected apps to process next. Apps beyond the limit for one event are deferred. Large apps are deferred too, so
    * that they are processed once for a whole batch of updates.
    */
   takeTouched(): string[] {

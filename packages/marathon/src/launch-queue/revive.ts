@@ -1,14 +1,14 @@
 /**
- * Manages offer demand by role: sends REVIVE (rate-limited) when there is something new to launch, and SUPPRESS when there is
- * nothing to launch. A role with `onEveryAgent` apps is never suppressed, so that new agents are offered. Its unused offers are
- * declined with a long filter.
+ * Requests and suppresses offers for each role: sends REVIVE (rate-limited) when there is something new to launch, and SUPPRESS
+ * when there is nothing to launch. A role with `onEveryAgent` apps is never suppressed, so that it receives offers from new
+ * agents. Its unused offers are declined with a long filter.
  */
 import { specOf } from "../state/spec-of.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { cleanupRoles, frameworkInfo, rolesOnEveryAgent, wantedRoles } from "./framework-info.ts";
 import { mayLaunch } from "./launchable-apps.ts";
 
-/** Called at the end of a step in which the queue may have changed. */
+/** Called after every event that may have changed the launch queue. */
 export function settleOfferDemand(turn: Turn): void {
   const { state } = turn;
   if (!state.isSubscribed) return;
@@ -30,7 +30,7 @@ function wantingRoles(turn: Turn, subscribedRoles: readonly string[]): ReadonlyS
   const { queue, instances } = turn.state;
   const roles = new Set([...cleanupRoles(turn.state), ...instances.awaitedRoles()]);
   for (const entry of queue.values()) {
-    if (roles.size === subscribedRoles.length) break; // All roles are found. Usually there is only one, while the queue may hold thousands of apps.
+    if (roles.size === subscribedRoles.length) break; // Stop once all roles have been found. There is usually only one role, but the queue may hold thousands of apps.
     const app = entry.launchable > 0 ? specOf(turn.state, entry.appId) : undefined;
     if (app && !app.onEveryAgent && !roles.has(app.role) && mayLaunch(turn, entry, app)) roles.add(app.role);
   }
@@ -92,7 +92,10 @@ function flushRevive(turn: Turn): void {
   setTimer(turn, "revive", turn.nowMs + config.minReviveOffersIntervalMs, { kind: "revive" });
 }
 
-/** Called when the revive interval has elapsed. Repeats the last REVIVE once, together with any pending roles. */
+/**
+ * Called when the revive interval has elapsed. Sends REVIVE for the pending roles, and repeats it once for the roles of the last
+ * REVIVE.
+ */
 export function onReviveTimer(turn: Turn): void {
   const { revive, isSubscribed, subscribedRoles } = turn.state;
   if (!isSubscribed) return;

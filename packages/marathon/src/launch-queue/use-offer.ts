@@ -18,11 +18,11 @@ import { releaseFrom } from "../volumes/unowned-reservations.ts";
 import { markGoneIfVolumesOffered, reservedLaunchOf, type LaunchCandidate } from "../volumes/reserved-launch.ts";
 import { launchableCount } from "./launch-limit.ts";
 
-/** The state shared by all offer matching in one step. */
+/** The state that is shared while one batch of offers is matched. */
 export interface MatchRound {
-  /** The apps with instances to launch. An app moves to the end after a launch. */
+  /** The apps with instances to launch. After an app launches an instance, it moves to the end of the list. */
   readonly candidates: string[];
-  /** This map and the next are keyed by app id and configuration version. */
+  /** `scheduled` and `placed` are keyed by app ID and configuration version. */
   readonly scheduled: Map<string, Instance[]>;
   readonly placed: Map<string, Instance[]>;
   /** For each app with `onEveryAgent`, its instances by agent ID. */
@@ -47,7 +47,7 @@ export interface OfferUse {
   isWantedBack: boolean;
 }
 
-/** A launch takes as much time as this many failed match attempts (measured). */
+/** The cost of a launch, expressed in failed match attempts. The value was measured. */
 const attemptsPerLaunch = 20;
 
 export function useOf(turn: Turn, round: MatchRound, offer: Offer): OfferUse {
@@ -90,8 +90,8 @@ export function launch(turn: Turn, round: MatchRound, app: App, use: OfferUse, s
 }
 
 /**
- * Returns the scheduled instances that the over-capacity limit allows to launch. The queue entry is not used, because it may be
- * stale.
+ * Returns the scheduled instances that can be launched without exceeding the over-capacity limit. The count in the queue entry is
+ * not used, because it may be stale.
  */
 export function scheduledOf({ state }: Turn, round: MatchRound, app: App): Instance[] {
   const known = round.scheduled.get(keyOf(app));
@@ -118,8 +118,8 @@ export function moveToEnd({ state }: Turn, round: MatchRound, app: App, specs: r
 }
 
 /**
- * Returns the placed instances that constraints and `spread` are evaluated against. The list starts empty for an app with
- * neither, to avoid scanning thousands of instances for each offer.
+ * Returns the placed instances that constraints and `spread` are evaluated against. If the app has neither constraints nor
+ * `spread`, the list starts empty, to avoid scanning thousands of instances for each offer.
  */
 export function placedOf(turn: Turn, round: MatchRound, app: App): Instance[] {
   const hasRules = app.constraints.length > 0 || app.spread !== undefined;

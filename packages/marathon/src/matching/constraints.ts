@@ -36,8 +36,8 @@ export function meetsConstraint(constraint: readonly string[], place: Place, pla
 }
 
 /**
- * Same algorithm as in all Marathon releases. A new group is always allowed. An existing group may grow if it is among the
- * smallest and there are at least `wantedGroups` groups.
+ * Evaluates GROUP_BY with the same algorithm as all Marathon releases. A new group is always allowed. An existing group may grow
+ * if it is among the smallest and there are at least `wantedGroups` groups.
  */
 function fitsGroupBy(found: string, wantedGroups: number, placed: Placed): boolean {
   const sizes = new Map<string, number>();

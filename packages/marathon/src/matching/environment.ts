@@ -13,7 +13,7 @@ export interface TaskPlacement {
   readonly containerPorts: readonly number[];
 }
 
-/** Labels with a name or value of this length or more are not exported as environment variables. */
+/** Labels are not exported as environment variables if their name or value has at least this length. */
 const maxLabelLength = 512;
 
 /**
@@ -36,7 +36,7 @@ export function environmentOf(
 
 /**
  * Converts variables to a Mesos Environment.
- * @param own the definition's variables; its secrets also override the variables that Marathon adds
+ * @param own the definition's own variables; those that refer to secrets also override the variables that Marathon adds
  */
 export function wireEnvironment(
   variables: Readonly<Record<string, string>>,

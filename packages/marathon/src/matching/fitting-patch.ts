@@ -9,8 +9,8 @@ import type { PlacedInstance } from "./placed-instances.ts";
 import { applyFit, type FitChange } from "./smallest-fit.ts";
 
 /**
- * Returns a patch with those changes that can be applied to the app, or undefined if the patched app still does not fit the
- * offer.
+ * Converts the changes that affect the app, rather than the agent, into a patch. Returns undefined if the patched app still does
+ * not fit the offer.
  */
 export function fittingPatch(
   app: App,

@@ -37,8 +37,8 @@ export interface MatchContext {
 }
 
 /**
- * Matches one task of an app against the remaining resources of an offer, and takes them out of `pool` on success. An instance
- * with a reservation has its own pool. The first task of a resident instance uses only unreserved resources.
+ * Matches one task of an app against the remaining resources of an offer. On success, the matched resources are removed from
+ * `pool`. An instance with a reservation has its own pool. The first task of a resident instance uses only unreserved resources.
  * @param placed the app's placed instances of the current configuration
  */
 export function matchOffer(
@@ -194,7 +194,10 @@ function shortfalls(app: App, pool: OfferPool, roles: ReadonlySet<string>, volum
   });
 }
 
-/** Agents with GPUs are kept for apps that request GPUs, unless the app's label or the flag lifts this restriction. */
+/**
+ * Agents with GPUs are kept for apps that request GPUs, unless the app's `GPU_SCHEDULING_BEHAVIOR` label or
+ * `--gpu_scheduling_behavior` lifts this restriction.
+ */
 function isScarce(app: App, offer: Offer, config: MarathonConfig): boolean {
   if (app.gpus > 0) return false;
   const behaviour = app.labels["GPU_SCHEDULING_BEHAVIOR"] ?? config.gpuSchedulingBehavior;

@@ -37,8 +37,9 @@ export function reservedRole(resource: Resource): string {
 
 /**
  * Tracks the remaining resources of an offer while tasks are matched against it. Reserved resources are used before unreserved
- * ones. Revocable and shared resources and persistent volumes are excluded, because they must be requested explicitly. Resources
- * that are reserved for an instance form a separate pool, which falls back to unreserved resources for everything except ports.
+ * ones. Revocable resources, shared resources and persistent volumes are excluded, because they must be requested explicitly.
+ * Resources that are reserved for an instance form a separate pool, which falls back to unreserved resources for everything
+ * except ports.
  */
 export class OfferPool {
   /** The instance that the pool's resources are reserved for, if any. */
@@ -98,7 +99,7 @@ export class OfferPool {
     return fromMillis(this.#of(name, roles).reduce((sum, entry) => sum + entry.leftMilli, 0));
   }
 
-  /** Takes an amount. The caller must have checked it with {@link available}. */
+  /** Takes an amount of a scalar resource. The caller must first check with {@link available} that enough is left. */
   take(name: string, amount: number, roles: ReadonlySet<string>): Resource[] {
     let wanted = toMillis(amount);
     const taken: Resource[] = [];

@@ -12,8 +12,8 @@ export interface PodPlacement {
 }
 
 /**
- * Returns the environment variables of a pod container. Its own variables override the pod's, which override those that Marathon
- * adds. The prefix applies only to HOST and the endpoint variables.
+ * Returns the environment variables of a pod container. The container's variables override the pod's, and both override the
+ * variables that Marathon adds. The prefix applies only to HOST and the endpoint variables.
  */
 export function podEnvironment(
   pod: Pod,

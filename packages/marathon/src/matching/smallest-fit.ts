@@ -18,12 +18,15 @@ interface Case {
 }
 
 /**
- * The mismatches that map to a change. A `ForeignRoles` mismatch is fixed through the shortages that it causes, and no change can
- * move persistent data to another agent.
+ * The mismatches for which a change can be suggested. `ForeignRoles` is excluded, because fixing the shortages that it causes
+ * also fixes it. No change can move persistent data to another agent.
  */
 type FitMismatch = Exclude<Mismatch, ForeignRoles>;
 
-/** Each pass fixes all known mismatches. Only a change of role reveals new ones. */
+/**
+ * The maximum number of passes. A few are enough, because each pass fixes all known mismatches and only a change of role reveals
+ * new ones.
+ */
 const maxPasses = 4;
 
 /**
@@ -155,7 +158,7 @@ function sameCount(placed: readonly PlacedInstance[], field: string, found: stri
   return placed.filter((instance) => constraintValueOfInstance(instance, field) === found).length;
 }
 
-/** Relaxes a constraint just enough to accept the value found. Returns undefined if the constraint must be dropped instead. */
+/** Relaxes a constraint just enough to accept the agent's value. Returns undefined if the constraint must be dropped instead. */
 function relaxedConstraint(
   field: string,
   operator: string,

@@ -137,7 +137,10 @@ function portInContainer(pod: Pod, name: string, { hostPorts }: PodPlacement): n
   return endpointsOf(pod)[index]?.endpoint.containerPort ?? hostPorts[index] ?? 0;
 }
 
-/** `argv` replaces the image's entry point, unless `overrideEntrypoint` is false. In that case it is passed as arguments. */
+/**
+ * `argv` replaces the image's entry point. If `overrideEntrypoint` is false, `argv` is passed to the entry point as arguments
+ * instead.
+ */
 function commandOf(pod: Pod, container: PodContainer, environment: Readonly<Record<string, string>>): TaskInfo["command"] {
   const { shell, argv } = container.exec?.command ?? {};
   const isForEntrypoint = container.exec?.overrideEntrypoint === false;
@@ -174,7 +177,7 @@ function containerInfo(pod: Pod, { image, volumeMounts, tty, linuxInfo }: PodCon
 
 /**
  * Returns the executor's ContainerInfo, with the networks and shared memory that all containers share. Returns undefined if the
- * pod uses those of the host.
+ * pod uses the host's network and shared memory.
  */
 function networkContainer(pod: Pod, hostPorts: Match["hostPorts"], bridgeName: string): ContainerInfo | undefined {
   const networks = pod.networks.filter(({ mode }) => mode !== "host");

@@ -65,7 +65,7 @@ function executorPath(app: App, config: MarathonConfig): string | undefined {
   return path === "//cmd" || path === "" ? undefined : path;
 }
 
-/** A custom executor is started by the shell with the app's command as its argument. */
+/** A custom executor is started through a shell command, with the app's command as its argument. */
 function customExecutor(
   app: App,
   path: string,

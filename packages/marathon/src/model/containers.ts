@@ -60,8 +60,8 @@ const phases: readonly Condition[] = [
 ];
 
 /**
- * Combines the conditions of a pod's containers. If one terminates with anything but Finished, the whole instance is being
- * killed.
+ * Combines the conditions of a pod's containers. If any container terminates with a condition other than Finished, the whole
+ * instance counts as being killed.
  */
 export function conditionOfAll(conditions: readonly Condition[]): Condition {
   const first = (order: readonly Condition[]): Condition | undefined => order.find((condition) => conditions.includes(condition));
@@ -72,8 +72,8 @@ export function conditionOfAll(conditions: readonly Condition[]): Condition {
 }
 
 /**
- * Derives the health of an instance loaded from the store. Health results are not stored, but a pod whose checked containers have
- * all finished needs none.
+ * Derives the health of an instance that was loaded from the store. Health results are not stored, but a pod needs no results if
+ * all its containers with health checks have finished.
  */
 export function withDerivedHealth(instance: Instance): Instance {
   const containers = instance.task?.containers;

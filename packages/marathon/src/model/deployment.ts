@@ -46,9 +46,12 @@ export interface DeploymentPlan {
   readonly change: RootChange;
   /** The instances that a client asked to kill, by app ID. */
   readonly toKill: Readonly<Record<string, readonly string[]>>;
-  /** Marks a rollback. It has no deadline, because there is no further version to roll back to. */
+  /** Marks a rollback. A rollback has no deadline, because there is no further version to roll back to. */
   readonly isReturn?: true;
-  /** The definitions that old instances run, where these differ from `before` because an earlier deployment did not finish. */
+  /**
+   * The definitions that old instances are running, by app ID. An app is listed only if that definition differs from its `before`
+   * in `change`, which happens when an earlier deployment did not finish.
+   */
   readonly proven?: Readonly<Record<string, App>> | undefined;
   /** The apps whose canaries are promoted. */
   readonly promoted?: Readonly<Record<string, true>> | undefined;
@@ -61,7 +64,10 @@ export interface Deployment {
   readonly plan: DeploymentPlan;
   /** Zero-based. */
   readonly stepIndex: number;
-  /** The unfinished actions of the current step, by app ID. Mutated in place, because a step may have thousands. */
+  /**
+   * The unfinished actions of the current step, by app ID. The map is mutated in place, because a step may have thousands of
+   * actions.
+   */
   readonly open: Map<string, DeploymentAction>;
   /** The apps in `open` whose canaries are waiting for promotion. Also mutated in place. */
   readonly paused: Set<string>;

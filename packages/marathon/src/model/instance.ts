@@ -31,7 +31,7 @@ export interface Instance {
    * When an instance with persistent volumes was last stopped. Absent in records from older releases and from Apache Marathon.
    */
   readonly stoppedAtMs?: number;
-  /** Used to order instances by age if they have never run. */
+  /** The creation time, which is used to sort instances by age if they have never run. */
   readonly createdAtMs: number;
   readonly healthy?: boolean;
   readonly unreachableStrategy: UnreachableStrategy;
@@ -97,7 +97,8 @@ export function isUnreachable(instance: Instance): boolean {
 }
 
 /**
- * Whether the instance counts towards the app's instance count. An inactive unreachable instance does not, so it gets replaced.
+ * Whether the instance counts towards the app's instance count. An inactive unreachable instance does not count, so that it gets
+ * replaced.
  */
 export function counts(instance: Instance): boolean {
   return instance.goal === "Running" && instance.condition !== "UnreachableInactive";
@@ -114,8 +115,8 @@ export function isSuspended(instance: Instance): boolean {
 }
 
 /**
- * Whether the instance is running and healthy. With health checks it must have passed them. Without, it must not be reported
- * unhealthy.
+ * Whether the instance is running and healthy. If the app has health checks, the instance must have passed them. Otherwise it
+ * only must not be reported as unhealthy.
  */
 export function isHealthy(instance: Instance, hasHealthChecks: boolean): boolean {
   return instance.condition === "Running" && (hasHealthChecks ? instance.healthy === true : instance.healthy !== false);

@@ -19,8 +19,8 @@ export interface FinishedRun extends Pick<JobRun, "id" | "createdAtMs" | "due" |
 }
 
 /**
- * How many successful runs, and how many failed runs, are kept. The whole history is rewritten after each run, which is about 10
- * KB because most runs have one task.
+ * The number of successful runs to keep, and also the number of failed runs. The whole history is rewritten after each run. It
+ * takes only about 10 KB, because most runs have one task.
  */
 export const maxStoredRuns = 20;
 

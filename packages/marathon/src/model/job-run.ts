@@ -8,7 +8,7 @@ export interface JobRun {
   /** The job's definition at the time the run started. */
   readonly job: Job;
   readonly createdAtMs: number;
-  /** The role that its group enforced when the run began. Without one, the run has Marathon's default role. */
+  /** The role that the job's group enforced when the run began. If absent, the run has Marathon's default role. */
   readonly role?: string;
   /** Set only if a schedule started the run. */
   readonly due?: { readonly scheduleId: string; readonly atMs: number; readonly startByMs: number };
@@ -30,17 +30,23 @@ export interface EndedTask {
   readonly endedAtMs: number;
 }
 
-/** The time from which a run launches no further task. The first task is not a retry and has no such limit. */
+/** Returns the time after which a run no longer retries failed tasks. The first task is not a retry and has no such deadline. */
 export function retryDeadlineMs({ job, createdAtMs, taskCount }: JobRun): number {
   const { policy, activeDeadlineSeconds = Infinity } = job.run.restart;
   if (taskCount === 0) return Infinity;
   return policy === "ON_FAILURE" ? createdAtMs + activeDeadlineSeconds * 1000 : -Infinity;
 }
 
-/** A run that fails for days has thousands of tasks, and the last few are enough to show why. */
+/**
+ * The maximum number of terminated tasks to store per run. A run that keeps failing for days has thousands of tasks, and the last
+ * few are enough to show why.
+ */
 export const maxStoredTasks = 10;
 
-/** The limit on concurrent runs of one job. A job that starts every minute and takes an hour has 60. */
+/**
+ * The maximum number of concurrent runs of one job. For comparison, a job that starts every minute and takes an hour has 60
+ * concurrent runs.
+ */
 export const maxConcurrentRuns = 100;
 
 export interface ActiveRun {

@@ -1,4 +1,4 @@
-/** The input of the rolling update calculation, which is a pure function that is called again whenever a count changes. */
+/** The input of the rolling update calculation. The calculation is a pure function and is repeated whenever a count changes. */
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { hasExternalVolume } from "../runspec/app/external-volumes.ts";
@@ -28,7 +28,7 @@ export interface ReplaceMoves {
 
 /**
  * An app's upgrade strategy. `isResident` means that a replacement cannot start before the old instance is gone, for example
- * because it needs its data.
+ * because it needs the old instance's data.
  */
 export type Strategy = App["upgradeStrategy"] & { readonly isResident?: boolean };
 
@@ -38,9 +38,9 @@ export interface CapacityBounds {
 }
 
 /**
- * Returns the minimum number of healthy instances and the maximum number of instances during an update. If both are equal and
- * that many instances are healthy, the update could not proceed. The maximum is then raised by one, or for a resident app the
- * minimum is lowered by one.
+ * Returns the minimum number of healthy instances and the maximum total number of instances during an update. If the two limits
+ * are equal and that many instances are healthy, no instance could be started or killed. In that case the maximum is raised by
+ * one or, for a resident app, the minimum is lowered by one.
  */
 export function capacityBounds(wanted: number, strategy: Strategy, healthy: number): CapacityBounds {
   const minHealthy = Math.ceil(wanted * strategy.minimumHealthCapacity);
@@ -62,15 +62,18 @@ export function strategyOf({ container, upgradeStrategy, instanceNumbers, onEver
   return isResident({ container }) ? { ...upgradeStrategy, isResident: true } : upgradeStrategy;
 }
 
-/** Returns the upper limit on an app's concurrent instances. Depending on their health, an update may be limited to one fewer. */
+/**
+ * Returns the maximum number of instances that an app may have at the same time. Depending on the health of the instances, the
+ * limit during an update may be one lower.
+ */
 export function maxConcurrentInstances(app: Sizes & Pick<App, "instances">): number {
   return capacityBounds(app.instances, strategyOf(app), Infinity).maxCapacity;
 }
 
 /**
- * Decides how many instances to start and kill. Healthy old instances are killed only down to the minimum. Unhealthy ones are
- * killed when a ready new instance replaces them, or when a new instance needs their capacity. New instances are started up to
- * the maximum, which includes instances that are still being killed.
+ * Decides how many instances to start and kill. Healthy old instances are killed only as long as the minimum number of healthy
+ * instances remains. Unhealthy old instances are killed when a ready new instance replaces them, or when a new instance needs
+ * their capacity. New instances are started until the total reaches the maximum, counting instances that are still being killed.
  */
 export function replaceMoves(counts: ReplaceCounts, strategy: Strategy): ReplaceMoves {
   const { wanted, oldHealthy, oldUnhealthy, oldDying, newTotal, newReady, staying = { healthy: 0, unhealthy: 0 } } = counts;
@@ -79,7 +82,8 @@ export function replaceMoves(counts: ReplaceCounts, strategy: Strategy): Replace
   const { minHealthy, maxCapacity } = capacityBounds(wanted + stay, strategy, healthy);
   const alive = stay + oldHealthy + oldUnhealthy + oldDying + newTotal;
   const start = clamp(Math.min(wanted - newTotal, maxCapacity - alive));
-  // An instance that failed one check may still be serving, so replace no more at a time than a healthy app could spare.
+  // An instance that failed one check may still be serving requests, so replace only as many instances at a time as the app could
+  // spare if all were healthy.
   const spared = Math.max(1, wanted + stay - minHealthy) - (newTotal - newReady) - oldDying;
   const missingCapacity = Math.min(clamp(wanted - newTotal - start - oldDying), clamp(spared));
   const surplus = clamp(oldHealthy + oldUnhealthy + newReady - wanted);

@@ -2,7 +2,7 @@ import type { Labels, Resource } from "@mesolite/wire";
 import { underscoredId } from "../runspec/path-id.ts";
 import { instanceIdOfTask } from "./task-id.ts";
 
-/** The resources and persistent volumes that an agent holds for an instance from its first launch on. */
+/** The resources and persistent volumes that an agent holds for an instance, starting with the instance's first launch. */
 export interface Reservation {
   /** The framework that made the reservation, as recorded in its labels. */
   readonly frameworkId: string;
@@ -16,7 +16,10 @@ export interface ReservedVolume {
   readonly uuid: string;
   /** Absent in records of older releases and of Apache Marathon. */
   readonly sizeMiB?: number | undefined;
-  /** The volume was added to a confirmed reservation, and its agent has not reported a task with it yet. It may not exist. */
+  /**
+   * Set if the volume was added to an already confirmed reservation and the agent has not yet reported a task that uses the
+   * volume. Such a volume may not exist.
+   */
   readonly isPending?: true | undefined;
 }
 
@@ -53,7 +56,9 @@ export function persistenceIdOf(appId: string, { containerPath, uuid }: Reserved
 const frameworkLabel = "marathon_framework_id";
 const instanceLabel = "marathon_task_id";
 
-/** Lets a volume keep its instance number if the store has lost its instance. */
+/**
+ * The label that records the instance number, so that a volume keeps its number even if its instance is no longer in the store.
+ */
 const numberLabel = "mesolite_instance_number";
 
 export function reservationLabels({ frameworkId, instanceId, number }: Holder): Labels {

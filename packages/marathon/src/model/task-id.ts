@@ -10,7 +10,10 @@ export function taskIdOf(instanceId: string, incarnation: number): string {
   return `${instanceId}._app.${incarnation}`;
 }
 
-/** Returns the executor ID of a pod instance. The executor exits together with the containers' tasks. */
+/**
+ * Returns the executor ID of a pod instance. It includes the incarnation, because the executor exits together with the
+ * containers' tasks.
+ */
 export function executorIdOf(instanceId: string, incarnation: number): string {
   return `${instanceId}.${incarnation}`;
 }

@@ -2,8 +2,8 @@ import { affectedApps, type Deployment, type DeploymentPlan, type DeploymentStep
 import type { Turn } from "../turn.ts";
 
 /**
- * Caches JSON text. A plan with 10,000 apps is a megabyte, takes several milliseconds to serialize, and appears in two events per
- * step.
+ * Caches the JSON text of plans and their steps. A plan with 10,000 apps is a megabyte, takes several milliseconds to serialize,
+ * and appears in two events per deployment step.
  */
 const jsonCache = new WeakMap<DeploymentPlan | DeploymentStep, string>();
 
@@ -36,7 +36,9 @@ export function publishSucceeded(turn: Turn, plan: DeploymentPlan): void {
   turn.publishText("deployment_success", `"id":${JSON.stringify(plan.id)},"plan":${planText(plan)}`, affectedApps(plan));
 }
 
-/** Why a deployment stopped before completion. The `deployment_failed` event has both, as `reasonCode` and `reason`. */
+/**
+ * Why a deployment stopped before completion. The `deployment_failed` event reports the two fields as `reasonCode` and `reason`.
+ */
 export interface CancelReason {
   readonly code: "cancelled" | "deadlineExceeded" | "rolledBack" | "superseded";
   readonly message: string;

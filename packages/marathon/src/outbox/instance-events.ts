@@ -7,7 +7,10 @@ import { isRunSpecId } from "../runspec/job/run-spec.ts";
 import type { Turn } from "../turn.ts";
 import { publishRunUpdated } from "./job-events.ts";
 
-/** Skips job runs, which have their own events, because clients look up the app that a Marathon event names. */
+/**
+ * Publishes an instance event, except for job runs. Clients look up the app that such an event names, and a job run has no app.
+ * Job runs have their own events.
+ */
 function publish<T extends MarathonEventType>(turn: Turn, appId: string, eventType: T, fields: EventFields<T>): void {
   if (!isRunSpecId(appId)) turn.publishSmall(eventType, fields, appId);
 }
@@ -46,7 +49,7 @@ export function publishStatusUpdate(turn: Turn, instance: Instance, status: Task
     ports: instance.task?.hostPorts ?? [],
     version: instance.runSpecVersion,
   };
-  // An executor's message can be large.
+  // An executor's message can be large, so `publishSmall` is used only if there is no message.
   if (fields.message === "") turn.publishSmall("status_update_event", fields, instance.appId);
   else turn.publish("status_update_event", fields);
 }

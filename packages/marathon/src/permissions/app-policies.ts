@@ -1,4 +1,4 @@
-/** Enforces `app_policies`. A policy belongs to the id of a definition, so it applies to every caller. */
+/** Enforces `app_policies`. A policy is selected by the ID of the definition, so it applies regardless of the caller. */
 import { noNewPrivilegesLabel, oneLine } from "@mesolite/base";
 import { type AppPolicy, appPolicyOf } from "@mesolite/http-api";
 import type { MarathonConfig } from "../config.ts";
@@ -41,7 +41,7 @@ export function policyLabels({ acls }: MarathonConfig, id: string): Labels {
   return !policy || policy.unrestricted || policy.privileged ? {} : { [noNewPrivilegesLabel]: "true" };
 }
 
-/** Returns the allowed values of a rule. An enabled boolean rule is represented as the wildcard `%`. */
+/** Returns the values that a rule allows. A boolean rule that is set to true is represented as the wildcard `%`. */
 function entriesOf(policy: AppPolicy, rule: HostAccess["rule"]): readonly string[] {
   if (rule === "privileged" || rule === "custom_executors") return policy[rule] ? ["%"] : [];
   if (rule === "read_only_host_paths") return [...(policy[rule] ?? []), ...(policy.host_paths ?? [])];

@@ -1,4 +1,4 @@
-/** Keeps the IDs of apps, pods and groups that a caller may not view out of error messages. */
+/** Hides the IDs of apps, pods and groups in error messages if the caller may not view them. */
 import type { Forbidden } from "../refusal.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { forbidden, type MarathonAction, viewOf, type Caller } from "./permissions.ts";
@@ -22,7 +22,7 @@ export function forbiddenMember(
   return refusal && concealed(state, requester, action, id, refusal);
 }
 
-/** Replaces an error about a hidden ID with one that names only `action`. */
+/** If the caller may not see the ID, replaces the error with one that names only `action`. */
 export function concealed(state: AclState, requester: Requester, action: string, id: string, refusal: Forbidden): Forbidden {
   if (viewOf(state, requester)(id) || isInRequest(requester, id)) return refusal;
   const subject = requester.principal === undefined ? "An unauthenticated client" : `Principal '${requester.principal}'`;
@@ -40,8 +40,9 @@ function isInRequest({ path = "", body }: Requester, id: string): boolean {
 }
 
 /**
- * Checks an id in a request before its stored definition is used, because validation errors would reveal that definition. An id that the
- * caller may view is checked later, and only if the request changes it.
+ * Rejects a request for an app that the caller may not view. This must happen before the stored definition is used, because
+ * validation errors would reveal that definition. For an app that the caller may view, permissions are checked later, and only if
+ * the request changes the app.
  */
 export function forbiddenIfHidden(state: AclState, caller: Caller, id: string, isNew: boolean): Forbidden | undefined {
   const refusal = forbidden(state, caller, isNew ? "create_apps" : "update_apps", id);

@@ -3,8 +3,8 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import { forbidden, type Caller } from "./permissions.ts";
 
 /**
- * A new dependency needs the permission to view its target.
- * @param isGroup for a group, the permission to view everything below it is enough
+ * Adding a dependency requires permission to view its target.
+ * @param isGroup whether an ID refers to a group, in which case permission to view everything below the group is enough
  */
 export function forbiddenDependency(
   state: Pick<MarathonState, "config">,

@@ -5,7 +5,9 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import { forbidden, secretPath, type Caller } from "./permissions.ts";
 import { runsSameCode } from "./runs-same-code.ts";
 
-/** A caller who decides what runs in a task can read its secrets, and therefore needs the permission for each of them. */
+/**
+ * A caller who controls what a task runs can read the task's secrets, and therefore needs permission for each of those secrets.
+ */
 export function forbiddenSecret(
   state: Pick<MarathonState, "config">,
   caller: Caller,

@@ -63,10 +63,13 @@ function accessOfPod({ user, containers, volumes, networks, linuxInfo }: Pod): H
   ];
 }
 
-/** Options that size and format a volume. Others, such as `device` of Docker's local driver, can mount any path of the agent. */
+/**
+ * The volume options that only set the size and file system of a volume. Other options, such as `device` of Docker's local
+ * driver, can mount any path on the agent.
+ */
 const harmlessVolumeOptions: ReadonlySet<string> = new Set(["size", "volumetype", "iops", "newfstype", "overwritefs"]);
 
-/** @param persistent the paths of the app's persistent volumes, which a relative host path may repeat */
+/** @param persistent the paths of the app's persistent volumes; a relative host path may refer to one of them */
 function accessOfVolume({ hostPath, mode, external }: Volume, field: string, persistent: ReadonlySet<string>): HostAccess[] {
   const isOwn = hostPath !== undefined && !hostPath.startsWith("/") && persistent.has(hostPath);
   const options = external ? externalOptionsOf(external) : [];
@@ -81,7 +84,10 @@ function accessOfHostPath(path: string | undefined, isReadOnly: boolean, field: 
   return path === undefined ? [] : [{ rule: isReadOnly ? "read_only_host_paths" : "host_paths", field, value: path }];
 }
 
-/** The agent trims a URI, and reads it from its own disk unless it has a scheme other than `file`. */
+/**
+ * Finds the URIs that refer to the agent's own disk. The agent trims whitespace from a URI, and treats it as a local file if it
+ * has no scheme or the scheme `file`.
+ */
 function accessOfFetches(artifacts: readonly { readonly uri: string }[], field: string): HostAccess[] {
   return artifacts.flatMap(({ uri }, i) =>
     when(!/^(?!file:)[a-z][a-z0-9+.-]*:\/\//i.test(uri.trim()), "local_fetches", `${field}(${i})/uri`, uri.trim()),

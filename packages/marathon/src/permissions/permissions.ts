@@ -17,8 +17,8 @@ type AclState = Pick<MarathonState, "config">;
 export type CanView = (id: string) => boolean;
 
 /**
- * The returned predicate caches its decisions, because an event subscriber may be checked against every app of a deployment at
- * each step.
+ * Returns a predicate for what the caller may view. The predicate caches its decisions, because an event subscriber may be
+ * checked against every app of a deployment at each deployment step.
  */
 export function viewOf({ config: { acls } }: AclState, { principal }: Caller): CanView {
   if (!acls) return () => true;

@@ -10,8 +10,8 @@ import { setTimer, type Turn } from "../turn.ts";
 import { requestProbe } from "./probe-queue.ts";
 
 /**
- * Starts the readiness checks of a running instance if a deployment includes its app. They repeat until they pass once or the
- * deployment ends.
+ * Starts the readiness checks of a running instance if a deployment includes its app. The checks repeat until they have passed
+ * once or the deployment ends.
  */
 export function awaitReadiness(turn: Turn, instance: Instance, app = definitionOf(turn.state, instance)): void {
   const { readiness } = turn.state.health;
@@ -23,8 +23,8 @@ export function awaitReadiness(turn: Turn, instance: Instance, app = definitionO
 }
 
 /**
- * Discards readiness results when their deployment ends. They must not affect the next deployment, or load balancers, which
- * remove instances that are not ready.
+ * Discards readiness results when their deployment ends. Stale results would affect the next deployment, and would make load
+ * balancers remove the instances that were not ready.
  */
 export function forgetReadiness({ state }: Turn, isOver: (appId: string) => boolean): void {
   const { readiness } = state.health;

@@ -14,7 +14,7 @@ export function podToJson(pod: Pod): PodDefinition {
   return { ...withoutEmpty(pod), containers: pod.containers.map(withoutEmpty) };
 }
 
-/** The caller's result type must make the lists and maps that can be empty optional. */
+/** Omits empty lists and maps. The caller must declare those fields as optional in its result type. */
 function withoutEmpty<T extends object>(json: T): T {
   const isEmpty = (value: unknown): boolean => typeof value === "object" && value !== null && Object.keys(value).length === 0;
   return Object.fromEntries(Object.entries(json).filter(([, value]) => !isEmpty(value))) as T;

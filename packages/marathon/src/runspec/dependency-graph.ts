@@ -3,9 +3,9 @@ import type { App } from "./app/app.ts";
 import type { Root } from "./root.ts";
 
 /**
- * Computes the deployment order: layer k contains the apps whose longest dependency chain has k links. An app has its own
- * dependencies and those of every enclosing group. A dependency on a group includes all apps in it.
- * @returns the layer by app ID, where a missing app is in layer 0, or undefined if there is a cycle
+ * Computes the deployment order: layer k contains the apps whose longest dependency chain has k links. An app's dependencies
+ * include those of every enclosing group. A dependency on a group includes all apps in that group.
+ * @returns the layer of each app by ID (an app that is not listed is in layer 0), or undefined if there is a cycle
  */
 export function dependencyLayers(root: Root): ReadonlyMap<string, number> | undefined {
   const known = layersOfRoot.get(root);
@@ -35,8 +35,8 @@ function graphOf(root: Root): ReadonlyMap<string, readonly string[]> {
 }
 
 /**
- * Divides apps into sets that can be deployed independently. Two apps are in the same set if they have the same key, or if one depends on
- * the other, also through apps that are not among `appIds`.
+ * Divides apps into sets that can be deployed independently. Two apps are in the same set if they have the same key or if one
+ * depends on the other. Indirect dependencies count, even through apps that are not in `appIds`.
  */
 export function linkedApps(
   root: Root,
@@ -108,8 +108,8 @@ function needsOf(root: Root, wanted: ReadonlyMap<string, ReadonlySet<string>>): 
         const apps = members.get(id);
         if (!apps) return [];
         if (!isWithin(appId, id)) return [groupNode(id)];
-        // An app that depends on its own group depends on all other apps in it. Two such apps form a cycle, so the second one
-        // needs only an edge to the first.
+        // An app that depends on its own group depends on all other apps in that group. Two such apps always form a cycle, so for
+        // the second app an edge to the first is enough to detect it.
         const first = insiders.get(id);
         if (first !== undefined) return [first];
         insiders.set(id, appId);

@@ -1,4 +1,4 @@
-/** Builds and compares the definitions of apps and pods by their tables of fields, `appFields` and `podFields` of `@mesolite/api`. */
+/** Builds and compares app and pod definitions, using the field tables `appFields` and `podFields` from `@mesolite/api`. */
 import type { AnySchema, Fields, Infer, Parsed } from "@mesolite/api";
 
 type Table = AnySchema & { readonly fields: Fields };
@@ -10,7 +10,10 @@ type Converted<Raw, Stored> = {
 
 type Normalised<T extends Table> = Partial<Infer<T>> & { readonly [K in Converted<Parsed<T>, Infer<T>>]: Infer<T>[K] };
 
-/** Builds a definition in the order of its table. A field is taken from `normalised`, else from `sent`, else from its default. */
+/**
+ * Builds a definition with its fields in table order. Each field is taken from `normalised` if present, otherwise from `sent`,
+ * and otherwise from its default.
+ */
 export function definitionOf<T extends Table>(table: T, sent: Parsed<T> & object, normalised: Normalised<T>): Infer<T> {
   const [given, converted] = [sent as Record<string, unknown>, normalised as Record<string, unknown>];
   const definition: Record<string, unknown> = {};
@@ -28,10 +31,13 @@ export function withNewFields<T extends Table>(table: T, stored: Infer<T> & obje
   return definition;
 }
 
-/** Running tasks survive a change of these fields. A change of any other field restarts them. */
+/** The fields that can change without restarting the running tasks. */
 const keepsTasks: ReadonlySet<string> = new Set(["instances", "scaling", "version", "versionInfo"]);
 
-/** Whether two definitions run the same tasks, which decides between scaling and restarting. Absent and `undefined` are the same. */
+/**
+ * Whether two definitions run the same tasks, so that a change between them needs only scaling, not a restart. An absent field
+ * equals `undefined`.
+ */
 export function runsSameTasks<T extends Table>(table: T, a: Infer<T>, b: Infer<T>): boolean {
   const [left, right] = [a as Record<string, unknown>, b as Record<string, unknown>];
   return Object.keys(table.fields).every((name) => keepsTasks.has(name) || isSame(left[name], right[name]));

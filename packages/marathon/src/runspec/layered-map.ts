@@ -1,4 +1,7 @@
-/** The differences from the base map. A key that was removed and set again is in `added`, because it has lost its position. */
+/**
+ * The differences from the base map. A key that was removed and then set again is in `added`, because it moves to the end of the
+ * iteration order.
+ */
 interface Layer<K, V> {
   readonly replaced: Map<K, V>;
   readonly removed: Set<K>;
@@ -9,9 +12,9 @@ interface Layer<K, V> {
 const smallLayer = 64;
 
 /**
- * A map with cheap copies, for repeated cycles of copying and making a small change. A copy shares its unchanged entries with the
- * source. A full copy of ten thousand entries takes a millisecond, and is needed only about once per hundred changes. A map must
- * not be modified once it has been shared.
+ * A map that is cheap to copy, for code that repeatedly copies a map and makes a small change. A copy shares its unchanged
+ * entries with the source. A full copy, which takes a millisecond for ten thousand entries, is needed only about once per hundred
+ * changes. A map must not be modified once it has been shared.
  */
 export class LayeredMap<K, V extends object | number> implements ReadonlyMap<K, V> {
   readonly #base: ReadonlyMap<K, V>;

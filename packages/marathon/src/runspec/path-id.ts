@@ -9,7 +9,7 @@ const shownPattern = "^(([a-z0-9]|[a-z0-9][a-z0-9\\-]*[a-z0-9])\\.)*([a-z0-9]|[a
 /** An ID that ends with one of these segments would be shadowed by a REST route. */
 const reservedLast = new Set(["restart", "tasks", "versions", ".", ".."]);
 
-/** Makes an id absolute: resolves `.`, `..` and relative ids against `base` (absolute). Never fails; validate first. */
+/** Resolves an ID against the absolute ID `base`, including `.` and `..` segments. This never fails, so validate the ID first. */
 export function absoluteId(id: string, base = "/"): string {
   const parts = id.startsWith("/") ? [] : segmentsOf(base);
   for (const part of segmentsOf(id)) {
@@ -29,7 +29,7 @@ export function checkId(id: string): Result<string> {
   return bad === undefined ? ok(id) : err(`must fully match regular expression '${shownPattern}'`);
 }
 
-/** Checks an app's id: as {@link checkId}, not the root, and no reserved last segment. */
+/** Checks an app's ID like {@link checkId}, and also rejects the root and IDs whose last segment is reserved. */
 export function checkAppId(id: string): Result<string> {
   const last = segmentsOf(id).at(-1);
   if (last === undefined) return err("must not be root");

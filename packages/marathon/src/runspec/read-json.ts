@@ -5,7 +5,8 @@ import { groupByPath, type Refused, violation, type Violation } from "./failure.
 import { parserOf } from "./parser-of.ts";
 
 /**
- * The maximum number of errors to report. A generated definition may have a hundred thousand, and users read only the first ones.
+ * The maximum number of errors to report. A generated definition may have a hundred thousand errors, and users read only the
+ * first few.
  */
 const maxIssues = 1000;
 
@@ -17,7 +18,7 @@ const maxValues = 10_000;
 /** This many characters of a string count as one value. */
 const charsPerValue = 100;
 
-/** Like {@link readJson}, but for one definition, whose size is checked first because a body may contain anything. */
+/** Like {@link readJson}, but for a single definition. Checks its size first, because a request body may be arbitrarily large. */
 export function readDefinition<S extends AnySchema>(schema: S, value: unknown): Result<Parsed<S>, Refused> {
   if (countUpTo(maxValues + 1, value) <= maxValues) return readJson(schema, value);
   return err({ kind: "json", violations: [violation("/", tooLarge)] });

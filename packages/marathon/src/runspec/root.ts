@@ -142,7 +142,10 @@ export function revertChange(draft: RootDraft, change: RootChange): void {
   }
 }
 
-/** A group that the change created is kept if another app has been added to it since. */
+/**
+ * Returns the groups that contain apps outside the change. A group that the change created is kept if another app has since been
+ * added to it.
+ */
 function groupsInUse(draft: RootDraft, change: RootChange): ReadonlySet<string> {
   const groups = new Set<string>();
   for (const id of draft.apps.whole.keys()) {

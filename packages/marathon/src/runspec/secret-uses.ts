@@ -27,7 +27,9 @@ export function secretName(secrets: Secrets, key: string): string | undefined {
   return Object.hasOwn(secrets, key) ? secrets[key]?.source.replace(/^\/+/, "") : undefined;
 }
 
-/** Store keys are limited to a few thousand bytes, and real names are far shorter. */
+/**
+ * The maximum length of a secret name. Store keys are limited to a few thousand bytes, and real names are far shorter than this.
+ */
 const maxNameLength = 200;
 
 /** Returns an error message if the name is not a valid secret name, and otherwise undefined. */

@@ -11,8 +11,8 @@ import { newPod } from "./pod/read-pod.ts";
 import { byParent, ensureGroup, putApp, removeGroups, type RootDraft } from "./root.ts";
 
 /**
- * An update of the group tree in progress: the draft, and the members of each group. The member lists are kept current only for
- * the groups that remain to be updated.
+ * An update of the group tree in progress: the draft, and the members of each group. The member lists are accurate only for
+ * groups that have not been updated yet.
  */
 interface TreeUpdate {
   readonly draft: RootDraft;
@@ -22,7 +22,7 @@ interface TreeUpdate {
   readonly readApp: ReadApp;
 }
 
-/** Adjusts the submitted definition of an app, based on the existing app with this ID, if there is one. */
+/** Adjusts a submitted app definition, taking into account any existing app with the same ID. */
 export type ReadApp = (raw: RawApp, id: string) => Result<RawApp, Refused>;
 
 /**

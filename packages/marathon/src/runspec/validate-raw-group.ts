@@ -2,8 +2,9 @@ import { nested, violation, type Violation } from "./failure.ts";
 import type { RawGroup } from "./read-group.ts";
 
 /**
- * `version` and `scaleBy` must each be the only field. Combined with any other, even `id`, the intent would be ambiguous. A group
- * that was fetched with GET and edited still has its `version`, so it is rejected instead of being rolled back.
+ * `version` and `scaleBy` cannot be combined with any other field, not even `id`, because the intent would be ambiguous. For
+ * example, a group that was fetched with GET and then edited still has its `version`. It is rejected instead of being rolled
+ * back.
  */
 export function validateRawGroup(raw: RawGroup): readonly Violation[] {
   const given = Object.values(raw).filter((value) => value !== undefined).length;

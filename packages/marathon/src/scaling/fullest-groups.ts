@@ -2,8 +2,9 @@ import { constraintValueOfInstance } from "../matching/constraint-value.ts";
 import type { Instance } from "../model/instance.ts";
 
 /**
- * Selects `count` instances so that the rest are spread as evenly as possible. Each pick is the first instance in `ordered` that
- * is in a largest group for every field, or the first instance if there is none.
+ * Selects `count` instances so that the remaining ones are spread as evenly as possible. Instances are grouped by their value for
+ * each field. Each pick is the first instance in `ordered` that belongs to a largest group for every field, or simply the first
+ * instance if none does.
  */
 export function takeFromFullest(ordered: readonly Instance[], fields: readonly string[], count: number): readonly Instance[] {
   const [field] = fields;
@@ -13,8 +14,8 @@ export function takeFromFullest(ordered: readonly Instance[], fields: readonly s
 }
 
 /**
- * A single field needs no search. A group of size k loses its first member at level k, its second at level k - 1, and so on.
- * Instances are sorted by descending level, and ties keep their order.
+ * With a single field, sorting is enough. Each instance gets a level: in a group of size k, the first member has level k, the
+ * second k - 1, and so on. Instances are sorted by descending level, and ties keep their order.
  */
 function byLevel(ordered: readonly Instance[], field: string): readonly Instance[] {
   const values = ordered.map((instance) => valueOf(instance, field));
@@ -30,8 +31,8 @@ function byLevel(ordered: readonly Instance[], field: string): readonly Instance
 }
 
 /**
- * With several fields, each pick changes the groups of all fields. Each pick scans the instances in order, and usually finds a
- * match among the first few.
+ * With several fields, instances must be picked one at a time, because each pick changes the group sizes for all fields. Each
+ * pick scans the instances in order, and usually finds a match among the first few.
  */
 function takeOneByOne(ordered: readonly Instance[], fields: readonly string[], count: number): readonly Instance[] {
   const groupings = fields.map((field) => new Grouping(ordered.map((instance) => valueOf(instance, field))));

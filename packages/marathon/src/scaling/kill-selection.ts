@@ -13,8 +13,8 @@ const weights: Readonly<Record<string, number>> = {
 };
 
 /**
- * Sorts instances by the cost of losing them: already being killed, without a live task, unreachable, staging, starting, running.
- * Ties are broken by the app's `killSelection`.
+ * Sorts instances so that the cheapest to lose come first: already being killed, without a live task, unreachable, staging,
+ * starting, running. Ties are broken by the app's `killSelection`.
  */
 export function inKillOrder(
   app: Pick<App, "killSelection">,
@@ -41,8 +41,7 @@ function age(instance: Instance): number {
 
 /**
  * Selects the instances to kill so that the rest are evenly spread over the app's GROUP_BY fields, or else over the first field
- * of its `spread`. Selecting in several batches gives the same result as selecting once, so a large selection can be split across
- * steps.
+ * of its `spread`. Selecting in several batches gives the same result as selecting once, so a large selection can be split up.
  * @param isDying identifies instances that are already being killed, which are selected before the others
  * @param preferred the IDs of instances to select first in any case
  */

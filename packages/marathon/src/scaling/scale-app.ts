@@ -24,8 +24,8 @@ export function scaleTo(turn: Turn, app: App, wanted: number, preferred?: Readon
 }
 
 /**
- * Resumes stopped instances on unreachable agents if the app needs more instances and they have the most recent data. The app
- * then waits for them, because new instances on other agents would not have that data.
+ * Resumes stopped instances on unreachable agents if the app needs more instances and the stopped ones have the most recent data.
+ * The app then waits for those agents to return, because new instances on other agents would not have that data.
  */
 export function awaitLostData(turn: Turn, app: App, wanted = app.instances): void {
   if (!isResident(app)) return;
@@ -50,8 +50,8 @@ function freshestFirst(a: Instance, b: Instance): number {
 }
 
 /**
- * Returns the instances whose data the app reuses when it scales up, in order of reuse: suspended instances, and retained volumes
- * converted to suspended instances.
+ * Returns the instances whose data the app reuses when it scales up, in the order in which they are reused. These are the
+ * suspended instances, plus any retained volumes, which are represented as suspended instances.
  */
 export function dormantOf({ state, nowMs }: ReadContext, app: App): readonly Instance[] {
   if (!isResident(app)) return [];
@@ -81,7 +81,7 @@ function retireSurplus(
 ): void {
   if (turn.killBudget === 0) return void turn.state.unsettledApps.add(app.id);
   const isDying = (instance: Instance): boolean => isBeingKilled(turn.state.kills, instance);
-  const limit = Math.min(surplus, turn.killBudget + 1); // Select one more than the budget allows, so that the app is marked for another step.
+  const limit = Math.min(surplus, turn.killBudget + 1); // Select one more instance than the budget allows, so that `retireInstances` marks the app to be processed again.
   retireInstances(turn, app.id, selectForKill(app, present, limit, isDying, preferred));
 }
 
@@ -97,7 +97,7 @@ export function decommissionAll(turn: Turn, appId: string): void {
   retireInstances(turn, appId, others, decommission);
 }
 
-/** Retires instances up to the kill budget of this step. If any remain, the app is processed again in a later step. */
+/** Retires as many instances as the kill budget of the current event allows. If any remain, the app is processed again later. */
 export function retireInstances(turn: Turn, appId: string, instances: readonly Instance[], stop = retire): void {
   const now = instances.slice(0, turn.killBudget);
   turn.killBudget -= now.length;
@@ -105,9 +105,12 @@ export function retireInstances(turn: Turn, appId: string, instances: readonly I
   if (now.length < instances.length) turn.state.unsettledApps.add(appId);
 }
 
-/** Schedules instances up to the budget of this step. Instances with existing data are resumed before new ones are created. */
+/**
+ * Schedules as many instances as the budget of the current event allows. Instances with existing data are resumed before new ones
+ * are created.
+ */
 export function scheduleInstances(turn: Turn, app: App, count: number): void {
-  if (count <= 0 || app.onEveryAgent) return; // With `onEveryAgent`, offers create the instances.
+  if (count <= 0 || app.onEveryAgent) return; // With `onEveryAgent`, instances are created when offers arrive.
   const now = Math.min(count, turn.scheduleBudget);
   turn.scheduleBudget -= now;
   const dormant = dormantOf(turn, app).slice(0, now);

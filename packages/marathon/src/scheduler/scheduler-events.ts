@@ -70,8 +70,8 @@ function onSubscribed(turn: Turn, subscribed: scheduler.Event_Subscribed): void 
   if (!state.hasRegistered) {
     for (const deployment of state.deployments.values()) publishStep(turn, "deployment_info", deployment);
   }
-  // The client reconnects without waiting for the store, so it may have subscribed with stale roles. Clearing them forces an
-  // UPDATE_FRAMEWORK.
+  // The scheduler client reconnects without waiting for the store, so it may have subscribed with stale roles. Clearing
+  // `subscribedRoles` forces an UPDATE_FRAMEWORK.
   else state.subscribedRoles = [];
   state.hasRegistered = true;
   resumeKills(turn);
@@ -103,8 +103,8 @@ export function onDisconnected(turn: Turn): void {
 }
 
 /**
- * An error from the master is fatal. A removed framework has lost its ID and its tasks, so the next start registers a new
- * framework and relaunches everything. Instances with persistent volumes return to their agents.
+ * An error from the master is fatal. If the master has removed the framework, its ID and its tasks are gone, so after a restart
+ * Marathon registers a new framework and relaunches everything. Instances with persistent volumes return to their agents.
  */
 function onError(turn: Turn, message: string): void {
   const isRemoved = /removed|completed/i.test(message);
@@ -128,8 +128,9 @@ function declineInverse(turn: Turn, offers: readonly { readonly id: { readonly v
 }
 
 /**
- * If the master rejected an ACCEPT, its tasks never existed and the instances are relaunched. If the call may have arrived, the
- * tasks are reconciled now or after the reconnect. --task_launch_confirm_timeout covers the case that the master never responds.
+ * Handles a failed call. If the master rejected an ACCEPT, its tasks never existed and the instances are relaunched. If the call
+ * may have arrived, the tasks are reconciled, either immediately or after the reconnect. If the master never responds,
+ * --task_launch_confirm_timeout applies.
  */
 export function onCallFailed(turn: Turn, { call, outcome, message }: SchedulerCallFailedEvent): void {
   const isRefused = outcome === "refused";

@@ -21,8 +21,8 @@ import { recordCrash } from "../versions/version-health.ts";
 import { hasLostReservation, isAgentGone, withReservation } from "../volumes/confirm.ts";
 
 /**
- * Handles a status update. Its changes are stored before it is acknowledged, because the driver performs effects after
- * persisting.
+ * Handles a status update. The resulting changes are stored before the update is acknowledged, because the driver persists the
+ * state before it performs effects.
  */
 export function onStatusUpdate(turn: Turn, status: TaskStatus): void {
   countUpdate(turn, status);
@@ -49,7 +49,8 @@ function acknowledge(turn: Turn, status: TaskStatus): void {
 }
 
 /**
- * After a restore, an instance may have had later tasks than the store knows of. Its next task must not reuse one of their IDs.
+ * After a restore from a backup, an instance may have had more tasks than the store records. Advance its incarnation, so that its
+ * next task does not reuse the ID of one of those tasks.
  */
 function skipIncarnation(turn: Turn, instanceId: string, incarnation: number): void {
   const instance = turn.state.instances.get(instanceId);
@@ -61,7 +62,7 @@ function skipIncarnation(turn: Turn, instanceId: string, incarnation: number): v
 function updateUnknown(turn: Turn, taskId: string, instanceId: string | undefined, condition: Condition): void {
   if (isTerminal(condition) || condition === "Unreachable") {
     publishUnknownTerminated(turn, instanceId ?? taskId, appIdOfTask(taskId), condition);
-    // If the task has terminated, its agent is back and its volumes are free.
+    // A terminal update shows that the task's agent is reachable again and that the task's volumes are no longer in use.
     const { retained, deletions } = turn.state.volumes;
     const unowned = deletions.get(instanceId ?? "") ?? retained.get(instanceId ?? "");
     if (unowned && isTerminal(condition)) requestCleanup(turn, unowned);
@@ -121,7 +122,7 @@ function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus
   // An `onEveryAgent` instance cannot be replaced elsewhere, so it becomes inactive immediately unless the app sets a delay.
   const isMissed = next.condition === "Unreachable" && turn.state.coverage.has(next.appId) && !isAwaited(next);
   putInstance(turn, isMissed ? { ...next, condition: "UnreachableInactive" } : next);
-  // The instance was stopped while it was unreachable, and has returned.
+  // Kill an instance that was stopped while it was unreachable and is now reachable again.
   if (next.goal === "Stopped" && hasLiveTask(next) && !isUnreachable(next)) requestKill(turn, next.id);
 }
 
@@ -140,8 +141,8 @@ function publishing(turn: Turn, instance: Instance): Instance {
 }
 
 /**
- * Whether to expunge an unreachable instance. This includes one that was being killed, because the kill cannot be confirmed and a
- * deployment may be waiting for it. Apache Marathon does the same when it retries the kill.
+ * Whether to expunge an unreachable instance. An instance that was being killed is expunged too, because the kill cannot be
+ * confirmed and a deployment may be waiting for it. Apache Marathon does the same when it retries the kill.
  */
 function shouldExpunge({ state, nowMs }: Turn, instance: Instance): boolean {
   if (instance.goal === "Decommissioned") return true;

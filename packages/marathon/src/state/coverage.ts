@@ -1,7 +1,7 @@
 /**
- * An app with `onEveryAgent` runs one instance on each matching agent, including agents that join later. Marathon discovers
- * agents only through offers, and this tracks the agents that have no instance. It is not stored, because a new leader receives
- * offers from all agents.
+ * Tracks the agents on which an `onEveryAgent` app has no instance yet. Such an app runs one instance on each matching agent,
+ * including agents that join later, and Marathon discovers agents only through offers. This state is not stored, because a new
+ * leader receives offers from all agents.
  */
 import type { Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -22,7 +22,7 @@ export interface Coverage {
 
 interface Vacancy {
   readonly host: string;
-  /** When the agent started waiting only for an offer. */
+  /** The time since which only a missing offer has prevented a launch on this agent. */
   sinceMs: number;
   isReviveRequested: boolean;
   /** The agent has sent no offer within the timeout, so deployments no longer wait for it. */

@@ -1,8 +1,8 @@
 import { affectedApps, type Deployment } from "../model/deployment.ts";
 
 /**
- * Active deployments, indexed by ID and by app. There may be thousands of both, and every change to an app looks up the
- * deployments that lock it.
+ * Active deployments, indexed by ID and by app. The index is needed because every change to an app looks up the deployments that
+ * lock it, and there may be thousands of apps and deployments.
  */
 export class DeploymentIndex extends Map<string, Deployment> {
   readonly #byApp = new Map<string, Set<string>>();
@@ -35,8 +35,8 @@ export class DeploymentIndex extends Map<string, Deployment> {
   }
 
   /**
-   * Returns the deployments that change this app, oldest first. Usually there are none, and listing apps calls this for every
-   * app.
+   * Returns the deployments that change this app, oldest first. The usual case of no deployments has a fast path, because listing
+   * apps calls this for every app.
    */
   ofApp(appId: string): readonly Deployment[] {
     return this.hasApp(appId) ? this.ofApps([appId]) : [];

@@ -8,9 +8,9 @@ export interface Tally {
   counted: number;
   /** {@link isStopping} */
   leaving: number;
-  /** Counted, running, and reported healthy. */
+  /** Instances that are included in `counted`, running, and reported healthy. */
   healthy: number;
-  /** Counted, running, and not reported unhealthy. */
+  /** Instances that are included in `counted`, running, and not reported unhealthy. */
   notUnhealthy: number;
   /** {@link isLaunching} */
   staged: number;

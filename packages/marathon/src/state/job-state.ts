@@ -18,7 +18,7 @@ export interface JobState {
 export interface CronState {
   /** For each job, when its next run is due. Jobs without an upcoming run have no entry. */
   readonly nextMs: Map<string, number>;
-  /** Jobs that are due. Each step processes a few of them. */
+  /** Jobs that are due. They are processed in small batches. */
   readonly due: Set<string>;
   /** When the timer fires, on the core's clock. All other times here are wall clock times. */
   wakeAtMs: number;
@@ -74,13 +74,14 @@ export function recoverJobs(all: <T>(prefix: string) => T[], config: MarathonCon
   for (const run of all<JobRun>("job-runs/").sort((a, b) => a.createdAtMs - b.createdAtMs)) {
     state.runs.set({ run, spec: specOfRun(run, config) });
   }
-  // Mark all scheduled jobs as due. Later steps work out in slices which runs really are.
+  // Mark all jobs with schedules as due. The cron scheduler later determines, in batches, which of them really are.
   for (const [id, { schedules }] of state.jobs) if (schedules.length > 0) state.cron.due.add(id);
   return state;
 }
 
 export function specOfRun({ id, job, createdAtMs, role }: JobRun, config: MarathonConfig): App {
-  // The role was chosen when the run began. The default for accepted resource roles must follow it, not the current groups.
+  // Use the role that was chosen when the run began. The default accepted resource roles must be derived from that role, not from
+  // the current groups.
   const withRole: MarathonConfig = { ...config, mesosRole: role ?? config.mesosRole, newGroupEnforceRole: "off" };
   return runSpecOf(job, runSpecId(job.id, id), withRole, timestampOf(createdAtMs));
 }

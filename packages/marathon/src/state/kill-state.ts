@@ -1,8 +1,8 @@
 import type { Instance } from "../model/instance.ts";
 
 /**
- * Kills are retried until the task is known to be gone. At most `killChunkSize` are in flight. The queue for the rest is limited
- * by the number of instances and unknown tasks.
+ * Pending kills. A kill is retried until the task is known to be gone. At most `killChunkSize` kills are in flight, and the rest
+ * are queued. The queue cannot grow beyond the number of instances and unknown tasks.
  */
 export interface KillState {
   /** The IDs of instances or unknown tasks, in request order. */

@@ -27,7 +27,10 @@ export interface MarathonState {
   readonly versions: Map<string, Map<string, App>>;
   /** Keyed by app ID. */
   readonly healthyVersions: Map<string, HealthyVersions>;
-  /** The root version at which `healthyVersions` began. The health of configurations up to this version may be unknown. */
+  /**
+   * The root version at which Marathon started recording `healthyVersions`. The health of configurations up to this version may
+   * be unknown.
+   */
   readonly healthRecordedAfter: string;
   /** The changes of the most recent root versions, oldest first. */
   readonly rootVersions: RootVersion[];
@@ -42,7 +45,10 @@ export interface MarathonState {
   /** One entry for each app with `onEveryAgent`. */
   readonly coverage: Map<string, Coverage>;
   readonly failures: Map<string, TaskFailure>;
-  /** The status reason of each entry of `failures`. It is kept apart and not stored, because clients reject unknown fields in `lastTaskFailure`. */
+  /**
+   * The status reason for each entry of `failures`. Reasons are kept in a separate map and are not stored, because clients reject
+   * unknown fields in `lastTaskFailure`.
+   */
   readonly failureReasons: Map<string, string | undefined>;
   /** The callback URLs that clients have registered. URLs from the command line are not included. */
   readonly callbackUrls: Set<string>;
@@ -52,11 +58,11 @@ export interface MarathonState {
   readonly kills: KillState;
   readonly revive: ReviveState;
   readonly counters: Counters;
-  /** Offers that are waiting to be matched. Each step matches only a limited number. */
+  /** Offers that are waiting to be matched. They are matched in batches of limited size. */
   readonly offers: Map<string, Offer>;
   /** An offer that has been matched against only some of the waiting apps, and the app to continue with. */
   halfTried: { readonly offerId: string; readonly nextApp: string } | undefined;
-  /** Touched apps that were deferred to a later step, longest waiting first. */
+  /** Apps whose processing was deferred because an event affected too many apps, longest waiting first. */
   readonly unsettledApps: Set<string>;
   launchTokens: number;
   isSubscribed: boolean;
@@ -69,7 +75,7 @@ export interface MarathonState {
   /** The roles sent in the last SUBSCRIBE or UPDATE_FRAMEWORK. */
   subscribedRoles: readonly string[];
   startedAtMs: number;
-  /** The number of steps so far. The state is unchanged as long as this number is. */
+  /** The number of events handled so far. If this number has not changed, the state has not changed either. */
   steps: number;
 }
 
@@ -81,9 +87,9 @@ export interface RootVersion {
 /** The versions of an app that have been healthy. */
 export interface HealthyVersions {
   readonly appId: string;
-  /** In the order in which they were last the current version. `configVersion` is their `lastConfigChangeAt`. */
+  /** Ordered by when each was last the current version. `configVersion` is the version's `lastConfigChangeAt`. */
   readonly versions: readonly { readonly version: string; readonly configVersion: string }[];
-  /** If a task of this configuration exits before this time, its versions are removed from the list. */
+  /** If a task of this configuration exits before `untilMs`, the configuration's versions are removed from `versions`. */
   readonly probation?: { readonly configVersion: string; readonly untilMs: number } | undefined;
 }
 

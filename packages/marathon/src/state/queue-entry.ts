@@ -8,11 +8,11 @@ export interface QueueEntry {
   readonly sinceMs: number;
   /** The number of instances that are waiting for a task. */
   readonly scheduled: number;
-  /** How many of them the over-capacity limit allows to launch. */
+  /** How many of the scheduled instances can be launched without exceeding the over-capacity limit. */
   readonly launchable: number;
   /** The configuration version of the most recently queued launches. */
   readonly configVersion: string;
-  /** While an update is held: the definitions that scheduled instances are launched from, the stable one first. */
+  /** The definitions that scheduled instances are launched from while an update is on hold, with the stable definition first. */
   readonly specs?: readonly App[] | undefined;
   readonly backoff?: Backoff;
   /** The backoff of the stable definition while an update is held. */

@@ -25,9 +25,9 @@ export interface RetainedVolumes extends InstanceVolumes {
   readonly reason: RetentionReason;
   /** The instance number, if the app had `instanceNumbers`. */
   readonly number?: number | undefined;
-  /** At least the incarnation of the last task, so that the next task gets a new id. */
+  /** Greater than or equal to the incarnation of the last task, so that the next task gets a new ID. */
   readonly incarnation: number;
-  /** When the data was last in use, or 0 if unknown, so that data of a known age is reused first. */
+  /** When the data was last in use. 0 means unknown, so that volumes with a known time are reused first. */
   readonly stoppedAtMs: number;
   /** The CPU, memory and ports of the instance have been unreserved. */
   readonly isTrimmed?: boolean;
@@ -67,11 +67,11 @@ export interface VolumeState {
   readonly retained: RetainedIndex;
   readonly deletions: Map<string, VolumeDeletion>;
   /**
-   * Reservations that wait for an offer in order to be unreserved or destroyed. A role that asks for offers delays the launches of all
-   * other roles, so each entry expires. Not stored.
+   * Reservations that are waiting for an offer so that they can be unreserved or destroyed. Each entry expires, because
+   * requesting offers for one role delays the launches of all other roles. Not stored.
    */
   readonly cleanups: Map<string, { readonly role: string; readonly agentId: string; readonly untilMs: number }>;
-  /** Reservations that were released after the last poll was sent. Its result may still list them. */
+  /** Reservations that were released after the last poll was sent. The result of that poll may still list them. */
   readonly releasedSincePoll: Set<string>;
   /** UUIDs of volumes that the master did not list although their agent was connected. Only reported, never acted on. Not stored. */
   readonly missing: Set<string>;

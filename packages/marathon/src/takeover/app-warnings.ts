@@ -18,8 +18,8 @@ export function warnAboutApps(present: OldRoot, apps: OldApps, warnings: ImportW
 }
 
 /**
- * A violation in one of these fields means that new tasks would lack that setting. Other violations matter only when a definition
- * is submitted, and do not affect tasks.
+ * Matches the fields that affect tasks. A violation in one of these fields means that new tasks would lack that setting. Other
+ * violations matter only when a definition is submitted.
  */
 const partsOfTasks = /^\/(env|environment|container|containers|linuxInfo|networks|volumes)\b/;
 

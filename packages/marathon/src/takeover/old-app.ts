@@ -102,7 +102,9 @@ function limitsOf(limits: marathonStorage.ResourceLimits | undefined): RawApp["r
   return limits && { cpus: limit(limits.cpus), mem: limit(limits.mem) };
 }
 
-/** Port definitions are kept only for host networking. In other apps they have no meaning next to the port mappings. */
+/**
+ * Port definitions are kept only for host networking. Other apps use port mappings, so their port definitions have no meaning.
+ */
 function networkingOf(old: marathonStorage.App): Partial<RawApp> {
   const networks = (old.networks ?? []).flatMap(networkOf);
   const isOldBridge = (old.container?.docker?.network ?? "HOST") !== "HOST";

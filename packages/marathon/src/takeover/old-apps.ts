@@ -17,7 +17,10 @@ interface StoredVersion {
  * reference.
  */
 export class OldApps {
-  /** Indexed by ID and time. Marathon keeps the versions of a deleted app or pod, so one ID may have versions of both kinds. */
+  /**
+   * Indexed by ID and time. Marathon keeps the versions of a deleted app or pod, so one ID may have both app versions and pod
+   * versions.
+   */
   readonly #versions = new Map<string, Map<number, StoredVersion>>();
   readonly #read = new Map<string, App | string>();
   readonly #defaults: OldDefaults;

@@ -50,7 +50,10 @@ export const oldInstanceSchema = z.object({
 export type OldInstance = z.infer<typeof oldInstanceSchema>;
 type OldTask = z.infer<typeof task>;
 
-/** An imported instance without the fields that come from its app definition, which may have a different version by now. */
+/**
+ * An imported instance without the fields that come from its app definition, because the definition may have changed since the
+ * instance was launched.
+ */
 export type ImportedInstance = Omit<Instance, "appId" | "role" | "configVersion" | "unreachableStrategy"> & {
   /** Stored since Marathon 1.9. */
   readonly role?: string;
@@ -89,8 +92,8 @@ function statusOf({ status: { mesosStatus } }: OldTask): TaskStatus | undefined 
 }
 
 /**
- * The conditions that Marathon 1.4 to 1.7 used for an instance with volumes whose last task has terminated. The app reuses such
- * an instance when it scales up.
+ * The conditions that Marathon 1.4 to 1.7 used for a suspended instance, which has volumes but whose last task has terminated.
+ * The app reuses such an instance when it scales up.
  */
 const suspendedConditions: ReadonlySet<string> = new Set(["reserved", "reservedterminal"]);
 

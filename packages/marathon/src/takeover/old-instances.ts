@@ -93,8 +93,8 @@ function ofApp(read: ImportedInstance, app: App, { apps }: InstanceContext): Ins
 }
 
 /**
- * Versions after an app's last configuration change differ only in scale. Their instances therefore have the current
- * configuration, even if the version itself is no longer stored.
+ * Returns the configuration version that an app version belongs to. Versions after the app's last configuration change differ
+ * only in instance count, so they belong to the current configuration even if they are no longer stored.
  */
 function configVersionOf(version: string, app: App, apps: OldApps): string {
   const { lastConfigChangeAt } = app.versionInfo;

@@ -1,6 +1,7 @@
 /**
- * While the canaries of an app are not promoted, or while the app waits for an earlier step of its deployment, all of its other
- * instances are launched from the previous definition. That definition is called the stable one here.
+ * An update is on hold while the app's canaries are not promoted, or while the app waits for an earlier step of its deployment.
+ * During that time, all instances except the canaries are launched from the previous definition, which is called the stable
+ * definition.
  */
 import { type Deployment, type DeploymentPlan, isBusyWith } from "../model/deployment.ts";
 import { counts, type Instance, isNew } from "../model/instance.ts";
@@ -41,7 +42,7 @@ export function heldUpdateOf(state: MarathonState, appId: string): HeldUpdate | 
   if (stable.versionInfo.lastConfigChangeAt === app.versionInfo.lastConfigChangeAt) return undefined;
   const canaries = open.has(appId) ? canariesOf(plan, sized(state, app)) : 0;
   if (canaries === undefined) return undefined;
-  // Marathon receives offers only in the current role of an app.
+  // Launch the stable definition in the app's current role, because Marathon receives offers only for that role.
   const { role, acceptedResourceRoles } = app;
   return { canaries, stable: stable.role === role ? stable : { ...stable, role, acceptedResourceRoles } };
 }

@@ -34,8 +34,8 @@ export function lastHealthy(state: HealthView, appId: string): App | undefined {
 }
 
 /**
- * Called when a deployment has brought up all instances of an app. Without health checks that takes only a moment, so a failure within
- * the next seconds withdraws the record.
+ * Records a version as healthy when a deployment has brought up all instances of the app. Without health checks, instances count
+ * as up almost immediately, so the record is removed again if a task fails within the next few seconds.
  */
 export function recordDeployed(turn: Turn, app: App, wanted: number): void {
   const { state, nowMs } = turn;
@@ -45,8 +45,8 @@ export function recordDeployed(turn: Turn, app: App, wanted: number): void {
 }
 
 /**
- * Records a version that becomes healthy without a finished deployment: the deployment was cancelled, the app recovered later, or the
- * cluster has no capacity for the remaining instances.
+ * Records a version as healthy although its deployment has not finished. This happens if the deployment was cancelled, the app
+ * recovered later, or the cluster has no capacity for the remaining instances.
  */
 export function recordIfSteady(turn: Turn, appId: string): void {
   const { state, nowMs } = turn;
@@ -66,7 +66,10 @@ export function recordIfSteady(turn: Turn, appId: string): void {
   else setTimer(turn, `healthy/${appId}`, steadyAtMs, { kind: "steadyCheck", appId });
 }
 
-/** Whether at least `wanted` instances of a definition are healthy and steady now, even if it was replaced before that was recorded. */
+/**
+ * Whether at least `wanted` instances of a definition are currently healthy and steady. This also covers a definition that was
+ * replaced before it could be recorded as healthy.
+ */
 export function isRunningWell({ instances }: Pick<MarathonState, "instances">, app: App, wanted: number, nowMs: number): boolean {
   const isSteady = (instance: Instance): boolean => isHealthyOnVersion(app, instance) && instance.sinceMs + steadyMs <= nowMs;
   return wanted > 0 && instances.countWhere(app.id, isSteady) >= wanted;

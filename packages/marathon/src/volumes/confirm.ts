@@ -9,7 +9,8 @@ const seenByAgent: ReadonlySet<Condition> = new Set<Condition>(["Starting", "Run
 export function withReservation(instance: Instance, { uuid }: TaskStatus): Instance {
   const { reservation, condition } = instance;
   if (!reservation || (reservation.isConfirmed && !reservation.volumes.some(({ isPending }) => isPending))) return instance;
-  // The master can kill a task that never reached the agent. Such an update has no UUID.
+  // A Killed update counts only if it has a UUID. An update without a UUID comes from the master, which can kill a task that
+  // never reached the agent.
   const isSeen = seenByAgent.has(condition) || (condition === "Killed" && !!uuid?.length);
   if (!isSeen) return instance;
   const volumes = reservation.volumes.map((volume) => ({ ...volume, isPending: undefined }));
@@ -17,8 +18,8 @@ export function withReservation(instance: Instance, { uuid }: TaskStatus): Insta
 }
 
 /**
- * Whether a terminated instance cannot be relaunched on its reservation, because the agent is marked gone or the reservation was
- * never confirmed. A new instance replaces it. If its volumes turn out to exist, they are retained.
+ * Whether a terminated instance has lost its reservation, because the agent is marked gone or the reservation was never
+ * confirmed. Such an instance is replaced by a new one. If its volumes turn out to exist, they are retained.
  */
 export function hasLostReservation({ reservation }: Instance, status: TaskStatus): boolean {
   return reservation !== undefined && (!reservation.isConfirmed || isAgentGone(status));

@@ -1,7 +1,8 @@
 /**
- * Marathon receives offers only for the roles of its apps, so offers alone cannot show all of its reservations: after the store was
- * restored from an older copy, it does not even know their roles. It therefore polls the master for them. The result also shows when
- * an agent with a pending cleanup is back, so that no role has to ask for offers in the meantime.
+ * Polls the master for Marathon's reservations. Offers alone cannot reveal all of them: Marathon receives offers only for the
+ * roles of its apps, and after the store is restored from an older copy, it may not even know the roles of some reservations.
+ * Polling also shows when an agent with a pending cleanup has returned, so Marathon need not request offers while it waits for
+ * that agent.
  */
 import { hasMarker, noVolumesAttribute } from "@mesolite/resources";
 import { minPollIntervalMs, putDeletion, removeDeletion, requestCleanup, schedulePoll } from "../instances/volume-records.ts";
@@ -12,11 +13,11 @@ import { type InstanceVolumes, volumesOfInstance } from "../state/volume-state.t
 import type { Turn } from "../turn.ts";
 import { discoverVolumes, ownReservations, unwantedResources } from "./unowned-reservations.ts";
 
-/** How long a deletion is remembered. If its volumes appear after that, they are retained. */
+/** How long a deletion record is kept. If the deleted volumes appear after the record has expired, they are retained. */
 const doneDeletionTtlMs = 24 * 3600_000;
 const pendingDeletionTtlMs = 30 * 24 * 3600_000;
 
-/** The interval doubles with each poll, up to `--reconciliation_interval`. */
+/** Polls the master for reservations. The interval doubles with each poll, up to `--reconciliation_interval`. */
 export function pollReservations(turn: Turn): void {
   const { state, nowMs } = turn;
   const { volumes, config } = state;
@@ -57,7 +58,10 @@ export function onReservationsListed(turn: Turn, agents: readonly AgentReservati
   findMissing(turn, listed, activeAgents, holders);
 }
 
-/** Without the master's list, only an offer can show whether an agent is back. */
+/**
+ * Requests offers for all pending cleanups after a poll has failed. Without the master's list of agents, only an offer can show
+ * that an agent has returned.
+ */
 function requestPendingCleanups(turn: Turn): void {
   const { retained, deletions } = turn.state.volumes;
   for (const kept of retained.values()) if (!kept.isTrimmed) requestCleanup(turn, kept);
@@ -75,8 +79,10 @@ function checkDeletions(turn: Turn, listed: ReadonlySet<string>, activeAgents: R
 }
 
 /**
- * Volumes that were created or in use after the poll was sent may be absent from its result.
- * @param holders the agent that lists each instance's reservation. On the same host, it is the recorded agent, possibly under a new id.
+ * Finds the volumes that the master did not list. Volumes that were created or in use after the poll was sent may be absent from
+ * its result without being lost.
+ * @param holders the agent that lists each instance's reservation. An agent on the recorded host is taken to be the recorded
+ * agent, even if it has a new ID.
  */
 function findMissing(
   { state, nowMs }: Turn,

@@ -21,10 +21,10 @@ export function wipeInstance(turn: Turn, instance: Instance, only?: readonly Res
 }
 
 /**
- * Deletes or retains the volumes of removed apps. This happens in the step that stores the change, so that neither a failover nor
- * a later change of the same app can alter the decision.
- * @param isDeleted a client deleted these apps; otherwise a group update or a rollback removed them, and their volumes are
- * retained
+ * Deletes or retains the volumes of removed apps. The decision is stored atomically with the change, so that neither a failover
+ * nor a later change to the same app can alter it.
+ * @param isDeleted true if a client deleted these apps; false if a group update or a rollback removed them, in which case their
+ * volumes are retained
  */
 export function releaseRemovedApps(turn: Turn, { apps }: RootChange, isDeleted: boolean): void {
   for (const { before, after } of Object.values(apps))

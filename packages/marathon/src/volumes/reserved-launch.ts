@@ -40,7 +40,8 @@ export function candidatesWithVolumes(
     const { volumes } = instance.reservation;
     const pool = new OfferPool(offer, { instanceId: id, volumes, others });
     if (volumesExcept(confirmedVolumes(volumes), volumesIn(pool)).length > 0) return [];
-    // An instance keeps its reserved ports. One that reuses retained volumes may have none, or those of an older definition.
+    // An instance normally keeps its reserved ports. However, an instance that reuses retained volumes may have no reserved
+    // ports, or the ports of an older definition.
     const hasPorts = matchPorts(portsOf(app), pool.portRanges(new Set([app.role])), new Random(0)).ok;
     if (!hasPorts) pool.addPortsOf(others);
     return [{ instance, pool }];
@@ -52,8 +53,8 @@ function volumesIn({ volumes }: OfferPool): readonly ReservedVolume[] {
 }
 
 /**
- * Marks unreachable instances as Gone if their volumes are offered, because only unused volumes are offered. If an agent returns
- * under a new ID, no status update reports what happened to its tasks.
+ * Marks unreachable instances as Gone if their volumes are offered. The master offers only unused volumes, so the tasks cannot be
+ * running. This check is needed because no status update is sent for the tasks of an agent that returns under a new ID.
  */
 export function markGoneIfVolumesOffered(turn: Turn, offer: Offer): void {
   const { instances } = turn.state;

@@ -1,6 +1,6 @@
 /**
- * Reservations of this Marathon that no instance owns. They are recognised by their labels. Volumes that a client has deleted are
- * destroyed, all other volumes are retained, and everything else is unreserved.
+ * Handles this Marathon's reservations that no instance owns, which are recognized by their labels. Volumes that a client has
+ * deleted are destroyed, all other volumes are retained, and the remaining resources are unreserved.
  */
 import { isPersistentVolume } from "@mesolite/resources";
 import type { Offer, Offer_Operation, Resource } from "@mesolite/wire";
@@ -33,7 +33,10 @@ export function ownReservations(state: MarathonState, resources: readonly Resour
   return [...found.values()].filter((held) => isOwn(state, held));
 }
 
-/** The framework id changes when a master removes the framework, so a known instance id also counts. */
+/**
+ * Whether a reservation belongs to this Marathon. Either the framework ID must match or the instance ID must be known, because
+ * the framework ID changes when a master removes the framework.
+ */
 function isOwn({ frameworkId, instances, volumes }: MarathonState, { instanceId, frameworkId: label }: Holder): boolean {
   return (
     label === frameworkId || volumes.retained.has(instanceId) || volumes.deletions.has(instanceId) || !!instances.get(instanceId)
@@ -47,7 +50,9 @@ export function discoverInOffer(turn: Turn, offer: Offer): void {
   for (const held of ownReservations(turn.state, offer.resources)) discoverVolumes(turn, held, agentOfOffer(offer));
 }
 
-/** Retains volumes that no record names, and updates the agent and the sizes of retained volumes. */
+/**
+ * Retains volumes that Marathon has no record of, and updates the recorded agent and sizes of volumes that are already retained.
+ */
 export function discoverVolumes(turn: Turn, held: HeldResources, agent: AgentInfo): void {
   const { instances, volumes } = turn.state;
   const { instanceId, frameworkId, role, number } = held;

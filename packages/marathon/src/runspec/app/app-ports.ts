@@ -9,7 +9,7 @@ export interface AppPort {
   readonly protocol: Protocol;
   readonly labels: Labels;
   readonly servicePort: number;
-  /** The port in the container, or 0 for the same as the host port. Absent with host networking. */
+  /** The port in the container. 0 means that it equals the host port. Absent with host networking. */
   readonly containerPort?: number;
   /** The required host port, or 0 for any offered port. Absent if the port is not mapped to the host. */
   readonly hostPort?: number;

@@ -35,8 +35,8 @@ export function validateExternal(
   if (!driver) add("external/options", `must set ${driverOption} to the name of the volume's driver`);
   if (containerPath === "." || containerPath === "..") add("containerPath", "must be the path of a directory");
   if (type === "DOCKER") {
-    // Docker receives only the driver and the name when it creates a container, so the volume must already exist with the desired
-    // settings.
+    // When Docker creates a container, it receives only the volume's driver and name. The volume must therefore already exist
+    // with the desired settings.
     if (Object.keys(others).length > 0) add("external/options", `may only contain ${driverOption}`);
     if (external.size !== undefined)
       add("external/size", "must not be set for a DOCKER container; create the volume with this size in advance");

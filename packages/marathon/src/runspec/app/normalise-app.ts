@@ -19,8 +19,8 @@ export interface AppDefaults extends NetworkDefaults {
 }
 
 /**
- * The entries of `uris` that Marathon extracts as archives, ignoring any `?query`. (`fetch` has an explicit `extract` field
- * instead.) Files ending in plain `.tar` or `.gz` are not extracted, although the fetcher could unpack them.
+ * Matches the entries of `uris` that Marathon extracts as archives, ignoring any `?query`. (`fetch` has an explicit `extract`
+ * field instead.) Files ending in plain `.tar` or `.gz` are not extracted, although the fetcher could unpack them.
  */
 const archive = /^[^?#]*\.(tgz|tar\.gz|tbz2|tar\.bz2|txz|tar\.xz|zip)(?:$|[?#])/;
 
@@ -86,8 +86,8 @@ export function isSingleInstance(labels: Readonly<Record<string, string>>): bool
 }
 
 /**
- * Marathon has no special default for a single-instance app and rejects it. Here it gets 0 and 0, the only values that Marathon
- * accepts for such an app.
+ * A single-instance app defaults to 0 for both capacities, the only values that are valid for it. Apache Marathon has no such
+ * default and rejects a single-instance app that omits the strategy.
  */
 function defaultUpgradeStrategy(labels: App["labels"], container: App["container"]): App["upgradeStrategy"] {
   if (isSingleInstance(labels)) return { minimumHealthCapacity: 0, maximumOverCapacity: 0 };
@@ -102,7 +102,10 @@ function acceptedResourceRoles(raw: RawApp, defaults: AppDefaults): App["accepte
   return defaults.acceptedResourceRoles && isResident(raw) ? ["*"] : defaults.acceptedResourceRoles;
 }
 
-/** An `onEveryAgent` instance is kept if its unreachable agent returns within this time. */
+/**
+ * The default `expungeAfterSeconds` for `onEveryAgent` apps. An instance is kept if its unreachable agent returns within this
+ * time.
+ */
 const everyAgentExpungeSeconds = 3600;
 
 /** By default, an instance with persistent volumes is not replaced while its agent is unreachable. */

@@ -51,8 +51,8 @@ export function newApp(raw: RawApp, base: string, config: MarathonConfig, versio
 }
 
 /**
- * Returns a copy of an existing app with the given fields replaced. A deprecated field also replaces its successor. `version`
- * becomes the version of the result.
+ * Returns a copy of an existing app with the given fields replaced. Setting a deprecated field also replaces the newer field that
+ * superseded it. `version` becomes the version of the result.
  */
 export function updatedApp(existing: App, raw: RawApp, config: MarathonConfig, version: string, groups: Groups): App {
   const merged: Record<string, unknown> = { ...appToJson(existing), ...withoutAbsent(raw), id: existing.id };
@@ -74,7 +74,7 @@ export function updatedApp(existing: App, raw: RawApp, config: MarathonConfig, v
   return normaliseApp(merged as RawApp, "/", defaultsFor(config, existing.id, groups), version);
 }
 
-/** Normalizes an app that an older release may have stored, as the current release would. */
+/** Applies the current release's normalization to an app that may have been stored by an older release. */
 export function inCurrentFormat(stored: App): App {
   if (stored.pod) return stored;
   const { role, acceptedResourceRoles, version, versionInfo } = stored;

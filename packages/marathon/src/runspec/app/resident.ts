@@ -35,8 +35,8 @@ export function normaliseResidency(raw: RawApp): App["residency"] {
 }
 
 /**
- * Resources cannot be reserved for the role "*". If neither the app nor Marathon has a role, the app uses the first segment of
- * its ID, which is the name of its top-level group or its own name.
+ * Returns the role of a resident app if neither the app nor Marathon has one, because resources cannot be reserved for the role
+ * "*". The role is the first segment of the app's ID: the name of its top-level group or, for a top-level app, its own name.
  */
 export function residentRole(appId: string): string {
   return segmentsOf(appId)[0] ?? "*";

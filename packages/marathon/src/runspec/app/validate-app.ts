@@ -56,7 +56,10 @@ export function validateIds(app: App): Violation[] {
   return found;
 }
 
-/** A task id is the app id without its first slash, `.instance-UUID`, a container name, and a launch count of up to 8 digits. */
+/**
+ * Returns the longest app ID that still yields valid task IDs. A task ID consists of the app ID without its first slash,
+ * `.instance-UUID`, a container name, and a launch count of up to 8 digits.
+ */
 function maxIdLengthOf({ pod }: App): number {
   const nameLength = pod ? Math.max(...pod.containers.map(({ name }) => name.length), 0) : "_app".length;
   return maxIdLength + "/".length - ".instance-".length - uuidLength - (1 + nameLength) - (1 + 8);

@@ -2,13 +2,13 @@ import type { RawApp } from "./app.ts";
 import { violation, type Violation } from "../failure.ts";
 
 /**
- * Checks for conflicts between deprecated and current fields, which must happen before normalization picks one of them. Marathon
- * before 1.5 returned both fields with the same contents, which is not a conflict.
+ * Checks for conflicts between deprecated and current fields. This must run before normalization, which keeps only one of the
+ * two. Equal contents are not a conflict, because Marathon before 1.5 returned both fields.
  */
 export function validateRaw(raw: RawApp): readonly Violation[] {
   const fetched = raw.fetch?.map(({ uri }) => uri);
   const defined = raw.portDefinitions?.map(({ port }) => port ?? 0);
-  const isMapped = !!raw.container?.docker?.portMappings?.length; // In that case, `ports` lists the service ports of the mappings.
+  const isMapped = !!raw.container?.docker?.portMappings?.length; // If there are port mappings, `ports` lists their service ports.
   const rules: readonly (readonly [boolean, string])[] = [
     [contradicts(raw.uris, fetched), "cannot specify both uris and fetch fields"],
     [!!raw.container?.docker?.network && !!raw.networks?.length, "must not specify both container.docker.network and networks"],

@@ -69,8 +69,8 @@ function constraintProblem([field, operator, value, ...more]: readonly string[])
 }
 
 /**
- * Checks what an update of a resident app must not change. Its volumes are created when an instance first starts and are fixed
- * from then on, as are its host ports and its role.
+ * Rejects changes to a resident app's volumes, host ports or role. These are fixed when an instance first starts and its volumes
+ * are created.
  */
 export function validateResidentUpdate(before: App, after: App): readonly Violation[] {
   if (!isResident(before) && !isResident(after)) return [];

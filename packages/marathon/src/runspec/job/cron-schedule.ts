@@ -1,6 +1,7 @@
 /**
  * A cron expression in a time zone. On daylight saving transitions, fixed times behave as in crontab: a time in the skipped hour
- * is due immediately after the gap, and a time in the repeated hour is due once. `*` and steps follow elapsed time.
+ * is due immediately after the gap, and a time in the repeated hour is due once. Expressions with `*` or a step, such as every 15
+ * minutes, keep their interval in elapsed time.
  */
 import { type NextTime, readCron } from "./read-cron.ts";
 
@@ -11,13 +12,19 @@ export interface CronSchedule {
   readonly timezone: string;
 }
 
-/** The longest useful expressions are lists of minutes and hours. */
+/**
+ * The maximum length of a cron expression. The longest useful expressions, which list individual minutes and hours, fit within
+ * it.
+ */
 const maxCronLength = 200;
 
 /** The maximum number of entries in each of the caches for time zones and patterns. */
 const maxCached = 1_000;
 
-/** Excludes the library's syntax for a single date, and its modifier for combining the two day fields. */
+/**
+ * The accepted syntax. It excludes two features of the cron library: one-time dates, and the modifier that combines the
+ * day-of-month and day-of-week fields.
+ */
 const fields = /^(?:[\w*?,/#-]+\s+){4,5}[\w*?,/#-]+$/;
 const nicknames = /^@(?:hourly|daily|midnight|weekly|monthly|yearly|annually)$/i;
 
@@ -59,7 +66,10 @@ function isTimezone(name: string): boolean {
 
 interface CacheEntry {
   readonly patterns: readonly NextTime[];
-  /** The last two results. Jobs with the same schedule look up both the last due time and the next one. */
+  /**
+   * The last two results of `nextAfter`. Two are kept because jobs that share a schedule look up both its last due time and its
+   * next due time.
+   */
   gaps: readonly Gap[];
 }
 
@@ -71,7 +81,7 @@ interface Gap {
 
 /** Caches parsed schedules, because parsing takes 0.3 ms and thousands of jobs may have the same schedule. */
 const cache = new Map<string, CacheEntry>();
-/** The number of patterns in the cache. Each takes about 80 KB, and an expression with `L-n` has up to five. */
+/** The number of patterns in the cache. Each pattern takes about 80 KB, and an expression with `L-n` has up to five patterns. */
 let cachedPatterns = 0;
 
 /**

@@ -1,4 +1,7 @@
-/** Rewrites the forms that Metronome accepts and the cron library does not. All other text is left for the library to read or reject. */
+/**
+ * Rewrites the cron syntax that Metronome accepts but the cron library does not. All other text is passed to the library
+ * unchanged.
+ */
 
 interface Field {
   readonly name: string;
@@ -13,7 +16,7 @@ const hour: Field = { name: "hour", min: 0, max: 23 };
 const day: Field = { name: "day", min: 1, max: 31 };
 const month: Field = { name: "month", min: 1, max: 12, names: "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC".split(" ") };
 const weekday: Field = { name: "dayOfWeek", min: 0, max: 6, names: "SUN MON TUE WED THU FRI SAT".split(" ") };
-/** `max` limits the search for an expression that is never due. Explicit years may be later. */
+/** `max` only limits how far to search when an expression is never due. An expression may still name a later year explicitly. */
 const year: Field = { name: "year", min: 1970, max: 2099 };
 const fields = [minute, hour, day, month, weekday, year];
 
@@ -42,7 +45,7 @@ function plainItem(item: string, field: Field): string {
   const range = (start: number, end: number): string => `${start}-${end}${step === undefined ? "" : `/${step}`}`;
   if (last === undefined) return range(from, to);
   if (field === year || from <= to) return field === weekday && first === "7" ? range(0, to) : item;
-  // The step continues across the end of the field: the hours 21-4/2 are 21, 23, 1 and 3.
+  // The step continues when the range wraps around. For example, the hours 21-4/2 are 21, 23, 1 and 3.
   const stride = Number(step ?? 1);
   const restart = field.min + stride - 1 - ((field.max - from) % stride);
   return restart <= to ? `${range(from, field.max)},${range(restart, to)}` : range(from, field.max);

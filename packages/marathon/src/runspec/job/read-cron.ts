@@ -4,7 +4,10 @@ import { plainCronFields } from "./cron-syntax.ts";
 /** Returns the first matching time after `afterMs`, or undefined if there is none. */
 export type NextTime = (afterMs: number) => number | undefined;
 
-/** Months of equal length. The cron library has no `L-n`, but in each of these groups it is a fixed day. */
+/**
+ * Months grouped by their number of days. The cron library does not support `L-n` (n days before the last day of the month), but
+ * within each group `L-n` is a fixed day.
+ */
 const monthGroups: readonly { readonly days: number; readonly months: readonly number[] }[] = [
   { days: 31, months: [1, 3, 5, 7, 8, 10, 12] },
   { days: 30, months: [4, 6, 9, 11] },
@@ -12,13 +15,16 @@ const monthGroups: readonly { readonly days: number; readonly months: readonly n
   { days: 28, months: [2] },
 ];
 
-/** Leap years are at most 8 years apart. If this many Februaries have the wrong length, the year field excludes the right ones. */
+/**
+ * The maximum number of Februaries to try when looking for one with a given number of days. Leap years are at most 8 years apart,
+ * so if none of them matches, the expression's year field must exclude the years that would.
+ */
 const maxFebruaries = 16;
 
 const beforeLastDay = /^L-(\d+)$/i;
 
 /**
- * Parses a cron expression into patterns. The expression is due whenever one of them is.
+ * Parses a cron expression into patterns. The expression is due whenever any of the patterns is due.
  * @throws Error for an invalid expression
  */
 export function readCron(cron: string, timezone: string): readonly NextTime[] {
@@ -39,7 +45,10 @@ export function readCron(cron: string, timezone: string): readonly NextTime[] {
   return patterns;
 }
 
-/** Without a callback the library sets no timer, and with a given start time it reads no clock. */
+/**
+ * The cron library has no side effects here: it sets no timer because it gets no callback, and it reads no clock because it gets
+ * a start time.
+ */
 function patternOf(fields: readonly string[], timezone: string): NextTime {
   const isNickname = fields.length === 1;
   const options = { timezone, domAndDow: true, fixedTimeRule: "no-wildcard", mode: isNickname ? "5-part" : "7-part" } as const;

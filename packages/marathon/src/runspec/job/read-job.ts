@@ -64,7 +64,7 @@ function runViolations(job: Job, config: MarathonConfig, nowMs: number): Violati
   if (ucr && ucr.image.kind !== "docker") return [violation("/run/ucr/image/kind", "only docker images can be run")];
   if (cmd === undefined && args.length === 0 && !docker && !ucr)
     return [violation("/run", "must have cmd, args, or an image in docker or ucr")];
-  // Apply the rules for apps too, so that settings that a task cannot have are rejected.
+  // Also validate the job as an app, to reject settings that cannot be applied to a task.
   const app = runSpecOf(job, "/job", config, timestampOf(nowMs));
   const rules = { enableFeatures: config.enableFeatures, defaultRole: config.mesosRole };
   // Unlike an app, a job may have both cmd and args.
@@ -81,7 +81,7 @@ const moved = [
   ["/container/volumes", "/run/volumes"],
 ] as const;
 
-/** Translates the path of a field in the app of a run to its path in the job. */
+/** A job run is represented as an app. This translates the path of a field in that app to the field's path in the job. */
 export function pathInJob(path: string, isUcr: boolean): string {
   if (path === "/") return "/run";
   const [from, to] = moved.find(([prefix]) => path.startsWith(prefix)) ?? [

@@ -52,7 +52,10 @@ function containerOf({ run: { docker, ucr, volumes, networks } }: Job): RawApp["
   return volumes.length > 0 || networks.some(({ mode }) => mode !== "host") ? { ...common, type: "MESOS" } : undefined;
 }
 
-/** This cannot collide with an app ID, because every run ID contains an uppercase letter and app IDs cannot. */
+/**
+ * Returns the ID of the app that represents a job run. It cannot collide with a real app ID, because every run ID contains an
+ * uppercase letter, which is not allowed in app IDs.
+ */
 export function runSpecId(jobId: string, runId: string): string {
   return `${jobPath(jobId)}/${runId}`;
 }

@@ -5,8 +5,8 @@ import type { Pod } from "./pod.ts";
 import { hasPersistentVolumes } from "./read-pod.ts";
 
 /**
- * Represents a pod as an app with the combined size of its containers, for the code that places, counts, replaces and explains
- * instances. Only the messages to Mesos and the pod API use the pod itself.
+ * Represents a pod as an app with the combined resources of its containers. The code that places, counts, replaces and explains
+ * instances works with this app. The pod itself is used only in messages to Mesos and in the pod API.
  */
 export function podAsApp(pod: Pod, versionInfo: VersionInfo): App {
   const { id, containers, labels, networks, role, version, executorResources, volumes } = pod;
@@ -56,7 +56,7 @@ export function sumOf(containers: readonly PodContainer[]): Pick<App, "cpus" | "
   return { cpus: sum("cpus"), mem: sum("mem"), disk: sum("disk"), gpus: sum("gpus") };
 }
 
-/** Persistent volumes appear under their names in the instance's sandbox, from where the containers mount them. */
+/** Each persistent volume appears under its name in the instance's sandbox. The containers mount it from there. */
 function dataVolumes({ volumes }: Pod): NonNullable<App["container"]>["volumes"] {
   return volumes.flatMap(({ name, persistent }) => {
     if (!persistent) return [];
@@ -65,7 +65,10 @@ function dataVolumes({ volumes }: Pod): NonNullable<App["container"]>["volumes"]
   });
 }
 
-/** Executors run the health checks of containers, so here it matters only that a check exists. */
+/**
+ * Converts a container's health check to an app health check. Marathon only needs to know that a check exists, because the
+ * executor runs it.
+ */
 function asHealthCheck(check: NonNullable<PodContainer["healthCheck"]>): HealthCheck {
   const { gracePeriodSeconds, intervalSeconds, timeoutSeconds, delaySeconds, maxConsecutiveFailures } = check;
   const protocol = check.exec ? "COMMAND" : check.tcp ? "MESOS_TCP" : "MESOS_HTTP";
