@@ -87,7 +87,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
     executorTokens: tokens,
     acls: aclsFlag("agent", flags, log),
     disabledEndpoints: disabledEndpoints("agent", flags.firewall_rules, routes, log),
-    externalLogFile: flags.external_log_file,
+    flags,
     auditLog: flags.audit_log,
     isolation: {
       isolation: flags.isSet("isolation") ? flags.isolation : undefined,

@@ -5,6 +5,7 @@ import type { Logger } from "@mesolite/runtime";
 import type { CoordinationOptions } from "@mesolite/service";
 import type { AgentInfo } from "@mesolite/wire";
 import type { ExecutorTokens } from "./executors/executor-tokens.ts";
+import type { AgentServerFlags } from "./flags.ts";
 
 /** The options for starting an agent. `agentOptionsFromFlags` builds them from flags; tests can build them directly. */
 export interface AgentOptions {
@@ -23,8 +24,8 @@ export interface AgentOptions {
   readonly credential?: Credential | undefined;
   readonly runtimeDir: string;
   readonly logDir?: string | undefined;
-  /** A file to serve as `/slave/log` instead of the daemon's own log file. */
-  readonly externalLogFile?: string | undefined;
+  /** The parsed flags, for settings that need no conversion. Absent if a program builds the options directly. */
+  readonly flags?: AgentServerFlags;
   readonly isolation: IsolationOptions;
   /** The runtime directory of systemd. If undefined, tasks stay in the agent's unit and are killed when it stops. */
   readonly systemdRuntimeDir?: string | undefined;

@@ -88,6 +88,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
     callbacks: callbacksOf(flags),
     eventStreamFrames: flags.event_stream_max_outstanding_messages,
     pagesDir: pagesDir(),
+    flags,
     log,
   };
   if (exposure !== undefined) log.warn(exposure);
@@ -145,7 +146,6 @@ function httpsOf(flags: MarathonServerFlags): MarathonOptions["https"] {
     port: flags.https_port,
     identity: { certificate: file, key: file, password: flags.ssl_keystore_password, isTrusted: true },
     isOnly,
-    ignoresLeaderName: flags.leader_proxy_ssl_ignore_hostname,
   };
 }
 

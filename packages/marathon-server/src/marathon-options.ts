@@ -3,6 +3,7 @@ import type { MarathonConfig } from "@mesolite/marathon";
 import type { IdentityFiles } from "@mesolite/net";
 import type { Logger } from "@mesolite/runtime";
 import type { SecretBox, CoordinationOptions } from "@mesolite/service";
+import type { MarathonServerFlags } from "./flags.ts";
 
 export interface HttpsOptions {
   /** Defaults to all addresses. */
@@ -11,8 +12,6 @@ export interface HttpsOptions {
   readonly identity: IdentityFiles;
   /** Whether plain HTTP is disabled. */
   readonly isOnly: boolean;
-  /** Whether a standby forwards requests to a leader whose certificate has a different host name. */
-  readonly ignoresLeaderName: boolean;
 }
 
 /** Everything that Marathon needs to start. Built by `marathonOptionsFromFlags`, or directly in tests and `up`. */
@@ -56,5 +55,7 @@ export interface MarathonOptions {
   /** The directory of the built web UI. */
   readonly pagesDir: string;
   readonly guardOrigin?: { readonly hosts: readonly string[]; readonly ports: () => readonly number[] } | undefined;
+  /** The parsed flags, for settings that need no conversion. Absent if a program builds the options directly. */
+  readonly flags?: MarathonServerFlags;
   readonly log: Logger;
 }

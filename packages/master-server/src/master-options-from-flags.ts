@@ -58,7 +58,7 @@ export async function masterOptionsFromFlags(flags: MasterServerFlags, log: Logg
     workDir,
     recordDir,
     recordMaxBytes,
-    externalLogFile: flags.external_log_file,
+    flags,
     auditLog: flags.audit_log,
     registry,
     zookeeper:

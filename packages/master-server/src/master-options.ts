@@ -3,6 +3,7 @@ import type { MasterFlags } from "@mesolite/master";
 import type { Logger } from "@mesolite/runtime";
 import type { CoordinationOptions } from "@mesolite/service";
 import type { DomainInfo } from "@mesolite/wire";
+import type { MasterServerFlags } from "./flags.ts";
 
 /** The options for starting a master. `masterOptionsFromFlags` builds them from flags; tests can build them directly. */
 export interface MasterOptions {
@@ -25,8 +26,8 @@ export interface MasterOptions {
   /** The ZooKeeper ensemble that the masters share. It also holds the registry, unless that is in memory. */
   readonly zookeeper?: CoordinationOptions | undefined;
   readonly logDir?: string | undefined;
-  /** A file to serve as `/master/log` instead of the daemon's own log file. */
-  readonly externalLogFile?: string | undefined;
+  /** The parsed flags, for settings that need no conversion. Absent if a program builds the options directly. */
+  readonly flags?: MasterServerFlags;
   readonly core: MasterFlags;
   /** The credentials that agents and scheduler drivers may authenticate with. */
   readonly credentials?: Credentials | undefined;

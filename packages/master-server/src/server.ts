@@ -49,7 +49,7 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
   const build = buildInfo();
   const logging = new LoggingToggle(log);
   const files = attachedFiles();
-  const logFile = options.externalLogFile ?? log.file;
+  const logFile = options.flags?.external_log_file ?? log.file;
   if (logFile !== undefined) files.attach("/master/log", logFile);
 
   let leader: MasterInfo | undefined;

@@ -153,7 +153,7 @@ function isRunning({ state }: Agent, containerId: string): boolean {
 }
 
 function sandboxFiles({ options, core, nested }: AgentHttpParts): AttachedFiles {
-  const { log, externalLogFile = log.file } = options;
+  const logFile = options.flags?.external_log_file ?? options.log.file;
   const lookUp = (path: string) => {
     const target = resolveFilesPath(core.state, path);
     if (target?.kind !== "sandbox") return undefined;
@@ -162,7 +162,7 @@ function sandboxFiles({ options, core, nested }: AgentHttpParts): AttachedFiles 
     return { root, rest: relative, linked: volumes, isHidden };
   };
   const files = attachedFiles(lookUp, () => attachedPaths(core.state, nested.standaloneDirs()));
-  if (externalLogFile !== undefined) files.attach("/slave/log", externalLogFile);
+  if (logFile !== undefined) files.attach("/slave/log", logFile);
   return files;
 }
 

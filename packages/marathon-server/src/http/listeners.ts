@@ -40,7 +40,7 @@ export async function openListeners(
   return {
     httpPort: plainPort,
     httpsPort,
-    toLeader: https && leaderTls(server.tls, https),
+    toLeader: https && leaderTls(server.tls, https, options),
     urlOfLeader: leaderUrls(options),
   };
 }
@@ -55,8 +55,8 @@ function serverTls({ settings }: Tls, { identity }: HttpsOptions, log: Log): Tls
  * Forwarded requests contain passwords, so the leader's certificate is verified against the CAs of the cluster, the system or the
  * keystore.
  */
-function leaderTls({ settings }: Tls, { identity, ignoresLeaderName }: HttpsOptions): Tls {
-  const nameScheme = ignoresLeaderName ? "any" : "openssl";
+function leaderTls({ settings }: Tls, { identity }: HttpsOptions, { flags }: MarathonOptions): Tls {
+  const nameScheme = flags?.leader_proxy_ssl_ignore_hostname ? "any" : "openssl";
   const careful = { isEnabled: false, supportsDowngrade: false, verifiesServers: true, verifiesAddresses: true };
   return new Tls({ ...settings, ...careful, nameScheme }, undefined, identity);
 }
