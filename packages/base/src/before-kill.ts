@@ -14,12 +14,13 @@ export interface BeforeKill {
 
 export const beforeKillLabel = "MESOLITE_BEFORE_KILL";
 
-/** One day. */
+/** The longest timeout that a command may have: one day. */
 export const maxBeforeKillSeconds = 86_400;
 
 /**
- * Markers in task status messages: the start of TASK_KILLING's while the command runs, and a part of TASK_KILLED's if it failed.
- * They are part of the protocol. Released agents send them and released Marathons look for them, so the text must not change.
+ * Marker texts in task status messages. The message of TASK_KILLING starts with `beforeKillRuns` while the command runs, and the
+ * message of TASK_KILLED contains `beforeKillFailed` if the command failed. The texts are part of the protocol and must not
+ * change, because released agents send them and released Marathon versions look for them.
  */
 export const beforeKillRuns = "Its command before the kill runs";
 export const beforeKillFailed = "Its command before the kill failed";

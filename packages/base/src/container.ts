@@ -7,8 +7,8 @@
 export type Environment = Readonly<Record<string, string>>;
 
 /**
- * Marks a secret in an environment or elsewhere in a container spec. The prefix is followed by base64 ciphertext that only the
- * agent's shell can decrypt. Ordinary values cannot contain NUL, so they never start with this prefix.
+ * The prefix that marks a value as a secret, in an environment or elsewhere in a container spec. It is followed by base64
+ * ciphertext that only the agent server can decrypt. Ordinary values cannot contain NUL, so they never start with this prefix.
  */
 export const secretPrefix = "\0secret:";
 
@@ -19,11 +19,12 @@ export interface WithSecrets {
 }
 
 /**
- * The PATH for a command that has none. It stands in for the default of `execvpe`; without it, even `sleep` would not be found.
+ * The default PATH, for a command whose environment does not set one. It replaces the built-in default of `execvpe`. Without it,
+ * even `sleep` would not be found.
  */
 export const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** Returns a container's name in the Docker Engine. The container itself is given the same name. */
+/** Returns a container's name in the Docker Engine. The task sees the same name in `MESOS_CONTAINER_NAME`. */
 export function dockerContainerName(containerId: string): string {
   return `mesos-${containerId}`;
 }
@@ -53,7 +54,7 @@ export type ContainerCommand =
   /** Runs no command. The container only hosts nested containers, and exists until it is killed. */
   | { readonly kind: "none" };
 
-/** Measured in characters. 0 means unknown, in which case programs use their default size. */
+/** The size of a terminal in characters. 0 means unknown, in which case programs use their default size. */
 export interface TerminalSize {
   readonly rows: number;
   readonly columns: number;
@@ -93,7 +94,10 @@ export interface ContainerVolume {
   readonly isPersistent?: boolean;
   /** For a pod's container: the root of the pod's persistent volume, which contains the host path. */
   readonly persistentRoot?: string;
-  /** How containers that may run as other users access the same persistent volume. Absent if there are no such containers. */
+  /**
+   * Whether other containers, which may run as different users, read or write the same persistent volume. Absent if there are no
+   * such containers.
+   */
   readonly otherUsers?: "read" | "write" | undefined;
   /** The size limit of a persistent volume. */
   readonly sizeMiB?: number | undefined;
@@ -128,7 +132,8 @@ export interface DockerSpec {
 }
 
 /**
- * The resources that a container may use. For a nested container, 0 for `cpus` or `memMiB` means that it uses its parent's share.
+ * The resources that a container may use. A nested container with 0 `cpus` or 0 `memMiB` uses its parent's share of that
+ * resource.
  */
 export interface ContainerResources {
   /** Guaranteed share: CPUs (may be fractional) and memory. */
@@ -143,7 +148,8 @@ export interface ContainerResources {
   /** Disk space for the sandbox, excluding volumes. */
   readonly diskMiB?: number | undefined;
   /**
-   * Mbit/s of the agent's `network_bandwidth` resource. If absent, the container's share of the link is proportional to `cpus`.
+   * The container's amount of the `network_bandwidth` resource, in Mbit/s. If absent, the container's share of the network link
+   * is proportional to `cpus`.
    */
   readonly networkMbits?: number;
 }
@@ -167,7 +173,7 @@ export interface ContainerSpec extends ContainerResources, WithSecrets {
    * network.
    */
   readonly parent?: string;
-  /** Empty, as is `executorId`, for a standalone container that an operator launched outside any task. */
+  /** Both `frameworkId` and `executorId` are empty for a standalone container, which an operator launches outside any task. */
   readonly frameworkId: string;
   readonly executorId: string;
   /** For a container that was launched through the agent API, this is the container's own ID. */
@@ -185,7 +191,10 @@ export interface ContainerSpec extends ContainerResources, WithSecrets {
   /** Host paths that are bind-mounted into the sandbox or root file system of a process container. */
   readonly volumes: readonly ContainerVolume[];
   readonly environment: Environment;
-  /** The system user to run as. The agent uses its own user if this is absent or if it may not switch users. */
+  /**
+   * The system user to run as. The command runs as the agent's own user if this field is absent or if the agent may not switch
+   * users.
+   */
   readonly user?: string;
   readonly uris: readonly FetchUri[];
 }
@@ -256,7 +265,8 @@ export type CheckResult =
   | { readonly kind: "http"; readonly statusCode: number; readonly message?: string }
   | { readonly kind: "tcp"; readonly connected: boolean; readonly message?: string }
   /**
-   * The check could not run or timed out. `isInconclusive` means that the agent is at fault, so the task's health is unchanged.
+   * The check could not run or timed out. `isInconclusive` means that the cause lies with the agent, so the task's health status
+   * does not change.
    */
   | { readonly kind: "failed"; readonly message: string; readonly isInconclusive?: true };
 
@@ -318,8 +328,8 @@ export interface ContainerUsage {
 }
 
 /**
- * `bytes` and `backlog` count bytes; the other fields count packets. `backlog` and `qlen` are the current queue size, and the
- * other fields are totals since the container started.
+ * Statistics of a container's egress queue. `bytes` and `backlog` count bytes, and the other fields count packets. `backlog` and
+ * `qlen` give the current queue size, and the other fields are totals since the container started.
  */
 export interface NetworkQueue {
   readonly backlog: number;
@@ -331,5 +341,5 @@ export interface NetworkQueue {
   readonly requeues: number;
 }
 
-/** A task label. With the value `true`, setuid programs and file capabilities in the task's image have no effect. */
+/** The name of a task label. If its value is `true`, setuid programs and file capabilities in the task's image have no effect. */
 export const noNewPrivilegesLabel = "MESOLITE_NO_NEW_PRIVILEGES";

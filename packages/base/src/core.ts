@@ -7,7 +7,8 @@
  */
 export interface Core<Event, Effect> {
   /**
-   * @param event something that happened, named in the past tense; it carries every ID and random value needed to handle it
+   * @param event describes something that happened, and is named in the past tense. It carries every ID and random value that the
+   * core needs to handle it.
    * @param nowMs milliseconds since the epoch on the driver's monotonic clock, which never goes back during a core's lifetime
    */
   step(event: Event, nowMs: number): readonly Effect[];
@@ -40,7 +41,8 @@ export interface Recordable<C extends object> {
   /** Creates a core in its initial state. */
   make(): C;
   /**
-   * Returns the state as chunks of text. They reflect the state at the time of the call, so the caller may consume them slowly.
+   * Returns the state as chunks of text. The chunks are a snapshot taken at the time of the call, so the caller may consume them
+   * slowly.
    */
   digest(core: C): Iterable<string>;
   /**

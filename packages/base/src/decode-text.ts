@@ -1,7 +1,7 @@
 import { excerpt, positionOf, type TextOptions } from "./json-text.ts";
 import { err, ok, type Result } from "./result.ts";
 
-// The pure packages compile without the DOM's and Node's types; this class exists in every JavaScript runtime.
+// Declared here because this package compiles without the DOM and Node types. The class exists in every JavaScript runtime.
 declare class TextDecoder {
   constructor(label: string, options: { fatal: boolean });
   decode(bytes: Uint8Array): string;
@@ -31,7 +31,10 @@ export function decodeText(bytes: Uint8Array, charset?: string, { isSecret = fal
 
 type Utf16 = "utf-16le" | "utf-16be";
 
-/** Detects UTF-16 by its byte-order mark or by a zero byte: all expected input starts with an ASCII character. */
+/**
+ * Detects UTF-16 by its byte-order mark or by a zero among the first two bytes. The zero is reliable because all expected input
+ * starts with an ASCII character.
+ */
 function markedEncoding(bytes: Uint8Array): Utf16 | undefined {
   const [first, second] = bytes;
   if ((first === 0xff && second === 0xfe) || (second === 0 && first !== 0)) return "utf-16le";
@@ -39,7 +42,10 @@ function markedEncoding(bytes: Uint8Array): Utf16 | undefined {
   return undefined;
 }
 
-/** `curl -d @FILE` strips line breaks and stops at the first zero byte, so it sends only one character of a UTF-16 file. */
+/**
+ * Decodes UTF-16, and detects a file that was truncated by `curl -d @FILE`. That option strips line breaks and stops at the first
+ * zero byte, so it sends only one character of a UTF-16 file.
+ */
 function decodeUtf16(bytes: Uint8Array, label: Utf16): Result<string> {
   const isWhole = bytes.includes(0) || bytes.length <= 2;
   const text = isWhole ? decodeAs(label, bytes, true) : undefined;

@@ -6,6 +6,9 @@ export interface Env {
   monotonicMs(): number;
   /** Uniform integer in [0, bound). */
   randomInt(bound: number): number;
-  /** Returns a random UUID (RFC 4122, lowercase). The shell generates IDs and passes them to a core in events. */
+  /**
+   * Returns a random UUID (RFC 4122, lowercase). A core does not generate IDs itself: the daemon generates them and passes them
+   * in events.
+   */
   newId(): string;
 }

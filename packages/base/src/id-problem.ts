@@ -1,4 +1,4 @@
-/** NAME_MAX, because IDs are used as directory names. */
+/** The maximum length of an ID. It equals the file name limit (NAME_MAX), because IDs are used as directory names. */
 export const maxIdLength = 255;
 
 /**

@@ -67,7 +67,10 @@ const kinds = {
   controlCharacter: 16,
 } as const;
 
-/** Handwritten JSON is shorter than this. The diagnostic parser is slower than JSON.parse and blocks the daemon's event loop. */
+/**
+ * The maximum length of text whose syntax errors are explained. The diagnostic parser is slower than JSON.parse and blocks the
+ * daemon's event loop, and handwritten JSON is shorter than this anyway.
+ */
 const maxExplainedLength = 1_000_000;
 
 /**

@@ -1,14 +1,14 @@
 const slabSize = 1024;
-/** Longer copies get their own buffer. */
+/** The largest copy that is stored in the shared slab. Longer copies get their own buffer. */
 const maxSlabCopyBytes = 64;
 
 let slab = new Uint8Array(slabSize);
 let used = 0;
 
 /**
- * Returns a copy of bytes[start..end) for long-term storage. Small copies, such as UUIDs, are views into a shared slab, which
- * reduces the cost of 16 bytes from 216 to 96 by avoiding a separate ArrayBuffer. Slabs are small because a single view keeps its
- * whole slab alive.
+ * Returns a copy of bytes[start..end) for long-term storage. Small copies, such as UUIDs, are views into a shared buffer (a
+ * slab). A 16-byte copy then takes 96 bytes of memory instead of 216, because it needs no ArrayBuffer of its own. Slabs are small
+ * because a single view keeps its whole slab alive.
  */
 export function keptBytes(bytes: Uint8Array, start: number, end: number): Uint8Array {
   const length = end - start;

@@ -1,9 +1,10 @@
 /**
- * The index of a rotated task log, shared by the log writer and the readers. It lies in the sandbox beside the log, and records at which
- * offset of the whole stream each file starts. Files are identified by inode, because rotation changes their names.
+ * The index of a rotated task log, shared by the log writer and the readers. It is stored in the sandbox next to the log, and
+ * records the offset in the whole stream at which each file starts. Files are identified by inode, because rotation changes their
+ * names.
  *
- * The writer replaces the index before it renames any file. A reader that opens a file and then reads the index therefore finds the file
- * there. A log without an index has never been rotated and starts at offset 0.
+ * The writer replaces the index before it renames any file. If a reader opens a file first and reads the index afterwards, the
+ * index therefore always lists that file. A log without an index has never been rotated and starts at offset 0.
  */
 export const logStreams = ["stdout", "stderr"] as const;
 export type LogStream = (typeof logStreams)[number];
@@ -14,9 +15,12 @@ export interface LogIndexEntry {
   readonly offset: number;
 }
 
-/** Every rotation renames all rotated files, and one process rotates the logs of all tasks of an agent. */
+/**
+ * The maximum number of rotated files per log. It is limited because every rotation renames all of them, and a single process
+ * rotates the logs of all tasks on an agent.
+ */
 export const maxRotatedFiles = 100;
-/** More than an index of `maxRotatedFiles` needs. Readers ignore the rest. */
+/** How many bytes of an index file are read. This is more than an index of `maxRotatedFiles` entries needs. */
 export const maxLogIndexBytes = 16_384;
 
 export function logIndexName(stream: LogStream): string {
@@ -46,7 +50,7 @@ function isEntry(value: unknown): value is LogIndexEntry {
   return typeof inode === "number" && Number.isInteger(offset) && offset >= 0 && offset < 2 ** 52;
 }
 
-/** The message for a reader that has skipped bytes. */
+/** Returns the message that tells a reader how many bytes it missed because of log rotation. */
 export function deletedText(bytes: number, name: string): string {
   return `${bytes} bytes of ${name} are not shown: log rotation has deleted them`;
 }

@@ -13,7 +13,7 @@ const maxLength = 1_000;
 const defaultMaxSize = 1_000;
 
 /**
- * Compiles a pattern. The error is a sentence fragment, to which the caller prepends the subject.
+ * Compiles a pattern. An error message has no subject (for example, "is longer than…"), so the caller must prepend one.
  * @param maxSize the limit on RE2's program size, which is a few instructions per character after repetitions are expanded
  */
 export function compilePattern(text: string, maxSize = defaultMaxSize): Result<Pattern> {
@@ -30,7 +30,8 @@ export function compilePattern(text: string, maxSize = defaultMaxSize): Result<P
 }
 
 /**
- * The cache size for patterns of constraints that are waiting for offers. The oldest entry is evicted, and recompiled on demand.
+ * The maximum number of compiled patterns in the cache. The cache serves constraints, which are matched against every offer. When
+ * it is full, the oldest pattern is evicted, and is compiled again on demand.
  */
 const maxCached = 1_000;
 

@@ -1,6 +1,7 @@
 /**
  * Locates a program that a daemon starts as a separate process or thread. The program is in the same directory as the calling
- * module, whether compiled or bundled. If tests run the calling module from source, the compiled program is returned.
+ * module, in both the compiled and the bundled layout. If tests run the calling module from source, the compiled program is
+ * returned.
  * @param moduleUrl the caller's `import.meta.url`
  * @param name the program's module name, without the extension
  * @returns a file URL

@@ -9,7 +9,7 @@ export class Random {
   private d: number;
 
   constructor(seed: number) {
-    // A splitmix step per word, so that neighbouring seeds give unrelated sequences.
+    // Derives each word of the state with one splitmix step, so that neighbouring seeds give unrelated sequences.
     let s = seed >>> 0;
     const next = (): number => {
       s = (s + 0x9e3779b9) >>> 0;

@@ -2,7 +2,7 @@
 
 const mask = "***";
 
-/** The user name is masked as well, because it is often a token. */
+/** Matches the credentials in a URL. The match includes the user name, because that is often a token. */
 const login = /(:\/\/)[^\s/]*@/g;
 const secretParameter = /([?&][\w.-]{0,32}(?:pass|pwd|secret|token|sig|key|credential)[\w.-]{0,32}=)[^&\s"']+/gi;
 
@@ -12,8 +12,8 @@ export function redactUrls(text: string): string {
 }
 
 /**
- * Like `redactUrls`, for a text about one known URL. It also finds a password with an unescaped `/` or space, and the part of it that a file
- * name derived from the URL contains.
+ * Like `redactUrls`, for a text that mentions one known URL. Knowing the URL, it can also mask a password that contains an
+ * unescaped `/` or space, even if only the end of that password appears in a file name derived from the URL.
  */
 export function redactUrlIn(text: string, url: string): string {
   const known = loginOf(url);
@@ -22,7 +22,10 @@ export function redactUrlIn(text: string, url: string): string {
   return redactUrls(parts.reduce((rest, part) => rest.replaceAll(`${part}@`, `${mask}@`), text));
 }
 
-/** The text between the scheme and the last `@`, unless that `@` is only part of the path, as in `https://host:8443/tool@1.2.tgz`. */
+/**
+ * Returns the text between the scheme and the last `@`. Returns undefined if that `@` belongs to the path, as in
+ * `https://host:8443/tool@1.2.tgz`.
+ */
 function loginOf(url: string): string | undefined {
   const rest = url.replace(/^[a-z][a-z0-9+.-]*:\/\//i, "");
   const at = rest.lastIndexOf("@");

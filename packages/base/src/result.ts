@@ -1,6 +1,6 @@
 /**
- * A value or an error. Expected errors are returned as values; exceptions are for bugs (InvariantError) and for failures in the
- * shell.
+ * A value or an error. Expected errors are returned as values. Exceptions are for bugs (InvariantError) and for failures in code
+ * that performs I/O.
  */
 export type Result<T, E = string> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: E };
 

@@ -1,7 +1,7 @@
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 const dayMs = 24 * hourMs;
-/** Mesos caps durations at 2^63 ns, so a year or more is treated as forever. */
+/** Durations of this length (one year) or more count as forever. Mesos has no infinite duration: its maximum is 2^63 ns. */
 export const endlessMs = 365 * dayMs;
 
 /**

@@ -6,7 +6,7 @@ export interface Put {
   readonly value: Uint8Array | undefined;
 }
 
-/** Requests that the driver make `puts` durable before it performs any other effect of the batch. */
+/** Requests that the driver write `puts` durably before it performs any other effect of the batch. */
 export interface Persist {
   readonly kind: "persist";
   readonly puts: readonly Put[];
@@ -22,16 +22,16 @@ export interface LogLine {
 /** The effects that all cores share. The driver performs them itself. */
 export type CommonEffect<Timer> = Persist | LogLine | SetTimer<Timer> | ClearTimer;
 
-/** The context of one step of a core: the state that the rules read and modify, and the effects collected so far. */
+/** The context in which a core handles one event: the state to read and modify, and the effects collected so far. */
 export interface TurnOf<State, Effect> {
   readonly state: State;
   readonly nowMs: number;
   readonly effects: Effect[];
-  /** All store writes of this step. They are combined into one `persist` effect. */
+  /** All store writes made while handling this event. They are combined into one `persist` effect. */
   readonly puts: Put[];
 }
 
-/** Any turn that accepts `Effect`. */
+/** Any event-handling context (see `TurnOf`) that can collect an `Effect`. */
 interface EffectSink<Effect> {
   readonly effects: { readonly push: (effect: Effect) => unknown };
 }
@@ -53,7 +53,7 @@ export function clearTimer(turn: EffectSink<ClearTimer>, id: string): void {
   turn.effects.push({ kind: "clearTimer", id });
 }
 
-/** Returns the effects of a completed step, with the store writes first. */
+/** Returns the effects collected while handling an event, with the store writes first. */
 export function finishTurn<Effect>({ puts, effects }: TurnOf<unknown, Effect | Persist>): readonly (Effect | Persist)[] {
   return puts.length === 0 ? effects : [{ kind: "persist", puts }, ...effects];
 }

@@ -43,8 +43,8 @@ export type LaunchProgress =
   | { readonly kind: "starting" };
 
 /**
- * The main process exited. Reported exactly once per started container and containerizer object, and never before its `launch`
- * has resolved.
+ * Reports that a container's main process exited. Each containerizer object reports this exactly once for each started container,
+ * and never before the container's `launch` call has resolved.
  */
 export interface ContainerExited {
   readonly containerId: string;
@@ -64,14 +64,14 @@ export type ContainerSignal = "SIGTERM" | "SIGKILL";
 export interface Containerizer {
   /**
    * Creates the sandbox, fetches the URIs, and starts the command, if there is one. `attempt` counts from 1, and must increase
-   * when a container id is launched again after `neverStarted`. Resolves when the command is running or is certain never to run.
+   * when a container that was recovered as `neverStarted` is launched again. Resolves when the command is running or is certain
+   * never to run.
    */
   launch(spec: ContainerSpec, attempt: number, progress?: (step: LaunchProgress) => void): Promise<LaunchOutcome>;
   /**
-   * Signals every process of the container and of its nested containers. A container without a command exits after all its nested
-   * containers have. Does nothing for unknown or exited containers. A launch in progress is cancelled with the outcome `failed`,
-   * unless the command has already started, in which case it is signalled. Resolves when the signal is sent. `onExit` reports the
-   * exit.
+   * Signals every process of the container and of its nested containers. A container without a command exits once all its nested
+   * containers have exited. Does nothing for unknown or exited containers. If the launch is still in progress and the command has
+   * not started, the launch is cancelled with the outcome `failed`. Resolves when the signal is sent. `onExit` reports the exit.
    */
   kill(containerId: string, signal: ContainerSignal): Promise<void>;
   /**

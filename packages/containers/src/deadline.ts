@@ -12,9 +12,9 @@ export function timerLimit(timeoutMs: number): number | undefined {
 }
 
 /**
- * Runs `work` with a signal that aborts after `timeoutMs` (0 means never) or when `other` aborts. The pending timer keeps the
- * signal alive. A signal from `AbortSignal.any` over `AbortSignal.timeout` can be garbage-collected before it fires, which would
- * leave the work running forever (nodejs/node#57736).
+ * Runs `work` with a signal that aborts after `timeoutMs` (0 means never) or when `other` aborts. This uses its own timer, which
+ * keeps the signal alive. The alternative, combining `AbortSignal.timeout` with `AbortSignal.any`, is unsafe: that signal can be
+ * garbage-collected before it fires, and the work would then run forever (nodejs/node#57736).
  * @param work must settle soon after its signal aborts
  */
 export async function within<T>(timeoutMs: number, work: (signal: AbortSignal) => Promise<T>, other?: AbortSignal): Promise<T> {

@@ -21,8 +21,8 @@ const DEFAULT_PORTS = { begin: 31000, end: 32000 };
 
 /**
  * Returns the agent's resources: those in `--resources`, plus detected values for any of cpus, mem, disk and ports that the flag
- * omits. Detection leaves 1 GB of memory and 5 GB of disk for the system, or half on a small machine. `cpus:0` disables detection
- * of CPUs. Detected resources also belong to `defaultRole`.
+ * omits. Detection leaves 1 GB of memory and 5 GB of disk for the system, or half of the total on a small machine. `cpus:0`
+ * disables detection of CPUs. Detected resources also belong to `defaultRole`.
  */
 export function agentResources(flag: string, defaultRole: string, machine: DetectedMachine): Result<Resources> {
   const given = parseResources(flag, defaultRole);

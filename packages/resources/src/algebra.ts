@@ -4,8 +4,8 @@ import { addRanges, rangesContain, subtractRanges } from "./ranges.ts";
 import { fromMillis, toMillis } from "./scalar.ts";
 import { addSets, setContains, subtractSets } from "./sets.ts";
 
-// Left operands must be normalized, which results of these functions, of parsing and of `normalize` are. Right operands can be
-// any list.
+// Arithmetic on resource lists. The left operand must be normalized, and the right operand can be any list. These functions, the
+// parsers and `normalize` all return normalized lists.
 
 /** Merges entries of the same kind and drops empty entries. */
 export function normalize(resources: Resources): Resources {
@@ -21,7 +21,10 @@ export function addResources(left: Resources, right: Resources): Resources {
   return result;
 }
 
-/** Longer lists, as on agents with many reservations or volumes, use an index to avoid comparing every pair of entries. */
+/**
+ * The maximum length of a list that is added without an index. Longer lists, as on agents with many reservations or volumes, use
+ * an index to avoid comparing every pair of entries.
+ */
 const maxUnindexedLength = 16;
 
 function addMany(result: Resource[], more: Resources): void {
@@ -51,7 +54,7 @@ function keyOf({ name, reservations, disk }: Resource): string {
 export function sumResources(lists: Iterable<Resources>): Resources {
   const result: Resource[] = [];
   for (const list of lists) for (const resource of list) addTo(result, resource);
-  return result.slice(); // Trim the array: one that has grown keeps 16 spare slots, and there is one such array per task.
+  return result.slice(); // Copy the array to save memory. An array that has grown keeps 16 spare slots, and there is one such array per task.
 }
 
 function addTo(result: Resource[], resource: Resource): void {

@@ -11,7 +11,10 @@ export function formatResources(resources: Resources): string {
   return resources.length === 0 ? "{}" : resources.map(formatResource).join("; ");
 }
 
-/** `disk(allocated: web)(reservations: [(DYNAMIC,web,ops)])[MOUNT:/mnt,id:/data]{REV}<SHARED>:10` */
+/**
+ * Formats one resource, for example:
+ * `disk(allocated: web)(reservations: [(DYNAMIC,web,ops)])[MOUNT:/mnt,id:/data]{REV}<SHARED>:10`
+ */
 export function formatResource(resource: Resource): string {
   const stack = resource.reservations ?? [];
   return [

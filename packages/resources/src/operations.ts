@@ -44,8 +44,8 @@ export function operationConversion(operation: Offer_Operation): Result<Conversi
 
 /**
  * RESERVE: the last reservation of each entry is the new one.
- * @param source the resources to consume, which may have any reservations but must have the same quantity; defaults to
- * `resources` without their last reservation
+ * @param source the resources to consume. They may have any reservations, but must have the same quantity as `resources`. The
+ * default is `resources` without their last reservation.
  */
 export function reserveConversion(resources: Resources, source: Resources = []): Result<Conversion> {
   for (const resource of resources) {
@@ -131,7 +131,8 @@ export function checkpointedOf(resources: Resources): Resources {
 }
 
 /**
- * Returns an agent's total: the resources from its flags, with each checkpointed resource replacing the one it was created from.
+ * Returns an agent's total resources. These are the resources from its flags, in which each checkpointed reservation or volume
+ * replaces the resource that it was created from.
  */
 export function withCheckpointed(total: Resources, checkpointed: Resources): Result<Resources> {
   let result = total;

@@ -74,10 +74,13 @@ export function subtractRanges(left: readonly Range[], right: readonly Range[]):
   return rest;
 }
 
-/** Up to this many ranges are added or subtracted one by one. Each step copies the list but examines only the affected ranges. */
+/**
+ * The maximum number of ranges that are added or subtracted one at a time. Each such operation copies the list but examines only
+ * the affected ranges.
+ */
 const maxIncrementalRanges = 4;
 
-/** Returns the list with the ranges that overlap `span` replaced. */
+/** Returns a copy of the list in which the ranges that overlap `span` are replaced by the result of `by`. */
 function replaced(ranges: Ranges, span: Range, by: (touched: Ranges) => readonly Range[]): Ranges {
   const from = firstEndingFrom(ranges, span.begin);
   let to = from;
@@ -132,7 +135,7 @@ export function rangesEqual(left: readonly Range[], right: readonly Range[]): bo
   return a.length === b.length && a.every((r, i) => r.begin === b[i]?.begin && r.end === b[i]?.end);
 }
 
-/** `[31000-32000, 33000-33001]` */
+/** Formats ranges as in `[31000-32000, 33000-33001]`. */
 export function formatRanges(ranges: readonly Range[]): string {
   return `[${ranges.map((r) => `${r.begin}-${r.end}`).join(", ")}]`;
 }

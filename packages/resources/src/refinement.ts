@@ -2,15 +2,17 @@ import type { Reservation, Resource, Resources } from "./types.ts";
 import { hasRefinedReservations } from "./predicates.ts";
 
 /**
- * A resource has three forms. *Post-refinement*, used internally, has a `reservations` stack and no `role` or `reservation`.
- * *Pre-refinement*, used before Mesos 1.4 and still sent by agents without refined reservations, has `role` ("*" if unreserved)
- * and, if dynamic, `reservation`. The *endpoint* form has both sets of fields, so that any client can read it.
+ * A resource has three forms. The *post-refinement* form is used internally. It has a `reservations` stack and no `role` or
+ * `reservation`.
+ * The *pre-refinement* form was used before Mesos 1.4, and agents without refined reservations still send it. It has `role` ("*"
+ * if unreserved) and, for a dynamic reservation, `reservation`. The *endpoint* form has both sets of fields, so that any client
+ * can read it.
  */
 export function toPostRefinement(resources: Resources): Resources {
   return resources.every(isPostRefinement) ? resources : resources.map(resourceToPostRefinement);
 }
 
-/** Whether the old fields are absent. */
+/** Whether the pre-refinement fields `role` and `reservation` are absent. */
 export function isPostRefinement(resource: Resource): boolean {
   return resource.role === undefined && resource.reservation === undefined;
 }

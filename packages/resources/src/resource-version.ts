@@ -1,8 +1,8 @@
 /**
- * An agent generates a new resource version whenever in-flight launches must no longer be accepted. Messages can be reordered
- * across connections, so the versions of Mesolite agents are ordered: a timestamp in milliseconds, then random bits that stay the
- * same while the agent runs. They are marked as version 1 UUIDs, because a Mesos 1.5 master aborts on a version above 5. Earlier
- * releases marked them as version 7. Apache Mesos agents send version 4 UUIDs, which are unordered.
+ * An agent generates a new resource version whenever it must reject the launches that are still in flight. Messages can be
+ * reordered across connections, so the versions of Mesolite agents are ordered. Each consists of a timestamp in milliseconds,
+ * followed by random bits that stay the same until the agent restarts. The UUID version field is set to 1, because a Mesos 1.5
+ * master aborts if it is above 5. Earlier releases set it to 7. Apache Mesos agents send version 4 UUIDs, which are unordered.
  */
 import type { Random } from "@mesolite/base";
 
@@ -24,8 +24,8 @@ export function isEarlierVersion(version: Uint8Array, other: Uint8Array): boolea
 }
 
 /**
- * Returns whether both versions come from the same run of an agent process, and false if either is unordered. This matters
- * because the clock may have been set back between runs.
+ * Returns whether both versions come from the same run of an agent process. Returns false if either is unordered. Timestamps from
+ * different runs are not reliable, because the clock may have been set back in between.
  */
 export function isOfSameRun(version: Uint8Array, other: Uint8Array): boolean {
   return isOrdered(version) && isOrdered(other) && version.every((byte, i) => i < timeChars / 2 || byte === other[i]);

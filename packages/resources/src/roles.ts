@@ -5,7 +5,7 @@ export function isStrictSubrole(role: string, ancestor: string): boolean {
   return role.length > ancestor.length && role[ancestor.length] === "/" && role.startsWith(ancestor);
 }
 
-/** "a/b/c" -> ["a/b", "a"]: nearest first. */
+/** Returns a role's ancestors, nearest first: "a/b/c" gives ["a/b", "a"]. */
 export function roleAncestors(role: string): readonly string[] {
   const result: string[] = [];
   for (let i = role.lastIndexOf("/"); i > 0; i = role.lastIndexOf("/", i - 1)) result.push(role.slice(0, i));

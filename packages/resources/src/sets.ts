@@ -23,7 +23,7 @@ export function setContains(left: readonly string[], right: readonly string[]): 
   return right.every(lookup(left, right));
 }
 
-/** `{a, b}` */
+/** Formats a set as in `{a, b}`. */
 export function formatSet(items: readonly string[]): string {
   return `{${items.join(", ")}}`;
 }

@@ -1,9 +1,9 @@
 import type { Resource } from "@mesolite/wire";
 
 /**
- * A multiset of resources. Values are immutable; functions return new arrays. The form that the algebra works on has
- * `reservations` instead of the old `role` and `reservation` fields (see `toPostRefinement`) and at most one entry for
- * everything that merges (see `normalize`). n copies of one shared volume are n equal entries.
+ * An immutable multiset of resources. Functions return new arrays. The arithmetic functions expect `reservations` instead of the
+ * old `role` and `reservation` fields (see `toPostRefinement`), and expect entries of the same kind to be merged (see
+ * `normalize`). Shared volumes are not merged: n copies of one volume are n equal entries.
  */
 export type Resources = readonly Resource[];
 

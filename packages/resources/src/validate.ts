@@ -114,7 +114,10 @@ function stackProblem(stack: readonly Reservation[]): string | undefined {
   return undefined;
 }
 
-/** With a single reservation, the old fields may be set in addition to the stack, but they must agree with it. */
+/**
+ * A resource with a single reservation may set the old `role` and `reservation` fields in addition to `reservations`, but their
+ * values must agree.
+ */
 function agreementProblem(resource: Resource, only: Reservation): string | undefined {
   if (resource.role !== undefined && resource.role !== only.role) {
     return `'role' is '${resource.role}', but the reservation's role is '${only.role ?? ""}'`;

@@ -13,8 +13,8 @@ export function setLimits(cgroups: Cgroups, id: string, { cpu, memory, pids }: L
 }
 
 /**
- * Updates the limits of a running container. A previous agent may have started it without a cgroup, or with cgroup v1 and without
- * the pids controller.
+ * Updates the limits of a running container. If a previous agent started the container, it may have no cgroup or, with cgroup v1,
+ * no pids controller.
  */
 export function changeLimits(cgroups: Cgroups, id: string, { cpu, memory, pids }: Limits): void {
   if (cpu && cgroups.exists(id)) writeCpu(cgroups, id, cpu.cpus, cpuQuotaUs(cpu.maxCpus) ?? "none");
@@ -80,7 +80,7 @@ export function cpuQuotaUs(cpuLimit: number | undefined): number | undefined {
   return Math.max(1000, Math.floor(cfsPeriodUs * cpuLimit));
 }
 
-/** The same minimum as in Mesos. Less memory is not enough for a shell. */
+/** The lowest memory limit that a container gets, the same as in Mesos. Even `/bin/sh` cannot run with less. */
 const minMemMiB = 32;
 
 export function memoryBytes(memMiB: number): number {

@@ -24,8 +24,9 @@ export interface CgroupRoots {
 }
 
 /**
- * One of these controllers, the container's "home", tracks its processes. Every hierarchy that a process joins slows its launch,
- * and `pids` can also stop forks during a kill, so `freezer` is not used when `pids` is enabled.
+ * Each container's processes are tracked by one of these controllers, called its "home". The home is `pids` if that controller is
+ * enabled, and `freezer` otherwise. Using both would slow down launches, and `pids` can stop forks during a kill just as
+ * `freezer` can.
  */
 const homes = ["freezer", "pids"] as const;
 /** A container is added to this controller only after it has been running for a while. */
@@ -44,7 +45,8 @@ export function cgroupsV1(
     (one) => one === home || (one === "blkio" ? wanted.includes(one) : one !== deferredController && !isHome(one)),
   );
   /**
-   * Containers created by this process. Those of a previous agent may be in other hierarchies, depending on that agent's flags.
+   * The containers that this process created. Containers from a previous agent may be in other hierarchies, depending on that
+   * agent's flags.
    */
   const created = new Set<string>();
 

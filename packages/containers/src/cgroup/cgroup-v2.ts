@@ -54,8 +54,8 @@ export function cgroupsV2(
     write: (id, _controller, file, text) => files.write(`${path(id)}/${file}`, text),
     joins: (id) => [`${path(id)}/leaf/cgroup.procs`],
     pids(id) {
-      // The caller kills these pids individually. cgroup.kill would kill the supervisor before it could record the command's exit
-      // status.
+      // The caller kills these pids individually, because writing to cgroup.kill would also kill the supervisor before it could
+      // record the command's exit status.
       return exists(id) ? pidsBelow(files, path(id), "cgroup.procs", nesting.childrenOf(id).map(path)) : undefined;
     },
     count: (id) => ({

@@ -30,7 +30,7 @@ export interface Cgroups {
   read(containerId: string, controller: Controller, file: string): string | undefined;
   /** @throws the system error if the kernel rejects the write */
   write(containerId: string, controller: Controller, file: string, text: string): void;
-  /** Returns the `cgroup.procs` files that a process writes its pid to in order to join the container. */
+  /** Returns the container's `cgroup.procs` files. A process joins the container by writing its pid to each of them. */
   joins(containerId: string): readonly string[];
   /**
    * Returns the container's pids, including those in child cgroups that it created but excluding nested containers. Returns
@@ -52,7 +52,7 @@ export interface Cgroups {
   list(): readonly string[];
 }
 
-/** Access to the cgroup file system. Tests replace it to cover the cgroup version that the host lacks. */
+/** Access to the cgroup file system. Tests use a fake implementation to cover the cgroup version that the host does not have. */
 export interface CgroupFiles {
   mkdir(path: string): void;
   /** Runs off the main thread, because the kernel holds its cgroup lock for a long time while many processes are starting. */

@@ -5,7 +5,9 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { err, ok, type Result } from "@mesolite/base";
 
-/** The same name as in Mesos, because operators' drop-in files and monitoring tools refer to it. */
+/**
+ * The name of the systemd slice. It is the same as in Mesos, because operators' drop-in files and monitoring tools refer to it.
+ */
 const sliceName = "mesos_executors.slice";
 
 export interface SystemdOptions {
@@ -22,8 +24,8 @@ export interface SystemdOptions {
 
 /**
  * Starts the slice.
- * @returns the `cgroup.procs` files that a process writes its pid to in order to outlive the agent's unit; empty if systemd is
- * not running
+ * @returns the slice's `cgroup.procs` files. A process that writes its pid to them outlives the agent's unit. The list is empty
+ * if systemd is not running.
  */
 export function executorsSlice({ runtimeDirectory, hierarchy, systemctl }: SystemdOptions): Result<readonly string[]> {
   if (!existsSync(runtimeDirectory)) return ok([]);

@@ -38,7 +38,10 @@ function mountsV1({ hierarchy }: CgroupRoots): Readonly<Record<string, string>> 
   return Object.fromEntries(links.map(({ name }) => [name, basename(readlinkSync(`${hierarchy}/${name}`))]));
 }
 
-/** Since Linux 6.10, cgroup v1 accounts for a disk's I/O only after some cgroup has had a limit on that disk, however briefly. */
+/**
+ * Enables I/O accounting for all disks. Since Linux 6.10, cgroup v1 counts a disk's I/O only after a limit has been set on that
+ * disk at least once, in any cgroup.
+ */
 function enableIoAccounting({ hierarchy, root }: CgroupRoots): void {
   const directory = `${hierarchy}/blkio/${root}`;
   mkdirSync(directory, { recursive: true });

@@ -72,7 +72,10 @@ class Subject {
   }
 }
 
-/** Returns the specs of a container without a command and of nested containers that share its limits. */
+/**
+ * Returns the specs of a group: a parent container without a command, followed by nested containers that share the parent's
+ * limits.
+ */
 function groupOf(harness: ContractHarness, ...behaviours: readonly Behaviour[]): readonly [ContainerSpec, ...ContainerSpec[]] {
   const group: ContainerSpec = { ...harness.spec({ kind: "forever" }), command: { kind: "none" } };
   const nested = behaviours.map((behaviour) => ({

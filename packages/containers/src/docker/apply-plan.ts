@@ -1,11 +1,17 @@
-/** Applies a launch plan to the request that creates a Docker container, and changed limits to the request that updates one. */
+/**
+ * Applies a launch plan to the request that creates a Docker container. Also builds the request that updates a container's
+ * limits.
+ */
 import { existsSync } from "node:fs";
 import { err, ok, type Result } from "@mesolite/base";
 import { cfsPeriodUs, cpuQuotaUs, cpuShares, memoryBytes } from "../cgroup/cgroup-limits.ts";
 import type { LaunchPlan, Limits } from "../launch-plan.ts";
 import type { ContainerBody } from "./run-options.ts";
 
-/** The variables and the limits that the task's Docker parameters have already set in `body` take precedence. The caller stores the addresses. */
+/**
+ * Adds the plan's settings to `body`. Variables and limits that the task's Docker parameters have already set there take
+ * precedence. The plan's addresses are not applied: the caller stores them.
+ */
 export function applyPlan(body: ContainerBody, plan: LaunchPlan): Result<void> {
   const problem = unsupportedPart(plan);
   if (problem !== undefined) return err(problem);
@@ -48,7 +54,8 @@ function limitFields({ cpu, memory, pids }: Limits): Record<string, number> {
 }
 
 /**
- * Returns the body of `POST /containers/{id}/update`. There, 0 or a missing field means "unchanged", so a memory limit cannot be removed.
+ * Returns the body of `POST /containers/{id}/update`. In that request, 0 or a missing field means "unchanged", so a memory limit
+ * cannot be removed.
  * @param current the container's `HostConfig`
  */
 export function updateBody(
@@ -60,7 +67,7 @@ export function updateBody(
   const swap = MemorySwap > 0 ? MemorySwap - Memory : undefined;
   return {
     ...fields,
-    // The engine limits memory and swap together. Keep the amount of swap.
+    // The engine's swap limit covers memory plus swap. Adjust it so that the amount of swap stays the same.
     ...(fields["Memory"] !== undefined && swap !== undefined && { MemorySwap: fields["Memory"] + swap }),
     ...(limits.cpu && fields["CpuQuota"] === undefined && CpuQuota > 0 && { CpuQuota: -1 }),
   };

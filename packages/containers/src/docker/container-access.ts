@@ -1,6 +1,7 @@
 /**
- * Gives the user of a Docker container access to its sandbox and volumes. The user comes from the task or from the image. Groups must be known
- * before the container is created, and a user name can be resolved only afterwards, so there are two steps.
+ * Gives the user of a Docker container access to its sandbox and volumes. The user comes from the task or from the image. This
+ * takes two calls, because the groups must be known before the container is created, but a user name can be resolved only after
+ * that.
  */
 import { relative } from "node:path";
 import { type ContainerSpec, type ContainerVolume, ok, type Result, volumesOf } from "@mesolite/base";
@@ -36,7 +37,7 @@ export async function chownForContainer(
   readUsers: () => Promise<ReadonlyMap<string, number>>,
 ): Promise<Result<Owner | undefined>> {
   const volumes = volumesOf(spec);
-  // The engine refuses to start a container whose user does not exist in the image.
+  // The fallback to root is harmless, because the engine refuses to start a container whose user does not exist in the image.
   const uid = knownUid(user) ?? (await readUsers()).get(nameOf(user)) ?? 0;
   if (uid === 0) {
     const hasPersistent = volumes.some((volume) => persistentDirectory(volume) !== undefined);

@@ -62,13 +62,15 @@ export function createBody(spec: ContainerSpec, docker: DockerSpec, settings: Do
 }
 
 /**
- * Limits the engine's own copy of the output, which the `json-file` driver lets grow without limit. That driver is also slow, so it must
- * not hold up the attached stream: the engine discards output that is still unread 2 s after the exit. The task's `log-opt` values win.
+ * Limits the size of the engine's own log of the container's output, which is unlimited with the `json-file` driver. Also makes
+ * that driver non-blocking. It is slow and would otherwise delay the attached stream, and the engine discards output that is
+ * still unread 2 s after the container exits. The task's `log-opt` values take precedence.
  */
 export function limitEngineLog({ HostConfig }: ContainerBody, defaultDriver: string | undefined): void {
   const given = HostConfig["LogConfig"] as { readonly Type: string; readonly Config: object } | undefined;
   const Type = given?.Type || defaultDriver;
-  // Podman reports no default driver. It has no `max-file` or `mode`, and its drivers without files ignore `max-size`.
+  // An empty type means Podman, which reports no default driver. Podman does not support `max-file` or `mode`. `max-size` is
+  // safe, because drivers that write no files ignore it.
   if (Type === "") HostConfig["LogConfig"] = { Type, Config: { "max-size": "10m", ...given?.Config } };
   if (Type !== "json-file") return;
   HostConfig["LogConfig"] = { Type, Config: { "max-size": "5m", "max-file": "2", mode: "non-blocking", ...given?.Config } };
@@ -94,8 +96,8 @@ function commandFields(command: ContainerCommand): Pick<ContainerBody, "Cmd" | "
 }
 
 /**
- * Prefers `Binds`, for which the engine creates a missing source directory. A path with a colon can only be expressed in
- * `Mounts`, and then the launch code must create the directory.
+ * Adds a bind mount. It goes into `Binds` if possible, because the engine then creates a missing source directory. A path with a
+ * colon can only be expressed in `Mounts`, in which case the launch code must create the directory.
  */
 function addBind({ HostConfig }: ContainerBody, bind: { source: string; target: string; mode?: "ro" | "rw" }): void {
   const { source, target, mode } = bind;

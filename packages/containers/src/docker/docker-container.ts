@@ -15,9 +15,12 @@ export interface DockerContainer {
   readonly sandboxDir: string;
   /** The parent of a nested container. The two share a network, and the nested one is stopped when the parent exits. */
   readonly parent: DockerContainer | undefined;
-  /** A holder has no command of its own. It exits after all its nested containers have exited. */
+  /**
+   * Whether the container is a holder: it has no command of its own and only hosts nested containers. It exits after all of them
+   * have exited.
+   */
   readonly isHolder: boolean;
-  /** The most recent signal that a holder was asked to stop with. */
+  /** For a holder, the signal of the most recent kill request. */
   requestedSignal?: ContainerSignal;
   cpus: number;
   memMiB: number;

@@ -188,7 +188,7 @@ export class DockerContainerizer implements Containerizer {
     this.#stopIfEmpty(container);
   }
 
-  /** Stops a holder that was asked to stop, once it has no nested containers left. */
+  /** If a kill was requested for this holder (a container without a command), stops it once it has no nested containers left. */
   #stopIfEmpty(holder: DockerContainer | undefined): void {
     if (holder?.requestedSignal && holder.phase === "running" && this.#nestedIn(holder).length === 0)
       void this.#sendSignal(holder, holder.requestedSignal);
@@ -294,7 +294,7 @@ export class DockerContainerizer implements Containerizer {
         const keep = ({ stream, bytes }: SessionOutput): Promise<void> => this.#logs.append(containerId, stream, bytes);
         return probeByExec(this.#engine, container.engineId, probe, timeoutMs, probe.keepsOutput ? keep : undefined);
       }
-      // The inspect request after the start may have failed.
+      // The network is still unknown if the inspect request failed after the container started.
       if (container.network === "unknown") await within(timeoutMs, (signal) => this.#refresh(container, signal));
       return probeNetwork(container, probe, timeoutMs, runner);
     };
@@ -351,7 +351,7 @@ export class DockerContainerizer implements Containerizer {
     await setImmediate(); // Let the launch promise resolve before the exit is reported.
     const response = await waitForExit(this.#engine, container.engineId, this.#closing.signal);
     if (response === "closing") return;
-    container.phase = "ended"; // This prevents new nested containers.
+    container.phase = "ended"; // From here on, no new container can be nested in this one.
     await Promise.all(
       this.#nestedIn(container).map(async (nested) => {
         await this.kill(nested.containerId, "SIGKILL");

@@ -42,8 +42,8 @@ export async function waitForExit(
 export function memoryLimitationOf(response: InspectResponse): Limitation | undefined {
   const { OOMKilled, ExitCode } = response.State;
   const { Memory = 0 } = response.HostConfig;
-  // The engine also sets OOMKilled when one of several processes was killed and the container still succeeded, and when the whole
-  // host ran out of memory.
+  // OOMKilled alone does not prove that the container failed at its own limit. The engine also sets it if one of several
+  // processes was killed but the container still succeeded, or if the whole host ran out of memory.
   if (!OOMKilled || ExitCode === 0 || Memory === 0) return undefined;
   const limit = formatBytes(Memory);
   return {

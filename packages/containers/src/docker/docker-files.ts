@@ -24,8 +24,8 @@ export class DockerFiles {
   }
 
   /**
-   * Returns the log position reached by an earlier release, which copied the engine's log itself. Its position file records the
-   * sizes of the sandbox's log files at the point when all entries before a given second had been copied.
+   * Returns how far an earlier release got in copying the engine's log to the sandbox. That release wrote a position file with a
+   * timestamp, and with the sizes that the sandbox's log files had once all older entries were copied.
    */
   copiedByEarlierRelease(containerId: string, sandboxDir: string): LogGap | undefined {
     try {

@@ -14,7 +14,7 @@ export interface DockerIsolationOptions {
   readonly log: (message: string) => void;
 }
 
-/** The same as for process containers. */
+/** How often the containers are polled. The interval is the same as for process containers. */
 const pollIntervalMs = 2000;
 
 export class DockerIsolation {
@@ -80,7 +80,7 @@ export class DockerIsolation {
   }
 }
 
-/** Expensive: the engine visits every file of the layer. */
+/** Returns the size of a container's writable layer. This is expensive, because the engine visits every file in the layer. */
 async function writableLayerBytes(engine: Engine, engineId: string): Promise<number> {
   const query = { size: "1" };
   const { SizeRw = 0 } = await engine.call<{ SizeRw?: number }>({ method: "GET", path: `/containers/${engineId}/json`, query });

@@ -44,7 +44,7 @@ export interface DockerLaunchDependencies {
   readonly switchUser: boolean;
 }
 
-/** The same timeout as for other engine requests. */
+/** The timeout for attaching to a container's output. It is the same as for other engine requests. */
 const attachTimeoutMs = 60_000;
 
 type Started = Extract<LaunchOutcome, { kind: "started" }>;

@@ -1,6 +1,7 @@
 /**
- * Copies the output of a Docker container, in the log writer. The writer attaches before the container starts and receives the raw bytes.
- * The engine's own log alters and loses bytes, so it is only used to fill a gap after a restart of the engine or the writer.
+ * Copies the output of a Docker container to its sandbox. This code runs in the log writer process, which attaches before the
+ * container starts and receives the raw bytes. The engine's own log alters and loses bytes, so it is only used to fill a gap
+ * after a restart of the engine or the writer.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LogFiles, OutputSource } from "../logs/output-source.ts";
@@ -11,11 +12,11 @@ import { fillGap, type LiveOutput } from "./fill-gap.ts";
 import { type OutputFrame, OutputFrames } from "./output-frames.ts";
 
 const retryMs = 500;
-/** While a gap is being filled, this much live output is held in memory. The engine keeps the rest. */
+/** The maximum amount of live output that is held in memory while a gap is being filled. The engine buffers the rest. */
 const maxHeldBytes = 256 * 1024;
-/** After an exit, the engine waits this long for readers that have fallen behind, and then discards what it has not read. */
+/** How long the engine waits for a slow reader after a container has exited. It then discards the unread output. */
 const engineDrainTimeoutMs = 2000;
-/** The timeout can affect a reader only once the engine has buffered this many bytes for it. */
+/** How many bytes the engine buffers for a reader. With less output than this, `engineDrainTimeoutMs` cannot cause a loss. */
 const engineBufferBytes = 1e6;
 
 export class DockerOutput implements OutputSource {
@@ -33,7 +34,7 @@ export class DockerOutput implements OutputSource {
 
   /**
    * @param gap absent for a container that has not started yet
-   * @param flushTimeoutMs how long a flush waits for an engine that sends nothing
+   * @param flushTimeoutMs how long a flush waits while the engine sends no data
    */
   constructor(source: DockerSource, files: LogFiles, gap?: LogGap, flushTimeoutMs = 30_000) {
     this.#engine = new Engine(source.socketPath);
@@ -89,7 +90,7 @@ export class DockerOutput implements OutputSource {
 
   /** Attaches again and fills the gap. Returns true when the container's output has ended. */
   async #resume(gap: LogGap): Promise<boolean> {
-    // Podman resets an exited container to "created" when a client attaches to it.
+    // Read the state before attaching, because Podman resets an exited container to "created" when a client attaches to it.
     const before = await this.#state();
     const requestedMs = Date.now();
     const output = before && !hasExited(before) ? await this.#attach().catch((error: EngineError) => error) : undefined;
@@ -114,7 +115,8 @@ export class DockerOutput implements OutputSource {
 
   /**
    * Copies an attached stream until it ends. Returns true when the container's output has ended.
-   * @param before writes the output that precedes the stream. Frames that arrive in the meantime are appended to its argument.
+   * @param before a callback that writes the output that precedes the stream. Frames that arrive while it runs are appended to
+   * its `held` array.
    */
   async #copy(output: AsyncIterable<Buffer>, before?: (held: readonly OutputFrame[]) => Promise<void>): Promise<boolean> {
     const parser = new OutputFrames(this.#source.isTerminal);
@@ -139,7 +141,10 @@ export class DockerOutput implements OutputSource {
     return this.#hasEndedCleanly(this.#gap.sinceMs);
   }
 
-  /** The stream ends in the same way when the container exits and when the engine dies. */
+  /**
+   * Whether the stream ended because the container exited. The stream itself does not show this, because it ends in the same way
+   * when the engine dies.
+   */
   async #hasEndedCleanly(endedMs: number): Promise<boolean> {
     const state = await this.#state();
     if (!state) return true;

@@ -7,9 +7,9 @@ import type { SessionOutput } from "../sessions/session.ts";
 import type { Engine } from "./engine.ts";
 import { OutputFrames } from "./output-frames.ts";
 
-/** Enough to hold the last few lines. */
+/** How much of a check's output is kept. This is enough for the last few lines. */
 const keptOutputBytes = 4096;
-/** A hung engine must not delay the check result for long. */
+/** The timeout for killing a check's command, so that a hung engine does not delay the check result for long. */
 const killTimeoutMs = 5_000;
 
 /** @param keep receives all of the command's output as it arrives */
@@ -43,7 +43,10 @@ export async function probeByExec(
   );
 }
 
-/** The engine has no API to kill an exec, so this kills it by its host pid. */
+/**
+ * Kills a command that was started with the engine's exec API. The engine has no API for that, so this signals the command's host
+ * pid.
+ */
 export async function killExec(engine: Engine, id: string, signal: AbortSignal): Promise<void> {
   const { Pid } = await engine.call<{ Pid: number }>({ method: "GET", path: `/exec/${id}/json`, signal });
   if (Pid > 0) await killSession(Pid);

@@ -19,8 +19,8 @@ export interface KnownContainer {
 }
 
 /**
- * Lists the containers with Mesos-style names, except those labelled by another agent on this host. Unlabelled ones belong to an
- * Apache Mesos agent that this agent replaces.
+ * Lists the containers with Mesos-style names, except those labelled by another agent on this host. Containers without a label
+ * belong to the Apache Mesos agent that this agent replaces.
  */
 export async function listMesosContainers(engine: Engine, ownerTag: string): Promise<ReadonlyMap<string, KnownContainer>> {
   const filters = JSON.stringify({ name: ["mesos-"] });
@@ -63,8 +63,8 @@ export function classifyMissing(spec: ContainerSpec, files: DockerFiles): "gone"
 }
 
 /**
- * Removes a container that was created but not started. The previous agent's start request may still be in flight, so the removal
- * is not forced: it returns false if the container has started.
+ * Removes a container that was created but not started. The removal is not forced, because the previous agent's start request may
+ * still be in flight. Returns false if the container has started.
  */
 export async function removeIfNotStarted(engine: Engine, { name }: KnownContainer): Promise<boolean> {
   try {

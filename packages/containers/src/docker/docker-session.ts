@@ -10,7 +10,7 @@ import { killExec } from "./docker-probe.ts";
 import type { Engine } from "./engine.ts";
 import { OutputFrames } from "./output-frames.ts";
 
-/** A hung engine must not delay the agent's shutdown for long. */
+/** The timeout for killing a session's command, so that a hung engine does not delay the agent's shutdown for long. */
 const killTimeoutMs = 5_000;
 
 export async function openDockerSession(engine: Engine, container: string, spec: SessionSpec): Promise<Result<Session>> {
@@ -36,7 +36,7 @@ export async function openDockerSession(engine: Engine, container: string, spec:
   }
 }
 
-/** Opens the input of the terminal of the container's main command, like `docker attach`. */
+/** Attaches to the terminal of the container's main command in order to send input, like `docker attach`. */
 export async function openDockerTerminal(engine: Engine, container: string): Promise<Result<TerminalInput>> {
   try {
     const query = { stream: "1", stdin: "1" };
@@ -96,7 +96,7 @@ class DockerSession implements Session {
     try {
       const { Pid } = await this.#engine.call<{ Pid: number }>({ method: "GET", path: `/exec/${this.#id}/json` });
       if (!(Pid > 0)) return err("the command has already exited");
-      process.kill(Pid, signal); // The engine has no API to signal an exec, so use its host pid.
+      process.kill(Pid, signal); // The engine has no API to signal an exec command, so signal its host pid.
       return ok(undefined);
     } catch (error) {
       return err(`cannot send signal ${signal} to the command: ${(error as Error).message}`);
@@ -109,7 +109,10 @@ class DockerSession implements Session {
       .then(() => this.#connection.destroy());
   }
 
-  /** Returns 137 if the exit code is unknown, which means that the engine or the container is gone and the command with it. */
+  /**
+   * Returns the command's exit code, or 137 if it is unknown. An unknown code means that the engine or the container is gone, and
+   * so is the command.
+   */
   async #status(): Promise<number> {
     const path = `/exec/${this.#id}/json`;
     const response = await this.#engine.call<{ ExitCode: number | null }>({ method: "GET", path }).catch(() => undefined);

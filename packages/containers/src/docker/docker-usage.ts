@@ -26,7 +26,7 @@ export function usageFrom(stats: StatsResponse): Usage {
   return {
     cpusUserSecs: secs(cpu?.usage_in_usermode),
     cpusSystemSecs: secs(cpu?.usage_in_kernelmode),
-    memRssBytes: memory?.stats?.["total_rss"] ?? memory?.stats?.["anon"], // The keys of cgroup v1 and v2.
+    memRssBytes: memory?.stats?.["total_rss"] ?? memory?.stats?.["anon"], // The key is `total_rss` in cgroup v1 and `anon` in v2.
     memTotalBytes: memory?.usage,
     memLimitBytes: memory?.limit,
     ...transfersOf(stats.blkio_stats),
@@ -40,7 +40,7 @@ export function usageFrom(stats: StatsResponse): Usage {
 
 type Usage = Omit<ContainerUsage, "timestampMs">;
 
-/** Adds the usage of nested containers to that of their holder. The limits remain the holder's. */
+/** Adds the usage of nested containers to the usage of their parent. The result keeps the parent's limits. */
 export function withNested(own: Usage, nested: readonly (Usage | undefined)[]): Usage {
   const summed = ["cpusUserSecs", "cpusSystemSecs", "memRssBytes", "memTotalBytes", "threads"] as const;
   const sum = (name: (typeof summed)[number]): number =>

@@ -25,9 +25,9 @@ export interface EngineCall {
   readonly signal?: AbortSignal;
 }
 
-/** A hung engine must not hang the agent. Streams and wait requests have no timeout. */
+/** The timeout for engine requests, so that a hung engine does not hang the agent. Streams and wait requests have no timeout. */
 const callTimeoutMs = 60_000;
-/** A list of 10,000 containers is about 20 MB. */
+/** The maximum size of a response from the engine. For comparison, a list of 10,000 containers is about 20 MB. */
 const maxResponseBytes = 64 * 1024 * 1024;
 
 export class Engine {
@@ -158,7 +158,7 @@ export class Engine {
   async *#chunksOf(response: IncomingMessage, signal: AbortSignal | undefined): AsyncGenerator<Buffer> {
     try {
       for await (const chunk of response) yield chunk as Buffer;
-      // A response without a length ends when its connection closes, so an abort could otherwise look like a normal end.
+      // A response without a length ends when its connection closes. Without this check, an aborted response could look complete.
       signal?.throwIfAborted();
     } catch (error) {
       throw this.#failed(error, signal);

@@ -8,7 +8,9 @@ import type { OutputFrame } from "./output-frames.ts";
 
 /** The stream that continues after the gap. */
 export interface LiveOutput {
-  /** When the attach request was sent. Older log entries are not in the stream, and newer ones may be. */
+  /**
+   * The time at which the attach request was sent. Log entries before that time are not in the stream, and later entries may be.
+   */
   readonly requestedMs: number;
   /** The first frames of the stream. The caller adds to them as they arrive. */
   readonly frames: readonly OutputFrame[];
@@ -24,11 +26,17 @@ interface GapToFill {
   readonly signal: AbortSignal;
 }
 
-/** Time for the engine to log what it read just before the stream was attached. */
+/** How long the engine needs to write output to its log, if it read that output just before the stream was attached. */
 const settleMs = 100;
-/** Limit on the log entries that are compared with the live stream. Entries beyond it are assumed to be in that stream. */
+/**
+ * The maximum size of the log entries that are compared with the live stream to remove duplicates. Further entries are assumed to
+ * be in the live stream.
+ */
 const maxOverlapBytes = 256 * 1024;
-/** How much of the live stream is searched for in those entries. */
+/**
+ * To find where the log and the live stream overlap, the log entries are searched for this many bytes from the start of the
+ * stream.
+ */
 const probeBytes = 4096;
 
 /** Writes the missing output. Never rejects. Returns a message about the gap for the task's stderr. */
@@ -46,7 +54,7 @@ export async function fillGap(task: GapToFill): Promise<string> {
 
 async function copyLog({ engine, source, gap, live, write, signal }: GapToFill): Promise<void> {
   const untilMs = live ? Date.now() + settleMs : Number.POSITIVE_INFINITY;
-  // Wait twice as long, so that any output that is in both the log and the live stream has arrived on the stream.
+  // Wait for twice `settleMs`, so that any output that is in both the log and the live stream has arrived on the stream.
   if (live) await sleep(2 * settleMs, undefined, { signal });
   const query = {
     stdout: "1",

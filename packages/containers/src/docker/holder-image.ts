@@ -14,7 +14,10 @@ interface Machine {
   readonly code: readonly number[];
 }
 
-/** Keyed by `process.arch`. Each program is a system call that waits for a signal, followed by a jump back to it. */
+/**
+ * The machine code for each architecture, keyed by `process.arch`. Each program makes a system call that waits for a signal, and
+ * then jumps back to that call.
+ */
 const machines: Readonly<Record<string, Machine>> = {
   // push 34 (pause); pop rax; syscall; jmp to the start
   x64: { number: 62, code: [0x6a, 0x22, 0x58, 0x0f, 0x05, 0xeb, 0xf9] },

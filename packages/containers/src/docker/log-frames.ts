@@ -1,6 +1,6 @@
 /**
- * Parses the engine's log stream. Each frame is one entry, which with `timestamps=1` begins with an RFC 3339 time and a space.
- * The log of a container with a terminal consists of lines instead of frames.
+ * Parses the engine's log stream. Each frame is one log entry. With `timestamps=1`, an entry begins with an RFC 3339 time and a
+ * space. If the container has a terminal, its log consists of lines instead of frames.
  */
 import { type OutputFrame, OutputFrames } from "./output-frames.ts";
 
@@ -9,7 +9,7 @@ export interface LogEntry extends OutputFrame {
   readonly timeMs: number;
 }
 
-/** The engine splits longer lines itself. */
+/** The maximum length of a line in the log of a terminal. The engine itself splits longer lines. */
 const maxLineBytes = 64 * 1024;
 
 export class LogFrames {

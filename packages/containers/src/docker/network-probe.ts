@@ -1,7 +1,7 @@
 /**
  * HTTP and TCP checks for a Docker container with its own network namespace. Mesos enters the namespace and connects to
- * 127.0.0.1, which costs one process per check. This code tries the container's address first, and enters the namespace only if
- * that does not succeed, because the service may listen or respond only on loopback.
+ * 127.0.0.1, which costs one process per check. This code first connects to the container's address from outside. If that fails,
+ * it enters the namespace, because the service may listen or respond only on loopback.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type CheckProbe, type CheckResult, isGoodResult, oneLine, programBeside } from "@mesolite/base";
@@ -15,7 +15,7 @@ import type { DockerContainer } from "./docker-container.ts";
 
 type NetworkProbe = Exclude<CheckProbe, { kind: "command" }>;
 
-/** How long to wait for the probe from outside before also probing from inside. */
+/** How long the probe from outside the container runs alone before a second probe starts inside its network namespace. */
 const headStartMs = 1_000;
 const program = fileURLToPath(programBeside(import.meta.url, "probe-program"));
 

@@ -3,7 +3,7 @@ import { readFileSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { decodeText, err, ok, type Result, splitLines } from "@mesolite/base";
 
-/** Real seccomp profiles and env files are far smaller. */
+/** The maximum size of such a file. Real seccomp profiles and env files are far smaller. */
 const maxBytes = 1024 * 1024;
 
 export function readOptionFile(path: string): Result<string> {

@@ -7,7 +7,10 @@ export interface OutputFrame {
   readonly bytes: Buffer;
 }
 
-/** The engine's frames are at most 32 KiB. A much longer one means that the stream is corrupt or in another format. */
+/**
+ * The maximum size of a frame. The engine's frames are at most 32 KiB, so a much longer one means that the stream is corrupt or
+ * in another format.
+ */
 const maxFrameBytes = 1024 * 1024;
 
 export class OutputFrames {

@@ -2,7 +2,8 @@ import type { Engine } from "./engine.ts";
 import type { ContainerBody } from "./run-options.ts";
 
 /**
- * Podman accepts `bridge` as a network mode, but settings for that network, such as a MAC address, only under the name `default`.
+ * Renames the settings of the `bridge` network, such as a MAC address, if the engine is Podman. Podman accepts `bridge` as a
+ * network mode, but expects that network's settings under the name `default`.
  * @throws EngineError
  */
 export async function adaptToPodman(body: ContainerBody, engine: Engine): Promise<void> {

@@ -1,6 +1,7 @@
-// Usage: MESOLITE_PROBE=JSON node probe-program.js
 // Runs one HTTP or TCP check and prints the result as a line of JSON. It is a separate program because entering a container's
 // network namespace requires a separate process.
+//
+// Usage: MESOLITE_PROBE=JSON node probe-program.js
 import type { CheckProbe } from "@mesolite/base";
 import { probeHttp, probeTcp } from "../probe/network-probes.ts";
 

@@ -6,7 +6,9 @@ import type { ImageName } from "./image-name.ts";
 import { usesCredentialHelpers, registryAuth } from "./registry-auth.ts";
 import type { SandboxConfig } from "./sandbox-config.ts";
 
-/** A progress line describes one layer and is normally a few hundred bytes. */
+/**
+ * The maximum length of a line in the engine's pull progress. Each line describes one layer and is normally a few hundred bytes.
+ */
 const maxLineLength = 1024 * 1024;
 
 export class ImagePuller {
@@ -41,8 +43,8 @@ export class ImagePuller {
   }
 
   /**
-   * A pull continues even if a waiting launch is cancelled. Only launches with the same credentials share a pull, so that one
-   * task's credentials never give another task access.
+   * Pulls an image. The pull continues even if a launch that waits for it is cancelled. Launches share a pull only if they have
+   * the same credentials, so that one task's credentials never give another task access.
    */
   async pull(image: ImageName, own: SandboxConfig): Promise<Result<void>> {
     const agentConfig = this.#agentConfig();
@@ -98,7 +100,10 @@ function credentialHints(configs: readonly SandboxConfig[]): string {
   return hints.map((hint) => `; ${hint}`).join("");
 }
 
-/** The engine sends status 200 first, and then reports failures as a line in the stream. */
+/**
+ * Returns the error in a line of the pull response, if any. The engine sends status 200 first, and reports a later failure as a
+ * line in the stream.
+ */
 function errorIn(line: string): string | undefined {
   if (line.trim() === "") return undefined;
   try {

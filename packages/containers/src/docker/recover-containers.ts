@@ -51,7 +51,7 @@ async function recoverOne(
   const { Running, Status } = known.inspected.State;
   if (!Running && Status === "created" && (await removeIfNotStarted(engine, known))) return { kind: "neverStarted" };
   const wasRunning = Running || Status === "restarting";
-  // A start request of the previous agent process may have taken effect since the containers were listed.
+  // The previous agent process may have sent a start request that took effect after the containers were listed.
   const inspected = wasRunning ? known.inspected : await inspect(engine, container.name);
   if (!inspected) return { kind: "gone" };
   await adoptOutput(spec, container, parts);
@@ -67,7 +67,7 @@ async function recoverOne(
   return { kind: "exited", exit: { kind: "exited", code: inspected.State.ExitCode }, ...(limitation && { limitation }) };
 }
 
-/** Hands the output of a container started by an earlier release or by Apache Mesos over to the log writer. */
+/** Makes the log writer copy the output of a container that an earlier release or Apache Mesos started. */
 async function adoptOutput(spec: ContainerSpec, container: DockerContainer, parts: RecoveryDependencies): Promise<void> {
   const { containerId, sandboxDir } = spec;
   const { engineId, isTerminal, isHolder } = container;
@@ -75,7 +75,8 @@ async function adoptOutput(spec: ContainerSpec, container: DockerContainer, part
   if (isHolder || logs.has(containerId)) return;
   try {
     const user = await sandboxUser(spec.user, parts.switchUser);
-    // The earlier agent did not validate the task's variables. If they are invalid, the agent's settings apply.
+    // The earlier agent did not validate the task's log rotation variables. If they are invalid, the agent's own rotation
+    // settings apply.
     const rotation = [spec, { ...spec, environment: {} }].map((one) => logs.rotationOf(one)).find((one) => one.ok);
     const copied = parts.files.copiedByEarlierRelease(containerId, sandboxDir);
     const source = { socketPath: parts.socketPath, container: engineId, isTerminal, isAdopted: true, copied };

@@ -10,7 +10,10 @@ export interface DockerConfig {
       { readonly auth?: string; readonly username?: string; readonly password?: string; readonly identitytoken?: string }
     >
   >;
-  /** Credential helpers are not supported. This field and `credHelpers` are read only to say so in the error of a failed pull. */
+  /**
+   * Credential helpers are not supported. This field and `credHelpers` are read only so that the error of a failed pull can
+   * mention this.
+   */
   readonly credsStore?: string;
   readonly credHelpers?: Readonly<Record<string, string>>;
 }

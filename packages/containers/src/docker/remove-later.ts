@@ -1,10 +1,11 @@
 /**
- * Removes containers. Exited ones are kept for `--docker_remove_delay` so that operators can inspect them, and those of failed
- * launches are removed immediately. Removal is retried until the engine confirms it, because nothing else would clean them up.
+ * Removes Docker containers. Exited containers are kept for `--docker_remove_delay` so that operators can inspect them.
+ * Containers of failed launches are removed immediately. Removal is retried until the engine confirms it, because nothing else
+ * would clean them up.
  */
 import { type Engine, EngineError } from "./engine.ts";
 
-/** Removal is not urgent, so one sweep per minute is enough. */
+/** How often containers that are due are removed. Removal is not urgent, so once per minute is enough. */
 const sweepMs = 60_000;
 
 export class RemoveLater {
@@ -42,9 +43,12 @@ export class RemoveLater {
     clearInterval(this.#sweeper);
   }
 
-  /** Stops at the first request that gets no response, because the remaining ones would get none either. */
+  /**
+   * Removes the containers that are due. Stops when the engine does not respond to a request, because the remaining requests
+   * would time out too.
+   */
   async #sweep(): Promise<void> {
-    if (this.#sweeping) return; // With a hung engine, each request takes a minute.
+    if (this.#sweeping) return; // The previous sweep may still be running, because each request to a hung engine takes a minute.
     this.#sweeping = true;
     const due = [...this.#dueMs].filter(([, dueMs]) => dueMs <= Date.now()).map(([name]) => name);
     for (const name of due) if (!(await this.#remove(name))) break;

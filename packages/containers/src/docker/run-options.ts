@@ -1,6 +1,6 @@
 /**
  * Translates `docker run` options (DockerInfo.parameters) to Engine API fields. Mesos leaves this translation to the Docker CLI.
- * An option that is missing from the table is not ignored: it fails the launch with an error that names it.
+ * If an option is not supported here, the launch fails with an error that names the option.
  */
 import { err, ok, type Result } from "@mesolite/base";
 import { type Mount, parseGpus, parseMount } from "./mount-option.ts";
@@ -217,7 +217,10 @@ const endpoint = (body: ContainerBody) => {
   return (body.NetworkingConfig.EndpointsConfig[body.HostConfig.NetworkMode] ??= {});
 };
 
-/** Engines before API 1.44 read the top-level field, and later ones read the endpoint's. All versions accept both. */
+/**
+ * Sets the MAC address in two places. Engines before API 1.44 read the top-level field, and later versions read the field of the
+ * network endpoint. All versions accept a request with both.
+ */
 const setMacAddress: Setter = (body, value) => {
   if (!/^[\da-f]{2}([:-][\da-f]{2}){5}$/i.test(value)) return 'expected an address such as "92:d0:c6:0a:29:33"';
   body["MacAddress"] = value;
@@ -253,7 +256,7 @@ const addSecurityOption: Setter = (body, value) => {
 /** Like `docker run`, accepts NAME=ADDRESS as well as NAME:ADDRESS, and an address in brackets. */
 const addHost: Setter = (body, value) => append("ExtraHosts")(body, value.replace(/^([^:=]+)[:=]\[?([^\]]*)\]?$/, "$1:$2"));
 
-/** A name without a value passes on the agent's own variable, if it is set. */
+/** Resolves an `--env` value. A name without a value gets the value of the agent's own variable, if that is set. */
 function variableOf(value: string): readonly string[] {
   if (value.includes("=")) return [value];
   const own = process.env[value];

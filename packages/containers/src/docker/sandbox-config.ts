@@ -8,7 +8,7 @@ import { rethrowIfExhausted } from "../process/shortage.ts";
 import type { SystemUser } from "../process/system-user.ts";
 import { type DockerConfig, parseDockerConfig } from "./registry-auth.ts";
 
-/** Real files have a few hundred bytes per registry. */
+/** The maximum size of a Docker configuration file. Real files have a few hundred bytes per registry. */
 const maxBytes = 1024 * 1024;
 
 /** The registry configuration found in a sandbox. */

@@ -1,7 +1,10 @@
 /** Detects an archive's format from its content, because file names are often wrong. */
 export type ArchiveKind = "empty" | "zip" | "tar" | "gzip" | "bzip2" | "xz" | "zstd" | "unknown";
 
-/** Enough for a tar header. The other formats have their magic number at the start. */
+/**
+ * How many bytes are needed to detect the format: the size of a tar header. The other formats have their magic number at the
+ * start.
+ */
 export const headLength = 512;
 
 const magicNumbers: readonly (readonly [ArchiveKind, string])[] = [
@@ -20,7 +23,7 @@ export function archiveKind(head: Buffer): ArchiveKind {
   return magicNumbers.find(([, magic]) => hex.startsWith(magic))?.[0] ?? (isTarHeader(head) ? "tar" : "unknown");
 }
 
-/** Old tar archives have no magic number, but every header has a checksum. An empty archive starts with zeros. */
+/** Recognizes a tar header by its checksum, because old tar archives have no magic number. An empty archive starts with zeros. */
 function isTarHeader(head: Buffer): boolean {
   if (head.length < headLength) return false;
   const [from, to] = [148, 156]; // The checksum field itself counts as spaces.

@@ -8,18 +8,18 @@ import { openTarget } from "./open-target.ts";
 export interface DownloadOptions extends HttpRequestOptions {
   readonly signal: AbortSignal;
   /**
-   * Reserves cache space. Called before writing more than the last grant allows. `bytes` is the total required and `wanted` is
-   * the preferred total. Returns the total granted.
+   * Reserves cache space. Called whenever the next write would exceed the space granted so far. `bytes` is the total required and
+   * `wanted` is the preferred total. Returns the total granted.
    */
   readonly room?: (bytes: number, wanted: number) => Promise<number>;
 }
 
 /** The download does not fit in the cache. */
 export class CacheFullError extends Error {
-  readonly code = "NO_ROOM"; // Like a system error's code, this keeps the error from being reported as a full disk.
+  readonly code = "NO_ROOM"; // `guardDisk` may report an error without a code as a full disk, so this error has one.
 }
 
-/** curl's default is 50, but real servers need only a few. */
+/** The maximum number of redirects. curl's default is 50, but real servers need only a few. */
 const maxRedirects = 10;
 
 /**

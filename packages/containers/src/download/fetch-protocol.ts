@@ -22,13 +22,13 @@ export interface FetchWork {
   readonly stallTimeoutMs: number;
   readonly hadoop: string;
   readonly proxies: FetchProxies;
-  /** With `cache`, the process reserves space before it writes, and has no log. */
+  /** Where the files go. With `cache`, the process reserves space before it writes, and does not write a log. */
   readonly into: "sandbox" | "cache";
 }
 
 /**
- * Every later message to the process is a reply to `room`: the total number of bytes that it may write. If that is less than it
- * needs, it stops.
+ * The agent's reply to a `room` message, with the total number of bytes that the process may write. If that is less than the
+ * process needs, it stops. After `FetchWork`, these are the only messages that the process receives.
  */
 export interface FetchGrant {
   readonly bytes: number;

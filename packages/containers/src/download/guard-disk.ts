@@ -1,7 +1,10 @@
 /** Keeps an endless download or archive from filling the disk that the agent and all tasks share. */
 import { statfs } from "node:fs/promises";
 
-/** An estimate of what a busy host writes before an operator can react. */
+/**
+ * The most disk space that a fetch must leave free. It is an estimate of how much a busy host writes before an operator can
+ * react.
+ */
 const maxReserveBytes = 2 ** 30;
 const pollIntervalMs = 200;
 

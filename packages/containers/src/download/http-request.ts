@@ -58,7 +58,7 @@ function responseOf(request: ClientRequest, timeoutMs: number): Promise<Incoming
     const arrived = (response: IncomingMessage): void => {
       clearTimeout(timer);
       endWithBareLineFeeds(response);
-      response.on("error", () => undefined); // A reader still receives the error. A rejected response has no reader.
+      response.on("error", () => undefined); // Code that reads the response still receives the error. This listener covers a rejected response, which is never read.
       resolve(response);
     };
     request.on("response", arrived);

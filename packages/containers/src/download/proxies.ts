@@ -29,8 +29,9 @@ export function proxyOf(url: URL, proxies: FetchProxies): URL | undefined {
 }
 
 /**
- * `example.com`, `.example.com` and `*.example.com` match the domain and its subdomains. An address or a range such as `10.0.0.0/8` matches
- * URLs that contain an address; host names are not resolved for it. A port may follow a domain or an address.
+ * Whether `no_proxy` matches the URL. `example.com`, `.example.com` and `*.example.com` match the domain and its subdomains. An
+ * IP address or a range such as `10.0.0.0/8` matches only URLs whose host is an IP address, because host names are not resolved.
+ * A port may follow a domain or an address.
  */
 function isExcepted(url: URL, except: string): boolean {
   const port = url.port || (url.protocol === "https:" ? "443" : "80");

@@ -25,7 +25,10 @@ interface Span {
   readonly end: number;
 }
 
-/** The length of the end-of-central-directory record, and the same with the longest comment that may follow it. */
+/**
+ * `recordLength` is the length of the end-of-central-directory record. `maxTail` adds the longest comment that may follow the
+ * record.
+ */
 const recordLength = 22;
 const maxTail = recordLength + 0xffff;
 
@@ -42,8 +45,8 @@ export async function zipSpan(file: FileHandle): Promise<Span | undefined> {
   const [listLength, listStart] = [tail.readUInt32LE(at + 12), tail.readUInt32LE(at + 16)];
   const first = Buffer.alloc(4);
   await file.read(first, 0, 4, listStart);
-  // The central directory is at the recorded offset, or the offset is stored elsewhere (zip64, over 4 GiB). Otherwise, leading
-  // bytes have shifted all offsets.
+  // The offsets are correct if the central directory is at the recorded offset, or if the archive stores that offset elsewhere
+  // (zip64, over 4 GiB). Otherwise, bytes before the archive have shifted all offsets.
   const isAtRecordedOffset = listStart === 0xffffffff || first.toString("latin1") === "PK\x01\x02";
   return { start: isAtRecordedOffset ? 0 : Math.max(0, record - listLength - listStart), end };
 }

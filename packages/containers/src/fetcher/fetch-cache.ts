@@ -44,7 +44,7 @@ export class FetchCache {
     this.#maxBytes = maxBytes;
   }
 
-  /** Never exceeds the cache size, even while downloads are in progress. */
+  /** The number of bytes in use. It never exceeds the cache size, even while downloads are in progress. */
   get bytes(): number {
     return this.#bytes;
   }

@@ -62,7 +62,8 @@ function sourceOf(value: string): Result<FetchSource> {
 function nextOf(uri: FetchUri, source: FetchSource, destination: string): FetchPlan["next"] {
   if (uri.executable) return { kind: "chmod" };
   if (!uri.extract) return { kind: "keep" };
-  // Mesos checks the file name in the sandbox, as in get?file=x.tgz. The name in the URL path also counts here, as in x.tgz?v=1.
+  // Mesos recognizes an archive by its file name in the sandbox, as in `get?file=x.tgz`. Mesolite also checks the name in the URL
+  // path, as in `x.tgz?v=1`.
   const names = [destination];
   if (source.kind === "http" && uri.outputFile === undefined) names.push(nameOnServer(source.url));
   if (names.some((name) => /\.(tar|tgz|tar\.gz|tbz2|tar\.bz2|txz|tar\.xz|zip)$/.test(name))) return { kind: "unpack" };

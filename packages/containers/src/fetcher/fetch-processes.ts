@@ -1,6 +1,6 @@
 /**
- * Starts fetcher processes (fetch-program.ts) and handles their messages. Like every tool, each runs in its own session, so
- * cancelling it immediately kills it and all its children. The fetch fails if the process dies or stops sending heartbeats.
+ * Starts fetcher processes (fetch-program.ts) and handles their messages. Each process runs in its own session, so cancelling a
+ * fetch immediately kills the process and all its children. The fetch fails if the process dies or stops sending heartbeats.
  */
 import { randomUUID } from "node:crypto";
 import { closeSync, constants, mkdirSync, openSync, rmSync } from "node:fs";
@@ -46,24 +46,34 @@ interface Running {
 const program = fileURLToPath(programBeside(import.meta.url, "fetch-program"));
 
 /**
- * Each process needs 0.1 s of CPU to start and about 40 MB of memory, so an agent that receives a thousand tasks at once must not
- * start them all together.
+ * The number of slots for concurrent fetcher processes. Each process needs 0.1 s of CPU to start and about 40 MB of memory, so an
+ * agent that receives a thousand tasks must not start all their fetchers at the same time.
  */
 const maxConcurrent = 32;
 /**
- * After this long, a fetch gives up its slot, so that a slow server delays only its own tasks. The extra fetchers use resources
- * that their tasks are not using yet.
+ * How long a fetch holds its slot. After that it keeps running without one, so that a slow server delays only the tasks that
+ * download from it. The number of fetchers can then exceed `maxConcurrent`, but they only use resources that their tasks do not
+ * need yet.
  */
 const maxHoldMs = 5000;
-/** The process buffers little file data. If a library runs away, the process aborts at the heap limit (in MiB). */
+/**
+ * The heap limits of a fetcher process, in MiB. They are low because the process buffers little file data. If a library allocates
+ * without bound, the process aborts at the limit.
+ */
 const nodeFlags = ["--max-old-space-size=256", "--max-semi-space-size=1"];
-/** A process that is silent for this long is killed. If the cause is load, the host is better off without it. */
+/**
+ * A fetcher process that sends no message for this long is killed. Even if it is only slow because the host is overloaded,
+ * killing it helps the host.
+ */
 const maxSilenceMs = 120_000;
 /**
  * How long to wait for the final message after the process has exited. A process that exited before connecting never sends one.
  */
 const finalMessageTimeoutMs = 1000;
-/** The longest valid line is a `failed` message in which every character is escaped. */
+/**
+ * The maximum length of a line from a fetcher process. The longest valid line is a `failed` message in which every character is
+ * escaped.
+ */
 const maxLineLength = 16 * maxErrorLength;
 
 export class FetchProcesses {
@@ -85,14 +95,15 @@ export class FetchProcesses {
     try {
       this.#listen();
     } catch (error) {
-      if (!isOutOfSpace(error)) throw error; // The agent must start on a full disk. Each fetch tries again.
+      if (!isOutOfSpace(error)) throw error; // The agent must be able to start on a full disk. Each fetch retries creating the socket.
     }
   }
 
   #listen(): void {
     if (this.#server.listening) return;
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
-    // A socket address is limited to 107 characters, which the configured directory may exceed.
+    // Address the socket through a descriptor of the directory, because the directory's path may exceed the 107-character limit
+    // of a socket address.
     this.#directoryFd ??= openSync(this.#directory, constants.O_RDONLY | constants.O_DIRECTORY);
     this.#server.listen(`/proc/self/fd/${this.#directoryFd}/agent`).unref();
   }

@@ -45,7 +45,7 @@ function send(message: FetchMessage): void {
 }
 
 /**
- * Terminates this process and the tools that it started, which share its process group. The shell that waits for this process
+ * Terminates this process and the tools that it started, which share its process group. The parent `/bin/sh` survives, because it
  * traps the signal.
  */
 function terminateGroup(): void {
@@ -104,7 +104,7 @@ function openLog(): (text: string) => void {
     try {
       writeSync(file, text);
     } catch {
-      // The agent also receives the error.
+      // The log line is lost, but the agent still receives any fetch error.
     }
   };
 }

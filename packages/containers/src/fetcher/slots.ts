@@ -1,6 +1,6 @@
 /**
- * A FIFO semaphore with expiring slots. A holder that exceeds the hold time loses its slot but keeps running alongside the
- * others.
+ * A FIFO semaphore with expiring slots. A caller that holds a slot for longer than `maxHoldMs` loses the slot, but its work keeps
+ * running.
  */
 export class Slots {
   #free: number;

@@ -1,6 +1,7 @@
 /**
- * An isolator separates, limits or measures one aspect of a container, under both containerizers. Each has a directory here and a row in
- * `table.ts`, from which --isolation selects. It changes a launch by returning a part of the launch plan. All methods are optional.
+ * An isolator separates, limits or measures one aspect of a container, under both containerizers. Each isolator has its own
+ * directory next to this file, and a row in `table.ts` that maps --isolation names to it. An isolator changes a launch by
+ * returning a part of the launch plan. All methods are optional.
  */
 import {
   type ContainerResources,
@@ -27,7 +28,7 @@ export interface PreparedContainer {
 export interface RunningContainer {
   /** The host pid of the main process or its supervisor, if there is one. */
   readonly pid?: number | undefined;
-  /** Only containers with an image have one. `onLimit` kills the container without waiting for the next poll. */
+  /** The writable layer of a container with an image. Calling `onLimit` kills the container without waiting for the next poll. */
   readonly writableLayer?: { readonly bytes: () => Promise<number>; readonly onLimit: (limitation: Limitation) => void };
 }
 
@@ -54,7 +55,10 @@ export interface Isolator {
    * killed.
    */
   limitation?(containerId: string): Limitation | undefined;
-  /** Polled with `limitation`. Returns a notice for the framework and the sandbox if the container was throttled. Notices must be rare. */
+  /**
+   * Polled together with `limitation`. If the container was throttled, returns a notice that is sent to the framework and written
+   * to the sandbox. An isolator must return notices only rarely.
+   */
   throttleNotice?(containerId: string): string | undefined;
   /** Returns this isolator's part of the container's statistics. */
   usage?(container: MeasuredContainer): Promise<Partial<ContainerUsage>> | Partial<ContainerUsage>;

@@ -18,7 +18,10 @@ import { processesIsolator } from "./processes/processes-isolator.ts";
 export interface IsolatorOptions {
   /** Each containerizer has its own instance of every isolator. The default is "mesos". */
   readonly containerizer?: ContainerSpec["containerizer"];
-  /** The cgroups of process containers. Undefined for Docker, and if cgroups are unavailable or --isolation names none. */
+  /**
+   * The cgroups of process containers. Undefined for Docker, if cgroups are unavailable, or if --isolation names no cgroup
+   * isolator.
+   */
   readonly cgroups?: Cgroups | undefined;
   /** `--cgroups_hierarchy` */
   readonly hierarchy?: string;
@@ -86,7 +89,7 @@ const table: readonly Row[] = [
     controller: "pids",
     make: (options) => (canLimit(options) ? pidsIsolator(options.cgroups, options.pidsLimit, options.hierarchy) : undefined),
   },
-  // These apply to every container that requests them. See `linux-args.ts`.
+  // These names need no isolator, because their settings apply to every container that requests them. See `linux-args.ts`.
   { names: ["linux/capabilities", "posix/rlimits"], always: true, make: () => undefined },
   { names: diskNames, make: (options) => options.disk && (isDocker(options) ? dockerDiskIsolator : diskIsolator)(options.disk) },
   { names: ["posix/cpu", "posix/mem", "posix", "process"], always: true, make: ({ cgroups }) => processesIsolator(cgroups) },
@@ -125,8 +128,8 @@ function rowsOf(isolation: string | undefined): readonly Row[] {
 }
 
 /**
- * Returns the names in --isolation that have no effect. The operator must be warned, or would assume that tasks have this
- * isolation.
+ * Returns the names in --isolation that have no effect. The caller must log a warning, because the operator would otherwise
+ * assume that tasks have this isolation.
  */
 export function unsupportedIsolators(isolation: string | undefined): readonly string[] {
   const known = new Set(table.flatMap((row) => row.names));

@@ -40,7 +40,7 @@ export const defaultLoggerSettings: LoggerSettings = {
   variablePrefix: "CONTAINER_LOGGER_",
 };
 
-/** The logrotate module requires at least one memory page. */
+/** The lowest accepted rotation size. The logrotate module of Mesos also requires at least one memory page. */
 const minFileBytes = 4096;
 
 /** Applies the parameters of the logrotate module to the defaults. */

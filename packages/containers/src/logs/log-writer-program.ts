@@ -10,9 +10,12 @@ import { onLines } from "../download/fetch-protocol.ts";
 import { LogWriter } from "./log-writer.ts";
 import { heartbeatIntervalMs, maxMessageLength, socketName, type WriterMessage, type WriterRequest } from "./writer-protocol.ts";
 
-/** How many scans an idle writer waits for its first agent, or for a launch that a dead agent left in progress. */
+/**
+ * The number of scans for which an idle writer keeps running. It waits for the first agent to connect, or for a launch that was
+ * in progress when an agent died.
+ */
 const graceScans = 3;
-/** How many warnings are kept for the next agent. */
+/** The maximum number of warnings that are kept while no agent is connected. They are sent to the next agent that connects. */
 const maxUnsentWarnings = 100;
 
 const [directory = ""] = process.argv.slice(2);
@@ -23,7 +26,8 @@ let hasHadAgent = false;
 let hasReportedSocketError = false;
 let idleScans = 0;
 
-// A socket address has at most 107 bytes, which the directory's path may exceed.
+// The socket is addressed through a descriptor of the directory, because the directory's path may exceed the 107-byte limit of a
+// socket address.
 const socketPath = `/proc/self/fd/${openSync(directory, "r")}/${socketName}`;
 const server = createServer({ allowHalfOpen: true }, serve);
 // Without a socket the writer still copies output, so tasks do not block.
@@ -39,7 +43,10 @@ setInterval(() => {
   scan();
 }, heartbeatIntervalMs);
 
-/** The old socket file is removed only here, not at exit: it holds the inode that the new one needs on a full disk. */
+/**
+ * Replaces the old socket file and starts listening. The file is deliberately left in place at exit. If the disk has run out of
+ * inodes, removing it here frees the inode that the new socket needs.
+ */
 function listen(): void {
   rmSync(socketPath, { force: true });
   server.listen(socketPath);
@@ -51,7 +58,8 @@ function serve(agent: Socket): void {
   for (const message of unsentWarnings.splice(0)) warn(message);
   const onDisconnect = (): void => {
     if (!agents.delete(agent)) return;
-    // An agent that shuts down waits for the socket to close, and so for the exit of an idle writer.
+    // Scan before closing the socket, because the scan makes an idle writer exit. An agent that is shutting down waits for the
+    // socket to close, and therefore also waits for that exit.
     scan();
     agent.destroy();
   };

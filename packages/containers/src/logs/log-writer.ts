@@ -1,6 +1,7 @@
 /**
- * The jobs of the log writer process. The job files are the source of truth: requests from the agent only make the writer act sooner than
- * its next scan. Files are written synchronously, so the writer holds no backlog, and a slow disk slows tasks down as it would without it.
+ * Runs the jobs of the log writer process, one job per container. The job files are the source of truth: requests from the agent
+ * only make the writer act before its next scan. Log files are written synchronously, so the writer has no backlog in memory. A
+ * slow disk slows tasks down just as if they wrote to the files directly.
  */
 import { existsSync, lstatSync, readdirSync, readFileSync, renameSync, unlinkSync } from "node:fs";
 import { type LogStream, logStreams, unreachable } from "@mesolite/base";
@@ -16,10 +17,7 @@ interface OpenJob {
   readonly isDocker: boolean;
 }
 
-/**
- * The maximum number of finished jobs' files that are waiting to record dropped output. Further drops appear only in the agent's
- * log.
- */
+/** The maximum size of `#unreported`. Beyond it, dropped output is reported only in the agent's log. */
 const maxUnreportedFiles = 1000;
 const unlimited = { maxBytes: Number.POSITIVE_INFINITY, rotatedFiles: 0 };
 
@@ -27,7 +25,10 @@ export class LogWriter {
   readonly #directory: string;
   readonly #warn: (message: string) => void;
   readonly #open = new Map<string, OpenJob>();
-  /** Files of finished jobs that dropped output but had no disk space to record that, mapped to their sandbox. */
+  /**
+   * The log files of finished jobs that still need a line about dropped output, because the disk was full. Each is mapped to its
+   * sandbox.
+   */
   readonly #unreported = new Map<RotatingFile, string>();
   /** Containers whose job could not be opened. The warning is sent once, although every scan retries. */
   readonly #failing = new Set<string>();
@@ -41,12 +42,15 @@ export class LogWriter {
     return this.#open.size;
   }
 
-  /** Opens the jobs that are not open yet, and retries messages about dropped output. Returns the number of jobs that are still waiting. */
+  /**
+   * Opens the jobs that are not open yet, and retries writing the lines that report dropped output. Returns the number of jobs
+   * that still cannot be opened.
+   */
   scan(): number {
     const names = existsSync(this.#directory) ? readdirSync(this.#directory) : [];
     const active = new Set(names.map(parseJobName).flatMap((job) => (job && job.state !== "closed" ? [job.containerId] : [])));
     for (const [containerId, { source, files, isDocker }] of this.#open) {
-      // The runtime directory was deleted. The next agent adopts the container with a new writer.
+      // A missing job file means that the runtime directory was deleted. The next agent adopts the container with a new writer.
       if (isDocker && !active.has(containerId)) source.close();
       for (const stream of logStreams) files[stream].reportDropped();
     }
@@ -74,9 +78,9 @@ export class LogWriter {
   }
 
   async #remove(containerId: string): Promise<void> {
-    // Opening the FIFOs releases a supervisor that waits for a reader.
+    // Open the job first, because its supervisor may be blocked until the FIFOs have a reader.
     const job = this.#tryOpen(containerId);
-    // The job file goes last, so that the agent finds the job again if the writer dies here.
+    // Remove the job file last, so that the agent finds the job again if the writer dies during the removal.
     const paths = [...logStreams, ...jobStates].map((suffix) => jobPath(this.#directory, containerId, suffix));
     for (const path of paths) if (existsSync(path)) unlinkSync(path);
     this.#failing.delete(containerId);
@@ -162,7 +166,7 @@ function dockerOutputOf(
   return new DockerOutput(docker, files, (wasInterrupted ? undefined : docker.copied) ?? { sinceMs: lastWriteMs(sandboxDir) });
 }
 
-/** File times come from a clock that lags by up to one kernel tick. */
+/** The tolerance for file timestamps, which come from a clock that lags by up to one kernel tick. */
 const fileClockLagMs = 10;
 
 /** Returns the time of the last write to the sandbox's logs, or 0. */

@@ -3,7 +3,10 @@ import type { RotatingFile } from "./rotating-file.ts";
 
 export type LogFiles = Readonly<Record<LogStream, RotatingFile>>;
 
-/** Copies the output of one container into its log files, in the log writer. Implementations: FIFOs and the Docker Engine. */
+/**
+ * Copies the output of one container to its log files. It runs in the log writer process. One implementation reads from FIFOs,
+ * and the other from the Docker Engine.
+ */
 export interface OutputSource {
   /** Resolves when the container may start without losing output. */
   readonly ready: Promise<void>;

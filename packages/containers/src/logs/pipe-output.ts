@@ -5,11 +5,17 @@ import { type LogStream, logStreams } from "@mesolite/base";
 import type { LogFiles, OutputSource } from "./output-source.ts";
 import type { RotatingFile } from "./rotating-file.ts";
 
-/** Shared by all pipes: every read is written before the next one starts. */
+/** The read buffer. All pipes can share it, because the data of each read is written out before the next read starts. */
 const buffer = Buffer.allocUnsafe(64 * 1024);
-/** A pipe holds at most 1 MiB by default. The limit lets a flush finish even if a process keeps writing. */
+/**
+ * The maximum number of reads in one flush, so that a flush finishes even if a process keeps writing. It is enough to empty a
+ * pipe, which holds at most 1 MiB by default.
+ */
 const maxFlushReads = 32;
-/** If a write takes longer than this, because of a rotation or a slow disk, its pipe yields to the other pipes. */
+/**
+ * If a write takes longer than this, because of a rotation or a slow disk, reading from that pipe pauses so that the other pipes
+ * are served.
+ */
 const maxTurnMs = 1;
 
 /** Returns undefined if no process has the FIFOs open: the container has not started yet, or it has exited. */
@@ -19,7 +25,7 @@ export function openPipeOutput(pathOf: (stream: LogStream) => string, files: Log
   const stdout = open("stdout");
   let stderr: number | undefined;
   try {
-    // The supervisor waits for a reader on stderr before it exits, so stderr is opened last.
+    // Open stderr last, because the supervisor may exit as soon as stderr has a reader.
     if (copyOnce(stdout, files.stdout) !== "closed") stderr = open("stderr");
   } finally {
     if (stderr === undefined) closeSync(stdout);
@@ -62,7 +68,7 @@ function copyOnce(fd: number, file: RotatingFile): "copied" | "empty" | "closed"
   try {
     length = readSync(fd, buffer);
   } catch {
-    return "empty"; // EAGAIN.
+    return "empty"; // The read failed with EAGAIN.
   }
   if (length === 0) return "closed";
   file.write(buffer.subarray(0, length));

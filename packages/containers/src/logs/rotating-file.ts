@@ -33,7 +33,7 @@ export class RotatingFile {
   readonly #onDrop: (reason: string) => void;
   /** Undefined until the first write, and after an error. */
   #fd: number | undefined;
-  /** Newest first. While `#fd` is open, the first entry describes it. */
+  /** The index entries, newest first. While `#fd` is open, the first entry describes that file. */
   #index: readonly LogIndexEntry[] = [];
   /** The number of dropped bytes that have not been reported in the file yet. */
   #droppedBytes = 0;
@@ -105,7 +105,10 @@ export class RotatingFile {
     return written;
   }
 
-  /** Returns how much of `bytes` goes into the current file. A file ends after a whole line unless that leaves it less than half full. */
+  /**
+   * Returns how many of `bytes` go into the current file. The file is cut at the end of a line, unless that would leave it less
+   * than half full.
+   */
   #fittingBytes(bytes: Buffer, fd: number, size: number): number {
     const { maxBytes } = this.#limits;
     const room = maxBytes - size;
@@ -137,12 +140,16 @@ export class RotatingFile {
       this.#index = position === 0 ? index : [{ inode: fstatSync(fd).ino, offset: 0 }];
       return (this.#fd = fd);
     }
-    // The file is missing or unsafe. If its size is unknown, the limit keeps the offsets of readers from going backwards.
+    // The file is missing or unsafe, so start a new one. If the old file's size is unknown, assume the maximum size. The new file
+    // then starts after any offset that a reader can have reached.
     this.#index = index;
     return this.#rotate(directory, found && position === 0 ? found.size : this.#limits.maxBytes);
   }
 
-  /** Starts a new current file, whose offset is `size` bytes after that of the previous one. Returns its descriptor. */
+  /**
+   * Starts a new current file and returns its descriptor. In the index, the new file starts `size` bytes after the start of the
+   * previous file.
+   */
   #rotate(directory: string, size: number): number {
     const { rotatedFiles } = this.#limits;
     const pathAt = (position: number): string => `${directory}/${logFileName(this.#stream, position)}`;

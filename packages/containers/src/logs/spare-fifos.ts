@@ -41,7 +41,8 @@ export class SpareFifos {
 
   async #createBatch(): Promise<void> {
     const names = Array.from({ length: batchSize }, () => `${randomUUID()}${suffix}`);
-    // The mode lets any user of the task reopen /dev/stdout. The directory's own mode keeps everyone else out.
+    // Mode 666 lets the task reopen /dev/stdout as any user. Other processes cannot reach the FIFOs, because the directory's mode
+    // keeps them out.
     const command = { kind: "exec", file: "mkfifo", argv: ["mkfifo", "-m", "666", ...names] } as const;
     const outcome = await this.#runner.runTool({ command, environment: {}, cwd: this.#directory }, this.#closing.signal);
     this.#names.push(...this.#list());

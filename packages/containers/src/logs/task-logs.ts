@@ -19,7 +19,7 @@ export interface TaskLogsOptions {
   readonly owner: string;
   /** With "sandbox", logs are not rotated and processes write directly to their files. If absent, the default settings apply. */
   readonly logger?: LoggerSettings | "sandbox" | undefined;
-  /** The result of `executorsSlice`. */
+  /** The cgroups that the log writer joins in order to outlive the agent's systemd unit. See `executorsSlice`. */
   readonly writerCgroups?: readonly string[];
   readonly log: (message: string) => void;
 }
@@ -49,7 +49,10 @@ export class TaskLogs {
     if (isNeeded()) this.#writer.start();
   }
 
-  /** Returns the limits for a container (null: no rotation), or an error message about an invalid variable. */
+  /**
+   * Returns the log rotation limits for a container, or null if its logs are not rotated. Returns an error message if one of the
+   * task's rotation variables is invalid.
+   */
   rotationOf(spec: ContainerSpec): Result<WithWarnings<LogRotation | null>> {
     return this.#logger === "sandbox" ? ok({ value: null, warnings: [] }) : taskRotationOf(this.#logger, spec);
   }
@@ -58,7 +61,10 @@ export class TaskLogs {
     return this.#jobs.has(containerId);
   }
 
-  /** Creates the job of a container whose sandbox exists. @throws when the job cannot be stored or the writer does not respond */
+  /**
+   * Creates the log job of a container. The sandbox must exist.
+   * @throws if the job cannot be stored or the writer does not respond
+   */
   async add(spec: ContainerSpec, user: Owner | undefined, rotation: LogRotation | null, docker?: DockerSource): Promise<void> {
     const { containerId, sandboxDir } = spec;
     await this.remove(containerId); // Clean up after an earlier attempt that never started.
@@ -83,7 +89,10 @@ export class TaskLogs {
     return this.#request(containerId, { kind: "open" });
   }
 
-  /** Resolves when all output so far is in the sandbox, or when the writer has failed. A Docker container must have exited. */
+  /**
+   * Resolves when all output so far is in the sandbox, or when the writer has failed. For a Docker container, call this only
+   * after it has exited.
+   */
   async flush(containerId: string): Promise<void> {
     const flushed = await this.#request(containerId, { kind: "flush" });
     if (!flushed.ok) this.#log(`the output of container ${containerId} may be incomplete: ${flushed.error}`);
@@ -94,14 +103,17 @@ export class TaskLogs {
     await this.#request(containerId, { kind: "append", stream, base64: Buffer.from(bytes).toString("base64") });
   }
 
-  /** Ends a job. All output of a process container that has exited is in the sandbox when this resolves. */
+  /**
+   * Ends a container's log job. If it is a process container that has exited, all its output is in the sandbox when the promise
+   * resolves.
+   */
   async remove(containerId: string): Promise<void> {
     const removed = await this.#request(containerId, { kind: "remove" });
     if (removed.ok) this.#jobs.delete(containerId);
     else this.#log(`the output of container ${containerId} may be incomplete: ${removed.error}`);
   }
 
-  /** The writer keeps running as long as containers do. */
+  /** Disconnects from the writer, which keeps running as long as any container is running. */
   close(): Promise<void> {
     this.#spares.close();
     return this.#writer.close();

@@ -32,8 +32,9 @@ export interface WriterConnectionOptions {
 const program = fileURLToPath(programBeside(import.meta.url, "log-writer-program"));
 
 /**
- * Restarts the writer after a crash, even while the agent is down. The lock allows one writer per directory, and Node inherits
- * it. SIGPIPE is ignored because stderr is a pipe to an agent that may have exited.
+ * A shell script that restarts the writer after a crash, even while the agent is down. It takes a lock, which the Node process
+ * inherits, so that each directory has only one writer. SIGPIPE is ignored because stderr is a pipe to an agent that may have
+ * exited.
  */
 const restartLoop = `directory=$1 node=$2 program=$3
 shift 3
@@ -47,7 +48,10 @@ while [ -d "$directory" ] && [ -x "$node" ] && [ -e "$program" ]; do
 done`;
 
 const connectRetryMs = 20;
-/** A start does nothing while an exiting writer still holds the lock, so it is repeated after this many connection attempts. */
+/**
+ * The number of failed connection attempts after which the writer is started again. The previous start may have had no effect,
+ * because an exiting writer still held the lock.
+ */
 const attemptsPerStart = 50;
 /** Requests fail after this many missed heartbeats, so that a hung writer cannot delay status updates forever. */
 const maxMissedHeartbeats = 30;
@@ -95,7 +99,7 @@ export class WriterConnection {
     return new Promise((resolve) => this.#pending.set(request.requestId, { line, resolve }));
   }
 
-  /** Disconnects. A writer without running containers has exited when this resolves. */
+  /** Disconnects from the writer. If no container is running, also waits for the writer to exit. */
   async close(): Promise<void> {
     this.#isClosing = true;
     clearInterval(this.#watchdog);
@@ -180,8 +184,8 @@ export class WriterConnection {
 }
 
 /**
- * Creates an empty file at the socket's path. The writer replaces it, and can therefore listen even if the disk has run out of
- * inodes by then.
+ * Reserves an inode by creating an empty file at the socket's path. The writer replaces that file with its socket, so it can
+ * listen even if the disk has run out of inodes in the meantime.
  */
 function reserveSocketInode(directory: string): void {
   try {

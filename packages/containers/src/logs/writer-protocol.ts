@@ -15,7 +15,10 @@ export interface LogJob extends LogTarget {
 
 export interface LogTarget {
   readonly sandboxDir: string;
-  /** A task can replace the sandbox of a nested container with a link, so the path alone does not identify it. */
+  /**
+   * The inode that identifies the sandbox. The path alone is not enough, because a task can replace the sandbox of a nested
+   * container with a link.
+   */
   readonly sandboxInode: number;
   /** The owner of new files. The default is the writer's user. */
   readonly owner?: { readonly uid: number; readonly gid: number } | undefined;
@@ -36,13 +39,13 @@ export interface DockerSource {
 export interface LogGap {
   /** Milliseconds since the epoch. */
   readonly sinceMs: number;
-  /** Bytes after `sinceMs` that are in the sandbox already. */
+  /** For each stream, the number of bytes logged after `sinceMs` that are already in the sandbox. */
   readonly skipBytes?: Readonly<Record<LogStream, number>>;
 }
 
 /**
- * The suffix of a job file. A writer that finds an `open` job knows that its predecessor died. A state change is a rename, which also works
- * on a full disk.
+ * The states of a job, stored as the suffix of its file name. Changing the state is a rename, which also works on a full disk. A
+ * new writer that finds an `open` job knows that the previous writer died.
  */
 export const jobStates = ["new", "open", "closed"] as const;
 export type JobState = (typeof jobStates)[number];
@@ -80,5 +83,8 @@ export type WriterMessage =
   | { readonly kind: "heartbeat" };
 
 export const heartbeatIntervalMs = 1000;
-/** The longest message is an `append` with one frame of Docker output, at most 1 MiB, in base64. */
+/**
+ * The maximum length of a protocol message. The longest one is an `append` with one frame of Docker output, which is at most 1
+ * MiB before base64 encoding.
+ */
 export const maxMessageLength = 2 * 2 ** 20;

@@ -28,7 +28,7 @@ interface Entry {
   /** The user of a session, if it specifies one. */
   readonly user?: string | undefined;
   pid?: number | undefined;
-  /** Resolves when only the container's sandbox is left and its id can be reused. */
+  /** Resolves when everything except the container's sandbox has been cleaned up. The container id can then be reused. */
   released?: Promise<void>;
   session?: Session;
   /** Additional readers of a session's output. */
@@ -36,7 +36,7 @@ interface Entry {
   end?: Termination;
 }
 
-/** A client's handle on the input of a session or terminal. */
+/** A client's handle for sending input to a session or terminal. */
 export interface AttachedInput extends Pick<Session, "write" | "endInput" | "resize"> {
   /** Resolves when nothing reads the input any more. */
   readonly ended: Promise<unknown>;
@@ -63,7 +63,7 @@ export class NestedContainers {
   readonly #containerizer: Containerizer;
   readonly #files: NestedFiles;
   readonly #entries = new Map<string, Entry>();
-  /** The containers and sessions whose input a client is attached to. */
+  /** The ids of the containers and sessions that have a client attached to their input. */
   readonly #attached = new Set<string>();
   readonly #waiting = new Map<string, Set<(end: Termination) => void>>();
 
@@ -223,7 +223,7 @@ export class NestedContainers {
     if (!entry?.session || entry.end) return undefined;
     const { watchers } = entry;
     const watcher = new Readable({ objectMode: true, highWaterMark: maxWatcherChunks, read: () => {} });
-    watcher.on("error", () => undefined); // The reader still receives the error.
+    watcher.on("error", () => undefined); // Code that reads this stream still receives the error.
     watcher.once("close", () => watchers.delete(watcher));
     watchers.add(watcher);
     return watcher;
@@ -293,15 +293,15 @@ export class NestedContainers {
       this.#entries.delete(containerId);
       this.#entries.set(containerId, ended); // Reinsert the entry, so that the map stays in order of exit.
       if (entry.spec) this.#writeEnd({ spec: entry.spec, end });
-      if (entry.spec) ended.released = this.#containerizer.destroy(containerId).catch(() => undefined); // If this fails, the next agent start retries.
+      if (entry.spec) ended.released = this.#containerizer.destroy(containerId).catch(() => undefined); // If the cleanup fails, the agent retries it at its next start.
       this.#forgetOldest();
     }
     for (const notify of this.#waiting.get(containerId) ?? []) notify(end);
   }
 
   /**
-   * If the disk is full, the exit is kept only in memory. After a restart, the agent would find the container gone and report an
-   * unknown exit status.
+   * Records a container's exit on disk. If the disk is full, the exit is kept only in memory, and after a restart the agent
+   * reports an unknown exit status.
    */
   #writeEnd(record: NestedRecord): void {
     try {

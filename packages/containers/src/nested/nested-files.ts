@@ -1,7 +1,7 @@
 /**
- * Checkpoints the containers launched through the agent API, so that a restarted agent can recover them and answer clients that
- * wait for them. Each has a JSON file with its spec and, after it has exited, its exit status. Like the containers, the files do
- * not survive a reboot.
+ * Checkpoints the containers launched through the agent API, so that a restarted agent can recover them and respond to clients
+ * that wait for them. Each container has a JSON file with its spec and, after it has exited, its exit status. Like the
+ * containers, the files do not survive a reboot.
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import type { ContainerSpec, Exit, Limitation } from "@mesolite/base";
@@ -18,8 +18,8 @@ export interface NestedRecord {
 }
 
 /**
- * Limits can be Infinity, which JSON cannot represent. This placeholder contains a NUL, so it cannot collide with a string in a
- * spec.
+ * The placeholder for a limit of Infinity, which JSON cannot represent. It contains a NUL, so it cannot collide with a string in
+ * a spec.
  */
 const infinityText = "\u0000Infinity";
 

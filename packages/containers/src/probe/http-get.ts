@@ -1,6 +1,6 @@
 /**
- * Sends one GET request to an untrusted task. Accepts what curl accepts: preceding 1xx responses, lines that end with a bare LF,
- * and long headers.
+ * Sends one GET request to an untrusted task. Like curl, it accepts 1xx responses before the final response, lines that end with
+ * a bare LF, and long headers.
  */
 import { type IncomingHttpHeaders, type IncomingMessage, request as requestHttp, type RequestOptions } from "node:http";
 import { request as requestHttps } from "node:https";
@@ -20,9 +20,12 @@ export interface BodyOptions {
   readonly readToEnd: boolean;
 }
 
-/** The same limit as curl. */
+/** The maximum size of the response headers, the same as in curl. */
 const maxHeaderSize = 300 * 1024;
-/** Beyond this size, a body is read at no more than about 60 MB/s, so that an endless one cannot monopolize the event loop. */
+/**
+ * How many bytes of a body are read at full speed. The rest is read at no more than about 60 MB/s, so that an endless body cannot
+ * monopolize the event loop.
+ */
 const fullSpeedBytes = 1024 * 1024;
 
 /** The request failed after the status was received: the body was truncated, or did not finish before the signal aborted. */
@@ -57,7 +60,7 @@ export async function httpGet(url: URL, signal: AbortSignal, { keepBytes, readTo
       if (bytes >= keepBytes && !readToEnd) break; // Leaving the loop closes the connection.
       if (bytes > fullSpeedBytes) await sleep(1);
     }
-    // A body without a length ends when its connection closes, so an abort could otherwise look like a normal end.
+    // A body without a length ends when its connection closes. Without this check, an aborted body could look complete.
     signal.throwIfAborted();
   } catch (error) {
     throw new BodyError(status, error);

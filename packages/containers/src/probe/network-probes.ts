@@ -8,7 +8,7 @@ import { networkErrorText } from "./network-error.ts";
 type HttpProbe = Extract<CheckProbe, { kind: "http" }>;
 type TcpProbe = Extract<CheckProbe, { kind: "tcp" }>;
 
-/** The same limit as curl. */
+/** The maximum number of redirects, the same as in curl. */
 const maxRedirects = 50;
 
 /**

@@ -5,9 +5,10 @@ export interface ProbedNetwork {
 }
 
 /**
- * Returns the address at which the agent can reach a check's host. For a container with its own network, loopback refers to that
- * container.
- * @returns undefined if such a container has no address. The agent's own loopback would reach a different service.
+ * Returns the address at which the agent can reach a check's host. If the container has its own network, a loopback host is
+ * translated to the container's address.
+ * @returns undefined if that container has no address. Connecting to the agent's own loopback address instead would reach a
+ * different service.
  */
 export function hostSeenFromOutside({ network, addresses }: ProbedNetwork, host: string): string | undefined {
   const isV6 = host === "::1";

@@ -17,7 +17,8 @@ export function applyPlan(plan: LaunchPlan, spec: ContainerSpec, cgroups: Cgroup
   if (problem !== undefined) return err(problem);
   if (cgroups) setLimits(cgroups, spec.containerId, plan.limits);
   const { env, namespaces, addresses } = plan;
-  // A process container sees all devices of the host, so only a device with another path needs a mount.
+  // A process container sees all devices of the host, so a device needs a mount only if its path in the container differs from
+  // its host path.
   const renamed = plan.devices.filter(({ hostPath, containerPath }) => hostPath !== containerPath);
   const mounts = [...plan.mounts, ...renamed.map((device) => ({ ...device, readOnly: false }))];
   const rest = { env, mounts, namespaces, addresses };

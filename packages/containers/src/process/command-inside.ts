@@ -14,8 +14,8 @@ import type { ProcessContainer } from "./process-container.ts";
 import type { ScriptRunner } from "./script-runner.ts";
 
 /**
- * Returns the context for such a command. The command has the container's privileges and namespaces, counts against its limits,
- * and is killed with it.
+ * Returns the context for running a check or a session in a container. The command gets the container's privileges and
+ * namespaces, counts against its limits, and is killed with it.
  */
 export function contextIn(container: ProcessContainer, runner: ScriptRunner, cgroups: Cgroups | undefined): ProcessContext {
   const { containerId, user, readOnly, linux, plan, pid } = container;

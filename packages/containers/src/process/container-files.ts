@@ -1,7 +1,8 @@
 /**
  * The runtime directory of process containers. `<runtime dir>/containers/<container id>/` contains `owner`, `launch.<n>` (the
- * script of launch n) and `record.<n>` (its outcome, see record.ts). A launch cannot start without its script, and an existing
- * record cannot be claimed again. Creating the missing record for every script therefore guarantees that nothing else will start.
+ * script of launch n) and `record.<n>` (its outcome, see record.ts). A script starts its command only if it can create its
+ * record, which is called claiming the launch. The agent can therefore prevent any further start by creating the missing record
+ * of every script itself.
  */
 import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, unlinkSync, writeFileSync } from "node:fs";
 import { rm, rmdir } from "node:fs/promises";
@@ -52,8 +53,8 @@ export class ContainerFiles {
   }
 
   /**
-   * False if the host has rebooted since the container was created. The pids in its records then refer to other processes, and
-   * the shutdown may have killed the task.
+   * Returns false if the host has rebooted since the container was created. In that case, the pids in the container's records
+   * refer to other processes, and the shutdown may have killed the task.
    */
   isOfThisBoot(containerId: string): boolean {
     return (this.#originOf(containerId).boot ?? this.#bootId) === this.#bootId;
@@ -90,7 +91,7 @@ export class ContainerFiles {
     return file;
   }
 
-  /** Saves the plan for the checks and sessions after an agent restart. Most containers have no such file. */
+  /** Saves the launch plan, which checks and sessions need after an agent restart. Most containers have no such file. */
   writePlan(containerId: string, launch: string, plan: ProcessPlan): void {
     writeFileSync(`${this.directory(containerId)}/plan.${launch}`, JSON.stringify(plan), { mode: 0o600 });
   }
@@ -110,7 +111,7 @@ export class ContainerFiles {
       if (!isOutOfSpace(error)) throw error;
       // The record exists but is empty, which also blocks the launch.
       if (existsSync(record)) return this.readRecord(containerId, launch)?.kind === "claimed";
-      // No inode was free, so free the script's, which is no longer needed.
+      // The disk has no free inode for the record. Delete the script, which is no longer needed, to free one.
       rmSync(this.scriptFile(containerId, launch), { force: true });
       return claim(record, "");
     }
@@ -131,7 +132,10 @@ export class ContainerFiles {
     return text === undefined ? undefined : parseRecord(text);
   }
 
-  /** Waits up to a second for the record's first line, which its writer normally needs microseconds to write. */
+  /**
+   * Reads a launch record. If the record is still empty, waits up to a second for its first line, which normally follows within
+   * microseconds.
+   */
   async settledRecord(containerId: string, launch: string): Promise<LaunchRecord | undefined> {
     for (let waitedMs = 0; ; waitedMs += 20) {
       const record = this.readRecord(containerId, launch);
@@ -147,8 +151,8 @@ export class ContainerFiles {
   }
 
   /**
-   * Removes the files synchronously, and the directory on another thread. ext4 blocks rmdir during a journal commit, which would
-   * stall an agent with short tasks for a third of its time.
+   * Removes the container's files synchronously, and its directory on another thread. ext4 blocks rmdir during a journal commit,
+   * so a synchronous rmdir would stall an agent that runs many short tasks for a third of the time.
    */
   async remove(containerId: string): Promise<void> {
     const directory = this.directory(containerId);

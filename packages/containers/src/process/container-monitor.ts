@@ -70,7 +70,7 @@ export class ContainerMonitor {
     for (const container of this.#unvisited.splice(0, count)) if (container.phase === "running") this.#visit(container);
   }
 
-  /** A failed poll changes nothing. The next one follows in 2 s. */
+  /** Polls one container. A failed poll changes nothing, and the container is polled again in 2 s. */
   #visit(container: ProcessContainer): void {
     try {
       if (!container.isHeld && !isSupervisor(container)) return this.#callbacks.onGone(container);

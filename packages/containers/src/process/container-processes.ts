@@ -26,8 +26,8 @@ function sharedTable(): Promise<readonly ProcessEntry[]> {
 }
 
 /**
- * Signals the command that one of our shells, such as a container's supervisor, is waiting for. On a terminal, the command is a
- * descendant of `script`.
+ * Signals the command that one of our `/bin/sh` processes, such as a container's supervisor, has started. If the command has a
+ * terminal, it is a descendant of the `script` program.
  * @returns an error message if the signal could not be delivered
  */
 export async function signalCommand(
@@ -53,7 +53,8 @@ export async function membersOf(container: ContainerIdentity, cgroups: Cgroups |
   const inCgroup = cgroups?.pids(container.containerId);
   if (inCgroup) return inCgroup.filter((pid) => pid !== container.pid);
   if (container.pid <= 0) return []; // Session 0 contains the kernel threads.
-  // A pid is not reused while a session with that id has members. If an unrelated process has the pid, all members have exited.
+  // The kernel does not reuse a pid while a session with that id has members. If an unrelated process has the supervisor's pid,
+  // all members have therefore exited.
   const leader = readProcess(container.pid);
   if (leader && leader.state !== "Z" && !isSupervisor(container)) return [];
   const table = await sharedTable();
@@ -61,8 +62,9 @@ export async function membersOf(container: ContainerIdentity, cgroups: Cgroups |
 }
 
 /**
- * Whether the session of a supervisor that exited unobserved at `endedSec` may still contain processes of its container. That
- * requires a member that started before the exit. Otherwise, the session id has been reused.
+ * Whether a supervisor's session may still contain processes of its container, after the supervisor exited at `endedSec` while no
+ * agent was watching. This is the case only if a member of the session started before that exit. Otherwise, the session id has
+ * been reused.
  */
 export async function mayHaveSession(pid: number, endedSec: number): Promise<boolean> {
   return (await sharedTable()).some((entry) => entry.session === pid && entry.startSec <= endedSec);
@@ -83,7 +85,7 @@ export async function signalMembers(
 ): Promise<void> {
   if (signal === "SIGKILL") return killMembers(container, cgroups);
   for (const pid of await membersOf(container, cgroups))
-    // Skip `script`, which would kill the command two seconds later regardless of its grace period.
+    // Do not signal the `script` program, which would kill the command two seconds later regardless of the task's grace period.
     if (!container.hasTerminal || !holdsTerminal(pid)) signalProcess(pid, signal);
 }
 

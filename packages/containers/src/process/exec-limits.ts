@@ -2,16 +2,17 @@
 import { readFileSync } from "node:fs";
 import type { Environment } from "@mesolite/base";
 
-/** MAX_ARG_STRLEN: one argument or `NAME=value`, with its final NUL. */
+/** The maximum size of one argument or one `NAME=value` string, including its final NUL (MAX_ARG_STRLEN). */
 const maxStringBytes = 128 * 1024;
-/** Each string also takes a pointer and a NUL. */
+/** The bytes that each string takes in addition to its text: a pointer and a NUL. */
 const stringOverheadBytes = 9;
-/** Reserved for the programs that run before the command. */
+/** The bytes reserved for the wrapper programs that run before the command. */
 const reservedBytes = 4096;
 
 /**
- * Returns an error message if the command and its variables do not fit.
- * @param carrierBytes the length of the temporary name that each variable has during the user switch, or 0
+ * Returns an error message if the command and its variables exceed the limits.
+ * @param carrierBytes the length of the temporary name that each variable has while the user is being switched, or 0 if there is
+ * no switch
  */
 export function execLimitProblem(
   args: readonly string[],
@@ -40,7 +41,10 @@ const tooLong = "Linux allows less than 128 KiB, so pass it in a file";
 
 let knownLimitBytes: number | undefined;
 
-/** A quarter of the stack size limit, between 128 KiB and 6 MiB. Tasks inherit that limit from the agent. */
+/**
+ * Returns the limit on the total size of arguments and variables. It is a quarter of the stack size limit, clamped to between 128
+ * KiB and 6 MiB. Tasks inherit the stack size limit from the agent.
+ */
 function totalLimitBytes(): number {
   return (knownLimitBytes ??= Math.max(maxStringBytes, Math.min(6 * 2 ** 20, stackLimitBytes() / 4)));
 }

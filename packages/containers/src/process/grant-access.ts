@@ -36,7 +36,10 @@ export function withGrantedGroups(spec: ContainerSpec, user: SystemUser): System
   }
 }
 
-/** A container that was launched by an API call may enter the sandbox of another user only if it has a volume there. */
+/**
+ * Whether the user needs a supplementary group to enter the parent's sandbox, because another user owns it. A container that was
+ * launched through the agent API gets that group only if it has a shared volume there.
+ */
 function needsParentGroup({ parent, taskId, containerId, volumes, sandboxDir }: ContainerSpec, user: SystemUser): boolean {
   if (parent === undefined || (taskId === containerId && !volumes.some(({ isShared }) => isShared))) return false;
   return statSync(parentSandbox(sandboxDir)).uid !== user.uid;

@@ -1,10 +1,11 @@
 /**
- * Starts supervisors. `spawn()` blocks Node in proportion to its heap size (131 ms at 1.6 GB), so the daemon spawns one small
- * shell while its heap is small, and sends it a script path for every launch. A shell is used instead of a second Node process
- * because it forks in a fraction of a millisecond and needs 1 MB instead of 40.
+ * The launch helper, which starts supervisors. `spawn()` blocks Node for a time proportional to its heap size (131 ms at 1.6 GB).
+ * The agent therefore spawns one `/bin/sh` early, while its heap is small, and sends it a script path for every launch. The
+ * helper is a shell instead of a second Node process because a shell forks in a fraction of a millisecond and needs 1 MB instead
+ * of 40.
  *
- * The helper exits when its stdin closes, which happens when the agent exits. If the helper dies, it is restarted, and `onLost`
- * signals that any unconfirmed launches may never have been read.
+ * The helper exits when its stdin closes, which happens when the agent exits. If the helper dies, it is restarted and `onLost` is
+ * called, because the old helper may not have read all the launches that were sent to it.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { originalOpenFiles } from "./open-files.ts";

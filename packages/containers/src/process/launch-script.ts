@@ -20,7 +20,9 @@ export interface CommandText extends WithSecrets {
   readonly command: RunnableCommand;
   readonly environment: Environment;
   readonly cwd: string;
-  /** An absolute path to append to, like `stderr`. If both are absent, the command inherits the shell's output. */
+  /**
+   * `stdout` and `stderr` are absolute paths of files to append to. If both are absent, the command inherits the shell's output.
+   */
   readonly stdout?: string;
   readonly stderr?: string;
   /** Whether the command inherits the shell's stdin instead of reading /dev/null. */
@@ -50,7 +52,7 @@ export interface LaunchScript extends CommandText {
   readonly inputFile?: string | undefined;
   /** `cgroup.procs` files that are joined only to outlive the agent's systemd unit. See `executorsSlice`. */
   readonly outlivingCgroups: readonly string[];
-  /** FIFOs through which the command's output goes to the log writer. Replaces `stdout` and `stderr`. */
+  /** FIFOs through which the command's output goes to the log writer. If set, they are used instead of `stdout` and `stderr`. */
   readonly logPipes?: LogPipes | undefined;
 }
 
@@ -63,8 +65,8 @@ export function launchScript(script: LaunchScript): string {
   const fail = (what: string): string => `echo failed ${what} >> ${record}; echo "failed ${id}" 1<> ${pipe}; exit 1`;
   const pipes = script.logPipes && pipeLines(script.logPipes);
   const claim = [
-    // With noclobber, the redirection uses O_EXCL. The launch belongs to the first to create the record: this shell or a
-    // recovering agent.
+    // With noclobber, the redirection uses O_EXCL. Either this shell or a recovering agent creates the record first, and thereby
+    // claims the launch.
     "set -C",
     `echo "pid $$" > ${record} || exit 0`,
     "set +C",
@@ -85,8 +87,8 @@ export function launchScript(script: LaunchScript): string {
     ...(typed === undefined ? [] : [`[ -p ${typed} ] || mkfifo -m 600 ${typed}`, `exec 0<> ${typed}`]),
     "(",
     ...(pipes?.redirect ?? []),
-    // The child reports "started" itself, because signals are only safe from this point. Earlier, it may still have the
-    // supervisor's handlers.
+    // The child process reports "started" itself, because it is only safe to signal it from this point on. Before that, it may
+    // still have the supervisor's signal handlers.
     commandText({ ...script, keepsInput: typed !== undefined }, `echo "started ${id} $$" 1<> ${pipe}`),
     ")",
     "status=$?",
@@ -98,13 +100,17 @@ export function launchScript(script: LaunchScript): string {
   ].join("\n");
 }
 
-/** The supervisor holds both FIFOs open for reading. While the log writer restarts, the command therefore waits and gets no SIGPIPE. */
+/**
+ * Returns the script lines that set up the log FIFOs. The supervisor holds both FIFOs open for reading, so that the command
+ * blocks instead of getting SIGPIPE while the log writer restarts.
+ */
 function pipeLines(pipes: LogPipes): Readonly<Record<"open" | "redirect" | "awaitReader", readonly string[]>> {
   const [stdout, stderr] = [pipes.stdout, pipes.stderr].map(shellQuote);
   return {
     open: [`exec 6<> ${stdout} 7<> ${stderr} 8> ${stderr}`],
     redirect: [`exec > ${stdout} 2>&8 6>&- 7>&- 8>&-`],
-    // A FIFO loses its content when the last process closes it. Opening it for writing blocks until the log writer has it open.
+    // A FIFO loses its content when the last process closes it, so the supervisor waits for the log writer before it exits. It
+    // waits by opening the FIFO for writing, which blocks until there is a reader.
     awaitReader: ["exec 7>&-", `[ -p ${stderr} ] && : > /proc/self/fd/8`],
   };
 }
@@ -130,10 +136,11 @@ function textAsAgent(text: CommandText, last: string | undefined): string {
 }
 
 /**
- * Until setpriv has switched users, the shell has the agent's privileges. It therefore opens nothing in the sandbox, where the
- * user may have placed a symlink. It also carries the environment under temporary names, because setpriv itself would honor
- * variables such as LD_PRELOAD. Values are not passed as arguments, which any user can read. Each name is a separate argument,
- * because one argument is limited to 128 KiB.
+ * Returns shell code that runs the command as another user. Until setpriv has switched users, the shell has the agent's
+ * privileges. The shell therefore opens nothing in the sandbox, where the user may have placed a symlink. It also passes the
+ * task's variables under temporary names, because setpriv itself would honor variables such as LD_PRELOAD. Only the names are
+ * passed as arguments, because any user can read arguments. Each name is a separate argument, because one argument is limited to
+ * 128 KiB.
  */
 function textAsUser(text: CommandText, user: SystemUser, last: string | undefined): string {
   const names = exportedNames(text);
@@ -165,7 +172,7 @@ function exportedNames(text: CommandText): readonly string[] {
 }
 
 function isExported(name: string, { secretVariables }: WithSecrets): boolean {
-  // A secret must not become an argument, even if bash would then lose it.
+  // A secret is exported even if bash would overwrite the variable, because passing it to `env` would expose it as an argument.
   return isPlainName(name) && (!bashNames.has(name) || secretVariables?.includes(name) === true);
 }
 
@@ -184,14 +191,15 @@ function envArgs(names: readonly string[], environment: Environment): readonly s
 }
 
 /**
- * For a command that runs through another shell, returns an unquoted prefix that restores the variables which that shell changes.
+ * Returns an unquoted `env` prefix for a command that is started through a second shell. The prefix restores the variables that
+ * this shell changes.
  */
 export function restoreEnvArgs(text: Pick<CommandText, "environment" | "secretVariables">): readonly string[] {
   const names = Object.keys(text.environment).filter((name) => isShellName(name) && !isExported(name, text));
   return envArgs(names, text.environment);
 }
 
-/** Returns shell code that exports all of a command's variables that a shell can export. */
+/** Returns shell code that exports the command's variables, except those that a shell cannot export. */
 export function environmentText(text: CommandText): string {
   const environment = withPath(text.environment);
   const assignments = exportedNames(text).map(
@@ -210,7 +218,7 @@ function exportLines(text: CommandText): readonly string[] {
 /** The prefix of the temporary names that the task's variables have while the shell still has the agent's privileges. */
 const carrierPrefix = "mesolite_env_";
 
-/** The shell exports these itself, but a command must see only the variables that it was given. */
+/** Removes the variables that the shell exports on its own, because a command must see only the variables that it was given. */
 const unsetShellVariables = "unset PWD OLDPWD";
 
 function withPath(environment: Environment): Environment {
@@ -249,7 +257,7 @@ function isShellName(name: string): boolean {
   return shellNames.has(name) || bashNames.has(name) || name.startsWith("BASH");
 }
 
-/** Bash computes or resets these, even when it runs as /bin/sh. */
+/** The variables that Bash computes or resets, even when it runs as /bin/sh. */
 const bashNames = new Set([
   "COMP_WORDBREAKS",
   "DIRSTACK",
@@ -295,7 +303,7 @@ export function unrunnable(text: Pick<CommandText, "command" | "environment" | "
   const args = text.command.kind === "shell" ? [text.command.value] : [text.command.file, ...text.command.argv];
   if (args.some((word) => word.includes("\0")))
     return "the command contains a NUL character, which cannot be passed to a program";
-  // Variables with other names are passed as arguments, which any user can read.
+  // A variable that the shell cannot export is passed as an argument, which any user can read.
   const visible = text.secretVariables?.find((name) => !isPlainName(name) || name === "SHELL");
   if (visible !== undefined)
     return `the environment variable ${visible} cannot hold a secret: use a name that begins with a letter and contains only letters, digits and _`;

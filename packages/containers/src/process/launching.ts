@@ -34,6 +34,6 @@ export function startLaunching(options: LaunchingOptions): Launching {
     await logs.close();
     runner.close();
   };
-  // Close only once, because the file descriptor numbers may have been reused by the second call.
+  // Close only once. By the time of a second call, the file descriptor numbers may have been reused.
   return { runner, fetcher, logs, close: () => (closed ??= close()) };
 }

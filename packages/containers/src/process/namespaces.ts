@@ -19,8 +19,8 @@ export interface CommandView {
 const none: readonly string[] = [];
 
 /**
- * Returns only persistent volumes. A task could swap the target of a host path that it specifies itself while that path is being
- * mounted.
+ * Returns the directories to mount read-only. Only persistent volumes qualify. If a task specifies a host path itself, it could
+ * swap the target of that path while it is being mounted.
  */
 export function readOnlyDirectories(volumes: readonly ContainerVolume[]): readonly string[] {
   const found = volumes.flatMap(({ hostPath, isPersistent, readOnly }) =>
@@ -50,7 +50,7 @@ export function inNamespaces(
     `exec ${enter}${options} /bin/sh "$0" again`,
     "fi",
   ];
-  // A container without a command has no process to join, and its pid is 0.
+  // `holder` is 0 for a container without a command, which has no process whose namespaces could be joined.
   if (holder && planned.length + created.length + joined.length > 0)
     return restartIn([`nsenter --target ${holder} --mount`, ...created, ...joined].join(" "));
   const mounts = [...readOnly.map((path) => ({ hostPath: path, containerPath: path, readOnly: true })), ...planned].map(

@@ -15,8 +15,8 @@ interface Limits {
 }
 
 /**
- * Returns the soft limit that this process was started with, as an argument for `ulimit -Sn`. Returns undefined if no limit other
- * than the current one is found.
+ * Returns the soft limit that this process was started with, as an argument for `ulimit -Sn`. Returns undefined if the original
+ * limit is unknown or equals the current limit.
  */
 export function originalOpenFiles(env: NodeJS.ProcessEnv = process.env): string | undefined {
   const given = env[limitVariable];
@@ -32,8 +32,9 @@ export function originalOpenFiles(env: NodeJS.ProcessEnv = process.env): string 
 }
 
 /**
- * Takes the limits of a process and its ancestors, nearest first. Among those with the same hard limit, no limits were set
- * explicitly, so the lowest soft limit is the one from before a Node process (such as npm) raised it.
+ * Infers the original soft limit from the limits of a process and its ancestors, nearest first. An unchanged hard limit suggests
+ * that no limits were set explicitly between two processes. Among those ancestors, the lowest soft limit is therefore the value
+ * from before a Node process (such as npm) raised it.
  */
 export function inheritedSoft(limits: readonly Limits[]): number | undefined {
   const [own] = limits;

@@ -10,7 +10,7 @@ export interface ProcessContainer {
   /** The launch number, as used in the names of its files. */
   readonly launch: string;
   readonly parent: string | undefined;
-  /** A held container has no command, and therefore no process of its own. */
+  /** Whether the container is "held": it has no command, and therefore no process of its own. */
   readonly isHeld: boolean;
   readonly hasTerminal: boolean;
   /** Directories that are read-only for the container's processes. */
@@ -24,11 +24,17 @@ export interface ProcessContainer {
   phase: "launching" | "running" | "ended";
   /** The nested containers, including those that have exited. */
   nested: Set<ProcessContainer> | undefined;
-  /** The signal that a held container was killed with. It exits when its last nested container does. */
+  /**
+   * For a container without a command, the signal that it was killed with. The container exits when its last nested container
+   * exits.
+   */
   killedWith: ContainerSignal | undefined;
   /** The supervisor's pid. It is 0 during the launch, and for a held container. */
   pid: number;
-  /** Cancels the launch. Like `onLaunchResult`, it is set only during the launch, because a controller takes almost 1 KB. */
+  /**
+   * Cancels the launch. Like `onLaunchResult`, this field is set only during the launch, because an AbortController takes almost
+   * 1 KB of memory.
+   */
   cancel: AbortController | undefined;
   /** Set while the launch waits for its supervisor. */
   onLaunchResult: ((result: "started" | "failed") => void) | undefined;

@@ -57,11 +57,11 @@ export interface ProcessContainerizerOptions extends Pick<LaunchingOptions, "run
   /** See `chooseIsolators`. */
   readonly isolators: readonly Isolator[];
   readonly switchUser: boolean;
-  /** The result of `executorsSlice`. */
+  /** The cgroups that supervisors join in order to outlive the agent's systemd unit. See `executorsSlice`. */
   readonly outlivingCgroups?: readonly string[];
 }
 
-/** Enough to keep all CPUs busy. More concurrency would only delay each launch. */
+/** The maximum number of concurrent launches. It is enough to keep all CPUs busy, and more would only delay each launch. */
 const maxConcurrentLaunches = Math.max(8, 2 * availableParallelism());
 
 export class ProcessContainerizer implements Containerizer {
@@ -147,7 +147,10 @@ export class ProcessContainerizer implements Containerizer {
     return failed(launched.error);
   }
 
-  /** Random ids never collide, but API clients choose their own ids, and agents may share a runtime directory or cgroups. */
+  /**
+   * Whether a container id is already in use on this host. Random ids never collide, but API clients choose their own ids, and
+   * agents may share a runtime directory or cgroups.
+   */
   #isTaken(containerId: string): boolean {
     return this.#files.exists(containerId) || this.#options.cgroups?.exists(containerId) === true;
   }
@@ -156,7 +159,7 @@ export class ProcessContainerizer implements Containerizer {
     const container = this.#containers.get(containerId);
     if (!container || container.phase === "ended") return;
     container.cancel?.abort();
-    // A launch that can no longer be cancelled gets its supervisor's report shortly.
+    // If it was too late to cancel the launch, wait for the supervisor's report, which arrives shortly.
     while (container.phase === "launching" && this.#containers.has(container)) await sleep(5);
     if (container.phase !== "running") return;
     await Promise.all([...(container.nested ?? [])].map((one) => this.kill(one.containerId, signal)));
@@ -301,7 +304,8 @@ export class ProcessContainerizer implements Containerizer {
     const exit: Exit = record?.kind === "ended" ? record.exit : { kind: "unknown" };
     await killMembers(container, this.#options.cgroups);
     await this.#dependencies.logs.remove(containerId);
-    // A supervisor that opens its FIFO only now would wait forever for the log writer.
+    // Kill the supervisor if it is still running. The log job is gone, so it could wait forever for the log writer to open its
+    // FIFO.
     if (isSupervisor(container)) signalProcess(container.pid, "SIGKILL");
     await this.#sessions.close(containerId);
     const limitation = container.limitation ?? this.#monitor.limitationOf(container);

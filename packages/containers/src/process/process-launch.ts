@@ -41,8 +41,8 @@ export interface LaunchDependencies {
 const killedBefore = "the container was killed before it started";
 
 /**
- * A helper that starts nothing for this long is assumed to be stuck, for example on a host that cannot fork. Waiting behind other
- * launches does not count toward the timeout.
+ * If the launch helper starts no script for this long, it is assumed to be stuck, for example on a host that cannot fork. Time
+ * spent waiting behind other launches does not count toward the timeout.
  */
 const helperTimeoutMs = 60_000;
 
@@ -111,7 +111,7 @@ async function prepareLaunch(
   if (!granted.ok) return cancel.aborted ? err(killedBefore) : granted;
   const user = granted.value;
   container.user = user;
-  // A container nested by an API call uses its container id as its task id, and needs no task link.
+  // A container that was launched through the agent API has its container id as its task id, and needs no `tasks/<task id>` link.
   if (parent !== undefined && spec.taskId !== containerId) await linkTask(spec.sandboxDir, spec.taskId);
   const note = await cannotSwitchNote(spec.user);
   for (const line of [...(note === undefined ? [] : [note]), ...rotation.value.warnings]) {
@@ -156,7 +156,7 @@ async function start(
     container.cancel = undefined;
     return ok(undefined);
   }
-  await openLogs(sandbox, user); // Repeated after a fetch, which may have replaced the log files with symlinks.
+  await openLogs(sandbox, user); // Open the logs again after the fetch, which may have replaced the log files with symlinks.
   if (rotation) await logs.add(spec, user, rotation);
   const script: LaunchScript = {
     containerId,
@@ -221,8 +221,9 @@ async function outcomeOf(
 const pollIntervalMs = 1000;
 
 /**
- * Detects a supervisor that was killed after claiming the launch, and therefore never reports. Waits for two polls, because its
- * last message may still be in transit, and then kills anything that it started. After `stop`, an unsettled `lost` stays pending.
+ * Detects a supervisor that was killed after claiming the launch, and therefore never reports. This waits for two polls, because
+ * the supervisor's last message may still be in transit, and then kills any processes that the supervisor started. After `stop`
+ * is called, the `lost` promise no longer resolves.
  */
 function watchSupervisor(
   { containerId, launch }: ProcessContainer,

@@ -11,7 +11,10 @@ export type Found = {
   readonly endedSec?: number;
 };
 
-/** Claims every launch that has not started, so that the result cannot become stale. */
+/**
+ * Determines a container's state after an agent restart. Launches that have not started are blocked first, so that the result
+ * cannot become stale.
+ */
 export async function findContainer(
   spec: Pick<ContainerSpec, "containerId" | "sandboxDir">,
   files: ContainerFiles,

@@ -16,7 +16,7 @@ export interface ProcessEntry {
   readonly startSec: number;
 }
 
-/** Reading a /proc file takes about 10 µs, so this many block the event loop for less than 5 ms. */
+/** How many /proc files are read before yielding to the event loop. Each takes about 10 µs, so a batch takes less than 5 ms. */
 const perTurn = 250;
 
 export async function readProcessTable(): Promise<readonly ProcessEntry[]> {

@@ -25,7 +25,9 @@ export async function release(
   await removeState(containerId, dependencies);
 }
 
-/** Gives the supervisor half a second to record its command's exit status before killing it too. */
+/**
+ * Kills a container's processes. The supervisor gets half a second to record the command's exit status, and is then killed too.
+ */
 export async function killProcesses(container: ContainerIdentity, cgroups: Cgroups | undefined): Promise<void> {
   await killMembers(container, cgroups);
   // Wait at most ten seconds, because a supervisor in uninterruptible sleep dies only when the kernel allows it.
@@ -35,7 +37,10 @@ export async function killProcesses(container: ContainerIdentity, cgroups: Cgrou
   }
 }
 
-/** The files are kept as long as the cgroup exists, so that the next agent start can find the cgroup and retry. */
+/**
+ * Removes a container's state. If its cgroup cannot be removed, its files are kept, so that the agent finds the cgroup at its
+ * next start and retries.
+ */
 export async function removeState(
   containerId: string,
   { files, logs, cgroups, isolators, log }: CleanupDependencies,

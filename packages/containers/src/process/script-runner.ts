@@ -3,7 +3,8 @@
  * two kinds of script. Supervisors outlive the agent and write a record to disk. Tools, such as a fetch or one health check, do
  * neither.
  *
- * Every script first claims itself (O_EXCL), so it is safe to resubmit it to a new helper after the old one has died.
+ * Every script first creates a claim file with O_EXCL, so it runs at most once. It is therefore safe to resubmit a script to a
+ * new helper after the old helper has died.
  */
 import { createHash, randomUUID } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -33,7 +34,8 @@ export interface Tool extends CommandText {
 
 export type ToolOutcome =
   /**
-   * `output` is the tail of the tool's output, unless that went to files. On success, it is empty unless `wantsOutput` is set.
+   * `output` is the tail of the tool's output, unless the output was written to files. On success, it is empty unless
+   * `wantsOutput` is set.
    */
   | { readonly kind: "ended"; readonly status: number; readonly output: string }
   /** The tool's AbortSignal aborted, and all its processes have been killed. */
@@ -87,7 +89,10 @@ export class ScriptRunner {
     return this.#pipe.path;
   }
 
-  /** Accessible only to the agent's user. The next agent's {@link clearTools} removes any files left there. */
+  /**
+   * The directory for the files of tools. Only the agent's user can access it. After a restart, {@link clearTools} removes any
+   * files left there.
+   */
   get directory(): string {
     return this.#toolsDir;
   }
@@ -133,7 +138,7 @@ export class ScriptRunner {
       if (environmentFile !== undefined) writeFileSync(environmentFile, environmentText(tool), { mode: 0o600 });
       writeFileSync(file, toolScript({ ...tool, environmentFile }, id, file, this.#pipe.path), { mode: 0o600 });
     } catch (error) {
-      removeFiles(); // Otherwise, on a full disk, every health check would leave an empty file behind.
+      removeFiles(); // Without this cleanup, every health check on a full disk would leave an empty file behind.
       throw error;
     }
     return new Promise((resolve) => {
@@ -165,7 +170,10 @@ export class ScriptRunner {
     this.#pipe.close();
   }
 
-  /** Retries until it succeeds or the tool exits, because a full disk or a lack of file descriptors is temporary. */
+  /**
+   * Kills a tool. Retries until the kill succeeds or the tool exits, because the possible causes of failure (a full disk or a
+   * lack of file descriptors) are temporary.
+   */
   async #abortTool(id: string, file: string, done: (outcome: ToolOutcome) => void): Promise<void> {
     for (let attempt = 0; this.#tools.has(id); attempt++) {
       try {
@@ -178,7 +186,7 @@ export class ScriptRunner {
     }
   }
 
-  /** Claims the tool so that it cannot start. If it has already started, kills its processes. */
+  /** Creates the tool's claim file, so that the tool cannot start. If it has already started, kills its processes. */
   async #stopTool(id: string, file: string): Promise<void> {
     if (claim(`${file}.claim`, "")) return;
     const pid = this.#tools.get(id)?.pid;

@@ -29,7 +29,10 @@ export async function taskUser(name: string | undefined, switchUser: boolean): P
   return ok(found.value.uid === process.getuid?.() ? undefined : found.value);
 }
 
-/** The user that owns the sandbox of a Docker container and runs its fetches. The group in `uid:gid` applies only inside the container. */
+/**
+ * Returns the user that owns the sandbox of a Docker container and fetches its URIs. The group in `uid:gid` applies only inside
+ * the container.
+ */
 export function sandboxUser(name: string | undefined, switchUser: boolean): Promise<Result<SystemUser | undefined>> {
   return taskUser(name?.replace(/^(\d+):\d+$/, "$1"), switchUser);
 }
@@ -62,12 +65,15 @@ async function findSystemUser(name: string): Promise<Result<SystemUser>> {
 
 /** `uid` or `uid:gid`. */
 const numericUser = /^\d+(:\d+)?$/;
-/** Docker's limit. */
+/** The highest user or group id that Docker accepts. */
 const maxId = 2 ** 31 - 1;
 /** Debian's `nogroup`, and the kernel's id for "no group". */
 const noGroup = 65_534;
 
-/** A numeric id must not bypass ACLs that forbid `root`, or grant membership in a host group such as `disk` or `docker`. */
+/**
+ * Resolves `uid` or `uid:gid`. Rejects ids that would bypass an ACL that forbids `root`, or that would grant membership in a host
+ * group such as `disk` or `docker`.
+ */
 function findNumericUser(name: string): Result<SystemUser> {
   const [uid = 0, gid] = name.split(":").map(Number);
   if (uid === 0) return err('use "root" instead of user id 0');

@@ -6,7 +6,10 @@
 import { randomInt } from "node:crypto";
 import { chmodSync, chownSync, statSync } from "node:fs";
 
-/** Above the ranges of ordinary groups and of `/etc/subgid`, and large enough that random ids do not collide. */
+/**
+ * The range of group ids for shared directories. It lies above the ranges of ordinary groups and of `/etc/subgid`, and is large
+ * enough that random ids do not collide.
+ */
 const accessGroups = { first: 2 ** 30, end: 2 ** 30 + 2 ** 29 } as const;
 
 export function isAccessGroup(gid: number): boolean {

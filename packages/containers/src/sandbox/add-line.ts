@@ -13,7 +13,7 @@ export function addLine(sandboxDir: string, line: string): void {
       constants.O_WRONLY | constants.O_APPEND | constants.O_NOFOLLOW | constants.O_NONBLOCK,
     );
     const stat = fstatSync(fd);
-    // With a second hard link, it could be another user's file.
+    // Skip a file with a second hard link, because it could be another user's file.
     if (stat.isFile() && stat.nlink === 1) writeSync(fd, `${line}\n`);
   } catch {
     // The line is lost.

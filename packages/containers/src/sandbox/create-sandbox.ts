@@ -12,20 +12,24 @@ export interface Sandbox {
   readonly stderr: string;
 }
 
-/** As in Mesos, other users have no access, because a sandbox may contain credentials. */
+/** The mode of a sandbox. As in Mesos, other users have no access, because a sandbox may contain credentials. */
 const sandboxMode = 0o750;
 
 /** Creates the directory, owned by `user`, and its parents. An existing sandbox is kept. */
 export async function createSandbox(directory: string, user: SystemUser | undefined): Promise<Sandbox> {
   await makeDirectories(directory);
-  // These calls take microseconds. Their async versions would take as long as creating all the directories.
+  // These calls are synchronous because they take only microseconds. Their async versions would take as long as creating all the
+  // directories.
   chmodSync(directory, sandboxMode);
   if (user) chownSync(directory, user.uid, user.gid);
   await linkLatest(directory);
   return { directory, stdout: join(directory, "stdout"), stderr: join(directory, "stderr") };
 }
 
-/** A new executor needs exactly these three directories. `recursive` would try the innermost first, fail, and backtrack. */
+/**
+ * Creates the sandbox and its two parent directories, which is all that a new executor needs. This is faster than `recursive`,
+ * which would try the innermost directory first, fail, and backtrack.
+ */
 async function makeDirectories(sandbox: string): Promise<void> {
   const runs = dirname(sandbox);
   try {
@@ -54,7 +58,8 @@ export async function openLogs(sandbox: Sandbox, user: SystemUser | undefined): 
         closeSync(fd);
       }
     };
-    // If file creation is slow, another thread does it, and only the fast second open blocks the event loop.
+    // If file creation is slow, another thread creates the file. The synchronous call then only opens the existing file, which is
+    // fast.
     await makeEntry(create, async () => (await open(path, flags, 0o644)).close().then(create));
   }
 }

@@ -45,7 +45,7 @@ export async function makeBelow(base: string, names: readonly string[], owner: O
   if (name === undefined) return;
   const isNew = await mkdir(`${base}/${name}`, mode).then(
     () => true,
-    () => false, // It exists, or opening it reports the problem.
+    () => false, // Either the directory already exists, or opening it below reports the error.
   );
   await withDirectory(`${base}/${name}`, async (directory) => {
     if (isNew && owner) await chown(directory, owner.uid, owner.gid);

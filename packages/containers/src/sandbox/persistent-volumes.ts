@@ -7,8 +7,8 @@ import { type Owner, withDirectory } from "./directory-handle.ts";
 import { transferOwnership } from "./transfer-ownership.ts";
 
 /**
- * Closes a volume to all but its owner and its access group, and hides the names of its role's volumes.
- * @param keepsTraversal other users may still open files by name, because a running container may depend on that
+ * Restricts a volume to its owner and its access group. Also prevents other users from listing the volumes of the same role.
+ * @param keepsTraversal whether other users may still open files by name, because a running container may depend on that
  */
 export function restrictVolume(path: string, keepsTraversal = false): void {
   restrict(path, keepsTraversal);
@@ -21,8 +21,8 @@ function restrict(directory: string, keepsTraversal: boolean): void {
 }
 
 /**
- * Restricts access to the volumes that no other container uses. Fails if one is missing, because a task must not restart on an
- * empty directory.
+ * Restricts access to the volumes that no other container uses. Fails if a volume is missing, because a task must not restart
+ * with an empty directory in place of its data.
  */
 export function closeVolumes(volumes: readonly ContainerVolume[]): Promise<Result<void>> {
   return forEachPersistent(volumes, (directory, { isPersistent, readOnly, otherUsers }) => {
@@ -45,8 +45,8 @@ export async function shareVolumes(volumes: readonly ContainerVolume[], canOwn =
 }
 
 /**
- * Makes the container's user the owner of the writable volumes. Their content is included, unless containers of other users also
- * write there, or the user is root, which needs no ownership.
+ * Makes the container's user the owner of the writable volumes, including their content. The content keeps its owner if
+ * containers of other users also write to the volume, or if the user is root, which has access anyway.
  */
 export function ownVolumes(volumes: readonly ContainerVolume[], owner: Owner, signal: AbortSignal): Promise<Result<void>> {
   return forEachPersistent(volumes, async (directory, { readOnly, otherUsers }) => {
@@ -58,9 +58,10 @@ export function ownVolumes(volumes: readonly ContainerVolume[], owner: Owner, si
 }
 
 /**
- * For a Docker container that starts as root and may then switch to a user of its image, as PostgreSQL and nginx do. A volume that the container
- * has given to such a user keeps its mode.
- * @param frameworkUid earlier releases gave the volume to this user
+ * Lets other users traverse the volumes of a Docker container that starts as root, because it may then switch to a user of its
+ * image, as PostgreSQL and nginx do. If the container has already made such a user the owner of a volume, that volume keeps its
+ * mode.
+ * @param frameworkUid the user that earlier releases made the owner of the volume
  */
 export function allowTraversal(volumes: readonly ContainerVolume[], frameworkUid = 0): Promise<Result<void>> {
   return forEachPersistent(volumes, (directory, { readOnly, otherUsers }) => {

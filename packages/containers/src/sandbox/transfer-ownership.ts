@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { chown, lstat, opendir, stat } from "node:fs/promises";
 import { openEntry, type Owner, pathOf } from "./directory-handle.ts";
 
-/** Each level holds two file descriptors. Entries below this depth keep their owner. */
+/** The maximum directory depth, because each level holds two file descriptors open. Deeper entries keep their owner. */
 const maxDepth = 100;
 /** How many entries of the top directory are examined to find out whether a transfer is needed. */
 const maxSampledEntries = 100;
@@ -25,7 +25,10 @@ interface Transfer {
   readonly owner: Owner;
   readonly signal: AbortSignal;
   readonly dev: number;
-  /** Without the kernel's protection, a task could have made a hard link to any file of the same file system. */
+  /**
+   * Whether the kernel protects hard links. Without that protection, a task could have linked to any file on the same file
+   * system.
+   */
   readonly trustsHardLinks: boolean;
 }
 

@@ -29,7 +29,10 @@ export interface ScriptedClock {
 interface ScriptedContainer {
   readonly spec: ContainerSpec;
   resources: ContainerResources;
-  /** Set when a container without a command has been killed. It exits when its last nested container does. */
+  /**
+   * For a container without a command, the signal that it was killed with. The container exits when its last nested container
+   * exits.
+   */
   killedWith?: ContainerSignal;
   readonly script: Script;
   readonly startedMs: number;
@@ -207,7 +210,7 @@ export class ScriptedHost {
   }
 
   #end(container: ScriptedContainer, exited: ContainerExited): void {
-    if (container.state.kind !== "running") return; // The exit of a nested container has already stopped it.
+    if (container.state.kind !== "running") return; // The container has already been stopped as a result of a nested container's exit.
     for (const { spec } of this.#nestedIn(container.spec.containerId)) this.#endNested(spec.containerId);
     container.state = { kind: "ended", exited };
     container.stop = () => {};

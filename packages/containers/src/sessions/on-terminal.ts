@@ -12,7 +12,7 @@ function scriptArgs(): readonly [string, ...string[]] {
   return [systemProgram("script"), "-q", "-e", "-c"];
 }
 
-/** Whether a process is the `script` that relays between a command and its client. */
+/** Whether a process is the `script` program that relays terminal input and output between a command and its client. */
 export function holdsTerminal(pid: number): boolean {
   return runsWith(pid, `${scriptArgs().join("\0")}\0`);
 }

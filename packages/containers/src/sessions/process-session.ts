@@ -66,8 +66,8 @@ export async function openProcessSession(spec: SessionSpec, context: ProcessCont
 }
 
 /**
- * A shell's "not found" error names the script that it is running. The extra shell keeps the agent's script path out of that
- * message.
+ * Wraps the command in a second shell. A shell's "not found" error names the script that it is running, and the wrapper keeps the
+ * path of the agent's script out of that message.
  */
 function withPlainErrors(spec: SessionSpec): RunnableCommand {
   const { command } = spec;
@@ -87,7 +87,7 @@ class ProcessSession implements Session {
 
   /** @throws if the streams cannot be opened */
   constructor(runner: ScriptRunner, tool: Tool & Required<Pick<Tool, "streams">>, hasTerminal: boolean, remove: () => void) {
-    // Open all FIFOs first, because the command blocks when opening its ends until these are open.
+    // Open the agent's ends of all FIFOs first, because the command blocks until they are open.
     const { stdin, stdout, stderr } = openEnds(tool.streams);
     this.#stdin = stdin;
     stdin.on("error", () => undefined); // The command has stopped reading. `ended` reports the outcome.
@@ -128,7 +128,7 @@ class ProcessSession implements Session {
 
 function openEnds({ stdin, stdout, stderr }: Required<Tool>["streams"]): Record<"stdin" | "stdout" | "stderr", Socket> {
   const { O_RDONLY, O_RDWR, O_NONBLOCK } = files;
-  // A FIFO without a reader can be opened for writing only in read-write mode.
+  // Open stdin read-write, because opening a FIFO write-only fails while it has no reader.
   const fds = [[stdin, O_RDWR] as const, [stdout, O_RDONLY] as const, [stderr, O_RDONLY] as const].reduce<number[]>(
     (open, [path, flags]) => {
       try {
@@ -149,8 +149,8 @@ function openEnds({ stdin, stdout, stderr }: Required<Tool>["streams"]): Record<
 }
 
 /**
- * Closes output that a process outside the session keeps open. A stream paused by a slow reader stays open, because it may still
- * have data.
+ * Closes the output streams, which a process outside the session may keep open forever. A stream that a slow reader has paused is
+ * not closed yet, because it may still have data.
  */
 async function endWhenRead(streams: readonly Socket[]): Promise<void> {
   while (streams.some(({ destroyed }) => !destroyed)) {

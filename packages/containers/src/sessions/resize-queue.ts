@@ -1,10 +1,13 @@
 import type { TerminalSize } from "@mesolite/base";
 import { unlessAborted, within } from "../deadline.ts";
 
-/** After this time, input no longer waits for a resize. */
+/** The maximum time for which input waits for a resize to finish. */
 const defaultTimeoutMs = 5_000;
 
-/** Applies terminal sizes in order. Setting a size is asynchronous, so input must wait for {@link settled} or it would overtake the size. */
+/**
+ * Applies terminal resizes in order. A resize is asynchronous, so callers must wait for {@link settled} before they write input.
+ * Otherwise the input could arrive before the resize.
+ */
 export class ResizeQueue {
   readonly #apply: (size: TerminalSize, signal: AbortSignal) => Promise<unknown>;
   readonly #timeoutMs: number;
@@ -17,7 +20,10 @@ export class ResizeQueue {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Dragging a window's edge sends dozens of sizes. While one is being set, only the newest one waits. */
+  /**
+   * Queues a resize. Dragging a window's edge sends dozens of sizes, so while one resize is in progress, only the newest size is
+   * kept.
+   */
   resize(size: TerminalSize): void {
     const isQueued = this.#next !== undefined;
     this.#next = size;

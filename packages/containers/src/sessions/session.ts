@@ -5,7 +5,7 @@ export interface SessionOutput {
   readonly bytes: Uint8Array;
 }
 
-/** The input of the terminal of a container's main command. The output goes to the sandbox. */
+/** Sends input to the terminal of a container's main command. The terminal's output goes to the sandbox. */
 export interface TerminalInput {
   /** Resolves when more input can be written, or when nothing reads the input any more. */
   write(bytes: Uint8Array): Promise<void>;
@@ -21,7 +21,7 @@ export interface Session {
   write(bytes: Uint8Array): Promise<void>;
   /** Sends EOF after everything written so far. */
   endInput(): void;
-  /** Ends with the session. A slow reader applies backpressure to the command. */
+  /** The command's output, which ends when the session ends. A slow reader applies backpressure to the command. */
   readonly output: AsyncIterable<SessionOutput>;
   /** The size is set before any later input is delivered. Ignored without a terminal. */
   resize(size: TerminalSize): void;

@@ -1,7 +1,7 @@
 /**
- * Tasks as a group compete for CPU with everything else on the host. By default, a cgroup weighs as much as one busy process,
- * however many it contains. As in Kubernetes, the root cgroup of all tasks therefore gets the weight of the CPUs that the agent
- * offers. Mesos leaves it at one CPU.
+ * Sets the CPU weight of the cgroup that contains all tasks. Tasks as a group compete for CPU with everything else on the host,
+ * and by default a cgroup has the weight of one busy process, however many processes it contains. As in Kubernetes, this cgroup
+ * therefore gets the weight of all CPUs that the agent offers. Mesos leaves its weight at one CPU.
  */
 import { existsSync } from "node:fs";
 import { kernelCgroupFiles } from "../../cgroup/cgroups.ts";

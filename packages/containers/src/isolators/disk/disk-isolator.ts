@@ -20,7 +20,10 @@ export function diskIsolator(watch: DiskWatch): Isolator {
   };
 }
 
-/** Every Docker container has a writable layer, so nested containers are measured as well. Each keeps the limit that it started with. */
+/**
+ * Every Docker container has a writable layer, so nested containers are measured as well. A container's disk limit does not
+ * change after it has started.
+ */
 export function dockerDiskIsolator(watch: DiskWatch): Isolator {
   return {
     started: (spec, { writableLayer }) => watch.add(spec, writableLayer),

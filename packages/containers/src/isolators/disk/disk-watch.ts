@@ -40,12 +40,12 @@ interface Entry extends Measured {
 const mib = 2 ** 20;
 const none = (): Promise<number> => Promise.resolve(0);
 const tickMs = 500;
-/** The backoff after a failure, for a host that currently cannot start processes. */
+/** How long to wait after a failed measurement, because the host may be temporarily unable to start processes. */
 const failureBackoffMs = 5000;
 
 export class DiskWatch {
   readonly #options: DiskWatchOptions;
-  /** Sandboxes, keyed by container id, and volumes. Ordered from least to most recently measured. */
+  /** The directories to measure: sandboxes (keyed by container id) and volumes. Ordered from least to most recently measured. */
   readonly #entries = new Map<string, Entry>();
   /** The entry keys of each container's persistent volumes, if it has any. */
   readonly #volumes = new Map<string, readonly string[]>();

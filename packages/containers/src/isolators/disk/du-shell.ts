@@ -14,8 +14,8 @@ import { shellQuote } from "../../process/shell-quote.ts";
 const program = `while IFS= read -r line; do eval "set -- $line"; du -skx -- "$@" 2> /dev/null; echo; done`;
 
 /**
- * Run at a lower I/O and CPU priority than tasks, but not the lowest, because a task that is filling the disk would starve the
- * measurement.
+ * Runs `du` at a lower I/O and CPU priority than tasks. At the very lowest priority, a task that is filling the disk would starve
+ * the measurement.
  */
 const atLowPriority = 'exec ionice -c 2 -n 7 -t nice -n 10 /bin/sh -c "$0"';
 

@@ -20,9 +20,15 @@ export interface Measured {
 export type Lane = "quick" | "slow";
 
 const slowMs = 1000;
-/** Keeps the shell's input line short enough, at about 300 characters per path. */
+/**
+ * The maximum number of directories in one batch. It limits the length of the line that is sent to the `du` shell, in which each
+ * path takes about 300 characters.
+ */
 const maxBatchSize = 100;
-/** Limits measuring a sandbox to one tenth of the time. */
+/**
+ * The minimum pause after measuring a sandbox, as a multiple of the time that the measurement took. Each sandbox is therefore
+ * being measured at most one tenth of the time.
+ */
 const idlePerCost = 9;
 const minWaitMs = 1000;
 
@@ -40,7 +46,7 @@ export function nextBatch<One extends Measured>(candidates: Iterable<One>, lane:
   return batch;
 }
 
-/** Returns when a new sandbox is first measured. Sandboxes of very short tasks are never measured. */
+/** Returns the time of a new sandbox's first measurement. Tasks that exit before that time are never measured. */
 export function firstDueMs(nowMs: number, intervalMs: number): number {
   return nowMs + Math.min(intervalMs, minWaitMs);
 }
@@ -61,8 +67,8 @@ export function afterMeasuring(
 }
 
 /**
- * Returns half the time until the sandbox reaches its limit at its current growth rate. A task can fill a disk within one regular
- * interval.
+ * Returns half the time until the sandbox reaches its limit at its current growth rate. The regular interval alone is not enough,
+ * because a task can fill a disk within one interval.
  */
 function halfTimeLeftMs({ limitBytes, usedBytes = 0, measuredAtMs }: Measured, nowBytes: number, nowMs: number): number {
   const bytesPerMs = (nowBytes - usedBytes) / Math.max(1, nowMs - measuredAtMs);

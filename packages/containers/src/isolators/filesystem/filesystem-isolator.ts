@@ -1,7 +1,7 @@
 /**
  * Provides volumes to a process container. The container shares the host's root file system, so host paths appear in the sandbox
- * as symlinks. The links are created as the task's user, because with the agent's privileges, existing symlinks in the sandbox
- * (including other volumes) could redirect the write anywhere.
+ * as symlinks. The links are created as the task's user. If the agent created them with its own privileges, an existing symlink
+ * in the sandbox (including another volume) could redirect the write to any path on the host.
  */
 import { isAbsolute, join } from "node:path";
 import { err, ok, type ContainerVolume, type Result } from "@mesolite/base";

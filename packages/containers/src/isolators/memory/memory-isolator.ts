@@ -23,7 +23,7 @@ function limitsOf({ memMiB, memLimitMiB }: ContainerResources): Limits {
 export function memoryIsolator(cgroups: Cgroups | undefined, oomKills: OomKills = kernelOomKills): Isolator {
   if (!cgroups) return limiting;
   const files = { ...memoryLimitFiles[cgroups.version], ...(cgroups.version === 2 ? filesV2 : filesV1) };
-  if (cgroups.version === 1) oomKills(); // Reading a long kernel log takes a second, so start now to be done before the first container exits.
+  if (cgroups.version === 1) oomKills(); // Reading a long kernel log takes a second, so start now in order to finish before the first container exits.
   const read = (id: string, file: string) => cgroups.read(id, "memory", file);
   return {
     ...limiting,
@@ -61,9 +61,9 @@ const filesV1: MemoryFiles = {
   maxUsage: "memory.max_usage_in_bytes",
   anonymous: "total_rss",
   /**
-   * `oom_kill` counts all OOM victims, including those of a host-wide shortage. A nonzero `memory.failcnt` is necessary but not
-   * sufficient, because the task may have hit its limit earlier with page cache alone. In that case the kernel log decides,
-   * provided that it lists every victim.
+   * `oom_kill` counts all OOM victims, including those killed because the whole host ran out of memory. A nonzero
+   * `memory.failcnt` shows that the container has reached its limit, but page cache alone may have caused that earlier. If both
+   * are nonzero, the kernel log therefore decides, provided that it lists every victim.
    */
   wasKilled(cgroups, id, oomKills) {
     const inside = [id, ...cgroups.nestedIn(id)];

@@ -14,10 +14,12 @@ export interface OomKill {
 /** Returns the OOM kills read from the log so far, oldest first. Returns none if the log is unreadable. */
 export type OomKills = () => readonly OomKill[];
 
-/** About 10 ms of work. A typical log buffer (1 MiB) holds up to 10,000 records. The remaining ones are read after a pause. */
+/**
+ * How many log records are read before a pause. This takes about 10 ms. A typical log buffer (1 MiB) holds up to 10,000 records.
+ */
 const maxRecordsPerBatch = 1_000;
 const pauseMs = 50;
-/** Only recent kills matter for containers that are exiting now. */
+/** How many OOM kills are remembered. Only recent kills matter for containers that are exiting now. */
 const maxKills = 1_000;
 /** The maximum record size, which is the kernel's CONSOLE_EXT_LOG_MAX. */
 const recordBytes = 8192;

@@ -1,6 +1,6 @@
 /**
- * Installs the qdisc and the nftables tables for bandwidth isolation, or returns an error that explains why it cannot. Also
- * removes them again.
+ * Installs and removes the qdisc and the nftables tables for bandwidth isolation. If they cannot be installed, the error explains
+ * why.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from "node:fs";
@@ -49,7 +49,7 @@ export async function acquireLink(options: LinkOptions, flags: LinkFlags): Promi
   if (taken.ok) return ok({ options, link, tables, cgroupVersion, minors: own?.minors ?? {}, file });
   if (own) return taken;
   await releaseLink(options);
-  file.remove(); // Remove the record even if cleanup failed: what cannot be removed could not have been installed either.
+  file.remove(); // Remove the record even if the cleanup failed. If the agent cannot remove something, it cannot have installed it either.
   return taken;
 }
 
@@ -60,8 +60,8 @@ export async function reinstall({ link, tables, cgroupVersion }: ManagedLink): P
 }
 
 /**
- * Undoes the bandwidth isolation that an earlier run installed. Removing the qdisc restores the kernel's default, which is the
- * only kind that the agent ever replaces.
+ * Removes the bandwidth isolation that an earlier run installed. Removing the qdisc restores the kernel's default qdisc. That is
+ * always the original state, because the agent never replaces any other qdisc.
  */
 export async function releaseLink(options: LinkOptions): Promise<Result<string | undefined>> {
   const file = new LinkFile(options.runtimeDir, options.tag);
@@ -143,7 +143,10 @@ async function install(link: Link, tables: Tables, version: 1 | 2): Promise<Resu
   );
 }
 
-/** Blames the kernel only if nft reports a kernel error. Other errors come from nft's own parser. */
+/**
+ * Describes an `nft` failure. The message blames the kernel only if nft reports a kernel error. Other errors come from nft's own
+ * parser.
+ */
 export function rulesProblem(nftError: string, version: 1 | 2): string {
   if (/not permitted/i.test(nftError))
     return `the agent is not permitted to change nftables rules; it needs CAP_NET_ADMIN (nft: ${nftError})`;
@@ -172,8 +175,8 @@ export function groupName(hierarchy: string, path: string): string {
 }
 
 /**
- * Mounts net_cls if necessary, as Mesos does for the hierarchies that it needs. It is never unmounted, because Docker also puts
- * containers into it, and cannot measure or limit any container while the hierarchy exists but is not mounted.
+ * Mounts net_cls if necessary, as Mesos does for the hierarchies that it needs. The agent never unmounts it, because Docker also
+ * puts containers into it. While that hierarchy exists but is not mounted, Docker cannot measure or limit any container.
  */
 function mountNetCls(hierarchy: string): Result<void> {
   const directory = `${hierarchy}/net_cls`;
@@ -212,7 +215,10 @@ function emptyGroup(group: string, target: string): void {
   rmdirSync(group);
 }
 
-/** A child that is forked while its parent is being moved stays behind. A few more rounds pick it up. */
+/**
+ * How many times processes are moved into a cgroup. One round is not enough, because a child that is forked while its parent is
+ * being moved stays in the old cgroup.
+ */
 const maxRounds = 5;
 
 /** Moves running processes into a net_cls cgroup, creating it if necessary. Their open connections get the new class too. */

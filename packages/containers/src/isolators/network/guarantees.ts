@@ -15,9 +15,14 @@ export interface Sharer {
  * spare capacity.
  */
 export const hostFraction = 0.02;
-/** The fraction reserved for containers without `network_bandwidth`, however much of it other containers have claimed. */
+/**
+ * The fraction of the link that is reserved for containers without `network_bandwidth`, no matter how much the other containers
+ * have claimed.
+ */
 const minFractionForOthers = 0.05;
-/** A container that requested no CPU still needs some bandwidth. */
+/**
+ * The minimum cpus value that is used to compute a share, because a container that requested no CPU still needs some bandwidth.
+ */
 const minCpus = 0.01;
 
 export const bytesPerMbit = 125_000;

@@ -1,6 +1,6 @@
 /**
- * Stores the bandwidth isolation state in the agent's runtime directory. After a crash, the agent uses it to recognize its own
- * qdisc and to map classes to containers. An agent that starts without `network/bandwidth` uses it to clean up.
+ * Stores the bandwidth isolation state in the agent's runtime directory. After a crash, the agent uses this record to recognize
+ * its own qdisc and to map classes to containers. An agent that starts without `network/bandwidth` uses the record to clean up.
  */
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 

@@ -1,6 +1,6 @@
 /**
- * Shares the host's network link among containers. Launches do not wait for it: changes are batched, and each batch runs one `tc`
- * process and one `nft` process.
+ * Shares the host's network link among containers. Changes are applied in batches, so launches do not wait for them. Each batch
+ * runs one `tc` process and one `nft` process.
  */
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -65,7 +65,7 @@ const quietPollIntervalMs = 250;
 const quietPollsPerCheck = 40;
 /** Above this fraction of its speed, the link is congested and senders have to wait for each other. */
 const congestedFraction = 0.9;
-/** A container is not notified until it has been throttled for this many polls. */
+/** The number of polls for which a container must have been throttled before it gets a notice. */
 const minThrottledPolls = 10;
 /**
  * The pause after each batch is `pauseFactor` times the batch's duration, so that the tools use at most 2% of a CPU even during a
@@ -93,7 +93,10 @@ export class LinkShares {
   readonly #marks = new Map<string, number>();
   #ingressLimits: ReadonlyMap<number, number> = new Map();
   #demands: ReadonlyMap<string, Demand> = new Map();
-  /** For each throttled container, the number of polls in which it was throttled, and that number at its last notification. */
+  /**
+   * For each throttled container: the number of polls in which it was throttled (`polls`), and the value of that count when it
+   * last got a notice (`reportedPolls`).
+   */
   readonly #throttledFor = new Map<
     string,
     { readonly direction: "send" | "receive"; readonly polls: number; readonly reportedPolls: number }
@@ -130,7 +133,7 @@ export class LinkShares {
     return this.#managed.options;
   }
 
-  /** Whether no container has a class, including containers from before the agent started. */
+  /** True if no container has a traffic class, not even a container from before the agent started. */
   get isUnused(): boolean {
     return this.#numbers.owners.length === 0;
   }
@@ -163,7 +166,10 @@ export class LinkShares {
     if (this.#numbers.end(id)) this.#scheduleApply();
   }
 
-  /** Call after all recovered containers have been added. Cleans up after all other containers, and starts managing the link. */
+  /**
+   * Removes the classes of containers that were not recovered, and starts managing the link. Call this after all recovered
+   * containers have been added.
+   */
   async start(): Promise<void> {
     for (const id of this.#numbers.owners) if (!this.#members.has(id)) this.remove(id);
     const counters = await this.#count(0);
@@ -175,7 +181,7 @@ export class LinkShares {
 
   /**
    * Returns a notice if a container has been exceeding its share of a congested link. The first notice comes after several
-   * seconds of throttling, and each later one after ten times as long.
+   * seconds of throttling. Another follows each time the total throttled time has grown tenfold.
    */
   throttleNotice(id: string): string | undefined {
     const [member, held] = [this.#members.get(id), this.#throttledFor.get(id)];
@@ -252,7 +258,9 @@ export class LinkShares {
     return failed?.ok === false ? this.#restore(failed.error) : true;
   }
 
-  /** Removes dead classes and frees their numbers. A container that failed early may never have had a class. */
+  /**
+   * Removes the classes of exited containers and frees their numbers. A container that failed early may never have had a class.
+   */
   async #removeDead(dead: readonly number[]): Promise<void> {
     const text = dead.map((minor) => removeClassText(this.#managed.link, minor)).join("");
     if (text !== "") await run("tc", ["-force", "-batch", "-"], text);
@@ -374,7 +382,7 @@ export class LinkShares {
     });
   }
 
-  /** Callers within `maxAgeMs` share one reading. */
+  /** Returns the traffic counters. Reuses the last reading if it is younger than `maxAgeMs`. */
   async #count(maxAgeMs: number): Promise<Counters | undefined> {
     if (this.#counters && performance.now() - this.#counters.atMs < maxAgeMs) return this.#counters;
     this.#reading ??= this.#read().finally(() => (this.#reading = undefined));
@@ -416,7 +424,10 @@ export class LinkShares {
   }
 }
 
-/** Never negative, because counters restart from zero after they have been removed. */
+/**
+ * Returns the number of bytes between two readings. The result is never negative, even if the counter was removed and restarted
+ * from zero in between.
+ */
 function bytesSince(before: Count | undefined, now: Count | undefined): number {
   return Math.max(0, (now?.bytes ?? 0) - (before?.bytes ?? 0));
 }

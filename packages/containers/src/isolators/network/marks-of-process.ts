@@ -1,6 +1,6 @@
 /**
- * Determines how to identify the packets of a container that another runtime, such as Docker, has started: by its cgroup if it
- * uses the host network, or by its addresses if it has its own network namespace.
+ * Determines how to identify the packets of a container that another runtime, such as Docker, has started. A container on the
+ * host network is identified by its cgroup, and a container with its own network namespace by its addresses.
  */
 import { readFileSync, readlinkSync } from "node:fs";
 import { readKernelFile } from "./interfaces.ts";
@@ -16,7 +16,7 @@ export interface CgroupLocation {
 
 /**
  * @param pid the container's main process
- * @returns no marks if its cgroup stores the class, or if the process has exited
+ * @returns an empty list if the container's cgroup stores its traffic class, or if the process has exited
  */
 export function marksOfProcess(pid: number, minor: number, location: CgroupLocation): readonly Mark[] {
   try {
@@ -34,7 +34,10 @@ export function marksOfProcess(pid: number, minor: number, location: CgroupLocat
   return [];
 }
 
-/** Docker puts containers into net_cls cgroups, except those that it started before net_cls was mounted. */
+/**
+ * Stores the traffic class in the container's net_cls cgroup. Docker creates that cgroup, unless the container was started before
+ * net_cls was mounted.
+ */
 function markNetCls(groups: string, minor: number, { hierarchy, own }: CgroupLocation): void {
   const group = groupOf(groups, "net_cls");
   if (group !== "/") return joinNetCls(`${hierarchy}/net_cls${group}`, classOf(minor), () => []);

@@ -1,9 +1,9 @@
 /**
- * Gives a process container its share of the host's link. Its cgroup either stores its traffic class (v1) or is mapped to it
- * (v2).
+ * Gives a process container its share of the host's network link. With cgroup v1, the container's cgroup stores its traffic
+ * class. With v2, nftables maps the cgroup to the class.
  *
- * In a large batch, most tasks exit quickly, and setting up a class would cost more than the little that they can send. A
- * container therefore gets its class only after one second. Until then it uses the bandwidth that others leave unused.
+ * In a large batch of tasks, most exit quickly and send little data, so setting up a class for them is not worth the cost. A
+ * container therefore gets its class only after one second. Until then it uses the bandwidth that other containers leave unused.
  */
 import { existsSync } from "node:fs";
 import { rmdir } from "node:fs/promises";

@@ -21,7 +21,7 @@ export interface RateLimits {
   readonly ceiling: number;
 }
 
-/** The same default as in Mesos. A container must be able to reach its agent. */
+/** The default for `minimum`, the same as in Mesos. It ensures that a container can always reach its agent. */
 const defaultMinimum = 125_000;
 
 export function rateLimitsOf(rule: RateRule, cpus: number, link: { readonly speed: number; readonly cpus: number }): RateLimits {

@@ -41,11 +41,16 @@ export interface IngressSample {
 const busyFraction = 0.7;
 /** A saturated link measures slightly below its nominal speed, because of headers and inter-frame gaps. */
 const usableFraction = 0.95;
-/** Containers share at least this fraction of the link, however much unthrottled traffic the host itself receives. */
+/**
+ * The minimum fraction of the link that containers get together, no matter how much unthrottled traffic the host itself receives.
+ */
 const minContainerFraction = 0.5;
 /** A container that uses this fraction of its allocation is assumed to want more. */
 const saturatedFraction = 0.85;
-/** Headroom above a container's measured rate, which lets it show that it wants more. */
+/**
+ * The headroom that a container gets above its measured rate. Without headroom, its traffic could not grow and reveal a higher
+ * demand.
+ */
 const growth = 1.25;
 const slackFraction = 0.02;
 /**
@@ -55,11 +60,13 @@ const slackFraction = 0.02;
 const gracePolls = 5;
 const decayFactor = 0.8;
 /**
- * A limit is replaced only if it changes by this fraction, because each replacement lets one second's worth of traffic through.
+ * The minimum relative change for which an ingress limit is replaced. Each replacement lets one second's worth of traffic through
+ * unthrottled.
  */
 const minLimitChange = 0.15;
 /**
- * The counters before and after drops are not read atomically, so a smaller difference does not prove that packets were dropped.
+ * The smallest fraction of dropped traffic that counts as real drops. A smaller value can be a measurement error, because the
+ * counters before and after drops are not read atomically.
  */
 const certainlyDropped = 0.05;
 /** A container that receives less than this fraction of its share is idle, and needs no headroom. */
@@ -84,8 +91,8 @@ export function updateDemands(before: ReadonlyMap<string, Demand>, sample: Ingre
     receivers.map((one, i) => {
       const [gets = 0, wanted = 0] = [parts[i], wants[i]];
       const throttledTo = before.get(one.id)?.throttledTo;
-      // A throttled container stays throttled while others receive any traffic. Otherwise they could not show that they want
-      // more.
+      // A throttled container stays throttled as long as any other container receives traffic. Without the throttle, it would
+      // crowd out the others, and their higher demand could not be measured.
       const [flags, count = 0] = throttledTo === undefined ? [squeezed, squeezedCount] : [active, activeCount];
       const harms = count > (flags[i] === true ? 1 : 0);
       const satisfiedPolls = wanted === Infinity ? 0 : (before.get(one.id)?.satisfiedPolls ?? 0) + 1;
@@ -128,7 +135,7 @@ function limitOf({ arrived }: Receiver, gets: number, throttledTo: number | unde
  */
 export function divide(capacity: number, all: readonly { readonly share: number; readonly wants: number }[]): readonly number[] {
   const parts = all.map(() => 0);
-  // Sort by the order in which demands are met as all allocations grow in proportion to their shares.
+  // If all allocations grow in proportion to their shares, the demands are met in this order.
   const order = all.map((one, i) => ({ ...one, i, need: one.wants / one.share })).toSorted((a, b) => (a.need < b.need ? -1 : 1));
   let shares = all.reduce((sum, one) => sum + one.share, 0);
   let left = capacity;

@@ -5,10 +5,10 @@
  * HTB classifies by that priority. Ingress: nftables sets the receiver's class in the same way, counts the packet, and drops
  * traffic above the rate of a throttled container.
  *
- * Packets are attributed to a container by their socket's cgroup, through a map to classes. The map's key is net_cls.classid in
- * cgroup v1 and the cgroup in v2. In v1 the key equals the class, but nftables 1.1 refuses to assign it directly, because the
- * types differ. Packets of a container with its own network namespace, as on Docker's bridge, are forwarded, and are attributed
- * by IP address.
+ * An nftables map translates the cgroup of a packet's socket to a class. The map's key is the cgroup in cgroup v2, and
+ * net_cls.classid in v1. That classid already equals the class, but the map is still needed, because nftables 1.1 treats the two
+ * as different types. A container with its own network namespace, as on Docker's bridge, is identified by its IP address instead,
+ * because the host only forwards its packets.
  */
 
 /**
@@ -57,7 +57,8 @@ export interface Tables {
 }
 
 /**
- * Leaves a margin for headers and inter-frame gaps, which HTB does not count. Packets must queue in HTB, not in the network card.
+ * The fraction of the link speed that HTB may use. The rest is a margin for headers and inter-frame gaps, which HTB does not
+ * count. Without the margin, packets would queue in the network card instead of in HTB.
  */
 const countedFraction = 0.98;
 
@@ -93,7 +94,9 @@ export function removeClassText(link: Link, minor: number): string {
  * the largest value that HTB accepts without a warning.
  */
 const quantum = { min: 3000, max: 200_000 } as const;
-/** How long a class may send at a time. With much shorter bursts, a fast link is not saturated. */
+/**
+ * The length of a class's burst, in seconds at its ceiling rate. With much shorter bursts, a class cannot saturate a fast link.
+ */
 const burstSecs = 0.001;
 const minBurst = 20_000;
 
@@ -106,8 +109,8 @@ function ratesText(rate: number, ceiling: number, whole: number, burst = 0): str
 }
 
 /**
- * These run just after the usual filter priority (0), so packets that an operator's firewall drops are not counted against any
- * container.
+ * The priorities of our nftables chains. They run just after the usual filter priority (0), so packets that an operator's
+ * firewall drops are not counted against any container.
  */
 const priorities = { classify: 10, hold: 11, count: 12 } as const;
 /**
@@ -190,7 +193,10 @@ export function markText({ known }: Tables, { kind, value }: Mark, minor: number
   return lines(`add element inet ${known} ${addressMap(value)} { ${value} : ${nameOf(minor)} }`);
 }
 
-/** Needed because addresses are soon reassigned to other containers. */
+/**
+ * Returns the command that removes a container's address from its map. This is necessary because addresses are soon reassigned to
+ * other containers.
+ */
 export function removeAddressText({ known }: Tables, address: string): string {
   return lines(`delete element inet ${known} ${addressMap(address)} { ${address} }`);
 }
@@ -204,7 +210,7 @@ export function forgetMarksText({ known }: Tables, version: 1 | 2): string {
   return lines(...maps.map((map) => `flush map inet ${known} ${map}`));
 }
 
-/** Adds each element first, because deleting a missing element fails. */
+/** Returns the commands that delete a class's counters. Each element is added first, because deleting a missing element fails. */
 export function forgetCountersText({ known }: Tables, minor: number): string {
   const element = `{ ${nameOf(minor)} }`;
   return lines(
@@ -219,7 +225,10 @@ function addressMap(address: string): string {
   return address.includes(":") ? "addresses6" : "addresses4";
 }
 
-/** Holds two of the largest packets that the kernel coalesces from inbound traffic. */
+/**
+ * The burst size of an ingress limit, in bytes. It fits two of the largest packets that the kernel creates by coalescing inbound
+ * traffic.
+ */
 const ingressBurst = 131_072;
 
 /**

@@ -22,11 +22,12 @@ export function run(tool: Tool, args: readonly string[], input = ""): Promise<Re
   });
 }
 
-/** The kernel's limit for one argument is 128 KiB. */
+/** The maximum length of one argument to `nft`. The kernel's limit is 128 KiB. */
 const maxArgumentLength = 100_000;
 
 /**
- * Passes nft's commands as arguments. nft opens stdin by path, which fails for the sockets that Node gives to child processes.
+ * Passes nft's commands as arguments instead of on stdin. nft opens stdin by path, which fails because Node gives a child process
+ * a socket as its stdin.
  */
 function withInput(tool: Tool, args: readonly string[], input: string): readonly string[] {
   if (tool === "tc" || input === "") return args;

@@ -16,7 +16,10 @@ export function pidsLimit(text: string, hostLimit: number): Result<number> {
   return ok(limit);
 }
 
-/** No task can run with fewer: it needs the supervisor, the shell that execs the command, and the command's children. */
+/**
+ * The lowest accepted limit. A task needs processes for the supervisor, for the shell that execs the command, and for the
+ * command's children.
+ */
 const minPids = 4;
 
 /** Returns the host's process limit. Falls back to the kernel's default if the settings cannot be read. */

@@ -5,8 +5,8 @@ import type { Cgroups } from "../../cgroup/cgroups.ts";
 import type { Isolator } from "../isolator.ts";
 
 /**
- * @param cgroups used to skip containers that have a cgroup, whose statistics are better and cheaper. Containers from an earlier
- * agent may have none.
+ * @param cgroups used to skip containers that have a cgroup, because cgroup statistics are more accurate and cheaper to read. A
+ * container from an earlier agent may have no cgroup.
  */
 export function processesIsolator(cgroups: Cgroups | undefined): Isolator {
   return {
