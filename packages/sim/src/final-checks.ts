@@ -44,7 +44,10 @@ function agentIdsOf({ agents }: World): ReadonlySet<string> {
   return new Set(agents.map(({ agent }) => agent?.state.info.id?.value ?? ""));
 }
 
-/** The operator gives up data that no longer exists. */
+/**
+ * Acts as an operator who accepts that data is lost: deletes missing volumes, and wipes instances whose agent and volume are
+ * gone.
+ */
 export function resolveLostData(world: World): void {
   const { marathon } = world.clients.operators;
   const agentIds = agentIdsOf(world);

@@ -27,8 +27,8 @@ import type { Operators } from "./workloads/operators.ts";
 const nothing: Resources = [];
 
 /**
- * Checks the invariants after every step of a world's daemons, and keeps the history that the checks need. Its methods throw a
- * Violation when an invariant is broken.
+ * Checks the invariants each time a simulated daemon has handled an event, and keeps the history that the checks need. Its
+ * methods throw a Violation when an invariant is broken.
  */
 export class InvariantWatch {
   readonly history = new UpdateHistory();
@@ -48,8 +48,8 @@ export class InvariantWatch {
   readonly #registry = new RegistryWrites();
   readonly #overbooked = new OverbookedAgents();
   /**
-   * Per master state, the agents whose resource accounting was wrong for a known reason after the last step. They stay exempt
-   * until it is correct again.
+   * For each master state, the agents whose resource accounting was wrong for a known reason after the last event. These agents
+   * stay exempt from the check until their accounting is correct again.
    */
   readonly #exempt = new WeakMap<object, ReadonlySet<string>>();
 
@@ -120,7 +120,10 @@ export class InvariantWatch {
     overdue.stepped(state, nowMs);
   }
 
-  /** Called after a step of the leading Marathon. A deposed Marathon may still take steps, but they have no effect. */
+  /**
+   * Called after the leading Marathon has handled an event. A Marathon that has lost leadership may still handle events, but they
+   * have no effect.
+   */
   leaderStepped(state: MarathonState, event: MarathonEvent): void {
     const ids = taskIds(state);
     this.#canaries.stepped(state, event, event.kind === "started" ? ids : this.#leaderTaskIds);
@@ -129,7 +132,10 @@ export class InvariantWatch {
     for (const id of liveTaskIds(state)) this.#launchedTaskIds.add(id);
   }
 
-  /** An operator has restored a backup, which forgets acknowledged writes on purpose. Instances may then get the same task id again. */
+  /**
+   * Called when an operator has restored a backup, which intentionally undoes acknowledged writes. Task IDs may be reused
+   * afterwards.
+   */
   restored(): void {
     this.#ends = new AcknowledgedTerminalUpdates();
     this.#deployments = new AnnouncedDeployments();
@@ -142,13 +148,13 @@ export class InvariantWatch {
     if (marathon) this.#deployments.announced(id, marathon.state);
   }
 
-  /** Marathon acknowledges an update. */
+  /** Called when Marathon acknowledges a status update. */
   acknowledged(taskId: TaskID, uuid: Uint8Array): void {
     const state = this.history.endOf(uuid);
     if (state !== undefined && !this.history.isReusable(taskId.value)) this.#ends.acknowledged(taskId.value, state);
   }
 
-  /** Runs at quiescence; see `StoredUpdates`. */
+  /** Checks at quiescence that the updates that agents have stored were delivered; see `StoredUpdates`. */
   checkStored(isAway: (frameworkId: string) => boolean): void {
     this.stored.checkDelivered(
       (status) => this.history.wasReceived(status) || this.history.isSilent(status),

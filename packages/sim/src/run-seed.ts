@@ -19,7 +19,7 @@ export interface SeedReport {
   readonly operations: Readonly<MarathonOperator["counts"] & MasterOperator["counts"]>;
   /** The number of Marathon tasks that were running at the end. */
   readonly running: number;
-  /** The coverage cells that were reached, as `machine: state x event`. */
+  /** The state and event pairs that were reached, as `machine: state x event`. */
   readonly cells: readonly string[];
   /** A hash of all messages and faults with their times. Identical runs have the same hash. */
   readonly traceHash: number;
@@ -33,8 +33,9 @@ const faultPhaseMs = 15 * 60_000;
  */
 const settleMs = 4 * 60_000;
 /**
- * Then they stop launching, so that their tasks finish. In total, this exceeds an agent's maximum backoff, the update retry
- * interval after the fault phase, and Marathon's reconciliation interval.
+ * The time for the batch frameworks' tasks to finish after the frameworks stop launching. Together with `settleMs`, it is longer
+ * than each of these: an agent's maximum backoff, the update retry interval after the fault phase, and Marathon's reconciliation
+ * interval.
  */
 const drainMs = 12 * 60_000;
 /** The time to settle after all daemons have been restarted. */
@@ -44,7 +45,7 @@ const restartedMs = 5 * 60_000;
  * Simulates one cluster, whose shape and fault mix are derived from the seed. A fault phase is followed by a fault-free phase in
  * which the cluster must settle.
  * @param variant options that are never drawn at random
- * @throws SeedFailure with the last events; its `cause` is the Violation or the error that a core threw
+ * @throws SeedFailure with the last events; its `cause` is the Violation or the error that a daemon's state machine threw
  */
 export function runSeed(seed: number, variant: Variant = {}): SeedReport {
   const draw = new Random(seed ^ 0x5eed);
@@ -88,7 +89,10 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
   };
 }
 
-/** Thrown when a seed violates an invariant or a core throws. The message has the replay command and the last events. */
+/**
+ * Thrown when a seed violates an invariant or a daemon's state machine throws. The message contains the replay command and the
+ * last events.
+ */
 export class SeedFailure extends Error {
   override readonly name = "SeedFailure";
   readonly seed: number;
@@ -116,7 +120,7 @@ function restartAll(world: World, draw: Random): void {
   for (const daemon of draw.shuffle([...world.daemons])) {
     world.run(draw.int(5_000));
     daemon.crash();
-    // The downtime is shorter than the agent timeout, even for a master that has not been restarted yet.
+    // Keep the downtime below the agent timeout, including the shorter timeout of a master that has not been restarted yet.
     world.queue.after(draw.int(10_000), () => daemon.start());
   }
   world.run(restartedMs);
@@ -129,7 +133,7 @@ function drawShape(draw: Random): Shape {
     agents: Array.from({ length: 3 + draw.int(3) }, (_, index) => ({
       cpus: 2 + draw.int(5),
       memMiB: 512 + 256 * draw.int(6),
-      gpus: index >= 3 && draw.chance(0.5) ? 1 + draw.int(2) : 0, // Marathon keeps machines with GPUs for apps that need GPUs.
+      gpus: index >= 3 && draw.chance(0.5) ? 1 + draw.int(2) : 0, // Marathon reserves machines with GPUs for apps that need GPUs.
     })),
     frameworks: 2 + draw.int(2),
     masters: draw.chance(0.5) ? 3 : 1,

@@ -41,16 +41,18 @@ export interface Shape {
   readonly requiresAuthentication?: boolean;
   /** A single master runs standalone with a local disk. Several masters elect a leader and keep their state in the ensemble. */
   readonly masters: number;
-  /** The number of Marathons, with the same meaning as for masters. */
+  /** The number of Marathons. As with masters, a single one runs standalone and several elect a leader. */
   readonly marathons: number;
 }
 
-/** Mesos's default. */
+/** The ZooKeeper session timeout, at Mesos's default. */
 const sessionTimeoutMs = 10_000;
 
 const epochMs = Date.UTC(2026, 0, 1);
 
-/** A whole cluster in one process: the real cores, and everything around them simulated from one seed. */
+/**
+ * A whole cluster in one process. The daemons' state machines are real, and everything around them is simulated from one seed.
+ */
 export class World {
   readonly queue = new EventQueue(epochMs);
   readonly random: Random;
@@ -121,7 +123,8 @@ export class World {
     );
     const podsRandom = new Random(seed ^ 0x00009112);
     const hasPods = podsRandom.chance(0.3);
-    // Remove the limit, because an agent that reached it with long-lived executors would never be offered again.
+    // Remove the limit on executors per agent. If long-lived executors reached it, the agent's resources would never be offered
+    // again.
     if (hasPods || this.frameworks.some(({ keepsExecutors }) => keepsExecutors)) delete this.#masterFlags.maxExecutorsPerAgent;
     const keeperRandom = new Random(seed ^ 0x0ddd15c0);
     this.keeper = keeperRandom.chance(0.4)
@@ -144,12 +147,15 @@ export class World {
     return [...this.masters, ...this.marathons].filter(({ contender }) => contender !== undefined);
   }
 
-  /** The leading master according to the ensemble. It may not know that yet, or may have crashed. */
+  /** The leading master according to the ensemble. That master may not know yet that it was elected, or may have crashed. */
   get leadingMaster(): MasterNode | undefined {
     return this.#leaderOf(this.masters);
   }
 
-  /** The time after which a partitioned agent is unreachable, by a new master's reregistration timeout or by missed pings. */
+  /**
+   * The time after which a partitioned agent is marked unreachable, either because it missed a new master's reregistration
+   * timeout or because it missed pings.
+   */
   get agentTimeoutMs(): number {
     return Math.min(this.#masterFlags.agentReregisterTimeoutMs ?? defaultReregisterTimeoutMs, 90_000);
   }
@@ -174,7 +180,10 @@ export class World {
     for (const subscriber of subscribers) this.queue.after(1_000, () => subscriber.start());
   }
 
-  /** Runs until the clock has advanced by `ms`. @throws Violation, or what a core throws */
+  /**
+   * Runs until the clock has advanced by `ms`.
+   * @throws Violation, or any error from a daemon's state machine
+   */
   run(ms: number): void {
     const untilMs = this.queue.nowMs + ms;
     while (this.queue.runNext(untilMs)) this.steps++;
@@ -200,8 +209,8 @@ export class World {
     this.clients.whitelister?.stop();
     this.sessionFaults.reset = 0;
     this.slowness.end();
-    // Applies to masters that are elected from now on. With a shorter timeout, agents could be marked unreachable before they
-    // find the new master.
+    // Restore the default timeout for masters that are elected from now on. With a shorter timeout, agents could be marked
+    // unreachable before they find the new master.
     this.#masterFlags.agentReregisterTimeoutMs = defaultReregisterTimeoutMs;
     for (const cut of Object.values(this.cutFromEnsemble)) cut.clear();
     this.ensemble.start();

@@ -16,14 +16,14 @@ export function leadingNodeOf({ tree }: Pick<SimEnsemble, "tree">, group: string
 }
 
 /**
- * Caches the leader per group node object, which is replaced whenever a candidate joins or leaves. The leader is looked up before
- * every externally visible effect.
+ * Caches each group's leader, because it is looked up before every externally visible effect. The key is the group's node object,
+ * which is replaced whenever a candidate joins or leaves.
  */
 const leaders = new WeakMap<FakeNode, { readonly path: string | undefined }>();
 
 /**
- * Checks that a daemon that performs an externally visible effect is the leader at that instant, in true time.
- * @param node the candidate node that the daemon believes makes it the leader
+ * Checks that a daemon is really the leader at the instant when it performs an externally visible effect.
+ * @param node the candidate node with which the daemon believes it won the election
  */
 export function checkLeads(ensemble: Pick<SimEnsemble, "tree">, who: string, group: string, node: string | undefined): void {
   const leader = leadingNodeOf(ensemble, group);

@@ -13,7 +13,8 @@ export interface CandidacyParts {
 
 /**
  * One attempt to become leader, following the rules of the real implementation. The candidate creates an ephemeral sequential
- * node in the group. The lowest number leads, as long as its session is certainly alive. Stepping down is final.
+ * node in the group. The candidate with the lowest sequence number leads, as long as its session is certain to be alive. After it
+ * steps down, this attempt cannot lead again.
  */
 export class SimCandidacy {
   readonly #parts: CandidacyParts;
@@ -63,7 +64,7 @@ export class SimCandidacy {
     session.request(
       (id) => ensemble.commit(id, [create]),
       (outcome) => {
-        if (outcome.kind === "ended") return; // The session listener's `ended` callback enrolls again.
+        if (outcome.kind === "ended") return; // The session has expired. The session listener's `ended` callback creates a new candidate node.
         this.#findOwn(([name]) => {
           if (name === undefined) return this.#enrol();
           this.#name = name;
@@ -83,7 +84,8 @@ export class SimCandidacy {
 
   #readCandidates(): void {
     const { session, ensemble, group } = this.#parts;
-    // A read in progress is retried on a new connection, and its watch reports any later change.
+    // If a read is in progress, no second read is needed: it is retried on a new connection, and its watch reports any later
+    // change.
     if (this.#hasEnded || this.#name === undefined || this.#isReading) return;
     this.#isReading = true;
     const watch = session.watcher(() => this.#readCandidates());

@@ -17,9 +17,9 @@ interface Watch {
 }
 
 /**
- * A simulated ZooKeeper ensemble, modeled as a single server. It has ZooKeeper's node semantics, one-shot watches, and sessions
- * that expire in true time and delete their ephemeral nodes. It responds instantly; {@link SimSession} simulates the network
- * delay.
+ * A simulated ZooKeeper ensemble, modeled as a single server. It has ZooKeeper's node semantics and one-shot watches. Sessions
+ * expire by the simulation's exact clock, which deletes their ephemeral nodes. The ensemble responds instantly; {@link
+ * SimSession} simulates the network delay.
  */
 export class SimEnsemble {
   readonly tree = new FakeTree();
@@ -35,7 +35,7 @@ export class SimEnsemble {
     this.sessionTimeoutMs = sessionTimeoutMs;
   }
 
-  /** Without a quorum, the ensemble does not respond and no session expires. */
+  /** Whether the ensemble has lost its quorum. While it is down, it does not respond and no session expires. */
   get isDown(): boolean {
     return this.#isDown;
   }

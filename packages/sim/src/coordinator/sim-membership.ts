@@ -9,8 +9,8 @@ interface MembershipParts {
 }
 
 /**
- * Watches a group's leader without being a candidate. While no server is reachable, the last known leader stays in effect until
- * the session expires.
+ * Watches a group's leader without being a candidate. If no server is reachable, the last known leader stays in effect until the
+ * session expires.
  * @param onChange receives the data of the leader's node, or undefined if there is no leader; the leader is unknown until the
  * first call
  */
@@ -44,7 +44,8 @@ class LeaderWatch {
   }
 
   refresh(): void {
-    // A read in progress is retried on a new connection, and its watch reports any later change.
+    // If a read is in progress, no second read is needed: it is retried on a new connection, and its watch reports any later
+    // change.
     if (this.#stopped || this.#isReading) return;
     this.#isReading = true;
     const watch = this.#session.watcher(() => this.refresh());

@@ -6,7 +6,8 @@ import type { Stoppable } from "../platform/stoppable.ts";
 import type { SimEnsemble } from "./sim-ensemble.ts";
 
 /**
- * `unknown`: the connection broke after the request was sent. `ended`: the session expired, and a new one starts automatically.
+ * The outcome of a request. `unknown` means that the connection broke after the request was sent. `ended` means that the session
+ * expired; a new session starts automatically.
  */
 export type Outcome<T> =
   | { readonly kind: "answered"; readonly value: T }
@@ -54,7 +55,7 @@ interface Connection {
   readonly pending: Set<Request>;
   /** Whether the servers have confirmed the session on this connection. */
   isOpen: boolean;
-  /** Set once a message is lost. As with TCP, nothing after it arrives, and the client detects that by a timeout. */
+  /** Set once a message is lost. As with TCP, no later message arrives either, and the client notices only when it times out. */
   isDead: boolean;
   arrivalMs: number;
   answerMs: number;
@@ -64,8 +65,9 @@ interface Connection {
 const retryMs = 500;
 
 /**
- * The successive ZooKeeper sessions of one process. Requests are executed and responded to in order. If the connection breaks,
- * the outcome of pending requests is unknown. The lease uses the real client's {@link Heartbeat} and the process's own clock.
+ * The successive ZooKeeper sessions of one process. Requests are executed in order, and their responses arrive in order. If the
+ * connection breaks, the outcome of pending requests is unknown. The lease (the time for which the session is certain to be
+ * alive) is computed with the real client's {@link Heartbeat} and the process's own clock.
  */
 export class SimSession {
   readonly #parts: SimSessionParts;

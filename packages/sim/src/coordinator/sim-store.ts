@@ -23,9 +23,9 @@ const noNode = -101;
 const open = new WeakSet<SimSession>();
 
 /**
- * The leader's store in the ensemble, for one term. It is fenced like the real store: each multi checks that the leader's node
- * exists, and updates `writes` conditionally on its previous version, so a multi that is sent twice is applied once. Only one
- * multi is in flight at a time.
+ * The leader's store in the ensemble, for one term of leadership. It is fenced like the real store: each ZooKeeper transaction
+ * (multi) checks that the leader's node exists. Each transaction also updates the `writes` node, on condition that its version is
+ * unchanged, so a transaction that is sent twice is applied once. Only one transaction is in flight at a time.
  */
 export class SimStore {
   readonly #parts: SimStoreParts;
@@ -102,7 +102,10 @@ export class SimStore {
     return ensemble.commit(session, [...guard, ...changes]);
   }
 
-  /** Checks whether the multi with this mark was applied. If it was not, and no other process has written, it is sent again. */
+  /**
+   * Checks whether the transaction that carries `mark` was applied. If it was not, and no other process has written since, the
+   * transaction is sent again.
+   */
   #resolveUnknownOutcome(pending: Pending, mark: Uint8Array): void {
     const { ensemble, session } = this.#parts;
     session.requestWithRetry(

@@ -3,7 +3,7 @@ import type { MarathonEvent, MarathonTimer } from "@mesolite/marathon";
 import type { DriverMessage, MasterEvent, MasterMessage } from "@mesolite/master";
 import type { scheduler } from "@mesolite/wire";
 
-/** `RunTask` for `mesos.internal.RunTaskMessage`. */
+/** The short form of a message name, such as `RunTask` for `mesos.internal.RunTaskMessage`. */
 type Plain<Name extends string> = Name extends `mesos.internal.${infer Short}Message` ? Short : never;
 
 /** Lists all members of a union. Adding a member to the union causes a compile error until it is listed. */

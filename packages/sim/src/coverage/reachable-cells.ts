@@ -2,18 +2,22 @@ import { executorEvents, executorStates } from "./executor-cell.ts";
 import { agentEvents, marathonEvents, masterEvents } from "./event-names.ts";
 
 /**
- * A state machine for coverage, with the cells (state, event) that a batch of seeds is not required to reach, and the reasons.
+ * A state machine whose coverage is measured in cells. A cell is a pair of a state and an event. The rules list the cells that a
+ * batch of seeds is not required to reach, with the reasons.
  */
 export interface Machine {
   readonly states: readonly string[];
   readonly events: readonly string[];
-  /** Cells that are unreachable in the simulation. */
+  /** The state and event pairs that are unreachable in the simulation. */
   readonly never: readonly Rule[];
-  /** Cells that are reached at most once in hundreds of seeds, because two events must coincide within milliseconds. */
+  /**
+   * The state and event pairs that are reached at most once in hundreds of seeds, because two events must coincide within
+   * milliseconds.
+   */
   readonly seldom?: readonly Rule[];
 }
 
-/** Covers every combination of these states and events. */
+/** A rule that exempts every combination of these states and events from the coverage requirement. */
 interface Rule {
   readonly states: readonly string[];
   readonly events: readonly string[];
@@ -30,8 +34,8 @@ const rule = (states: string, events: string, because: string): Rule => ({
 const taskEnds = "TASK_DROPPED TASK_FAILED TASK_FINISHED TASK_GONE TASK_KILLED";
 
 export const machines: Readonly<Record<string, Machine>> = {
-  // Two states are omitted: terminating (the agent is shutting down, waits for its containers and ignores most events) and
-  // cleaning (it requires a flag that no simulated agent has).
+  // Two agent states are omitted. In `terminating`, the agent waits for its containers to stop and ignores most events.
+  // `cleaning` requires a flag that no simulated agent has.
   agent: {
     states: words("recovering disconnected registering running"),
     events: agentEvents,
@@ -129,7 +133,7 @@ export const machines: Readonly<Record<string, Machine>> = {
       rule("recovered", "pingDue", "only registered agents are pinged"),
     ],
   },
-  // A single state, so that every kind of master event is covered.
+  // The master is modeled with a single state, so coverage only checks that every kind of master event occurs.
   master: {
     states: ["leading"],
     events: masterEvents,
@@ -208,7 +212,7 @@ export const machines: Readonly<Record<string, Machine>> = {
   },
 };
 
-/** Returns all cells that a batch of seeds should reach, as `machine: state x event`. */
+/** Returns all state and event pairs that a batch of seeds should reach, as `machine: state x event`. */
 export function reachableCells(): readonly string[] {
   return cellsWhere((cell, { never, seldom = [] }) => !isIn([...never, ...seldom], cell));
 }
@@ -231,8 +235,9 @@ function cellsWhere(isWanted: (cell: Cell, machine: Machine) => boolean): readon
 }
 
 /**
- * Returns the share of required cells that were reached, the missing cells, and the cells that were reached although a rule marks
- * them unreachable. Unknown cells are ignored.
+ * Compares the state and event pairs that were reached with those that are required. Returns the share of required pairs that
+ * were reached, the missing pairs, and the pairs that were reached although a rule marks them unreachable. Unknown pairs are
+ * ignored.
  */
 export function shareOfCells(cells: readonly string[]): {
   readonly share: number;

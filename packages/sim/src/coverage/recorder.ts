@@ -6,12 +6,15 @@ import { executorCell } from "./executor-cell.ts";
 
 const plain = (name: string): string => name.replace("mesos.internal.", "").replace("Message", "");
 
-/** Records which events occurred in which states, as `machine: state x event`. It inspects each core just before a step. */
+/**
+ * Records which events occurred in which states, as `machine: state x event`. It inspects each state machine just before the
+ * machine handles an event.
+ */
 export class CoverageRecorder {
   readonly cells = new Set<string>();
   /**
-   * The same cells, indexed by state, event and machine. Most steps hit a known cell, and the index avoids building a string for
-   * them.
+   * The contents of `cells`, indexed by state, event and machine. Most events repeat a known combination, and the index avoids
+   * building a string for them.
    */
   readonly #seen = new Map<string, Map<string, Set<string>>>();
 

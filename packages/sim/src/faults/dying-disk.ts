@@ -2,8 +2,8 @@ import type { AgentNode } from "../nodes/agent-node.ts";
 import type { FaultContext } from "./fault-context.ts";
 
 /**
- * Hangs a machine's disk for some seconds. Containers keep running and the agent receives their events, but it cannot act. Then
- * the agent is killed, or a watchdog reboots the machine.
+ * Hangs a machine's disk for several seconds. Containers keep running and the agent receives their events, but the agent cannot
+ * act on them. Then the agent is killed, or a watchdog reboots the machine.
  */
 export function dyingDisk({ world, draw, untilMs }: FaultContext, agent: AgentNode): void {
   const { queue, clients } = world;

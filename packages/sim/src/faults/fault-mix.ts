@@ -3,19 +3,21 @@ import type { World } from "../world.ts";
 import { electionFaults, type PointFault, pointFaults } from "./inject.ts";
 import { launchMoments, type Moment, moments } from "./timed-faults.ts";
 
-/** The fault profile of a world. Each world has its own mix, in which some faults are frequent and others absent. */
+/**
+ * The fault profile of a simulated cluster. Each cluster has its own mix, in which some faults are frequent and others absent.
+ */
 export interface Mix {
   readonly faultTypes: readonly PointFault[];
-  /** The injector waits for one of these moments and then injects a fault. */
+  /** The situations to wait for (see timed-faults.ts). When one of them occurs, a fault is injected. */
   readonly moments: readonly Moment[];
-  /** If set, faults are injected only at those moments. */
+  /** If set, faults are injected only when one of `moments` occurs. */
   readonly isStrict?: boolean;
   /**
-   * The maximum extra delay that usually follows a fault. Without it, the next fault could disrupt a scenario that is still
-   * unfolding.
+   * The upper limit of an extra pause that follows most faults. Without the pause, the next fault could disrupt a scenario that
+   * is still unfolding.
    */
   readonly cooldownMs?: number;
-  /** Configures background faults for this mix, in addition to the world's own. */
+  /** Configures background faults for this mix, in addition to those that the cluster already has. */
   readonly backgroundFaults?: (world: World, draw: Random) => void;
 }
 
@@ -41,7 +43,10 @@ function drawFocusedMix(world: World, draw: Random, possible: readonly PointFaul
   return { faultTypes: [draw.pick(lastingFaults), draw.pick(possible)], moments: all.slice(0, 2) };
 }
 
-/** Lets messages on a new connection overtake delayed ones. Even with this mix, the interesting outcomes are rare. */
+/**
+ * A fault mix in which messages on a new connection overtake delayed messages on the old one. Even with this mix, the interesting
+ * outcomes are rare.
+ */
 const overtaking: Mix = {
   faultTypes: ["breakLink"],
   moments: ["firstUpdateIsLate"],
@@ -52,8 +57,8 @@ const overtaking: Mix = {
 };
 
 /**
- * Mixes that pair faults with the moments at which they are most effective, and with the slowness that makes those moments
- * likely.
+ * Predefined fault mixes. Each combines faults with the situations in which they are most effective, and adds delays that make
+ * those situations likely.
  */
 const themes: readonly Mix[] = [
   { faultTypes: ["lastMinute", "lastMinute", "crashAgent", "reboot"], moments: ["masterGivesUpAgent", "masterGivesUpFramework"] },

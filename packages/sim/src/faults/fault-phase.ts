@@ -63,7 +63,7 @@ function drawBackgroundFaults({ network, sessionFaults, slowness }: World, draw:
 }
 
 /**
- * Runs the world between two faults.
+ * Runs the simulation for the interval between two faults.
  * @returns a random agent
  */
 function passTime(world: World, draw: Random): AgentNode {
@@ -71,12 +71,12 @@ function passTime(world: World, draw: Random): AgentNode {
   return draw.pick(world.agents);
 }
 
-/** The poll interval. Moments that are shorter than this may be missed. */
+/** The interval for checking whether an awaited situation has occurred. Situations that last less than this may be missed. */
 const pollIntervalMs = 20;
 
 /**
- * Runs the world until one of the mix's moments occurs, but no longer than the usual gap between faults.
- * @returns the affected agent; if no moment occurred, a random agent, or undefined for a strict mix
+ * Runs the simulation until one of the mix's `moments` occurs, but no longer than the usual gap between faults.
+ * @returns the affected agent. If no such moment occurred, returns a random agent, or undefined if the mix has `isStrict` set
  */
 function waitForMoment(world: World, draw: Random, { moments: wanted, isStrict }: Mix): AgentNode | undefined {
   const { queue } = world;

@@ -31,7 +31,7 @@ export const pointFaults = [
   "diskFault",
   "freeze",
 ] as const;
-/** Additional faults for worlds with leader election. */
+/** Additional faults for clusters with leader election. */
 export const electionFaults = ["stopLeader", "cutFromEnsemble", "ensembleDown"] as const;
 export type PointFault = (typeof pointFaults | typeof electionFaults)[number];
 
@@ -127,14 +127,17 @@ function contenderOf({ contenders, leadingMaster, leadingMarathon }: World, draw
   return oneOf(draw, contenders, leader?.contender && leader);
 }
 
-/** Stops a contender with SIGSTOP, often for longer than its session timeout. It then resumes, unaware of the pause. */
+/**
+ * Stops a daemon that takes part in an election with SIGSTOP, often for longer than its session timeout. The daemon then resumes,
+ * unaware of the pause.
+ */
 function stop(world: World, draw: Random): void {
   const { contender } = contenderOf(world, draw);
   contender?.stop();
   world.queue.after(1_000 + draw.int(40_000), () => contender?.resume());
 }
 
-/** Partitions a contender or an agent from the ensemble. A partitioned agent misses leader changes. */
+/** Partitions an election candidate or an agent from the ZooKeeper ensemble. A partitioned agent misses leader changes. */
 function cutFromEnsemble(world: World, draw: Random): void {
   const { contender } = contenderOf(world, draw);
   const { address } = contender && draw.chance(0.8) ? contender : draw.pick(world.agents);
@@ -181,7 +184,8 @@ function strand({ world, draw, untilMs }: FaultContext, agent: AgentNode): void 
   const directions = masters.flatMap((master) => bothWays(agent, master).slice(0, isMute ? 1 : 2));
   const later = (ms: number, act: () => void): void => queue.after(ms, () => queue.nowMs < untilMs && act());
   const crashMarathon = (downMs: number): void => crash(world, world.leadingMarathon ?? draw.pick(world.marathons), downMs);
-  // Sometimes a kill reaches the agent first, even if the agent can no longer report what happened to the task.
+  // Sometimes a kill request reaches the agent just before it is cut off, or when it can still receive messages but can no longer
+  // report what happened to the task.
   const isKill = draw.chance(0.3);
   const killMs = isMute && draw.chance(0.6) ? draw.int(8_000) : 0;
   const beginMs = isKill ? killMs + 500 : draw.chance(0.5) ? 0 : draw.int(5_000);
@@ -213,8 +217,8 @@ function crashUnseen({ world, draw }: FaultContext, agent: AgentNode): void {
 }
 
 /**
- * Delivers a stale registration attempt from before the agent had an ID. The agent is usually down by then, but it may also be
- * back or marked unreachable.
+ * Delivers a stale registration attempt that the agent sent before it had an ID. When the attempt arrives, the agent is usually
+ * down, but it may also have restarted or have been marked unreachable.
  */
 function lateAttempt(world: World, draw: Random, agent: AgentNode): void {
   if (draw.chance(0.8)) crash(world, agent, draw.int(20_000));
@@ -227,7 +231,9 @@ function withDisk({ daemons, contenders }: World): World["daemons"] {
   return daemons.filter((daemon) => !elected.has(daemon));
 }
 
-/** Freezes an agent or a standalone daemon. Elected daemons are covered by `stopLeader`. */
+/**
+ * Freezes an agent or a standalone daemon. Daemons that take part in an election are paused by the `stopLeader` fault instead.
+ */
 function freeze(world: World, draw: Random, agent: AgentNode): void {
   const { process } = draw.chance(0.5)
     ? agent
@@ -247,8 +253,8 @@ function isAgent({ agents }: World, daemon: World["daemons"][number]): boolean {
 }
 
 /**
- * Fills a disk, sometimes for longer than the 75 s ping timeout; timers then wait behind the blocked commit like all other
- * events. A master rarely writes, so an operator call forces it to.
+ * Fills a disk, sometimes for longer than the 75 s ping timeout. While the commit is blocked, timers have to wait like all other
+ * events. A master rarely writes, so this function forces a write with an operator call.
  */
 function fillDisk(world: World, draw: Random, agent: AgentNode): void {
   const { queue, masters, clients } = world;
@@ -261,7 +267,10 @@ function fillDisk(world: World, draw: Random, agent: AgentNode): void {
   if (draw.chance(0.5)) fillDiskWithReserve(world, draw, draw.pick(world.agents));
 }
 
-/** The agent keeps committing. It rejects launches and reports the full disk to its master. */
+/**
+ * Fills an agent's disk except for the space that its store has reserved. The agent can still commit, but it rejects launches and
+ * reports the full disk to its master.
+ */
 function fillDiskWithReserve({ queue }: World, draw: Random, agent: AgentNode): void {
   const report = (shortage: string | undefined): void => {
     agent.diskShortage = shortage;

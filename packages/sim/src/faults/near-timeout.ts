@@ -3,8 +3,8 @@ import type { MasterNode } from "../nodes/master-node.ts";
 import type { FaultContext } from "./fault-context.ts";
 
 /**
- * How close to a timeout the `lastMinute` fault begins; see `timed-faults.ts`. An elected master must resume before its session
- * expires, because a new leader would not have these timeouts.
+ * Returns how long before a timeout the `lastMinute` fault begins; see `timed-faults.ts`. For an elected master the time is
+ * shorter: it must resume before its session expires, because a new leader would not inherit its timeouts.
  */
 export function lastMinuteMs({ contender }: Pick<MasterNode, "contender">): number {
   return contender ? 3_000 : 8_000;
@@ -12,8 +12,8 @@ export function lastMinuteMs({ contender }: Pick<MasterNode, "contender">): numb
 
 /**
  * Pauses the master, as garbage collection or swapping would, while an agent or framework timeout expires. During the pause, the
- * agent returns or an operator removes the absent party, so the master handles both events together. Some pauses are long enough
- * for several timeouts to expire.
+ * agent returns, or an operator removes the absent agent or framework. The master then handles that event together with the
+ * timeout. Some pauses are long enough for several timeouts to expire.
  */
 export function lastMinute({ world, draw, untilMs }: FaultContext, agent: AgentNode): void {
   const { queue, network, masters, clients } = world;

@@ -7,8 +7,8 @@ import { lastMinuteMs } from "./near-timeout.ts";
 const lateMs = 5_000;
 
 /**
- * Short or rare moments at which a fault is most likely to expose a bug, and which randomly timed faults almost never hit. Each
- * function returns the affected machine if the world is currently in that moment.
+ * Short or rare situations in which a fault is most likely to expose a bug. Randomly timed faults almost never hit them. Each
+ * function returns the affected machine if the cluster is currently in that situation.
  */
 export const moments = {
   agentRecovers: ({ agents }) => agents.find(({ agent }) => agent?.state.phase === "recovering"),

@@ -4,8 +4,8 @@ import { Violation } from "../violation.ts";
 export type Contents = ReadonlyMap<string, string>;
 
 /**
- * Checks that writes that a daemon acknowledged survive any crash. It tracks the daemon's contents at its last response, and the
- * keys that pending requests may have changed since then.
+ * Checks that acknowledged writes survive any crash of a daemon. It tracks the contents of the daemon's store as of its last
+ * response, and the keys that pending requests may have changed since then.
  */
 export class AcknowledgedWrites {
   readonly #who: string;
@@ -38,7 +38,7 @@ export class AcknowledgedWrites {
     else this.#unanswered.delete(key);
   }
 
-  /** Marks keys whose subject was just removed as uncertain: their deletion may or may not have been persisted. */
+  /** Marks the keys of objects that were just removed as uncertain, because their deletion may or may not have been persisted. */
   markUncertain(isGone: (key: string) => boolean): void {
     const gone = [...this.#known.keys()].filter(isGone);
     if (gone.length === 0) return;

@@ -5,7 +5,9 @@ export interface DeploymentsView {
   readonly deployments: ReadonlyMap<string, unknown>;
 }
 
-/** Checks that a deployment that Marathon has announced survives any crash, until it finishes or is rolled back. */
+/**
+ * Checks that once Marathon has announced a deployment, the deployment survives any crash until it finishes or is rolled back.
+ */
 export class AnnouncedDeployments {
   readonly #open = new Set<string>();
 
@@ -20,8 +22,8 @@ export class AnnouncedDeployments {
   }
 
   /**
-   * Checks the store that a Marathon starts with. Its state is not usable for this, because deployments that turn out to be
-   * complete finish in the same step.
+   * Checks the store that a Marathon starts with. The check cannot use Marathon's in-memory state, because deployments that turn
+   * out to be complete are finished and removed during startup.
    */
   checkRecovered(store: ReadonlyMap<string, unknown>): void {
     for (const id of this.#open)

@@ -33,7 +33,7 @@ export function checkCovered({ root, instances }: CoverageView, agents: readonly
     );
     for (const agent of agents) {
       const isMeant = matches(app, agent);
-      // Agents that offer GPUs are kept for apps that need GPUs.
+      // Marathon reserves agents with GPUs for apps that need GPUs.
       const isOpen = isMeant && amounts(agent.total).gpus === 0;
       if (running.has(agent.id) && !isMeant)
         throw new Violation("every agent", `${app.id} runs on agent ${agent.id}, which does not match`);
@@ -43,7 +43,10 @@ export function checkCovered({ root, instances }: CoverageView, agents: readonly
   }
 }
 
-/** The simulated apps use only one kind of constraint. */
+/**
+ * Returns whether an agent satisfies an app's constraints. The simulated apps use only constraints that exclude hostnames by
+ * pattern.
+ */
 function matches({ constraints }: App, { info }: AgentRecord): boolean {
   return constraints.every(([, , value = ""]) => !new RegExp(`^(?:${value})$`).test(info.hostname));
 }

@@ -17,7 +17,7 @@ interface FrameworkView {
 const isOpen = ({ phase }: Pick<TaskRun, "phase">): boolean => phase !== "ended";
 
 /**
- * Checks these invariants after every step of an agent:
+ * Checks these invariants each time an agent has handled an event:
  * - Every task has a live executor, and every default executor has a task. As in Apache Mesos, a custom executor may stay idle.
  * - If a task of a group terminates in any state but TASK_FINISHED, the others are terminal or being killed.
  * - No executor gets a longer grace period than it requested.
@@ -37,7 +37,7 @@ export function checkExecutors(name: string, { frameworks }: AgentView): void {
   }
 }
 
-/** The agent's default grace period is longer than the one that these executors request. */
+/** Checks that an executor that requests its own grace period does not get the agent's longer default. */
 function checkGrace(name: string, { kill, info, executorId }: ExecutorRecord): void {
   const own = info.shutdown_grace_period;
   if (kill && own && kill.deadlineMs - kill.startedAtMs > own.nanoseconds / 1e6)
@@ -76,8 +76,8 @@ export interface MachineView {
 }
 
 /**
- * Checks at quiescence that a machine has only the containers of live tasks and executors, that no executor is being killed, and
- * that the master tracks exactly the agent's executors.
+ * Checks three things at quiescence: a machine has only the containers of live tasks and executors, no executor is being killed,
+ * and the master tracks exactly the executors that the agent has.
  * @param mayIdle whether a framework's executors may be idle, because the framework does not shut them down
  */
 export function checkExecutorsSettled(

@@ -9,8 +9,8 @@ import type { ResidentData } from "./resident-data.ts";
 type Steps = Extract<AgentEffect, { kind: "arrangeVolumes" }>["steps"];
 
 /**
- * Tracks the persistent volume directories on one machine. IDs are never reused, so a volume that is created a second time has
- * lost its data. A volume may be removed only at its framework's request.
+ * Tracks the persistent volume directories on one machine. Volume IDs are never reused, so if a directory is created a second
+ * time, the volume has lost its data. A volume may be removed only at its framework's request.
  */
 export class KeptVolumes {
   readonly #there = new Set<string>();
@@ -26,7 +26,7 @@ export class KeptVolumes {
 
   arrange(steps: Steps): void {
     for (const { kind, id, path } of steps) {
-      if (this.#done.has(id)) continue; // The step is being repeated after a crash.
+      if (this.#done.has(id)) continue; // The agent is repeating this volume operation after a crash.
       this.#done.add(id);
       if (kind === "remove" && this.#there.delete(path)) this.#remove(path);
       if (kind !== "make") continue;
@@ -82,9 +82,9 @@ export function checkReservations({ agents }: Pick<MasterState, "agents">): void
 }
 
 /**
- * Returns whether tasks hold resources that their agent does not have in that form. This happens if the agent missed a reserve or
- * unreserve operation and then reregistered with a newly elected master. The accounting is correct again once the tasks
- * terminate.
+ * Returns whether tasks hold resources whose reservations differ from those that their agent has. This happens if the agent
+ * missed a reserve or unreserve operation and then reregistered with a newly elected master. The accounting is correct again once
+ * the tasks terminate.
  */
 export function isHeldAgain({
   total,

@@ -33,23 +33,28 @@ export function isOver(task: TaskHistory): boolean {
 /** The part of a framework's state that the check reads. */
 export interface FrameworkView {
   readonly name: string;
-  /** The current ID. Tasks that were launched under a previous ID terminated with that framework. */
+  /**
+   * The framework's current ID. Tasks that were launched under a previous ID terminated when that earlier framework was removed.
+   */
   readonly frameworkId: string | undefined;
   readonly tasks: ReadonlyMap<string, TaskHistory>;
   readonly lastOfferMs: number;
 }
 
-/** At quiescence, a framework that wants offers must get one within this time, which is several times its decline filter. */
+/**
+ * At quiescence, a framework that wants offers must get one within this time. It is several times the duration of the framework's
+ * decline filter.
+ */
 const maxOfferWaitMs = 60_000;
 
 /**
  * Checks at quiescence that a framework that wants offers gets them, and that it receives a terminal update for each of its
  * tasks.
- * @param agentIds the IDs of the live agents. An agent that lost its first registration with its disk returns under a new ID, and
- * the old ID stays unreachable along with its tasks.
- * @param isRemoved whether any master has removed the framework. If the framework then resubscribes to another master, that
- * master may track tasks that the agent silently kills on a delayed message from the first master. The second master finds out
- * only when the agent reregisters.
+ * @param agentIds the IDs of the live agents. If an agent crashed before its first registration was saved to disk, it returns
+ * under a new ID. The old ID stays unreachable, and so do its tasks.
+ * @param isRemoved whether any master has removed the framework. The framework may then resubscribe to a second master, while a
+ * delayed message from the first master makes an agent kill the framework's tasks silently. The second master keeps tracking
+ * those tasks until the agent reregisters.
  */
 export function checkLiveness(
   { name, frameworkId, tasks, lastOfferMs }: FrameworkView,

@@ -5,9 +5,9 @@ import { Violation } from "../violation.ts";
 export type BansView = Pick<MasterState, "agents" | "executors" | "flags" | "offers" | "whitelist">;
 
 /**
- * Checks that no offer is made for an agent that is disconnected, deactivated, missing from --whitelist, or at its
- * --max_executors_per_agent limit.
- * @param known the IDs of the offers that existed before this step
+ * Checks that no offer is made for an agent that is disconnected, deactivated, missing from `--whitelist`, or at its
+ * `--max_executors_per_agent` limit.
+ * @param known the IDs of the offers that existed before the current event
  */
 export function checkOfferBans(state: BansView, known: ReadonlySet<string>): void {
   for (const { id, agentId } of state.offers.values()) {

@@ -2,7 +2,7 @@ import { hexText } from "@mesolite/base";
 import type { AgentID, OperationStatus, UUID } from "@mesolite/wire";
 import { Violation } from "../violation.ts";
 
-/** Tracks the statuses that agents sent for operations with an ID, and which of them the frameworks received. */
+/** For operations that have an ID, tracks the statuses that agents sent and which of them the frameworks received. */
 export class OperationHistory {
   /** The operation, framework and agent of each status, by status UUID. */
   readonly #sent = new Map<
@@ -24,8 +24,8 @@ export class OperationHistory {
   }
 
   /**
-   * Records a master's acknowledgement. The master either forwards it for the framework, or sends it itself after waiting for an
-   * unknown framework.
+   * Records a master's acknowledgement of an operation status. The master either forwards the framework's acknowledgement, or
+   * acknowledges the status itself if an unknown framework does not resubscribe in time.
    */
   acknowledged({ value }: UUID, isKnown: (frameworkId: string) => boolean): void {
     const sent = this.#sent.get(hexText(value));

@@ -119,7 +119,7 @@ export class OperatorView {
 
 const keys = new WeakMap<TaskRecord, string>();
 
-/** Caches the key per record, because all tasks are checked after every step. */
+/** Returns a task's key. Keys are cached per task record, because all tasks are checked after every event. */
 function keyOf(task: TaskRecord): string {
   const known = keys.get(task);
   if (known !== undefined) return known;

@@ -12,11 +12,12 @@ export function isLive({ task, condition }: Instance): boolean {
 }
 
 /**
- * Checks that a launch never exceeds an app's over-capacity. After a launch, the live instances that are not being killed number
- * at most the target plus what `maximumOverCapacity` allows, or one more if the upgrade's lower and upper limits are equal.
- * During a deployment, the previous definition's limit also applies, because instances that were queued for it may still launch.
- * Unreachable instances do not count: their replacements may run alongside them, and any excess is killed when they return.
- * @param known the IDs of the tasks that existed before this step
+ * Checks that a launch never takes an app above its allowed over-capacity. After a launch, the number of live instances that are
+ * not being killed must not exceed the target plus what `maximumOverCapacity` allows. One more instance is allowed if the
+ * upgrade's lower and upper limits are equal. During a deployment, the previous definition's limit also applies, because
+ * instances that were queued for it may still launch. Unreachable instances do not count: their replacements may run alongside
+ * them, and any excess is killed when they return.
+ * @param known the IDs of the tasks that existed before the current event
  */
 export function checkOverCapacity({ root, instances, deployments }: CapacityView, known: ReadonlySet<string>): void {
   for (const app of root.apps.values()) {

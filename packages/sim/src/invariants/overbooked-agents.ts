@@ -5,8 +5,9 @@ export type TasksView = Pick<MasterState, "tasksByAgent">;
 
 /**
  * Tracks agents that reported tasks of a framework that another master had removed. As in Apache Mesos, a removed framework's
- * resources are freed immediately and may be reallocated. A master that is elected during the old containers' grace period learns
- * of both holders, and counts a shared port only once. Its accounting for that agent may be wrong for the rest of its term.
+ * resources are freed immediately and may be reallocated, while its containers still run for their grace period. A master that is
+ * elected during that period sees both the old and the new tasks, and counts a port that they share only once. Its accounting for
+ * that agent may be wrong for as long as it leads.
  */
 export class OverbookedAgents {
   readonly #byMaster = new WeakMap<object, Set<string>>();

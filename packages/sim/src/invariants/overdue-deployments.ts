@@ -5,8 +5,8 @@ import { Violation } from "../violation.ts";
 export type TermView = Pick<MarathonState, "deployments" | "startedAtMs">;
 
 /**
- * The grace period. A busy or frozen Marathon may handle other events first; after a disk stall, for example, it receives the
- * whole backlog at once.
+ * How long, and at how many distinct times, a deployment may be seen past its deadline. A busy or frozen Marathon may handle
+ * other events first; after a disk stall, for example, it receives the whole backlog at once.
  */
 const graceMs = 60_000;
 const graceMoments = 50;
@@ -16,7 +16,7 @@ const graceMoments = 50;
  * paused, and rollbacks are skipped because they have no deadline.
  */
 export class OverdueDeployments {
-  /** For each overdue deployment, when this Marathon was first seen to have it, and at how many distinct times. */
+  /** For each overdue deployment, when it was first seen overdue in this Marathon, and at how many distinct times since. */
   readonly #seen = new Map<string, { readonly sinceMs: number; lastMs: number; moments: number }>();
 
   stepped({ deployments, startedAtMs }: TermView, nowMs: number): void {

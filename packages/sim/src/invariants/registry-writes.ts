@@ -24,14 +24,14 @@ export class RegistryWrites {
   #known: Contents = new Map();
   readonly #uncertain = new Set<string>();
   /**
-   * The uncertain agents that a master has since dropped from its registry. A gone agent among them may return like an unknown
-   * agent.
+   * The agents in `#uncertain` that a master has since dropped from its registry. If such an agent was marked as gone, it may now
+   * register like any unknown agent.
    */
   readonly #forgotten = new Set<string>();
 
   /**
-   * Called after a master has handled an event. The master may be deposed without knowing it; other checks verify that it then
-   * writes nothing.
+   * Called after a master has handled an event. The master may have lost leadership without knowing it; other checks verify that
+   * it then writes nothing.
    */
   stepped(view: RegistryView): void {
     const contents = registryOf(view);

@@ -24,10 +24,13 @@ interface KeptBy {
 export class ResidentData {
   /** The volume directory of each instance. */
   readonly #homes = new Map<string, string>();
-  /** The persistence ids of the volumes that a request has covered. */
+  /** The persistence IDs of the volumes that a client's request has allowed to be destroyed. */
   readonly #deleted = new Set<string>();
 
-  /** A request covers only the volumes that exist when it arrives, not those of a later app with the same id. */
+  /**
+   * Records the volumes that a DELETE request allows to be destroyed. These are only the volumes that exist when the request
+   * arrives, not those of a later app with the same ID.
+   */
   beforeStep(view: ResidentView, event: MarathonEvent): void {
     if (event.kind !== "apiRequest" || event.method !== "DELETE") return;
     const [, kind, name, rest] = /^\/v2\/(apps|pods|volumes)\/([^/:]+)(.*)$/.exec(event.path) ?? [];
@@ -59,7 +62,7 @@ function instanceOf(taskId: string): string {
   return taskId.replace(/\._app\.\d+$/, "");
 }
 
-/** Returns the reservations that Marathon's shell would read from the master's GET /slaves. */
+/** Returns the reservations that the Marathon server would read from the master's GET /slaves. */
 export function reservationsAt(master: Pick<MasterState, "agents"> | undefined): readonly AgentReservations[] | undefined {
   if (!master) return undefined;
   return [...master.agents.values()].map(({ id, info, connected, deactivated, total }) => ({

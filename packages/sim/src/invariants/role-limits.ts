@@ -9,7 +9,7 @@ export type LimitsView = Pick<MasterState, "agents" | "offers" | "quotas">;
  * Checks that no new offer takes a role above its quota limit. For each resource in the offer, the role's allocation on all
  * registered agents, including the offer, must be within the limit. A role can still exceed a limit if the limit is lowered or an
  * agent returns with tasks. As in Mesos, nothing is revoked then, but the role gets no more offers.
- * @param known the IDs of the offers that existed before this step
+ * @param known the IDs of the offers that existed before the current event
  */
 export function checkRoleLimits(state: LimitsView, known: ReadonlySet<string>): void {
   for (const offer of state.offers.values()) {

@@ -5,12 +5,15 @@ import { isLive } from "./over-capacity.ts";
 /** The part of Marathon's state that the checks read. */
 export type RolloutView = Pick<MarathonState, "root" | "instances" | "deployments">;
 
-/** A paused canary never grows: until a promotion, no launch raises the number of instances that run the new definition. */
+/**
+ * Checks that a deployment that is paused at its canaries does not grow: until it is promoted, no launch may raise the number of
+ * instances that run the new definition.
+ */
 export class PausedCanaries {
-  /** By app: the definition that was paused, and how many instances may run it. */
+  /** For each paused app, the version of its new definition and the number of instances that may run that version. */
   readonly #paused = new Map<string, { readonly configVersion: string; readonly max: number }>();
 
-  /** @param known the ids of the tasks that existed before this step */
+  /** @param known the IDs of the tasks that existed before the current event */
   stepped({ root, instances, deployments }: RolloutView, event: MarathonEvent, known: ReadonlySet<string>): void {
     for (const appId of promotedBy(event, [...this.#paused.keys()])) this.#paused.delete(appId);
     const running = (appId: string, configVersion: string): readonly string[] =>
@@ -32,13 +35,13 @@ export class PausedCanaries {
       const app = root.apps.get(appId);
       if (!app || this.#paused.has(appId)) continue;
       const configVersion = app.versionInfo.lastConfigChangeAt;
-      // An app that is scaled up from 0 by its update has no old instances to keep.
+      // If the update scales an app up from 0 instances, the app has no old instances to keep.
       const hasOld = instances.ofApp(appId).some((one) => one.goal === "Running" && one.configVersion !== configVersion);
       if (hasOld) this.#paused.set(appId, { configVersion, max: app.upgradeStrategy.canary?.instances ?? 0 });
     }
   }
 
-  /** A restored store may be from before the pause. */
+  /** Forgets all pauses, because a restored backup may predate them. */
   restored(): void {
     this.#paused.clear();
   }
@@ -49,9 +52,12 @@ function promotedBy(event: MarathonEvent, paused: readonly string[]): readonly s
   return event.kind === "apiRequest" && event.path.endsWith("/promote") ? (event.query["app"] ?? paused) : [];
 }
 
-/** An automatic rollback ends on a version that was healthy: some instance has run it and passed its health checks. */
+/**
+ * Checks that an automatic rollback goes to a version that was healthy, meaning that an instance has run it and passed its health
+ * checks.
+ */
 export class AutomaticRollbacks {
-  /** App ids with configuration versions. */
+  /** The app versions that were healthy, each as an app ID with a configuration version. */
   readonly #healthy = new Set<string>();
   #deploymentIds: ReadonlySet<string> = new Set();
 
@@ -60,8 +66,8 @@ export class AutomaticRollbacks {
       const hasChecks = (versions.get(appId)?.get(runSpecVersion)?.healthChecks.length ?? 0) > 0;
       if (condition === "Running" && (healthy ?? !hasChecks)) this.#healthy.add(`${appId} ${configVersion}`);
     }
-    // Client changes are small, so they are applied in the same step as the request. Only Marathon's own changes are applied in a
-    // later step.
+    // The simulated clients' changes are small, so Marathon applies them while it handles the request. A change that is applied
+    // in a later event must therefore be Marathon's own.
     const isAutomatic = event.kind === "timer" && event.timer.kind === "changeContinued";
     for (const { plan } of isAutomatic ? deployments.values() : []) {
       if (!plan.isReturn || this.#deploymentIds.has(plan.id)) continue;

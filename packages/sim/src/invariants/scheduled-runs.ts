@@ -19,8 +19,9 @@ interface RunSeen {
 }
 
 /**
- * Tracks job runs from outside Marathon, using its events and, for events lost in a failover, the store that the next leader
- * recovers. Each due time must start exactly one run regardless of leader changes, and each run must finish exactly once.
+ * Tracks job runs from outside Marathon. It uses Marathon's events and, if events were lost in a failover, the store that the
+ * next leader recovers. Each due time must start exactly one run regardless of leader changes, and each run must finish exactly
+ * once.
  */
 export class ScheduledRuns {
   readonly #runs = new Map<string, Map<string, RunSeen>>();
@@ -49,8 +50,8 @@ export class ScheduledRuns {
   }
 
   /**
-   * After a step of a Marathon: no run has launched a retry at or after its `activeDeadlineSeconds`.
-   * Both times are from Marathon's clock, which is the one that decides.
+   * Checks after every Marathon event that no run has launched a retry at or after its `activeDeadlineSeconds`. The launch time
+   * and the deadline are both taken from Marathon's clock, because Marathon enforces the deadline by that clock.
    */
   checkStepped({ jobs, instances }: Pick<MarathonState, "jobs" | "instances">): void {
     for (const { run, spec } of jobs.runs.all()) {
@@ -73,7 +74,8 @@ export class ScheduledRuns {
   }
 
   /**
-   * Checks at quiescence, when nothing more is due, that no run is active, each run was counted once, and none is missing.
+   * Checks at quiescence that no run is active, that each run was counted once, and that no run is missing. By then, no further
+   * runs are due.
    * @param due the times at which the job must have run
    */
   checkSettled({ jobs }: RunsView, jobId: string, due: readonly number[]): void {

@@ -19,9 +19,10 @@ export interface Free {
 }
 
 /**
- * Checks that no resource is lost or allocated twice. On every agent, the master's accounting must match what offers and tasks
- * hold, and that plus the allocator's free resources must equal the total.
- * @param isSpared whether an agent is exempt; see `OverbookedAgents`. It is slow, so it is called only after a mismatch.
+ * Checks that no resource is lost or allocated twice. On every agent, the master's accounting must match the resources that
+ * offers and tasks hold. Those resources plus the allocator's free resources must equal the agent's total.
+ * @param isSpared whether an agent is exempt; see `OverbookedAgents`. The function is slow, so it is called only after a
+ * mismatch.
  * @returns the agents that were exempted
  */
 export function checkResources(
@@ -72,7 +73,8 @@ interface Checked {
 const checked = new WeakMap<Resources, Checked>();
 
 /**
- * Memoizes a check by the identity of its inputs. Daemons never mutate resource lists, and a step replaces only a few of them.
+ * Memoizes a check by the identity of its inputs. Daemons never mutate resource lists, and each event replaces only a few of
+ * them.
  * @returns the result of `check` for these lists
  */
 function ifNew<Result>(whole: Resources, parts: readonly Resources[], check: () => Result): Result {
@@ -123,13 +125,13 @@ function tasksOn(state: ResourcesView, agentId: string): Resources[] {
 
 /**
  * Checks that the containers that actually run on a machine fit its resources, regardless of the master's accounting.
- * @param alive excludes containers of removed frameworks: as in Apache Mesos, their resources are freed immediately, while they
- * still have a grace period
+ * @param alive the running containers, except those of removed frameworks. As in Apache Mesos, their resources are freed
+ * immediately, although the containers still run for their grace period
  */
 export function checkMachine(name: string, total: Amounts, alive: readonly ContainerSpec[]): void {
   const outer = alive.filter(({ parent }) => parent === undefined); // Nested containers use their parent's resources.
   const cpus = outer.reduce((sum, spec) => sum + thousandths(spec.cpus), 0);
-  // As in Apache Mesos, the agent adds 32 MiB for the command executor, which are not accounted for.
+  // As in Apache Mesos, the agent adds 32 MiB for the command executor, and the master does not account for that memory.
   const mem = outer.reduce((sum, spec) => sum + thousandths(spec.memMiB - (isExecutor(spec) ? 0 : executorMemMiB)), 0);
   if (cpus <= total.cpus && mem <= total.mem) return;
   const each = outer.map((spec) => `${spec.taskId} (${spec.cpus}, ${spec.memMiB})`).join(", ");
@@ -140,8 +142,8 @@ export function checkMachine(name: string, total: Amounts, alive: readonly Conta
 }
 
 /**
- * Checks that no task runs twice, on any machines, and that no two containers on one machine use the same host port.
- * @param removed frameworks whose ports are freed immediately; see `checkMachine`
+ * Checks that no task runs twice anywhere in the cluster, and that no two containers on one machine use the same host port.
+ * @param removed the removed frameworks, whose ports are freed immediately; see `checkMachine`
  */
 export function checkOnce(
   machines: readonly { readonly name: string; readonly alive: readonly RunningTask[] }[],
@@ -189,13 +191,13 @@ const goneStates: ReadonlySet<TaskState> = new Set<TaskState>([
 ]);
 
 /**
- * Returns whether a status guarantees that the task is no longer running. A framework that is not partition-aware also receives
- * TASK_LOST for an unreachable agent or an unknown task, which guarantees nothing. Neither does an operator's claim that an agent
- * is gone.
+ * Returns whether a status guarantees that the task is no longer running. TASK_LOST gives no such guarantee if it reports an
+ * unreachable agent or an unknown task, as it does for frameworks that are not partition-aware. An operator's claim that an agent
+ * is gone gives no guarantee either.
  */
 function guaranteesTermination({ state, reason, source }: TaskStatus): boolean {
   if (state === "TASK_GONE_BY_OPERATOR" && source === "SOURCE_MASTER") return false; // The agent may not know yet that it was marked as gone.
-  if (reason === "REASON_AGENT_DISCONNECTED") return false; // The task runs until its agent is back and kills it.
+  if (reason === "REASON_AGENT_DISCONNECTED") return false; // The task keeps running until its agent reconnects and kills it.
   if (state === "TASK_LOST" && (reason === "REASON_AGENT_REMOVED" || reason === "REASON_RECONCILIATION")) return false;
   return goneStates.has(state);
 }
@@ -212,7 +214,7 @@ export class UpdateHistory {
   readonly #shutDown = new Set<string>();
   readonly #reusable = new Set<string>();
 
-  /** The framework may launch these ids again, so their updates are no longer those of one task. */
+  /** Records that the framework may launch tasks with these IDs again, so updates with one ID may belong to different tasks. */
   mayBeReused(taskIds: Iterable<string>): void {
     for (const id of taskIds) this.#reusable.add(id);
   }
@@ -269,9 +271,9 @@ export class UpdateHistory {
   }
 
   /**
-   * Records that a master removed the framework, so its updates no longer have to be delivered. This holds even if it
-   * resubscribes to another master that is unaware of the removal, because updates that agents still send to the first master are
-   * lost.
+   * Records that a master removed the framework, so its updates no longer have to be delivered. This holds even if the framework
+   * resubscribes to a second master that is unaware of the removal, because updates that agents still send to the first master
+   * are lost.
    */
   removed(frameworkId: string): void {
     this.#removed.add(frameworkId);

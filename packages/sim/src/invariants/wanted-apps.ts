@@ -81,8 +81,8 @@ function tasksOf(instance: Instance): [string, Part][] {
 }
 
 /**
- * Counts, per app, the instances that are waiting for a gone agent. Instances that will be stopped if the agent returns add
- * nothing to the count.
+ * Counts, per app, the instances that are waiting for a gone agent. An instance is not counted if Marathon would stop it when the
+ * agent returns.
  */
 export function countAwaited({ instances }: MarathonView, isGone: (agentId: string) => boolean): ReadonlyMap<string, number> {
   const found = new Map<string, number>();
@@ -94,8 +94,8 @@ export function countAwaited({ instances }: MarathonView, isGone: (agentId: stri
 }
 
 /**
- * Returns the apps whose update is blocked at quiescence, because they must keep instances healthy while one is waiting for a
- * gone agent.
+ * Returns the apps whose update is blocked at quiescence. Such an update must keep a minimum number of instances healthy, but one
+ * instance is waiting for a gone agent.
  */
 export function blockedApps({ deployments }: MarathonView): ReadonlySet<string> {
   const actions = [...deployments.values()].flatMap(({ open }) => [...open.values()]);
@@ -120,7 +120,7 @@ function checkCommand(taskId: string, command: ContainerSpec["command"], app: Ap
 /**
  * Checks that restarting daemons neither stops nor starts a task.
  * @param stranded the number of instances that were waiting for gone agents. If a new master's registry has forgotten those
- * agents, their tasks are unknown to it, and Marathon relaunches them elsewhere.
+ * agents, the master reports their tasks as unknown, and Marathon relaunches them elsewhere.
  */
 export function checkKept(before: readonly ContainerSpec[], after: readonly ContainerSpec[], stranded = 0): void {
   const ids = (specs: readonly ContainerSpec[]): Set<string> => new Set(specs.map(({ taskId }) => taskId));

@@ -48,7 +48,7 @@ const authentication = { backoffFactorMs: 1_000, timeoutMinMs: 5_000, timeoutMax
 /** The command of a health check that often fails, so that the agent kills the task even during a partition. */
 export const sickCheck = "sick";
 
-/** One machine of the simulated cluster: an agent and the containers that outlive it. */
+/** One machine of the simulated cluster: an agent and its containers, which survive restarts of the agent. */
 export class AgentNode {
   readonly address: string;
   readonly hostname: string;
@@ -58,7 +58,7 @@ export class AgentNode {
   readonly executors: ExecutorHost;
   /** Delivers a stale registration attempt that the agent made before it had an ID. */
   lateAttempt: () => void = () => {};
-  /** Set while the disk is full and the store commits to its reserve. */
+  /** Set while the disk is full and the store writes to its reserved space. */
   diskShortage: string | undefined;
   readonly #parts: AgentNodeParts;
   readonly #beforeKill = new CommandsBeforeKill();
@@ -115,7 +115,7 @@ export class AgentNode {
     this.host = new ScriptedHost(parts.queue, parts.random, listener, {
       scriptOf: parts.scriptOf,
       extraLaunchMs: () => this.#extraMs("slowLaunch"),
-      // Launches never fail at random in an ideal world, which has no `clockRate`.
+      // Launches fail at random only in a realistic simulation. An ideal one, without faults or delays, has no `clockRate`.
       failsToStart: (spec) => parts.clockRate !== undefined && isExecutor(spec) && parts.random.chance(0.05),
       programOf: (spec, script, exit) => this.executors.start(spec, script, exit),
     });
@@ -208,7 +208,7 @@ export class AgentNode {
     return this.#parts.clockRate === undefined ? 5 : 5 + this.#parts.random.int(5_000);
   }
 
-  /** Returns the delay of leader detection, which is negligible in an ideal world. */
+  /** Returns the delay of leader detection, which is negligible in an ideal simulation (one without `clockRate`). */
   #detectionMs(): number {
     return this.#parts.clockRate === undefined ? 1 : 1 + this.#parts.random.int(5_000) + this.#extraMs("slowLeaderDetection");
   }
@@ -252,8 +252,8 @@ export class AgentNode {
       case "destroyContainer":
         return host.destroy(effect.containerId);
       case "recoverContainers": {
-        // The containers are inspected now and watched from now on. One that exits before recovery completes is reported like any
-        // other exit.
+        // Inspect the containers now, and watch them from now on. If a container exits before recovery completes, its exit is
+        // reported like any other.
         const containers = host.recover(effect.containers);
         const recoveryMs = 1 + this.#extraMs("slowRecovery");
         process.deliverAfter(recoveryMs, { kind: "containersRecovered", containers });

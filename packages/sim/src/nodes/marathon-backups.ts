@@ -6,10 +6,13 @@ type Contents = ReadonlyMap<string, Uint8Array>;
 /** The `--backup_location` of simulated Marathons. */
 export const backupLocation = "/backups/default";
 
-/** Restoring a file with this suffix puts its contents back unchanged, as when an operator restores an older copy of ZooKeeper. */
+/** A backup file with this suffix is restored byte for byte, as when an operator restores an older copy of ZooKeeper's data. */
 export const rawCopySuffix = ".raw";
 
-/** Does what a new leader's shell does for `DELETE /v2/leader?backup=` and `?restore=`. All Marathons share the files. */
+/**
+ * Performs the backup or restore that `DELETE /v2/leader?backup=` or `?restore=` requested, as the real Marathon server does when
+ * it becomes the leader. All simulated Marathons share the backup files.
+ */
 export class MarathonBackups {
   readonly #files = new Map<string, Contents>();
   readonly #onRestore: () => void;

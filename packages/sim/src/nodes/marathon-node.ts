@@ -33,7 +33,7 @@ export interface MarathonNodeParts {
   readonly listReservations: () => readonly AgentReservations[] | undefined;
   readonly backups: MarathonBackups;
   readonly note: (text: string) => void;
-  /** Called after every step, with the event that it handled. */
+  /** Called after Marathon has handled an event. */
   readonly observe: (node: MarathonNode, event: MarathonEvent) => void;
   readonly before: (event: MarathonEvent, node: MarathonNode) => void;
   /** Called when an acknowledgement of an update is sent. */
@@ -74,8 +74,8 @@ interface Subscription {
 }
 
 /**
- * A simulated Marathon: the real core, a disk, and a stand-in for the shell's REST API, scheduler stream with retries, and
- * probes.
+ * A simulated Marathon. It runs the real state machine with a simulated disk, and stands in for the rest of the server: the REST
+ * API, the scheduler stream with its retries, and the probes.
  */
 export class MarathonNode implements SchedulerClient {
   /** With an election group, each incarnation of this process is one term of leadership. */
@@ -83,14 +83,14 @@ export class MarathonNode implements SchedulerClient {
   readonly contender: Contender | undefined;
   readonly #parts: MarathonNodeParts;
   /**
-   * The contents of the next SUBSCRIBE. The first `subscribe` effect of an incarnation opens the stream; later ones only update
-   * this value.
+   * The contents of the next SUBSCRIBE call. The first `subscribe` effect after a process start opens the stream; later ones only
+   * update this value.
    */
   #subscription: Subscription | undefined;
-  /** The ID from the last SUBSCRIBED event of this incarnation. */
+  /** The framework ID from the last SUBSCRIBED event since the process started. */
   #frameworkId: FrameworkInfo["id"];
   #isSubscribed = false;
-  /** Whether the first batch has been performed. The HTTP port is not open before that. */
+  /** Whether the effects of the first batch of events have been performed. The HTTP port is not open before that. */
   #isStarted = false;
   readonly #requests = new Map<string, (status: number | undefined) => void>();
   #downMs = 0;
@@ -144,8 +144,8 @@ export class MarathonNode implements SchedulerClient {
 
   /**
    * Sends one HTTP request, as an operator would with curl.
-   * @param onResponse receives the status, or undefined if Marathon is down or crashed during the request. It also receives
-   * undefined if the disk is full, and is then called again once the write is saved or finally lost. 503 means that nothing was
+   * @param onResponse receives the status, or undefined if Marathon is down or crashed during the request. If the disk is full,
+   * it is called first with undefined, and again once the write is saved or definitely lost. Status 503 means that nothing was
    * changed.
    */
   request(
@@ -306,7 +306,10 @@ export class MarathonNode implements SchedulerClient {
     this.#parts.queue.after(this.#parts.random.int(1000), () => this.start());
   }
 
-  /** Request and response each take a while, so the result may be stale. Some requests fail. */
+  /**
+   * Simulates a request for the master's reservations. The request and the response are both delayed, so the result may be stale.
+   * Some requests fail.
+   */
   #listReservations(): void {
     const { queue, random, listReservations } = this.#parts;
     const { incarnation } = this.process;
@@ -334,8 +337,8 @@ export class MarathonNode implements SchedulerClient {
   #subscribe(): void {
     if (!this.#subscription) return;
     const { frameworkInfo, suppressedRoles } = this.#subscription;
-    // Reuse the last framework ID, as the real client does, because the core's next `subscribe` effect may be waiting for the
-    // disk.
+    // Reuse the last framework ID, as the real client does, because Marathon's next `subscribe` effect, which carries the ID, may
+    // still be waiting for a disk write.
     this.#parts.streams.subscribe(this, { ...frameworkInfo, id: frameworkInfo.id ?? this.#frameworkId }, suppressedRoles);
   }
 

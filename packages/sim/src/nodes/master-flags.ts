@@ -6,12 +6,14 @@ import type { MasterFlags } from "@mesolite/master";
 export const defaultReregisterTimeoutMs = 600_000;
 
 /**
- * About as long as five missed 15 s pings, the first sent within 15 s. With this timeout, a dead agent's ping timeout and
- * reregistration timeout expire at about the same time.
+ * Roughly the time after which the master times out a dead agent: five missed pings of 15 s each, plus up to 15 s until the first
+ * ping. If this value is used as the reregistration timeout, both timeouts expire at about the same time.
  */
 const pingTimeoutMs = 82_000;
 
-/** Draws short timeouts, small limits and small slices, so that ten minutes of simulated time exercise all of them. */
+/**
+ * Draws short timeouts, small limits and small work slices at random, so that ten minutes of simulated time exercise all of them.
+ */
 export function drawMasterFlags(random: Random): Partial<MasterFlags> {
   return {
     filterGpuResources: false, // Offer GPUs to every framework, so that GPU accounting is exercised.

@@ -25,7 +25,7 @@ export interface MasterNodeParts {
   readonly random: Random;
   readonly network: SimulatedNetwork;
   readonly flags?: Partial<MasterFlags>;
-  /** Called after every step, with the event that it handled. */
+  /** Called after the master has handled an event. */
   readonly observe: (node: MasterNode, event: MasterEvent) => void;
   /** Called when a framework receives a status update. */
   readonly received: (status: TaskStatus) => void;
@@ -63,10 +63,10 @@ export class MasterNode {
   #listed: readonly string[] | undefined;
   readonly #requests = new Map<string, (status: number | undefined) => void>();
   readonly #subscribers = new Map<string, Subscriber>();
-  /** Replaced for each term. */
+  /** Replaced each time this master becomes the leader. */
   #authentication: AuthenticationServer;
   #challenges = 0;
-  /** The number of finished terms. Connections close when a term ends. */
+  /** The number of times that this master has stopped leading. Its connections close each time. */
   #terms = 0;
   #downMs = 0;
 
@@ -131,10 +131,10 @@ export class MasterNode {
   }
 
   /**
-   * Sends an operator API call that writes.
+   * Sends an operator API call that changes state.
    * @param onResponse receives the status, or undefined if the master is down, has not recovered yet, or crashed during the call.
-   * It also receives undefined if the disk is full, and is then called again once the write is saved or finally lost. 503 means
-   * that nothing was changed.
+   * If the disk is full, it is called first with undefined, and again once the write is saved or definitely lost. Status 503
+   * means that nothing was changed.
    */
   request(call: master.Call, onResponse: (status: number | undefined) => void): void {
     if (!this.master) return onResponse(undefined);

@@ -2,8 +2,8 @@ import type { Random } from "@mesolite/base";
 import type { EventQueue } from "./event-queue.ts";
 
 /**
- * The clock of one process incarnation. It starts at the true time and then drifts, like a real machine's clock. A restart resets
- * it to the true time, which may be earlier than the previous incarnation's last reading.
+ * The clock of one run of a process. It starts at the true time and then drifts, like a real machine's clock. A restart resets
+ * the clock to the true time, which may be earlier than its last reading before the restart.
  */
 export class ProcessClock {
   readonly #queue: EventQueue;
@@ -19,8 +19,8 @@ export class ProcessClock {
 
   /** Returns whole milliseconds, like the real driver's clock. */
   nowMs(): number {
-    // The epsilon compensates for floating-point error, so that this clock reads at least x at `trueMs(x)`. It is added before
-    // the epoch offset, which would absorb it.
+    // The epsilon compensates for floating-point error, so that this clock reads at least x at `trueMs(x)`. Add it before
+    // `#startedMs`, because it would be lost in rounding when added to such a large number.
     return this.#startedMs + Math.floor((this.#queue.nowMs - this.#startedMs) * this.#rate + 1e-6);
   }
 
@@ -30,7 +30,7 @@ export class ProcessClock {
   }
 }
 
-/** A rate within 1 % of true time. */
+/** Draws a clock rate that is within 1 % of true time. */
 export function drawClockRate(random: Random): number {
   return 1 + (random.unit() - 0.5) / 50;
 }

@@ -29,8 +29,8 @@ export class SchedulerDriver implements SchedulerService {
   #frameworkId: string | undefined;
   #isConnected = false;
   /**
-   * Whether this incarnation has registered. After that it must not force registration, because another scheduler may have taken
-   * over.
+   * Whether the scheduler has registered since its process started. After that, it must not force registration, because another
+   * scheduler may have taken over.
    */
   #hasRegistered = false;
   #attempts = 0;

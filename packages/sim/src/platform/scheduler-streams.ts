@@ -21,7 +21,7 @@ export interface SchedulerService {
   clientEnded(client: SchedulerClient): void;
 }
 
-/** Access to the master, equivalent to what the real daemon's HTTP layer has. */
+/** The same access to the master that the HTTP layer of the real daemon has. */
 export interface MasterEndpoint {
   incarnation(): number | undefined;
   deliver(event: MasterEvent): void;
@@ -53,9 +53,9 @@ const heartbeatTimeoutMs = 75_000;
 
 /**
  * Simulates HTTP between frameworks and the master. Calls arrive or fail in order. An event stream delivers in order until it
- * breaks; then both sides are notified, and in-flight calls fail whether or not the master received them. On a silent link,
- * neither side notices anything until the link heals or the client misses its heartbeats. The client then abandons the stream
- * while the master keeps writing to it.
+ * breaks; then both sides are notified, and in-flight calls fail whether or not the master received them. If a link silently
+ * drops traffic, neither side notices until the link heals or the client misses its heartbeats. In the latter case, the client
+ * abandons the stream while the master keeps writing to it.
  */
 export class SchedulerStreams implements SchedulerService {
   readonly counts = { broken: 0, failedCalls: 0 };
@@ -223,7 +223,8 @@ export class SchedulerStreams implements SchedulerService {
     const { client, clientIncarnation } = stream;
     this.#links.silence(client);
     this.#queue.after(heartbeatTimeoutMs, () => {
-      // This stream has already closed. If the link is silent again, this timeout does not apply to the client's new stream.
+      // Do nothing if this stream has already closed. Even if the link is silent again, this timeout must not affect the client's
+      // new stream.
       if (!this.#streams.has(stream.id) || stream.isAbandoned) return;
       if (!this.#links.isSilent(client) || client.incarnation() !== clientIncarnation) return;
       this.#abandon(client);

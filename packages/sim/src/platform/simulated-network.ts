@@ -25,12 +25,12 @@ export interface NetworkFaults {
 }
 
 /**
- * Messages that are never duplicated. TCP does not duplicate, so a simulated duplicate models a retry. These messages are never
- * retried, and a copy would be indistinguishable from the exit of the next executor with the same ID.
+ * Messages that are never duplicated. TCP does not duplicate messages, so a simulated duplicate models a retry, and these
+ * messages are never retried. A duplicate would look like the exit of the next executor with the same ID.
  */
 const neverDuplicated = new Set(["mesos.internal.ExitedExecutorMessage"]);
 
-/** A connection attempt across a partition fails after between one and two times this duration. */
+/** The minimum time after which a connection attempt across a partition fails. The maximum is twice this time. */
 const connectTimeoutMs = 5_000;
 
 /**
@@ -95,7 +95,7 @@ export class SimulatedNetwork {
   }
 
   /**
-   * Captures a message that the sender has timed out on and retried, but that is still somewhere in the network.
+   * Captures a message that is still somewhere in the network after its sender has timed out and retried.
    * @returns a function that delivers the message, provided that the recipient has not restarted
    */
   straggler(fromPid: string, toPid: string, message: unknown): () => void {

@@ -10,31 +10,34 @@ export interface Term {
   readonly recovered: ReadonlyMap<string, Uint8Array>;
   /** @param done called when `puts` are durable; not called if the term ends first */
   readonly commit: (puts: readonly Put[], done: () => void) => void;
-  /** Checked before the effects of each batch are performed. */
+  /** Returns whether this process may still act as the leader. Checked before the effects of each batch are performed. */
   readonly mayAct: () => boolean;
   readonly program: Stoppable;
 }
 
-/** The parts of a simulated process. `boot` creates a new core and its first event from the contents of the disk. */
+/** The parts of a simulated process. `boot` creates a new state machine and its first event from the contents of the disk. */
 export interface ProcessParts<Event, Effect extends { readonly kind: string }> {
   readonly name: string;
   readonly boot: (recovered: ReadonlyMap<string, Uint8Array>) => { readonly core: Core<Event, Effect>; readonly first: Event };
   readonly perform: (effect: Effect, self: SimulatedProcess<Event, Effect>) => void;
-  /** Called after every step of this process; its effects may not be performed yet. */
+  /** Called after this process has handled an event. The resulting effects may not have been performed yet. */
   readonly observe: (self: SimulatedProcess<Event, Effect>, event: Event) => void;
-  /** Called before every step. */
+  /** Called before this process handles an event. */
   readonly before?: ((event: Event, self: SimulatedProcess<Event, Effect>) => void) | undefined;
   /** Called when the process has crashed in the middle of a batch, as requested by `crashMidBatch`. */
   readonly crashed: () => void;
-  /** Called when the term may no longer act. The core has been discarded. */
+  /** Called when this process may no longer act as the leader. Its state machine has already been discarded. */
   readonly deposed?: (() => void) | undefined;
   /**
-   * If absent, the process is ideal: it handles each event immediately and on its own, commits take no time, and the clock is
-   * exact. If set, events that arrive close together share a batch, a commit takes a few milliseconds (or blocks on a full disk),
-   * and the clock runs at this rate.
+   * The rate of the process's clock. If absent, the process is ideal: it handles each event immediately and separately, commits
+   * take no time, and the clock is exact. If set, events that arrive close together share a batch, and a commit takes a few
+   * milliseconds (or blocks on a full disk).
    */
   readonly clockRate?: number | undefined;
-  /** Called after a batch's effects have been performed, when everything that was published matches the core's state. */
+  /**
+   * Called after a batch's effects have been performed. At that point, everything that was published matches the state machine's
+   * state.
+   */
   readonly settled?: (() => void) | undefined;
   /** Called when the disk has been full for a second, so that waiting clients get a response; see `RunCoreOptions.onFull`. */
   readonly full?: (() => void) | undefined;
@@ -53,9 +56,9 @@ const fullDiskRetryMs = 1_000;
 const stallPollIntervalMs = 200;
 
 /**
- * One simulated daemon: a core, its timers, and either a local disk ({@link TornDisk}) or a term's shared store. It follows the
- * real driver's contract (`stepBatch`): persist first, then perform effects. A crash loses the core, the timers and all pending
- * events, and tears the commit in progress.
+ * One simulated daemon: a state machine, its timers, and either a local disk ({@link TornDisk}) or the leader's shared store. It
+ * follows the real driver's contract (`stepBatch`): persist first, then perform effects. A crash loses the state machine, the
+ * timers and all pending events, and may leave the current commit partly written.
  */
 export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
   readonly name: string;
@@ -73,7 +76,10 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
   refusedCommits = 0;
   /** Set while a commit has been waiting for disk space for more than a second. New write requests are rejected. */
   isShortOfSpace = false;
-  /** The number of boots. Events for an earlier incarnation never reach a later one. */
+  /**
+   * The number of times that the process has started. Events that were sent to it before a restart are never delivered after the
+   * restart.
+   */
   incarnation = 0;
   readonly #parts: ProcessParts<Event, Effect>;
   readonly #queue: EventQueue;
@@ -197,7 +203,7 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
     this.#later(fullDiskRetryMs, () => this.#commit(batch, true));
   }
 
-  /** Runs the core on all queued events. */
+  /** Passes all queued events to the state machine. */
   #step(): Batch<Effect> {
     const { before, observe } = this.#parts;
     const events = this.#inbox;
@@ -260,7 +266,7 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
     this.#armed.set(timer.id, timer);
     const timers = this.#timers;
     const fire = (): void => {
-      if (timers !== this.#timers) return; // The timer belongs to an earlier incarnation.
+      if (timers !== this.#timers) return; // The timer was set before the process restarted.
       const event = timers.popDue(this.#clock.nowMs());
       if (this.#armed.get(timer.id) === timer) this.#armed.delete(timer.id);
       if (event !== undefined) this.deliver(event);
@@ -268,7 +274,7 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
     this.#queue.at(this.#clock.trueMs(timer.atMs), () => this.#inProgram(fire));
   }
 
-  /** Schedules an action that runs only if this incarnation is still alive. */
+  /** Schedules an action that runs only if the process has not crashed or restarted by then. */
   #later(delayMs: number, action: () => void): void {
     const { incarnation } = this;
     const act = (): void => {

@@ -9,7 +9,7 @@ type Contents = ReadonlyMap<string, Uint8Array>;
 
 /**
  * A process's local disk, modeled as a log of the embedded store's frames. Each commit is one frame and one sync. A crash during
- * a write tears the frame, so that any of its bytes may be missing or zero. Recovery decodes the resulting bytes.
+ * a write leaves a torn frame, in which any byte may be missing or zero. Recovery decodes the resulting bytes.
  */
 export class TornDisk {
   /** The number of crashes that left a partial frame. */
@@ -20,7 +20,10 @@ export class TornDisk {
   #firstSequence = 1;
   /** The contents according to all acknowledged commits. */
   readonly #acknowledged = new Map<string, Uint8Array>();
-  /** The writes of the commit that was in progress at the crash. Either all or none of them may be present. */
+  /**
+   * The writes of the commit that was in progress at the crash. After recovery, either all of them or none of them must be
+   * present.
+   */
   #uncertain: readonly Put[] = [];
 
   /** Commits synchronously. The writes are durable when this returns. */
@@ -88,7 +91,7 @@ export function checkContents(found: Contents, acknowledged: Contents, uncertain
   throw new Violation("durability", "a disk holds neither the acknowledged commits nor those plus the commit in progress");
 }
 
-/** Returns what reaches the medium of bytes that were not synced: a prefix, possibly with a hole. */
+/** Returns the part of the unsynced bytes that reaches the disk: a prefix, possibly with a hole. */
 function tear(bytes: Uint8Array, random: Random): Uint8Array {
   const kind = random.pick(["nothing", "all", "some", "holes"] as const);
   if (kind === "all") return bytes;

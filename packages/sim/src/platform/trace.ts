@@ -1,6 +1,6 @@
 import type { FrameworkID, OperationStatus, TaskID, TaskStatus, UUID } from "@mesolite/wire";
 
-/** The event trace of a world. It keeps the most recent lines for failure reports, and a hash of all lines. */
+/** The event trace of a simulation. It keeps the most recent lines for failure reports, and a hash of all lines. */
 export class Trace {
   readonly #clock: { readonly nowMs: number };
   readonly #startMs: number;

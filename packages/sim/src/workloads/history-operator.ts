@@ -13,10 +13,11 @@ const force = { force: ["true"] };
 const maxBackups = 3;
 
 /**
- * Draws a rollback, a group update that drops apps, an apply that recreates them, a volume deletion, a backup or a restore.
- * @param definitions the request bodies that created apps and pods, by ID, both for existing ones and for those that may be
- * recreated
- * @param backups undefined in worlds with jobs, where a restore would by design run due jobs again and break their invariants
+ * Draws one of these requests: a rollback, a group update that drops apps, an apply that recreates them, a volume deletion, a
+ * backup or a restore.
+ * @param definitions the request bodies that created apps and pods, by ID. This includes deleted ones that may be recreated
+ * @param backups undefined in clusters with jobs. A restore would, by design, run due jobs again, which would break the job
+ * invariants
  */
 export function drawHistoryRequest(
   random: Random,
@@ -67,7 +68,10 @@ export function drawHistoryRequest(
   }
 }
 
-/** Returns the definitions, with some apps depending on the previous one. Such apps share a deployment with several steps. */
+/**
+ * Returns the definitions, with some apps made to depend on the app before them in the list. Such apps share a deployment with
+ * several steps.
+ */
 function chained(random: Random, definitions: ReadonlyMap<string, unknown>): readonly unknown[] {
   const ids = [...definitions.keys()];
   return [...definitions.values()].map((body, i) => {

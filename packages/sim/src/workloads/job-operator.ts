@@ -64,7 +64,9 @@ export class JobOperator {
     }
   }
 
-  /** Retries a request until a leader handles it. A job that already exists or no longer exists counts as success. */
+  /**
+   * Retries a request until a leader handles it. A response that the job already exists, or no longer exists, counts as success.
+   */
   #requestWithRetry(request: MarathonRequest, done: () => void): void {
     const again = (): void => this.#queue.after(1_000 + this.#random.int(2_000), () => this.#requestWithRetry(request, done));
     if (!this.#leader().marathon) return again();

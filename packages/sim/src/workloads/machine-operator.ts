@@ -18,12 +18,12 @@ interface MachineOperatorParts {
 /** The interval for polling the progress of drains. */
 const pollIntervalMs = 10_000;
 
-/** Longer than the last requested app updates take. */
+/** The delay before the final drain. It is long enough for the last requested app updates to finish. */
 const finalDrainDelayMs = 100_000;
 
 /**
- * An operator that drains machines for maintenance and decommissions some. It has its own random number generator, so it does not
- * affect seeds that lack it.
+ * An operator that drains machines for maintenance and decommissions some. It has its own random number generator, so adding it
+ * does not change the runs of seeds that have no such operator.
  */
 export class MachineOperator {
   readonly #parts: MachineOperatorParts;

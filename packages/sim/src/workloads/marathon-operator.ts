@@ -9,12 +9,14 @@ import { drawHistoryRequest } from "./history-operator.ts";
 import type { SecretOperator } from "./secret-operator.ts";
 
 /**
- * Apps are few and small, so that all fit into the smallest cluster next to the batch frameworks. A full cluster would never
- * settle.
+ * The limits on the number of apps and their instances. They are low so that all apps fit into the smallest cluster next to the
+ * batch frameworks. A full cluster would never settle.
  */
 const maxApps = 3;
 const maxInstances = 3;
-/** An app that requires distinct hosts must not have more instances than the smallest cluster can place. */
+/**
+ * The maximum number of instances of an app that requires distinct hosts. The smallest cluster must be able to place them all.
+ */
 const maxDistinct = 2;
 
 interface AppScript {
@@ -27,7 +29,7 @@ interface AppScript {
   pod?: PodScript | undefined;
 }
 
-/** Some worlds have rollbacks, group updates that drop apps, and backups. */
+/** The settings for rollbacks, group updates that drop apps, and backups. Only some simulated clusters have these operations. */
 interface HistoryScript {
   readonly random: Random;
   readonly backups: MarathonBackups | undefined;
@@ -49,7 +51,7 @@ function podBody({ id, instances, commands, isUnhealthy, upgrade }: PodScript): 
   const containers = commands.map((shell, i) => ({
     name: `c${i}`,
     exec: { command: { shell } },
-    resources: { cpus: 0.01, mem: 8 }, // The pod's executor already takes as much as an app.
+    resources: { cpus: 0.01, mem: 8 }, // Kept small, because the pod's executor already uses as many resources as an app.
     endpoints: [{ name: `e${i}`, hostPort: 0 }],
     volumeMounts: [{ name: "shared", mountPath: "shared" }],
     ...(isUnhealthy && i === commands.length - 1 && { healthCheck: check }),
@@ -68,7 +70,7 @@ interface OptionalFeatures {
   readonly covering?: Random | undefined;
 }
 
-/** The ID of the `onEveryAgent` app, in worlds that have one. */
+/** The ID of the `onEveryAgent` app, in simulated clusters that have one. */
 const coveringId = "/all";
 
 /**
@@ -96,8 +98,8 @@ export class MarathonOperator {
   readonly #leader: () => MarathonNode;
   readonly #random: Random;
   /**
-   * This seed's bias in choosing app commands and unreachable strategies. Stubborn tasks fail their health checks, so their agent
-   * kills them even during a partition, and they are slow to terminate.
+   * This seed's bias in choosing app commands and unreachable strategies. With `isStubborn`, tasks are slow to terminate and fail
+   * their health checks, so their agent kills them even during a partition.
    */
   readonly #bias: { readonly isBrief: boolean; readonly isPatient: boolean; readonly isStubborn: boolean };
   readonly #apps = new Map<string, AppScript>();
@@ -105,19 +107,19 @@ export class MarathonOperator {
   readonly #scripts = new Map<string, AppScript>();
   readonly #history: HistoryScript | undefined;
   /**
-   * Set in worlds with persistent volumes. Each optional feature has its own random number generator, so that other worlds are
-   * not affected.
+   * Set if the cluster has persistent volumes. Each optional feature has its own random number generator, so that it does not
+   * affect clusters without the feature.
    */
   readonly #data: Random | undefined;
-  /** Set in worlds whose deployments have deadlines and canaries. */
+  /** Set if the cluster's deployments have deadlines and canaries. */
   readonly #releases: Random | undefined;
-  /** Set in worlds with pods. */
+  /** Set if the cluster has pods. */
   readonly #pods: Random | undefined;
-  /** Set in worlds whose apps refer to a secret that is repeatedly set and deleted. */
+  /** Set if the cluster's apps refer to a secret that is repeatedly set and deleted. */
   readonly #secrets: SecretOperator | undefined;
-  /** Set in worlds whose apps have a pre-kill command. */
+  /** Set if the cluster's apps have a pre-kill command. */
   readonly #beforeKill: Random | undefined;
-  /** Set in worlds with an `onEveryAgent` app. */
+  /** Set if the cluster has an `onEveryAgent` app. */
   readonly #covering: Random | undefined;
   #created = 0;
 
@@ -187,12 +189,15 @@ export class MarathonOperator {
     this.writes.checkRecovered(contentsOf(state));
   }
 
-  /** An operator has restored a backup, which undoes acknowledged writes on purpose. */
+  /** Called when an operator has restored a backup, which intentionally undoes acknowledged writes. */
   restored(): void {
     this.writes.asked("*");
   }
 
-  /** After a restore, instances may wait for volumes that were destroyed since. Only an operator can decide to start them empty. */
+  /**
+   * Deletes missing volumes. After a restore, instances may wait for volumes that were destroyed after the backup was made. Only
+   * an operator can decide to start those instances with empty volumes.
+   */
   deleteMissingVolumes(): void {
     const { marathon } = this.#leader();
     const missing = marathon ? [...allVolumes(marathon.state)].filter(({ state }) => state === "missing") : [];
@@ -200,8 +205,8 @@ export class MarathonOperator {
   }
 
   /**
-   * Wipes instances whose agent is gone and whose volume no machine has, as the manual recommends. They would otherwise wait
-   * indefinitely.
+   * Wipes an instance if its agent is gone and its volume exists on no machine, as the manual recommends. Such instances would
+   * otherwise wait indefinitely.
    */
   wipeLostInstances(isLost: (instanceId: string, agentId: string) => boolean): void {
     for (const { id, appId, goal, condition, task, agent, reservation } of this.#leader().marathon?.state.instances.all() ?? []) {
@@ -264,7 +269,10 @@ export class MarathonOperator {
     return replaced;
   }
 
-  /** A pod is always sent in full, so scaling resends it with a different instance count. */
+  /**
+   * Sends a random request for a pod. Pods have no partial updates, so scaling resends the whole pod with a different instance
+   * count.
+   */
   #actOnPod(app: AppScript, pod: PodScript, random: Random): void {
     const path = `/v2/pods${app.id}`;
     const kind = random.pick(["scale", "scale", "update", "update", "remove", "killTasks", "look"] as const);
@@ -493,7 +501,7 @@ export class MarathonOperator {
   }
 }
 
-/** Returns the full app definitions, which are what operators write. */
+/** Returns the full app definitions, which are the part of Marathon's state that operators change. */
 export function contentsOf({ root }: Pick<MarathonState, "root">): Contents {
   // Ignore a pod's own version and scaling fields. Marathon reads these values from the app that represents the pod.
   const text = (app: App): string =>

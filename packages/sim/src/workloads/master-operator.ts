@@ -5,7 +5,8 @@ import { AcknowledgedWrites, type Contents } from "../invariants/acknowledged-wr
 import type { MasterNode } from "../nodes/master-node.ts";
 
 /**
- * An operator that sets role quotas and weights and temporarily takes machines out of service, through the master's operator API.
+ * A simulated operator that uses the master's operator API to set role quotas and weights, and to take machines out of service
+ * temporarily.
  */
 export class MasterOperator {
   /** Requests that were accepted, by kind. */
@@ -28,7 +29,7 @@ export class MasterOperator {
   readonly #roles: readonly string[];
   readonly #isStrict: boolean;
 
-  /** @param roles the roles of the batch frameworks; whether they get quota limits at all is random */
+  /** @param roles the roles of the batch frameworks. In some randomly chosen runs, they get no quota limits at all */
   constructor(leader: () => MasterNode, random: Random, roles: readonly string[]) {
     this.#leader = leader;
     this.#random = random;

@@ -15,7 +15,7 @@ export class OperatorSubscriber {
   readonly #principal: string | undefined;
   #leave: (() => void) | undefined;
 
-  /** @param principal `guest` may view only some frameworks, if the world has ACLs */
+  /** @param principal the subscriber's principal. If the cluster has ACLs, `guest` may view only some frameworks */
   constructor(queue: EventQueue, random: Random, leader: () => MasterNode | undefined, principal?: string) {
     this.#principal = principal;
     this.#queue = queue;

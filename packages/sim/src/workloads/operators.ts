@@ -21,7 +21,7 @@ export interface Operators {
   readonly marathon: MarathonOperator;
 }
 
-/** The cluster's clients other than frameworks. Most of them exist only in some worlds. */
+/** The cluster's clients other than frameworks. Most of them exist only for some seeds. */
 export interface Clients {
   readonly operators: Operators;
   readonly machines: MachineOperator | undefined;
@@ -50,11 +50,11 @@ interface Chances {
   readonly rulesRandom: Random;
   /** Whether --acls is set. */
   readonly hasRules: boolean;
-  /** Undefined if the world has no pods. */
+  /** Undefined if the cluster has no pods. */
   readonly podsRandom: Random | undefined;
 }
 
-/** Draws a world's operators. Each has its own random sequence, so adding one does not affect the others. */
+/** Draws the operators of a simulated cluster. Each has its own random sequence, so adding one does not affect the others. */
 export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRules, podsRandom }: Chances): Clients {
   const { queue, random, masters, agents, frameworks, marathons, backups } = cluster;
   const leader = (): MarathonNode => cluster.leadingMarathon ?? random.pick(marathons);

@@ -18,9 +18,12 @@ export interface FrameworkBehavior {
   /** The scheduler kills many tasks soon after launching them. */
   readonly isImpatient: boolean;
   /**
-   * `stays`: resubscribes with its ID after a broken stream. `leaves`: occasionally disconnects, sometimes for longer than its
-   * failover timeout. `tearsDown`: the scheduler or an operator occasionally tears the framework down. In the last two cases, the
-   * scheduler may have to register a new framework.
+   * How the scheduler treats its framework.
+   * - `stays`: resubscribes with its ID after a broken stream.
+   * - `leaves`: occasionally disconnects, sometimes for longer than its failover timeout.
+   * - `tearsDown`: the scheduler or an operator occasionally tears the framework down.
+   *
+   * In the last two cases, the scheduler may have to register a new framework.
    */
   readonly life: "stays" | "leaves" | "tearsDown";
   /** The launch kinds to choose from for each launch. */
@@ -30,8 +33,8 @@ export interface FrameworkBehavior {
 }
 
 /**
- * The failover timeout of frameworks that leave or tear down. A framework that a new master knows only from its agents still gets
- * ten minutes.
+ * The failover timeout of frameworks that disconnect or are torn down. After a master failover, a framework that the new master
+ * knows only from its agents' reports gets ten minutes regardless.
  */
 const shortFailoverS = 30;
 
@@ -75,7 +78,9 @@ export class ScriptedFramework implements SchedulerClient {
   #stopped = false;
   #isSettling = false;
   #isAway = false;
-  /** The incarnation number. Events that were in flight when the scheduler left do not reach the next incarnation. */
+  /**
+   * Counts the scheduler's restarts. Events that were in flight when the scheduler stopped are not delivered after it restarts.
+   */
   #life = 1;
 
   constructor(parts: {
@@ -101,7 +106,7 @@ export class ScriptedFramework implements SchedulerClient {
     if (this.#behavior.life !== "stays") this.#endLater();
   }
 
-  /** Stops leaving and tearing down. */
+  /** Stops the deliberate disconnects and teardowns. */
   stopDisruptions(): void {
     this.#isSettling = true;
   }
@@ -116,7 +121,7 @@ export class ScriptedFramework implements SchedulerClient {
     return this.#behavior.keepsExecutors;
   }
 
-  /** Repeats periodically, because a call may be lost or the recipient may be down. */
+  /** Shuts down the framework's executors. This repeats periodically, because a call may be lost or the recipient may be down. */
   #dismissExecutors(): void {
     const own = [...this.tasks.values()].filter((task) => task.executorId !== undefined && this.#owns(task));
     const places = new Map(own.map(({ agentId, executorId = "" }) => [`${agentId}/${executorId}`, { agentId, executorId }]));
@@ -139,7 +144,7 @@ export class ScriptedFramework implements SchedulerClient {
   }
 
   callFailed(): void {
-    // Reconciliation determines the outcome.
+    // Nothing to do: reconciliation determines the outcome of a failed call.
   }
 
   event(event: scheduler.Event): void {
@@ -164,7 +169,7 @@ export class ScriptedFramework implements SchedulerClient {
       user: this.name.endsWith("1") ? guest : "root",
       name: this.name,
       failover_timeout: this.#behavior.life === "stays" ? 3600 : shortFailoverS,
-      checkpoint: !this.name.endsWith("2"), // About half of the clusters have a third framework.
+      checkpoint: !this.name.endsWith("2"), // Only the third framework, which about half of the clusters have, runs without checkpointing.
       roles: [this.name],
       capabilities: [
         { type: "MULTI_ROLE" },
@@ -175,7 +180,7 @@ export class ScriptedFramework implements SchedulerClient {
     };
   }
 
-  /** Leaves or tears down the framework every few minutes. */
+  /** Disconnects the scheduler or tears down the framework every few minutes. */
   #endLater(): void {
     this.#queue.after(20_000 + this.#random.int(240_000), () => {
       if (this.#isSettling) return;
@@ -296,7 +301,8 @@ export class ScriptedFramework implements SchedulerClient {
   #command(taskId: string, agentId: string): string {
     const random = this.#random;
     const draw = random.int(100);
-    // A task that is not terminal by then was lost on its way to the agent, or never exits.
+    // Kill the task after a delay. If it is not terminal by then, it was either lost on its way to the agent or never exits on
+    // its own.
     this.#killLater(taskId, agentId, draw < 90 && !this.#behavior.isImpatient ? 90_000 : 10_000);
     if (draw < 60) return `finish ${random.int(30_000)}`;
     if (draw < 80) return `fail ${random.int(20_000)} 3`;
@@ -333,7 +339,8 @@ export class ScriptedFramework implements SchedulerClient {
       if (isOver(history)) this.#open.delete(history);
       else this.#open.add(history);
       if (update !== undefined) history.uuids.push(update);
-      // The task's agent has returned. Only a partition-aware framework would have been warned of this possibility.
+      // The task was reported as over, but its agent has returned. Only a partition-aware framework is warned that this can
+      // happen.
       if (wasOver && !isOver(history)) this.#killLater(status.task_id.value, history.agentId, 10_000);
     }
     const { agent_id, task_id, uuid } = status;

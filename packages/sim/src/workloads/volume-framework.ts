@@ -17,12 +17,12 @@ const diskMiB = 64;
 
 /**
  * A stateful framework. It reserves disk, creates volumes with unique IDs, runs tasks on them, and releases them. It has its own
- * random number generator, so it does not affect seeds that lack it.
+ * random number generator, so adding it does not change the runs of seeds that have no such framework.
  */
 export class VolumeFramework implements SchedulerClient {
   readonly name = role;
   frameworkId: string | undefined;
-  /** The IDs of all volumes that the framework has ever requested to destroy. */
+  /** The IDs of all volumes for which the framework has ever sent a DESTROY operation. */
   readonly unwanted = new Set<string>();
   /** The agent of each requested operation that has no terminal status yet, by operation ID. */
   readonly #open = new Map<string, Offer["agent_id"]>();
@@ -74,7 +74,7 @@ export class VolumeFramework implements SchedulerClient {
     );
   }
 
-  /** From now on, releases all of its reservations and volumes when they are offered. */
+  /** Makes the framework release all of its reservations and volumes from now on, as they are offered. */
   stop(): void {
     this.#isStopped = true;
   }
@@ -88,7 +88,7 @@ export class VolumeFramework implements SchedulerClient {
   }
 
   callFailed(): void {
-    // Later offers show the outcome.
+    // Nothing to do: later offers show the outcome of a failed call.
   }
 
   event({ type, subscribed, offers, update, update_operation_status }: scheduler.Event): void {

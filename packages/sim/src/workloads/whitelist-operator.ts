@@ -3,7 +3,7 @@ import type { AgentNode } from "../nodes/agent-node.ts";
 import type { MasterNode } from "../nodes/master-node.ts";
 import type { EventQueue } from "../platform/event-queue.ts";
 
-/** An operator that edits the --whitelist file. It does not use the world's main random number generator. */
+/** An operator that edits the --whitelist file. It does not use the simulation's main random number generator. */
 export class WhitelistOperator {
   readonly #queue: EventQueue;
   readonly #random: Random;
