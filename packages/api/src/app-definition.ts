@@ -49,21 +49,21 @@ import {
 
 const protocol = enumOf(["tcp", "udp", "udp,tcp"], "The transport protocol.", { ...anyCase, aliases: { "tcp,udp": "udp,tcp" } });
 const portName = string(
-  "The name of the port, for readiness checks, service discovery and the variable `PORT_<NAME>`.",
+  "The name of the port. Readiness checks, service discovery and the environment variable `PORT_<NAME>` use this name.",
   dnsLabel,
 );
 const portLabels = labels("Labels for service discovery and load balancers.");
 
 const portDefinition = object(
   {
-    port: port("The service port; with `requirePorts`, also the host port. With 0, Marathon assigns a service port.").lateDefault(
-      0,
-    ),
+    port: port(
+      "The service port. With `requirePorts`, it is also the host port. If it is 0, Marathon assigns a service port.",
+    ).lateDefault(0),
     protocol: protocol.lateDefault("tcp"),
     name: portName.optional(),
     labels: portLabels.lateDefault({}),
   },
-  "A host port that each task gets. The task reads it from `PORT0`, `PORT1` and so on.",
+  "A host port that is allocated to each task. The task reads its port numbers from the environment variables `PORT0`, `PORT1` and so on.",
 );
 
 const portMapping = object(
@@ -71,7 +71,7 @@ const portMapping = object(
     protocol: protocol.lateDefault("tcp"),
     name: portName.optional(),
     labels: portLabels.lateDefault({}),
-    containerPort: port("The port inside the container. With 0 it equals the host port.").lateDefault(0),
+    containerPort: port("The port inside the container. If it is 0, the container port equals the host port.").lateDefault(0),
     hostPort: port("The port on the agent. With 0, any offered port is used.").optional(
       "0 on a bridge network, otherwise not mapped",
     ),
@@ -84,22 +84,26 @@ const portMapping = object(
 const volume = object(
   {
     containerPath: text("The path in the container. For a persistent volume, a directory name in the sandbox, without slashes."),
-    hostPath: text("The path on the agent to mount, or the `containerPath` of a persistent volume of this app.").optional(),
+    hostPath: text(
+      "The path on the agent to mount. To mount a persistent volume of this app instead, specify that volume's `containerPath`.",
+    ).optional(),
     mode: enumOf(["RO", "RW"], "Read-only or read-write. A persistent volume must be `RW`.", anyCase).optional("`RW`"),
     persistent: persistentVolume.optional(),
     external: object(
       {
-        name: string("The name of the volume in its driver. Validation requires it.").optional(),
+        name: string(
+          "The name by which the volume driver identifies the volume. A definition without it fails validation.",
+        ).optional(),
         provider: string("Must be `dvdi`.").optional(),
         options: labels(
-          "Driver options. `dvdi/driver` must name the driver; `DOCKER` containers allow no other option.",
+          "Options for the volume driver. The option `dvdi/driver` must name the driver. For `DOCKER` containers, it is the only allowed option.",
         ).optional(),
-        size: natural("The size that is passed to the driver. Not for `DOCKER` containers.").optional(),
+        size: natural("The volume size that is passed to the driver. Not allowed for `DOCKER` containers.").optional(),
         shared: boolean("Whether several apps may use the volume at the same time.").optional("`false`"),
       },
-      "A volume of a Docker volume driver, which follows the app to other agents. The app can have only one instance.",
+      "A volume that a Docker volume driver provides, and that moves with the app to other agents. An app with such a volume can have only one instance.",
     ).optional(),
-    secret: text(`${secretKey} The value of that secret appears as the file \`containerPath\`.`).optional(),
+    secret: text(`${secretKey} The value of that secret is mounted as a file at \`containerPath\`.`).optional(),
   },
   "A volume. Set exactly one of `hostPath`, `persistent`, `external` and `secret`.",
 ).named("AppVolume");
@@ -109,16 +113,18 @@ const docker = object(
     image: text("The image name, such as `nginx:1.27`."),
     network: enumOf(["BRIDGE", "HOST", "NONE", "USER"], "Use `networks` instead.", anyCase).deprecated(),
     forcePullImage: boolean(forcePullDescription).lateDefault(false),
-    privileged: boolean("Whether to run a privileged container. Only for the type `DOCKER`.").optional("`false`"),
+    privileged: boolean("Whether to run a privileged container. Applies only to the container type `DOCKER`.").optional(
+      "`false`",
+    ),
     parameters: dockerParameters.optional(),
     portMappings: array(portMapping, "Use `container.portMappings` instead.").deprecated(),
     credential: object(
       { principal: string("The user name."), secret: string("The password.").optional() },
-      "Not supported: validation rejects it. Use `pullConfig` instead.",
+      "Not supported. A definition that sets this field fails validation. Use `pullConfig` instead.",
     ).optional(),
     pullConfig: pullConfig.optional(),
   },
-  "The Docker image. The type `DOCKER` requires it.",
+  "The Docker image. Required if the container type is `DOCKER`.",
 ).named("DockerImage");
 
 const container = object(
@@ -130,20 +136,20 @@ const container = object(
       [],
     ),
     portMappings: array(portMapping, "The ports of a container that does not use the host network.").optional(
-      "one port named `default`, except on the host network",
+      "one port named `default`, unless the app uses the host network",
     ),
   },
   "The container that the task runs in.",
 ).named("Container");
 
-const checkedPort = port("A fixed port to check, instead of `portIndex`.").optional();
-const checkedPortIndex = port("The index of the port to check in `portDefinitions` or `container.portMappings`.");
+const checkedPort = port("A fixed port number to check. An alternative to `portIndex`.").optional();
+const checkedPortIndex = port("The port to check, as an index into `portDefinitions` or `container.portMappings`.");
 
 export const healthCheck = object(
   {
     protocol: enumOf(
       ["HTTP", "HTTPS", "TCP", "COMMAND", "MESOS_TCP", "MESOS_HTTP", "MESOS_HTTPS"],
-      "Marathon runs `HTTP`, `HTTPS` and `TCP` checks, and the agent runs the others. An HTTP check passes with a status from 200 to 399.",
+      "The type of the check. Marathon runs `HTTP`, `HTTPS` and `TCP` checks, and the agent runs the other types. An HTTP check passes if the response status is between 200 and 399.",
       anyCase,
     ).lateDefault("HTTP"),
     command: object(
@@ -153,7 +159,11 @@ export const healthCheck = object(
     path: string("The path of an HTTP request.").optional("`/`"),
     port: checkedPort,
     portIndex: checkedPortIndex.optional("0, unless `port` is set"),
-    ipProtocol: enumOf(["IPv4", "IPv6"], "The IP version of a check that the agent runs.", anyCase).lateDefault("IPv4"),
+    ipProtocol: enumOf(
+      ["IPv4", "IPv6"],
+      "The IP version to use. Applies only to checks that are run by the agent.",
+      anyCase,
+    ).lateDefault("IPv4"),
     gracePeriodSeconds: natural(checkDescriptions.gracePeriodSeconds).lateDefault(300),
     intervalSeconds: natural(checkDescriptions.intervalSeconds).lateDefault(60),
     timeoutSeconds: natural(checkDescriptions.timeoutSeconds).lateDefault(20),
@@ -161,7 +171,7 @@ export const healthCheck = object(
     maxConsecutiveFailures: natural(checkDescriptions.maxConsecutiveFailures).lateDefault(3),
     ignoreHttp1xx: boolean("Whether `HTTP` and `HTTPS` checks ignore responses with a 1xx status.").optional("`false`"),
   },
-  "A periodic check. Marathon replaces tasks that keep failing it.",
+  "A periodic health check. Marathon replaces tasks that fail this check repeatedly.",
 ).named("HealthCheck");
 
 const check = object(
@@ -184,7 +194,7 @@ const check = object(
     timeoutSeconds: natural(checkDescriptions.timeoutSeconds).lateDefault(20),
     delaySeconds: natural(checkDescriptions.delaySeconds).lateDefault(15),
   },
-  "A check whose result appears in the task's `checkResult` and never kills the task. Set exactly one of `http`, `tcp` and `exec`.",
+  "An informational check. Its result appears in the task's `checkResult`, and a failure never kills the task. Set exactly one of `http`, `tcp` and `exec`.",
 ).named("Check");
 
 const readinessCheck = object(
@@ -197,8 +207,12 @@ const readinessCheck = object(
     timeoutSeconds: integer(`${checkDescriptions.timeoutSeconds} It must be less than \`intervalSeconds\`.`)
       .min(1)
       .lateDefault(10),
-    httpStatusCodesForReady: array(integer().min(100).max(999), "The HTTP statuses that mean ready.").min(1).lateDefault([200]),
-    preserveLastResponse: boolean("Whether to show the last response in `readinessCheckResults`.").lateDefault(false),
+    httpStatusCodesForReady: array(integer().min(100).max(999), "The HTTP status codes that indicate that the task is ready.")
+      .min(1)
+      .lateDefault([200]),
+    preserveLastResponse: boolean(
+      "Whether to include the task's last HTTP response to this check in `readinessCheckResults`.",
+    ).lateDefault(false),
   },
   "A check that a new task must pass before its deployment continues.",
 ).named("ReadinessCheck");
@@ -214,30 +228,30 @@ const ipAddress = object(
             protocol: protocol.optional("`tcp`"),
             labels: portLabels.optional(),
           }),
-          "Converted to `container.portMappings`.",
+          "Marathon converts these ports to `container.portMappings`.",
         ).optional(),
       },
       "The ports that the task listens on.",
     ).optional(),
     groups: array(string(), "Ignored.").optional(),
-    labels: labels("Converted to the labels of the network.").optional(),
-    networkName: text("Converted to the name of the network.").optional(),
+    labels: labels("Marathon converts these labels to the `labels` of an entry in `networks`.").optional(),
+    networkName: text("Marathon converts this name to the `name` of an entry in `networks`.").optional(),
   },
   "Use `networks` and `container.portMappings` instead.",
 );
 
 const residency = object(
   {
-    relaunchEscalationTimeoutSeconds: natural("How long `RELAUNCH_AFTER_TIMEOUT` waits for an unreachable agent.").lateDefault(
-      3600,
-    ),
+    relaunchEscalationTimeoutSeconds: natural(
+      "How long Marathon waits for an unreachable agent if `taskLostBehavior` is `RELAUNCH_AFTER_TIMEOUT`.",
+    ).lateDefault(3600),
     taskLostBehavior: enumOf(
       ["WAIT_FOREVER", "RELAUNCH_AFTER_TIMEOUT"],
       "Whether to wait for an unreachable agent, or to launch a replacement with new, empty volumes on another agent.",
       anyCase,
     ).lateDefault("WAIT_FOREVER"),
   },
-  "What to do when the agent with an instance's persistent volumes is unreachable. Ignored for apps without persistent volumes.",
+  "What Marathon does when the agent that holds an instance's persistent volumes is unreachable. Ignored for apps without persistent volumes.",
 ).named("Residency");
 
 const versionInfo = object(
@@ -253,8 +267,8 @@ export const appFields = object(
   {
     id: text(
       "The unique ID, such as `/shop/web`. Slashes separate groups. Segments consist of lowercase letters, digits, hyphens and dots.",
-    ).computedDefault("the ID in the URL; required if the URL has none"),
-    instances: natural("The number of instances to run. Omit it with `onEveryAgent`.").lateDefault(1),
+    ).computedDefault("the ID in the URL. If the URL contains no ID, this field is required"),
+    instances: natural("The number of instances to run. Omit this field if `onEveryAgent` is set.").lateDefault(1),
     onEveryAgent: boolean(
       "Runs one instance on every agent that matches `constraints`, including agents that join later. Mesolite only.",
     ).optional("`false`"),
@@ -262,11 +276,15 @@ export const appFields = object(
     mem: number("Memory per instance, in MiB.").min(0).lateDefault(128),
     disk: number("Sandbox disk space per instance, in MiB.").min(0).lateDefault(0),
     gpus: natural("GPUs per instance. Requires `--enable_features gpu_resources` and the Mesos containerizer.").lateDefault(0),
-    networkBandwidth: number("Mbit/s per instance, taken from the agent resource `network_bandwidth`. Mesolite only.")
+    networkBandwidth: number(
+      "Network bandwidth per instance, in Mbit/s. It is allocated from the agent's `network_bandwidth` resource. Mesolite only.",
+    )
       .min(0.001)
       .optional("a share of the remaining bandwidth in proportion to `cpus`"),
-    backoffSeconds: natural("The launch delay after the first task failure.").lateDefault(1),
-    backoffFactor: number("The factor by which each further failure multiplies the launch delay.").min(1).lateDefault(1.15),
+    backoffSeconds: natural("How long Marathon waits before it launches a new task after the first task failure.").lateDefault(1),
+    backoffFactor: number("The factor by which the launch delay is multiplied after each further failure.")
+      .min(1)
+      .lateDefault(1.15),
     maxLaunchDelaySeconds: natural("The maximum launch delay.").lateDefault(300),
     executorResources: executorResources.optional(),
     resourceLimits: resourceLimits.optional(),
@@ -275,7 +293,7 @@ export const appFields = object(
     ).optional(),
     args: array(
       string(),
-      "The program and its arguments, run without a shell. With an image, the arguments of its entrypoint.",
+      "The program and its arguments, which are run without a shell. If the app has an image, these are the arguments of the image's entrypoint.",
     ).optional(),
     user: string("The user that runs the task.").optional("`--mesos_user`"),
     env: record(envValue, "Environment variables.").lateDefault({}),
@@ -289,33 +307,35 @@ export const appFields = object(
     fetch: array(artifact, "Files to download into the sandbox before the task starts.").lateDefault([]),
     spread: array(
       text(),
-      "Constraint fields to spread instances over. A new instance goes where the fewest run, and never waits for a better agent. Mesolite only.",
+      "The constraint fields, such as `hostname`, across whose values the instances are spread. A new instance is placed where the fewest instances run. This is only a preference, so a launch never waits for a better agent. Mesolite only.",
     )
       .min(1)
       .max(10)
       .optional(),
     portDefinitions: array(portDefinition, "The host ports of an app on the host network. Use `[]` for none.").optional(
-      "one port named `default` on the host network",
+      "one port named `default`, if the app uses the host network",
     ),
     requirePorts: boolean(
-      "Whether tasks must get exactly the host ports in `portDefinitions`, instead of any offered ones.",
+      "Whether tasks must use exactly the host ports in `portDefinitions`. Otherwise they use any offered ports.",
     ).lateDefault(false),
     container: container.optional(),
     healthChecks: array(
       healthCheck,
-      "Periodic checks. Deployments wait for them, and Marathon replaces tasks that keep failing them. At most one may have a `MESOS_` protocol.",
+      "Periodic health checks. A deployment waits until its tasks pass them, and Marathon replaces tasks that fail them repeatedly. At most one check may have a protocol that starts with `MESOS_`.",
     ).lateDefault([]),
     check: check.optional(),
     readinessChecks: array(
       readinessCheck,
-      "At most one check that a new task must pass before its deployment continues.",
+      "The check that a new task must pass before its deployment continues. The list may contain at most one check.",
     ).lateDefault([]),
     dependencies: array(
       text(),
-      "The IDs of apps and groups that are deployed before this app when they change together.",
+      "The IDs of the apps and groups that this app depends on. If a deployment changes both this app and a dependency, the dependency is deployed first.",
     ).lateDefault([]),
-    upgradeStrategy: upgradeStrategy.computedDefault("the defaults of its fields"),
-    labels: labels("Metadata for tools such as load balancers. `GET /v2/apps?label=` filters by it.").lateDefault({}),
+    upgradeStrategy: upgradeStrategy.computedDefault("each field has its own default"),
+    labels: labels("Metadata for tools such as load balancers. To filter apps by label, use `GET /v2/apps?label=`.").lateDefault(
+      {},
+    ),
     acceptedResourceRoles: array(string(), acceptedRolesDescription).optional(
       "set by `--accepted_resource_roles_default_behavior`",
     ),
@@ -332,19 +352,19 @@ export const appFields = object(
       "A command that runs in the task's container before SIGTERM, for example to drain connections. Apache Mesos agents ignore it.",
     ).optional(),
     unreachableStrategy: unreachableStrategy.computedDefault(
-      'both times 0; "disabled" with a persistent volume; `expungeAfterSeconds` 3600 with `onEveryAgent`',
+      '`inactiveAfterSeconds` and `expungeAfterSeconds` are both 0. With a persistent volume, the default is "disabled". With `onEveryAgent`, `expungeAfterSeconds` is 3600',
     ),
     killSelection: killSelection.lateDefault("YOUNGEST_FIRST"),
     instanceNumbers: boolean(
-      "Gives each instance a stable number, starting at 0, in `MARATHON_APP_INSTANCE_NUMBER`. Mesolite only.",
+      "Whether each instance gets a stable number, starting at 0, in the environment variable `MARATHON_APP_INSTANCE_NUMBER`. Mesolite only.",
     ).optional("`false`"),
-    residency: residency.optional("the defaults of its fields, with a persistent volume"),
+    residency: residency.optional("if the app has a persistent volume, each field has its own default"),
     tty: boolean("Whether to give the container a pseudo-terminal.").optional("`false`"),
     role: text(
-      "The Mesos role that the app's resources are allocated to: `--mesos_role` or the top-level group's name.",
+      "The Mesos role that the app's resources are allocated to. It must be the value of `--mesos_role` or the name of the app's top-level group.",
     ).computedDefault(roleDefault),
     version: timestamp(
-      "The time at which this version was stored. An update that has only this field rolls back to that version.",
+      "The time at which this version was stored. To roll back to an earlier version, send an update that contains only this field.",
     ).computedDefault("set by Marathon"),
     versionInfo: versionInfo.computedDefault("set by Marathon"),
     uris: array(string().min(1).max(1024), "URLs to download. Use `fetch` instead.").deprecated(),
@@ -360,7 +380,7 @@ export const appFields = object(
  */
 export const appUpdateSchema = object(
   withoutDefaults(appFields.fields),
-  "A change of an app. Omitted fields keep their values, or get the defaults of `AppInput` if the app is new.",
+  "An update of an app. Omitted fields keep their values. If the app is new, omitted fields get the defaults of `AppInput`.",
 ).named("AppUpdate");
 
 /** The lists and maps that responses omit when they are empty. Other empty ones, such as `labels`, are returned. */

@@ -8,7 +8,7 @@ export const deploymentRefs = array(object({ id: string("The ID of the deploymen
 
 const taskCounts = object(
   {
-    staged: integer("The number of tasks that are launched and not running yet."),
+    staged: integer("The number of tasks that have been launched but are not running yet."),
     running: integer("The number of running tasks."),
     healthy: integer("The number of tasks that pass their health checks. 0 for an app without health checks."),
     unhealthy: integer("The number of tasks that fail a health check."),
@@ -22,19 +22,21 @@ const taskGroupStats = object(
       {
         counts: taskCounts,
         lifeTime: object(
-          { averageSeconds: number("The mean."), medianSeconds: number("The median.") },
+          { averageSeconds: number("The mean running time."), medianSeconds: number("The median running time.") },
           "How long the started tasks have been running.",
         ).optional(),
       },
       "The statistics.",
     ),
   },
-  "Statistics of some tasks of an app.",
+  "Statistics for one category of an app's tasks.",
 ).named("TaskGroupStats");
 
 const taskStats = object(
   {
-    startedAfterLastScaling: taskGroupStats.describe("Tasks that were launched since the last change.").optional(),
+    startedAfterLastScaling: taskGroupStats
+      .describe("The tasks that were launched since the app was last changed or scaled.")
+      .optional(),
     withLatestConfig: taskGroupStats.describe("Tasks with the current configuration.").optional(),
     withOutdatedConfig: taskGroupStats.describe("Tasks with an older configuration.").optional(),
     totalSummary: taskGroupStats.describe("All tasks.").optional(),
@@ -57,11 +59,16 @@ export const appStatusSchema = object({
   lastTaskFailure: taskFailureSchema.optional(),
   tasks: array(taskSchema, "The tasks.").optional(),
   taskStats: taskStats.optional(),
-  tasksStats: taskStats.describe("The same as `taskStats`, under the name that Marathon has used since 1.9.").optional(),
+  tasksStats: taskStats
+    .describe("The same data as `taskStats`. Marathon has used the name `tasksStats` since version 1.9.")
+    .optional(),
 });
 
 export const appSchema = appDefinitionSchema
-  .extend(appStatusSchema.fields, "The definition of an app, with the runtime state that the route and `embed` select.")
+  .extend(
+    appStatusSchema.fields,
+    "The definition of an app, together with its runtime state. The route and the `embed` parameter determine which state fields are included.",
+  )
   .named("App");
 
 export const appListSchema = object({ apps: array(appSchema, "The apps.") }, "A list of apps.").named("AppList");
@@ -70,7 +77,7 @@ export const appResponseSchema = object({ app: appSchema }, "One app.").named("A
 
 export const appWildcardSchema = object(
   { "*": array(appSchema, "The apps.") },
-  "The apps below a group, for an ID that ends with `/*`.",
+  "All apps in a group and its subgroups. Returned if the requested ID ends with `/*`.",
 ).named("AppWildcardResponse");
 
 const versionRecord = object(
@@ -78,7 +85,7 @@ const versionRecord = object(
     version: timestamp("The version."),
     isCurrent: boolean("Whether this is the current version."),
     health: enumOf(["healthy", "never", "unknown"], "Whether this configuration has ever been healthy."),
-    instances: integer("The number of instances. Absent with `onEveryAgent`.").optional(),
+    instances: integer("The number of instances. Absent if the app sets `onEveryAgent`.").optional(),
     lastConfigChangeAt: timestamp("The version that introduced this configuration."),
   },
   "A stored version of an app or pod.",
@@ -89,7 +96,7 @@ export const versionsSchema = array(string(), "The stored versions, newest first
 export const versionListSchema = object(
   {
     versions: versionsSchema,
-    history: array(versionRecord, "Details of each version, with `embed=history`. Mesolite only.").optional(),
+    history: array(versionRecord, "Details of each version. Returned only with `embed=history`. Mesolite only.").optional(),
   },
   "The stored versions of an app or pod.",
 ).named("VersionList");

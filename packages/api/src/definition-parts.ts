@@ -52,7 +52,7 @@ export const executorResources = object(
     mem: number("Memory for the executor, in MiB.").min(32).lateDefault(32),
     disk: number("Disk space for the executor, in MiB.").min(10).lateDefault(10),
   },
-  "Resources that each instance takes for its executor, in addition to those of its tasks.",
+  "The resources that each instance needs for its executor, in addition to the resources of its tasks.",
 ).named("ExecutorResources");
 
 export const artifactDescriptions = {
@@ -76,8 +76,8 @@ export const artifact = object(
 export const networkModes = ["container", "container/bridge", "host"] as const;
 
 export const networkDescriptions = {
-  mode: "`host` shares the agent's network. `container/bridge` uses a bridge with port mappings. `container` joins the network `name`.",
-  name: "The name of the network, for the mode `container`.",
+  mode: "The network mode. `host` shares the agent's network. `container/bridge` uses a bridge with port mappings. `container` joins the network that is specified in `name`.",
+  name: "The name of the network to join if `mode` is `container`.",
   labels: "Labels that are passed to the network provider.",
 } as const;
 
@@ -97,7 +97,7 @@ export const secrets = record(
   "The secrets that this definition uses. Environment variables, volumes and `pullConfig` refer to the keys of this map.",
 );
 
-export const secretKey = "A key of `secrets`.";
+export const secretKey = "A key in the `secrets` map of this definition.";
 
 export const envValue = union(
   [string(), object({ secret: string(`${secretKey} The variable gets the value of that secret.`) })],
@@ -112,7 +112,7 @@ export const pullConfig = object(
 export const dockerParameters = array(
   object({
     key: text("The option name without dashes, such as `ulimit`."),
-    value: string('The option value, or "true" for an option without a value.'),
+    value: string('The value of the option. Use "true" for an option that takes no value.'),
   }),
   "Additional options of `docker run`. `restart`, `name` and `detach` are not allowed.",
 );
@@ -130,14 +130,14 @@ export const unreachableStrategy = union(
     enumOf(["disabled"], undefined, anyCase),
     object({
       inactiveAfterSeconds: natural(
-        "How long an instance may be unreachable before Marathon launches a replacement. At most `expungeAfterSeconds`.",
+        "How long an instance may be unreachable before Marathon launches a replacement. It must not exceed `expungeAfterSeconds`.",
       ).lateDefault(0),
       expungeAfterSeconds: natural(
-        "How long an instance may be unreachable before Marathon forgets it. A forgotten instance is killed if it returns.",
+        "How long an instance may be unreachable before Marathon removes it from its state. If a removed instance becomes reachable again, it is killed.",
       ).lateDefault(0),
     }),
   ],
-  'What to do with instances on an unreachable agent. With "disabled" they are never replaced, which persistent volumes require.',
+  'What Marathon does with instances on an unreachable agent. With "disabled", these instances are never replaced. Apps and pods with persistent volumes must use "disabled".',
 ).named("UnreachableStrategy");
 
 function fraction(description: string): Schema<number> {
@@ -147,23 +147,27 @@ function fraction(description: string): Schema<number> {
 export const upgradeStrategy = object(
   {
     minimumHealthCapacity: fraction("The fraction of the instances that must stay healthy during an update.").computedDefault(
-      "1; 0.5 with a persistent or external volume; 0 for an app with the label `MARATHON_SINGLE_INSTANCE_APP`",
+      "1. With a persistent or external volume, the default is 0.5. For an app with the label `MARATHON_SINGLE_INSTANCE_APP`, it is 0",
     ),
-    maximumOverCapacity: fraction("The fraction of additional instances that may run during an update.").computedDefault(
-      "1; 0 with a persistent or external volume, and for an app with the label `MARATHON_SINGLE_INSTANCE_APP`",
+    maximumOverCapacity: fraction(
+      "How many additional instances may run during an update, as a fraction of the requested number of instances.",
+    ).computedDefault(
+      "1. The default is 0 with a persistent or external volume, and for an app with the label `MARATHON_SINGLE_INSTANCE_APP`",
     ),
-    deadlineSeconds: integer("A deployment that takes longer than this fails and is rolled back. Mesolite only.")
+    deadlineSeconds: integer(
+      "The time limit for a deployment. If a deployment takes longer, it fails and is rolled back. Mesolite only.",
+    )
       .min(1)
       .max(30 * 24 * 3600)
       .optional("no deadline"),
     canary: object(
       {
         instances: integer("The number of instances to replace first.").min(1),
-        pauseSeconds: natural("How long the canaries run before they are promoted automatically.").optional(
+        pauseSeconds: natural("How long the canary instances run before the update is promoted automatically.").optional(
           "wait for a manual promotion",
         ),
       },
-      "Replaces a few instances first, and pauses the deployment until it is promoted. Mesolite only.",
+      "Canary settings. The update replaces a few instances first, and then pauses until the deployment is promoted. Mesolite only.",
     ).optional(),
   },
   "How a rolling update replaces instances.",
@@ -185,7 +189,7 @@ export const linuxInfo = object(
           "Whether the container has its own IPC namespace or shares its parent's.",
           anyCase,
         ),
-        shmSize: integer("The size of `/dev/shm` in MiB, for the mode `PRIVATE`.").min(1).optional(),
+        shmSize: integer("The size of `/dev/shm` in MiB. Applies if `mode` is `PRIVATE`.").min(1).optional(),
       },
       "The IPC namespace and shared memory.",
     ).optional(),
@@ -197,15 +201,15 @@ export const persistentVolume = object(
   {
     type: enumOf(
       ["root", "path", "mount"],
-      "`root` takes a part of the agent's main disk, `path` a part of an additional disk, and `mount` a whole additional disk.",
+      "The disk type. `root` uses part of the agent's main disk, `path` uses part of an additional disk, and `mount` uses an entire additional disk.",
       anyCase,
     ).lateDefault("root"),
     size: natural("The size in MiB. It must be greater than 0."),
-    maxSize: natural("The size in MiB of the largest disk to accept, for the type `mount`.").optional(),
+    maxSize: natural("The maximum size of an acceptable disk, in MiB. Applies if `type` is `mount`.").optional(),
     profileName: text("The profile that the disk must have.").optional(),
     constraints: array(
       array(string()),
-      'Constraints on the mount point of the disk, each `["path", "LIKE" or "UNLIKE", regular expression]`. Not for the type `root`.',
+      'Constraints on the mount point of the disk. Each has the form `["path", "LIKE" or "UNLIKE", regular expression]`. Not allowed if `type` is `root`.',
     ).lateDefault([]),
   },
   "Disk space that is reserved for one instance. The instance always restarts on the same agent and keeps its data.",
@@ -221,11 +225,12 @@ export const command = object(
 
 export const checkDescriptions = {
   intervalSeconds: "The time between two checks.",
-  timeoutSeconds: "The time after which a check counts as failed.",
-  delaySeconds: "The time between the start of the task and the first check that the agent runs.",
-  gracePeriodSeconds: "Failures are ignored for this long after the task starts, or until the first success.",
+  timeoutSeconds: "How long a check may take before it counts as failed.",
+  delaySeconds: "How long the agent waits after the task starts before it runs the first check.",
+  gracePeriodSeconds:
+    "The grace period after the task starts, during which failed checks are ignored. It ends early when a check succeeds.",
   maxConsecutiveFailures:
-    "The task is killed after this many consecutive failures. With 0, a check that Marathon runs never kills the task, and a check that the agent runs kills it at the first failure.",
+    "The number of consecutive failures after which the task is killed. The meaning of 0 depends on where the check runs: if Marathon runs it, the task is never killed; if the agent runs it, the task is killed at the first failure.",
 } as const;
 
 export const constraintOperators = ["UNIQUE", "CLUSTER", "GROUP_BY", "LIKE", "UNLIKE", "MAX_PER", "IS"] as const;
@@ -234,14 +239,18 @@ export const constraintOperators = ["UNIQUE", "CLUSTER", "GROUP_BY", "LIKE", "UN
 export const constraintOperatorDescriptions: Readonly<
   Record<(typeof constraintOperators)[number], { readonly description: string; readonly example: readonly string[] }>
 > = {
-  UNIQUE: { description: "No two instances share a value of the field. Takes no value.", example: ["hostname", "UNIQUE"] },
+  UNIQUE: {
+    description: "Each instance must have a different value of the field. This operator takes no value.",
+    example: ["hostname", "UNIQUE"],
+  },
   CLUSTER: {
-    description: "The field must equal the value. Without a value, all instances share the value of the first one.",
+    description:
+      "The field must equal the given value. If no value is given, all instances must have the same value as the first instance.",
     example: ["rack", "CLUSTER", "rack-1"],
   },
   GROUP_BY: {
     description:
-      "Distributes instances evenly over the values of the field. The optional value is the number of groups: no group gets a second instance until that many are in use.",
+      "Distributes instances evenly across the values of the field. The optional value is the expected number of groups, that is, of distinct field values. No group gets a second instance until that number of groups is in use.",
     example: ["@zone", "GROUP_BY", "3"],
   },
   LIKE: { description: "The whole field must match the regular expression.", example: ["rack", "LIKE", "rack-[1-3]"] },
@@ -250,14 +259,17 @@ export const constraintOperatorDescriptions: Readonly<
       "The field must not match the regular expression. This is the only operator that accepts agents without the field.",
     example: ["rack", "UNLIKE", "rack-[7-9]"],
   },
-  MAX_PER: { description: "At most this many instances share a value of the field.", example: ["rack", "MAX_PER", "2"] },
+  MAX_PER: {
+    description: "The value is the maximum number of instances that may have the same value of the field.",
+    example: ["rack", "MAX_PER", "2"],
+  },
   IS: { description: "The field must equal the value. Numbers are compared numerically.", example: ["disk", "IS", "ssd"] },
 };
 
 export const constraintFieldDescription = "`hostname` (or `@hostname`), `@region`, `@zone`, or the name of an agent attribute";
 
 export const roleDefault =
-  "the top-level group's name if that group sets `enforceRole`, otherwise `--mesos_role`; with a persistent volume, the first segment of the ID instead of `*`";
+  "the name of the top-level group if that group sets `enforceRole`, otherwise `--mesos_role`. If this results in `*` and the definition has a persistent volume, the first segment of the ID is used instead";
 
 export const acceptedRolesDescription =
   "Which resources to accept: `*` for unreserved resources, and the value of `role` for resources that are reserved for that role.";

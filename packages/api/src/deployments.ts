@@ -28,15 +28,15 @@ export const deploymentSteps = array(deploymentStepSchema, "The steps, which run
 
 const waitCounts = object(
   {
-    offer: integer("Instances that wait for an offer.").optional(),
-    start: integer("Instances whose task is starting.").optional(),
-    health: integer("Instances that are not healthy yet.").optional(),
-    readiness: integer("Instances that are not ready yet.").optional(),
-    end: integer("Instances that are being stopped.").optional(),
-    replacement: integer("Old instances that have not been replaced yet.").optional(),
-    agent: integer("Instances on an unreachable agent.").optional(),
+    offer: integer("The number of instances that are waiting for an offer.").optional(),
+    start: integer("The number of instances whose task is starting.").optional(),
+    health: integer("The number of instances that are not healthy yet.").optional(),
+    readiness: integer("The number of instances that are not ready yet.").optional(),
+    end: integer("The number of instances that are being stopped.").optional(),
+    replacement: integer("The number of old instances that have not been replaced yet.").optional(),
+    agent: integer("The number of instances on unreachable agents.").optional(),
   },
-  "The number of instances for each reason.",
+  "The number of instances that the deployment is waiting for, by reason.",
 );
 
 const instanceWait = object(
@@ -47,7 +47,10 @@ const instanceWait = object(
     condition: conditionSchema,
     sinceMs: number("The time of the last change of `condition`, in milliseconds since the epoch."),
     healthy: boolean("The result of the health checks, if any.").optional(),
-    waitsFor: enumOf(["offer", "start", "health", "readiness", "end", "replacement", "agent"], "The reason, as in `counts`."),
+    waitsFor: enumOf(
+      ["offer", "start", "health", "readiness", "end", "replacement", "agent"],
+      "Why the deployment is waiting for this instance. The values are the keys of `counts`.",
+    ),
     readiness: array(
       object({
         name: string("The name of the check."),
@@ -63,21 +66,24 @@ const instanceWait = object(
 const appWait = object(
   {
     app: string("The ID of the app or pod."),
-    action: enumOf(appActions, "The unfinished action. Pods use the same names here."),
+    action: enumOf(
+      appActions,
+      "The deployment action that has not finished yet. Actions on pods are also reported under these app action names.",
+    ),
     wanted: integer("The target number of instances."),
     counts: waitCounts,
-    instances: array(instanceWait, "The first 20 instances."),
+    instances: array(instanceWait, "The instances that the deployment is waiting for. Only the first 20 are listed."),
   },
   "An app or pod that a deployment waits for.",
 ).named("AppWait");
 
 /** These fields are returned only with `?embed=waitsFor`, because Marathon's strict clients reject unknown keys. */
 const progress = {
-  isPaused: boolean("Whether the deployment waits for its canaries to be promoted.").optional(),
+  isPaused: boolean("Whether the deployment is paused until its canary instances are promoted.").optional(),
   promotesItself: boolean("Whether the pause ends automatically.").optional(),
   isRollback: boolean("Whether the deployment rolls back an earlier change.").optional(),
-  pausedApps: array(string(), "The apps whose canaries wait for a promotion.").optional(),
-  waitsFor: array(appWait, "The first 20 apps that the current step waits for.").optional(),
+  pausedApps: array(string(), "The apps whose canary instances are waiting to be promoted.").optional(),
+  waitsFor: array(appWait, "The apps that the current step is waiting for. Only the first 20 are listed.").optional(),
 };
 
 export const deploymentSchema = object(
@@ -92,7 +98,7 @@ export const deploymentSchema = object(
     totalSteps: integer("The number of steps."),
     ...progress,
   },
-  "A deployment in progress. The fields from `isPaused` on require `embed=waitsFor`.",
+  "A deployment in progress. The fields `isPaused`, `promotesItself`, `isRollback`, `pausedApps` and `waitsFor` are returned only with `embed=waitsFor`.",
 ).named("Deployment");
 
 export type DeploymentResult = Infer<typeof deploymentResultSchema>;

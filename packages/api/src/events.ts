@@ -27,7 +27,7 @@ const clientIp = string("The address of the client.");
 const master = string("The address of the leading master.").optional();
 const jobId = string("The ID of the job.");
 const runId = string("The ID of the run.");
-const dueAt = timestamp("The time at which the schedule was due.");
+const dueAt = timestamp("The time at which the run was scheduled to start.");
 const deploymentId = string("The ID of the deployment.");
 const plan = object({ id: deploymentId, steps: deploymentSteps, version }, "The plan of a deployment.").named("DeploymentPlan");
 
@@ -39,7 +39,7 @@ const run = {
   jobId,
   runId,
   dueAt: dueAt.optional(),
-  reason: string("`stopped` or `startedTooLate`, if the run was canceled.").optional(),
+  reason: string("If the run was canceled, the reason: `stopped` or `startedTooLate`.").optional(),
   message: string("The message of the last task's terminal status update.").optional(),
 };
 
@@ -76,19 +76,22 @@ const eventFields = {
       host: host.optional(),
       slaveId: agentId.optional(),
     },
-    "A task is killed because it failed its health checks.",
+    "A task is being killed because it failed its health checks.",
   ),
-  group_change_success: object(groupChange, "A change was accepted."),
-  group_change_failed: object({ ...groupChange, reason: string("The error message.") }, "A change was rejected."),
+  group_change_success: object(groupChange, "A change to the apps, pods or groups was accepted."),
+  group_change_failed: object(
+    { ...groupChange, reason: string("The error message.") },
+    "A change to the apps, pods or groups was rejected.",
+  ),
   deployment_success: object({ id: deploymentId, plan }, "A deployment finished."),
   deployment_failed: object(
     {
       id: deploymentId,
       plan,
-      reason: string("Why it stopped, for people."),
+      reason: string("A human-readable explanation of why the deployment stopped."),
       reasonCode: enumOf(
         ["cancelled", "deadlineExceeded", "rolledBack", "superseded"],
-        "Why it stopped, for programs. Mesolite only.",
+        "A machine-readable code for why the deployment stopped. Mesolite only.",
       ),
     },
     "A deployment failed or was canceled.",
@@ -97,7 +100,7 @@ const eventFields = {
   deployment_step_success: object(step, "A step of a deployment finished."),
   deployment_step_failure: object(
     step,
-    "A step of a deployment failed. Mesolite accepts this type as a filter and never sends it.",
+    "A step of a deployment failed. Mesolite never sends this event, but accepts its type in event filters.",
   ),
   app_terminated_event: object({ appId }, "An app was removed and its tasks have terminated."),
   status_update_event: object(
@@ -127,10 +130,15 @@ const eventFields = {
   ),
   unknown_instance_terminated_event: object(
     { instanceId, runSpecId: appId, condition: conditionSchema },
-    "An instance that Marathon does not know terminated.",
+    "An unknown instance terminated: Marathon has no record of it.",
   ),
   instance_health_changed_event: object(
-    { instanceId, runSpecId: appId, healthy: boolean("The new health, if it is known.").optional(), runSpecVersion: version },
+    {
+      instanceId,
+      runSpecId: appId,
+      healthy: boolean("Whether the instance is healthy now. Absent if its health is unknown.").optional(),
+      runSpecVersion: version,
+    },
     "The health of an instance changed.",
   ),
   framework_message_event: object(
@@ -148,7 +156,12 @@ const eventFields = {
   job_run_finished: object(run, "A run succeeded."),
   job_run_failed: object(run, "A run failed or was canceled."),
   job_run_skipped: object(
-    { jobId, scheduleId: string("The ID of the schedule."), dueAt, reason: string("`missed`, `forbidden` or `tooMany`.") },
+    {
+      jobId,
+      scheduleId: string("The ID of the schedule."),
+      dueAt,
+      reason: string("Why the run was skipped: `missed`, `forbidden` or `tooMany`."),
+    },
     "A scheduled run was skipped.",
   ),
 };

@@ -21,7 +21,7 @@ const instances = integer("The number of affected instances.");
 const leftMs = number("The remaining time in milliseconds.");
 const agoMs = number("How long ago this happened, in milliseconds.");
 const constraint = array(string(), "A placement constraint.");
-const missingPorts = array(integer(), "The fixed host ports that the offer lacks.");
+const missingPorts = array(integer(), "The fixed host ports that the app requires and that are missing from the offer.");
 
 const shortageReasons = [
   "InsufficientCpus",
@@ -46,14 +46,14 @@ export const mismatchReasons = [
 ] as const;
 
 const mismatchText = { text: text.optional() };
-const wanted = number("The amount that one task requests.");
-const available = number("The offered amount that the app may use.");
+const wanted = number("The amount of the resource that one task requests.");
+const available = number("The amount of the resource in the offer that the app may use.");
 
 const mismatchSchema = union(
   [
     object(
       { reason: literal("UnfulfilledRole"), wanted: role, offered: role, ...mismatchText },
-      "The offer is for another role.",
+      "The offer was made to a different role than the app's role.",
     ),
     object(
       {
@@ -68,7 +68,7 @@ const mismatchSchema = union(
       {
         reason: literal("UnfulfilledConstraint"),
         constraint,
-        found: string("The agent's value of the field, if it has one.").optional(),
+        found: string("The agent's value for the constraint's field. Absent if the agent does not have this field.").optional(),
         ...mismatchText,
       },
       "The agent does not satisfy a constraint.",
@@ -79,7 +79,7 @@ const mismatchSchema = union(
         needsUpgrade: boolean("True if the agent does not support persistent volumes.").optional(),
         ...mismatchText,
       },
-      "The agent does not have the persistent volumes of any waiting instance.",
+      "None of the waiting instances has its persistent volumes on this agent.",
     ),
     object(
       { reason: literal("AgentMaintenance"), startMs: number("The start of the maintenance window."), ...mismatchText },
@@ -90,19 +90,19 @@ const mismatchSchema = union(
       "The agent accepts no tasks because its disk is full.",
     ),
     object(
-      { reason: enumOf(shortageReasons, "The resource."), wanted, available, ...mismatchText },
+      { reason: enumOf(shortageReasons, "The code that identifies the resource."), wanted, available, ...mismatchText },
       "The offer has too little of a scalar resource.",
     ),
     object(
       { reason: literal("InsufficientPorts"), wanted, available, missing: missingPorts, ...mismatchText },
-      "The offer lacks ports.",
+      "The offer does not contain the required ports.",
     ),
     object(
       { reason: literal("DeclinedScarceResources"), resource: literal("gpus"), ...mismatchText },
-      "The agent is kept for apps that request GPUs.",
+      "The agent has GPUs, so Marathon uses it only for apps that request GPUs.",
     ),
   ],
-  "Why an offer does not match. The code is `reason`. `text` is absent within a cause, whose own text includes it.",
+  "Why an offer does not match. `reason` is the code. If the mismatch is part of a `Cause`, it has no `text`, because the `text` of the cause already describes it.",
 ).named("Mismatch");
 export type Mismatch = Infer<typeof mismatchSchema>;
 
@@ -111,26 +111,34 @@ const mismatches = array(mismatchSchema, "Why the agent's last offer did not mat
 const fitChangeSchema = union(
   [
     object({ kind: literal("role"), to: role, text }, "Change the app's role."),
-    object({ kind: literal("acceptRoles"), add: array(string(), "The roles."), text }, "Extend acceptedResourceRoles."),
+    object(
+      { kind: literal("acceptRoles"), add: array(string(), "The roles to add."), text },
+      "Add roles to the app's acceptedResourceRoles.",
+    ),
     object(
       {
         kind: literal("scalar"),
-        resource: enumOf(["cpus", "mem", "disk", "gpus", "network_bandwidth"], "The resource."),
-        by: number("The shortfall."),
+        resource: enumOf(["cpus", "mem", "disk", "gpus", "network_bandwidth"], "The code that identifies the resource."),
+        by: number("The amount that is missing."),
         wanted,
         offered: available,
-        total: number("The agent's total amount, if it is known.").optional(),
+        total: number("The agent's total amount of the resource, if it is known.").optional(),
         text,
       },
       "Request less of a resource, or free more of it on the agent.",
     ),
     object(
-      { kind: literal("ports"), missing: missingPorts, more: integer("How many other ports are needed."), text },
+      {
+        kind: literal("ports"),
+        missing: missingPorts,
+        more: integer("The number of ports that are needed in addition to those in `missing`."),
+        text,
+      },
       "Make ports available on the agent.",
     ),
     object(
       { kind: literal("constraint"), drop: constraint.optional(), instead: constraint.optional(), text },
-      "Remove the constraint `drop`, add the constraint `instead`, or both.",
+      "Change the constraints: remove the one in `drop`, add the one in `instead`, or do both.",
     ),
     object(
       {
@@ -143,9 +151,12 @@ const fitChangeSchema = union(
     ),
     object({ kind: literal("upgradeAgent"), text }, "Upgrade the agent."),
     object({ kind: literal("freeDisk"), text }, "Free disk space on the agent."),
-    object({ kind: literal("label"), name: string("The label."), value: string("Its value."), text }, "Set a label on the app."),
+    object(
+      { kind: literal("label"), name: string("The name of the label."), value: string("The value of the label."), text },
+      "Set a label on the app.",
+    ),
   ],
-  "A change that is needed before a task fits into an offer.",
+  "A change that is required for a task to fit in an offer.",
 ).named("FitChange");
 export type FitChange = Infer<typeof fitChangeSchema>;
 
@@ -162,7 +173,7 @@ const patchSchema = object(
     acceptedResourceRoles: array(string(), "The accepted resource roles.").optional(),
     labels: record(string(), "The labels.").optional(),
   },
-  "The body of a PUT request that makes the app fit.",
+  "The body of a PUT request that changes the app so that its tasks fit on the agent.",
 );
 export type Patch = Infer<typeof patchSchema>;
 
@@ -172,7 +183,10 @@ export const unmatchedAgentSchema = object(
     host,
     atMs: number("The time of the offer. Absent in a dry run.").optional(),
     mismatches,
-    changes: array(fitChangeSchema, "The changes that are needed together for a task to fit. Empty if it would fit now."),
+    changes: array(
+      fitChangeSchema,
+      "The changes that are all required for a task to fit on this agent. Empty if a task would fit now.",
+    ),
     patch: patchSchema.optional(),
     total: amountsSchema.describe("The agent's total resources, if the master reported them.").optional(),
   },
@@ -182,7 +196,7 @@ export type UnmatchedAgent = Infer<typeof unmatchedAgentSchema>;
 
 const stderrSchema = union(
   [
-    object({ lines: array(string(), "The last lines.") }, "The end of the file."),
+    object({ lines: array(string(), "The last lines of the file.") }, "The end of the file."),
     object(
       {
         code: enumOf(["agentGone", "sandboxMissing", "agentRequestFailed"], "Why the file could not be read."),
@@ -205,13 +219,15 @@ const agentStatusSchema = union(
 );
 export type AgentStatus = Infer<typeof agentStatusSchema>;
 
-const checkFailure = string("The failure message of one check.").optional();
+const checkFailure = string("The failure message of one of the failing checks.").optional();
 const statusMessage = string("The message of the task's status update.");
 const tooLarge = {
-  nearest: agentSizeSchema.describe("If no agent is large enough, the agent that comes closest.").optional(),
-  needs: amountsSchema.describe("If no agent is large enough, the resources of one task.").optional(),
+  nearest: agentSizeSchema
+    .describe("The agent that comes closest to fitting the task. Present only if no agent is large enough.")
+    .optional(),
+  needs: amountsSchema.describe("The resources that one task needs. Present only if no agent is large enough.").optional(),
 };
-const quota = { role, lacking: amountsSchema.describe("The shortfall."), text };
+const quota = { role, lacking: amountsSchema.describe("The amount that is missing."), text };
 const schedule = {
   scheduleId: string("The schedule ID."),
   cron: string("The cron expression."),
@@ -223,11 +239,11 @@ const blockerSchema = object(
   {
     appId,
     action: string("The deployment action."),
-    isDependency: boolean("Whether the waiting app depends on this app."),
+    isDependency: boolean("Whether this app is a dependency of the app that is being explained."),
     wanted: integer("The target number of instances."),
-    running: integer("The running instances."),
-    good: integer("The running instances that pass their health checks, if they have any."),
-    notReady: integer("The running instances that have not passed their readiness checks."),
+    running: integer("The number of running instances."),
+    good: integer("The number of running instances that are healthy. Instances without health checks count as healthy."),
+    notReady: integer("The number of running instances that have not passed their readiness checks."),
   },
   "An app in the current step of the deployment.",
 );
@@ -254,11 +270,11 @@ export const causeSchema = union(
         closed: array(string(), "The secrets that Marathon's key cannot decrypt."),
         text,
       },
-      "Secrets are unavailable.",
+      "Some secrets that the tasks need are unavailable.",
     ),
     object(
-      { kind: literal("atOverCapacity"), launched: instances, most: integer("The limit."), text },
-      "The upgrade strategy allows no further instances.",
+      { kind: literal("atOverCapacity"), launched: instances, most: integer("The maximum number allowed."), text },
+      "The upgrade strategy does not allow more instances to run at the same time.",
     ),
     object(
       {
@@ -277,12 +293,15 @@ export const causeSchema = union(
         kind: literal("waitsForPromotion"),
         deploymentId,
         appId,
-        promotesItself: boolean("Whether the update resumes after pauseSeconds."),
+        promotesItself: boolean("Whether the update resumes automatically after pauseSeconds."),
         text,
       },
-      "The canaries are running, and the update is paused.",
+      "The canary instances are running, and the update is paused until it is promoted.",
     ),
-    object({ kind: literal("outdated"), instances, appId, text }, "A cancelled deployment left instances of another version."),
+    object(
+      { kind: literal("outdated"), instances, appId, text },
+      "Some instances do not run the current version, because a deployment was canceled.",
+    ),
     object(
       {
         kind: literal("tasksFail"),
@@ -297,9 +316,12 @@ export const causeSchema = union(
         stderr: stderrSchema.optional(),
         text,
       },
-      "The last failure of a task of the current configuration.",
+      "The most recent failure among the tasks that use the current configuration.",
     ),
-    object({ kind: literal("unhealthy"), instances, failure: checkFailure, text }, "Instances fail their health checks."),
+    object(
+      { kind: literal("unhealthy"), instances, failure: checkFailure, text },
+      "Some instances are failing their health checks.",
+    ),
     object(
       {
         kind: literal("healthUnknown"),
@@ -311,11 +333,11 @@ export const causeSchema = union(
         stderr: stderrSchema.optional(),
         text,
       },
-      "Instances have no health check result yet. The other fields describe one of them.",
+      "Some instances have no health check result yet. The other fields describe one of these instances.",
     ),
     object(
       { kind: literal("heldBack"), instances, taskId, host, message: statusMessage, text },
-      "Instances have reached a resource limit and keep running. The other fields describe one of them.",
+      "Some instances have reached a resource limit but are still running. The other fields describe one of these instances.",
     ),
     object(
       { kind: literal("beforeKill"), instances, host, message: statusMessage, text },
@@ -323,17 +345,26 @@ export const causeSchema = union(
     ),
     object(
       { kind: literal("ending"), instances, host, agentId, agentStatus: agentStatusSchema.optional(), text },
-      "Instances are stopping. The other fields describe one of them.",
+      "Some instances are stopping. The other fields describe one of these instances.",
     ),
     object({ kind: literal("notReady"), instances, failure: checkFailure, text }, "Instances have not passed a readiness check."),
-    object({ kind: literal("notSteady"), instances, leftMs, text }, "New instances have not run for long enough."),
     object(
-      { kind: literal("starting"), instances, sinceMs: number("The time of the earliest launch."), leftMs, text },
+      { kind: literal("notSteady"), instances, leftMs, text },
+      "New instances must keep running for `leftMs` more milliseconds before the deployment continues.",
+    ),
+    object(
+      {
+        kind: literal("starting"),
+        instances,
+        sinceMs: number("The launch time of the earliest of these instances."),
+        leftMs,
+        text,
+      },
       "Instances are launched but not running yet.",
     ),
     object(
       { kind: literal("unreachable"), instances, leftMs: leftMs.optional(), text },
-      "Instances are unreachable. `leftMs` is the time until the first is replaced.",
+      "Some instances are unreachable. `leftMs` is the time until the first of them is replaced.",
     ),
     object(
       {
@@ -341,39 +372,55 @@ export const causeSchema = union(
         instances,
         agentId,
         host,
-        taskId: string("The last task of one instance. Killing it with wipe=true discards its data."),
+        taskId: string(
+          "The ID of the last task of one waiting instance. Killing this task with wipe=true discards the instance's data.",
+        ),
         why: enumOf(["unreachable", "notOffered", "doesNotFit", "missing"], "Why the volume cannot be used."),
-        leftMs: number("The time until a replacement starts without the data, if one ever does.").optional(),
+        leftMs: number(
+          "The time until a replacement instance starts without the data. Absent if the instance is never replaced.",
+        ).optional(),
         mismatches: mismatches.optional(),
         agentStatus: agentStatusSchema.optional(),
         text,
       },
       "Instances are waiting for the agent that has their persistent volumes.",
     ),
-    object({ kind: literal("quotaLimit"), ...quota }, "Another task would exceed the role's quota limit."),
-    object({ kind: literal("headroom"), ...quota }, "The free resources are held for the guarantees of other roles."),
-    object({ kind: literal("looksForAgents"), text }, "Marathon is checking which agents match an app with onEveryAgent."),
-    object({ kind: literal("noAgentMatches"), text }, "No agent matches an app with onEveryAgent."),
+    object({ kind: literal("quotaLimit"), ...quota }, "Launching another task would exceed the role's quota limit."),
+    object({ kind: literal("headroom"), ...quota }, "The free resources are set aside for the quota guarantees of other roles."),
+    object(
+      { kind: literal("looksForAgents"), text },
+      "The app sets onEveryAgent, and Marathon is still checking which agents match it.",
+    ),
+    object({ kind: literal("noAgentMatches"), text }, "The app sets onEveryAgent, but no agent matches it."),
     object(
       {
         kind: literal("agentsWithoutInstance"),
         matching: integer("The number of matching agents."),
         without: integer("The number of matching agents without an instance."),
-        agents: array(object({ agentId, host, mismatches }, "An agent."), "Up to three of those agents."),
+        agents: array(
+          object({ agentId, host, mismatches }, "An agent."),
+          "Up to three of the matching agents that have no instance.",
+        ),
         text,
       },
-      "An app with onEveryAgent is missing on some agents.",
+      "The app sets onEveryAgent, but some matching agents have no instance.",
     ),
-    object({ kind: literal("asksSoon"), leftMs, text }, "Marathon is waiting for the revive interval."),
+    object(
+      { kind: literal("asksSoon"), leftMs, text },
+      "Marathon is waiting for --min_revive_offers_interval to elapse before it requests offers again.",
+    ),
     object({ kind: literal("noOffers"), role, ...tooLarge, text }, "Marathon has received no offers."),
-    object({ kind: literal("offersDoNotFit"), ...tooLarge, text }, "No offer matches."),
+    object(
+      { kind: literal("offersDoNotFit"), ...tooLarge, text },
+      "Marathon has received offers, but none of them matches the app.",
+    ),
     object(
       {
         kind: literal("unknownField"),
-        warning: string("The warning that the request received."),
-        path: string("The path of the field.").optional(),
-        suggestion: string("A similar known field.").optional(),
-        parent: string("The object in which the field is valid.").optional(),
+        warning: string("The warning that Marathon returned for the request."),
+        path: string("The path of the unknown field.").optional(),
+        suggestion: string("A known field with a similar name.").optional(),
+        parent: string("The object in which this field would be valid.").optional(),
         text,
       },
       "The last change of the definition contained an unknown field.",
@@ -382,7 +429,9 @@ export const causeSchema = union(
       {
         kind: literal("missingDependency"),
         dependency: string("The ID of the dependency."),
-        isBlocking: boolean("True for a job, which waits for the dependency. An app ignores it."),
+        isBlocking: boolean(
+          "Whether the missing dependency prevents launches. True for a job. False for an app, because apps ignore missing dependencies.",
+        ),
         text,
       },
       "A dependency does not exist.",
@@ -392,10 +441,13 @@ export const causeSchema = union(
     object({ kind: literal("missed"), agoMs, text }, "A job run was skipped because Marathon had no leader."),
     object({ kind: literal("forbidden"), agoMs, text }, "A job run was skipped because of the concurrency policy."),
     object(
-      { kind: literal("tooMany"), agoMs, maxRuns: integer("The limit."), text },
+      { kind: literal("tooMany"), agoMs, maxRuns: integer("The maximum number allowed."), text },
       "A job run was skipped because too many runs were active.",
     ),
-    object({ kind: literal("waitsForJobs"), jobIds: array(string(), "The jobs."), text }, "The job runs after other jobs."),
+    object(
+      { kind: literal("waitsForJobs"), jobIds: array(string(), "The IDs of the jobs that must succeed first."), text },
+      "The job runs only after other jobs have succeeded.",
+    ),
     object({ kind: literal("noSchedule"), jobId: appId, text }, "The job runs only on request."),
     object({ kind: literal("disabled"), ...schedule }, "A schedule is disabled."),
     object({ kind: literal("over"), ...schedule }, "A schedule has no future runs."),
@@ -426,25 +478,33 @@ const failureKindSchema = enumOf(
 export type TaskFailureKind = Infer<typeof failureKindSchema>;
 
 const amounts = amountsSchema;
-const changes = array(fitChangeSchema, "The changes.");
+const changes = array(fitChangeSchema, "The changes to make.");
 
 export const adviceSchema = union(
   [
     object(
-      { kind: literal("wait"), code: enumOf(["launchDelay", "reviveInterval", "declineFilter"], "The delay."), leftMs, text },
+      {
+        kind: literal("wait"),
+        code: enumOf(["launchDelay", "reviveInterval", "declineFilter"], "The kind of delay."),
+        leftMs,
+        text,
+      },
       "Wait until a delay ends.",
     ),
     object({ kind: literal("wait"), code: literal("nextOffer"), text }, "Wait for the next offer."),
     object({ kind: literal("mend"), code: literal("fixTasks"), failure: failureKindSchema, text }, "Fix the failing tasks."),
     object({ kind: literal("change"), code: literal("changeApp"), patch: patchSchema, host, changes, text }, "Change the app."),
     object({ kind: literal("change"), code: literal("scaleDown"), patch: patchSchema, host, instances, text }, "Scale down."),
-    object({ kind: literal("free"), code: literal("freeResources"), host, amounts, text }, "Free resources on an agent."),
+    object({ kind: literal("free"), code: literal("freeResources"), host, amounts, text }, "Free up resources on an agent."),
     object({ kind: literal("free"), code: literal("changeAgent"), host, changes, text }, "Change an agent."),
     object({ kind: literal("quota"), code: literal("raiseLimit"), role, amounts, text }, "Raise the role's quota limit."),
-    object({ kind: literal("quota"), code: literal("lowerGuarantees"), role, amounts, text }, "Lower other guarantees."),
+    object(
+      { kind: literal("quota"), code: literal("lowerGuarantees"), role, amounts, text },
+      "Lower the quota guarantees of other roles.",
+    ),
     object({ kind: literal("addAgent"), code: literal("addAgent"), amounts, text }, "Add an agent."),
   ],
-  "An action that is sufficient by itself. `kind` is its category, and `code` identifies it.",
+  "A suggested action that is enough to solve the problem on its own. `kind` is the category of the action, and `code` identifies the specific action.",
 ).named("Advice");
 export type Advice = Infer<typeof adviceSchema>;
 
@@ -453,7 +513,10 @@ const url = string("The URL of the request to the master.");
 export const masterProblemSchema = union(
   [
     object({ code: literal("notRegistered"), problem: text }, "Marathon is not registered with a master."),
-    object({ code: literal("requestFailed"), url, error: string("The error."), problem: text }, "The request failed."),
+    object(
+      { code: literal("requestFailed"), url, error: string("The error message."), problem: text },
+      "The request to the master failed.",
+    ),
     object(
       {
         code: literal("badStatus"),
@@ -462,15 +525,29 @@ export const masterProblemSchema = union(
         body: string("The start of the response body."),
         problem: text,
       },
-      "The master returned an error. Apache Mesos returns 404.",
+      "The master returned an error status. An Apache Mesos master returns 404, because it does not have this endpoint.",
     ),
-    object({ code: literal("frameworkMissing"), url, problem: text }, "The response does not include Marathon's framework."),
-    object({ code: literal("masterRecovering"), problem: text }, "The master waits for agents after a failover."),
     object(
-      { code: literal("tooManyRoles"), roles: integer("The number of roles."), maxRoles: integer("The limit."), problem: text },
+      { code: literal("frameworkMissing"), url, problem: text },
+      "The master's response does not include Marathon's framework.",
+    ),
+    object(
+      { code: literal("masterRecovering"), problem: text },
+      "The master is waiting for agents to reregister after a failover.",
+    ),
+    object(
+      {
+        code: literal("tooManyRoles"),
+        roles: integer("The number of roles."),
+        maxRoles: integer("The maximum number allowed."),
+        problem: text,
+      },
       "A dry run involves too many roles.",
     ),
-    object({ code: literal("searchLimitReached"), problem: text }, "A dry run did not try every agent."),
+    object(
+      { code: literal("searchLimitReached"), problem: text },
+      "The dry run reached its search limit before it had tried every agent.",
+    ),
   ],
   "Why information about the agents is missing or incomplete.",
 ).named("MasterProblem");
@@ -478,37 +555,49 @@ export type MasterProblem = Infer<typeof masterProblemSchema>;
 
 const rejectStepSchema = object(
   {
-    reason: enumOf(mismatchReasons, "The check."),
-    declined: integer("The offers that failed this check."),
-    processed: integer("The offers that passed all earlier checks."),
+    reason: enumOf(mismatchReasons, "The check, identified by its mismatch reason."),
+    declined: integer("The number of offers that failed this check."),
+    processed: integer("The number of offers that passed all earlier checks."),
   },
-  "One check of the offer matcher.",
+  "The results of one of the checks that Marathon applies to each offer.",
 );
 export type RejectStep = Infer<typeof rejectStepSchema>;
 
 export const appExplanationSchema = object(
   {
     appId,
-    jobId: string("The job ID. Only for a job.").optional(),
-    runId: string("The active run that is explained. Only for a job.").optional(),
-    headline: string("The state of the job in English. Only for a job.").optional(),
+    jobId: string("The job ID. Present only when a job is explained.").optional(),
+    runId: string("The ID of the active run that this explanation refers to. Present only when a job is explained.").optional(),
+    headline: string("An English summary of the job's state. Present only when a job is explained.").optional(),
     frameworkId: string("Marathon's framework ID.").optional(),
     role,
     wanted: integer("The target number of instances."),
-    running: integer("The running instances."),
-    scheduled: integer("The instances that are waiting to be launched."),
-    waitingSinceMs: number("When they began to wait, in milliseconds since the epoch.").optional(),
+    running: integer("The number of running instances."),
+    scheduled: integer("The number of instances that are waiting to be launched."),
+    waitingSinceMs: number("The time at which the instances started waiting, in milliseconds since the epoch.").optional(),
     needs: amountsSchema.describe("The resources of one task."),
     causes: array(causeSchema, "The causes, most important first."),
-    help: array(adviceSchema, "Up to three suggestions, smallest first. Older releases omit this field.").optional(),
+    help: array(
+      adviceSchema,
+      "Up to three suggested actions, with the smallest change first. Older releases omit this field.",
+    ).optional(),
     agents: array(unmatchedAgentSchema, "The last unused offer of each agent, closest match first."),
-    processedOffers: integer("The offers since the last launch attempt.").optional(),
-    sinceLaunchAttempt: array(rejectStepSchema, "The checks over all offers since the last launch attempt.").optional(),
-    lastOffers: array(rejectStepSchema, "The checks over the last offer of each agent.").optional(),
+    processedOffers: integer("The number of offers that were processed since the last launch attempt.").optional(),
+    sinceLaunchAttempt: array(
+      rejectStepSchema,
+      "The results of each offer check, counted over all offers since the last launch attempt.",
+    ).optional(),
+    lastOffers: array(
+      rejectStepSchema,
+      "The results of each offer check, counted over the last offer from each agent.",
+    ).optional(),
     lastTaskFailure: taskFailureSchema.optional(),
-    master: union([roleOffersSchema, masterProblemSchema], "The master's explanation, while instances are waiting.").optional(),
+    master: union(
+      [roleOffersSchema, masterProblemSchema],
+      "The master's explanation of why it does not offer more resources. Present only while instances are waiting.",
+    ).optional(),
     waitsForOffers: boolean(
-      "If false, `master` is not a reason why the app is not running. Older releases omit this field.",
+      "Whether the app is waiting for offers. If false, the `master` field does not explain why the app is not running. Older releases omit this field.",
     ).optional(),
   },
   "Why an app or job is not running as specified.",

@@ -7,7 +7,10 @@ import { podStatusSchema } from "./pods.ts";
 import { array, boolean, type Infer, type Input, lazy, number, object, type Schema, string, union, unknown } from "./schema.ts";
 
 const enforceRole = boolean("Whether new apps and pods in this top-level group must use the group's name as their role.");
-const dependencies = array(text(), "The IDs of apps and groups that are deployed before this group when they change together.");
+const dependencies = array(
+  text(),
+  "The IDs of the apps and groups that this group depends on. If a deployment changes both this group and a dependency, the dependency is deployed first.",
+);
 
 const groupWithoutSubgroups = object({
   id: string("The ID of the group."),
@@ -68,18 +71,18 @@ export const groupUpdateSchema: Schema<unknown, unknown, GroupInput> = groupUpda
         "The subgroups. Existing subgroups that are not listed are removed.",
       ).optional(),
     },
-    "A new group or a change of a group. Omitted fields keep their values.",
+    "A new group, or an update of an existing group. Omitted fields keep their values.",
   )
   .named("Group");
 
 export const groupPatchSchema = object(
   { enforceRole: enforceRole.optional() },
-  "A change of a top-level group's settings.",
+  "An update of the settings of a top-level group.",
 ).named("GroupPatch");
 
 export const definitionsSchema = array(
   union([appFields, podFields, groupUpdateSchema, array(appFields)]),
-  "Apps, pods, groups and lists of apps. An object with `containers` is a pod, and one with `apps`, `pods` or `groups` is a group.",
+  "A list whose items are apps, pods, groups or lists of apps. An object with a `containers` field is treated as a pod. An object with an `apps`, `pods` or `groups` field is treated as a group.",
 ).named("Definitions");
 
 export const applyResultSchema = object(

@@ -38,17 +38,20 @@ function id(description: string): Schema<string> {
 
 export const scheduleFields = object(
   {
-    id: id("The ID of the schedule, unique in the job."),
+    id: id("The ID of the schedule. It must be unique within the job."),
     cron: string("A cron expression: minute, hour, day of month, month and day of week."),
     timezone: string("The IANA time zone of `cron`, such as `Europe/Berlin`.").default("UTC"),
-    startingDeadlineSeconds: integer("A run that has not started this long after it was due is canceled.")
+    startingDeadlineSeconds: integer(
+      "How long after its scheduled time a run may still start. A run that has not started by then is canceled.",
+    )
       .min(1)
       .max(31_536_000)
       .default(900),
-    concurrencyPolicy: enumOf(["ALLOW", "FORBID"], "`FORBID` skips a run while another run of the job is active.").default(
-      "ALLOW",
-    ),
-    enabled: boolean("Whether the schedule starts runs.").default(true),
+    concurrencyPolicy: enumOf(
+      ["ALLOW", "FORBID"],
+      "Whether runs may overlap. With `FORBID`, a scheduled run is skipped while another run of the job is active.",
+    ).default("ALLOW"),
+    enabled: boolean("Whether the schedule is enabled. A disabled schedule starts no runs.").default(true),
   },
   "A cron schedule that starts runs of a job.",
 ).named("Schedule");
@@ -58,7 +61,7 @@ const constraint = object({
   operator: enumOf(["IS", "LIKE", "UNLIKE"], "The constraint operator. `EQ` is an older name of `IS`.", {
     aliases: { EQ: "IS" },
   }),
-  value: string("The operand. A constraint without a value is ignored.").optional(),
+  value: string("The value to compare the field with. A constraint without a value is ignored.").optional(),
 });
 
 const artifact = object({
@@ -84,7 +87,7 @@ const ucr = object(
     image: object(
       {
         id: text("The image name, such as `postgres:17`."),
-        kind: enumOf(["docker", "appc"], "The image format. Validation rejects `appc`.").default("docker"),
+        kind: enumOf(["docker", "appc"], "The image format. `appc` is not supported and fails validation.").default("docker"),
         forcePull: boolean(forcePullDescription).default(false),
         pullConfig: pullConfig.optional(),
       },
@@ -99,7 +102,7 @@ const volume = object({
   containerPath: text("The path in the container."),
   hostPath: text("The path on the agent to mount.").optional(),
   mode: enumOf(["RO", "RW"], "Read-only or read-write.").optional("`RW`"),
-  secret: text(`${secretKey} The value of that secret appears as the file \`containerPath\`.`).optional(),
+  secret: text(`${secretKey} The value of that secret is mounted as a file at \`containerPath\`.`).optional(),
 });
 
 const network = object({
@@ -111,7 +114,10 @@ const network = object({
 const run = object(
   {
     cmd: text("The shell command to run. A job needs `cmd`, `args` or an image.").optional(),
-    args: array(string(), "The program and its arguments. With an image, the arguments of its entrypoint.").optional(),
+    args: array(
+      string(),
+      "The program and its arguments. If the job has an image, these are the arguments of the image's entrypoint.",
+    ).optional(),
     cpus: number("CPUs per run. Fractions are allowed.").min(0.01).default(1),
     mem: number("Memory per run, in MiB.").min(32).default(128),
     disk: number("Sandbox disk space per run, in MiB.").min(0).default(0),
@@ -126,7 +132,7 @@ const run = object(
     artifacts: array(artifact, "Files to download into the sandbox before the task starts.").default([]),
     docker: docker.optional(),
     ucr: ucr.optional(),
-    networks: array(network, "The networks that the task joins. Without any, it uses the host network.").default([]),
+    networks: array(network, "The networks that the task joins. If none are listed, the task uses the host network.").default([]),
     volumes: array(volume, "The volumes. Each has either `hostPath` or `secret`.").default([]),
     maxLaunchDelay: integer("The maximum delay in seconds between two attempts.").min(1).default(3600),
     taskKillGracePeriodSeconds: number("The time between SIGTERM and SIGKILL when a run is stopped.")
@@ -135,7 +141,9 @@ const run = object(
     restart: object(
       {
         policy: enumOf(["NEVER", "ON_FAILURE"], "`ON_FAILURE` retries a failed task with exponential backoff.").default("NEVER"),
-        activeDeadlineSeconds: natural("No retry starts later than this after the run was created.").optional("no deadline"),
+        activeDeadlineSeconds: natural(
+          "The time limit for retries, measured from the creation of the run. No retry starts after this limit.",
+        ).optional("no deadline"),
       },
       "What to do when the task fails.",
     ).default({}),
@@ -149,11 +157,11 @@ const maxSchedules = 10;
 export const jobFields = object(
   {
     id: id("The unique ID, such as `shop.export`: lowercase letters, digits and hyphens. Dots separate groups."),
-    description: string("A description for people.").optional(),
-    labels: labels("Metadata, also set on the job's tasks.").default({}),
+    description: string("A human-readable description of the job.").optional(),
+    labels: labels("Metadata labels. They are also set on the job's tasks.").default({}),
     dependencies: array(
       object({ id: id("The ID of another job.") }),
-      "The job runs whenever all of these jobs have succeeded. It cannot be combined with `schedules`.",
+      "The jobs that this job depends on. This job runs each time all of them have succeeded. This field cannot be combined with `schedules`.",
     ).default([]),
     schedules: array(
       scheduleFields,
@@ -163,7 +171,7 @@ export const jobFields = object(
       .default([]),
     run,
   },
-  "The definition of a job: a task that runs to completion on demand, on a schedule or after other jobs.",
+  "The definition of a job. A job is a task that runs to completion. It starts on demand, on a schedule, or after other jobs have succeeded.",
 ).named("Job");
 
 export type JobInput = Input<typeof jobFields>;

@@ -8,13 +8,17 @@ function time(description: string): Schema<string> {
   return string(`${description} ISO 8601 with the offset \`+0000\`.`);
 }
 
-const dueAt = time("The time at which the schedule was due. Absent for other runs.").optional();
+const dueAt = time(
+  "The time at which the run was scheduled to start. Absent if the run was not started by a schedule.",
+).optional();
 
 /** The values of `?embed=`. */
 export const jobEmbeds = ["activeRuns", "schedules", "history", "historySummary"] as const;
 
 export const scheduleSchema = scheduleFields
-  .extend({ nextRunAt: time("The next due time. Absent if the schedule is disabled or never due again.").optional() })
+  .extend({
+    nextRunAt: time("The time of the next scheduled run. Absent if the schedule is disabled or has no future runs.").optional(),
+  })
   .named("Schedule");
 
 const runTask = object(
@@ -34,7 +38,7 @@ export const jobRunSchema = object(
   {
     id: string("The ID of the run."),
     jobId: string("The ID of the job."),
-    status: enumOf(["STARTING", "ACTIVE"], "`STARTING` until the first task is reported."),
+    status: enumOf(["STARTING", "ACTIVE"], "The status of the run. It is `STARTING` until Mesos reports the run's first task."),
     createdAt: time("The time at which the run was created."),
     completedAt: literal(null, "Always null: finished runs are in the job's `history`."),
     tasks: array(runTask, "The most recent failed tasks, followed by the current task."),
@@ -65,7 +69,7 @@ const historySummary = object(
     lastSuccessAt: time("The time of the last success, or null.").nullable(),
     lastFailureAt: time("The time of the last failure, or null.").nullable(),
   },
-  "The run counts, with `embed=historySummary`.",
+  "The numbers of successful and failed runs. Returned only with `embed=historySummary`.",
 ).named("JobHistorySummary");
 
 const history = historySummary
@@ -74,7 +78,7 @@ const history = historySummary
       successfulFinishedRuns: array(finishedRun, "The last 20 successful runs, newest first."),
       failedFinishedRuns: array(finishedRun, "The last 20 failed runs, newest first."),
     },
-    "The finished runs, with `embed=history`.",
+    "The finished runs. Returned only with `embed=history`.",
   )
   .named("JobHistory");
 
@@ -82,7 +86,7 @@ export const jobSchema = jobFields
   .extend(
     {
       schedules: array(scheduleSchema, "The cron schedules."),
-      activeRuns: array(jobRunSchema, "The active runs, with `embed=activeRuns`.").optional(),
+      activeRuns: array(jobRunSchema, "The active runs. Returned only with `embed=activeRuns`.").optional(),
       history: history.optional(),
       historySummary: historySummary.optional(),
       lastSkipped: object(
@@ -90,13 +94,13 @@ export const jobSchema = jobFields
           dueAt: time("The time at which the run was due."),
           reason: enumOf(
             ["missed", "forbidden", "tooMany"],
-            "`missed`: there was no leader until the starting deadline. `forbidden`: by `concurrencyPolicy`. `tooMany`: the job had too many active runs.",
+            "Why the run was skipped. `missed`: Marathon had no leader until the starting deadline had passed. `forbidden`: `concurrencyPolicy` did not allow another run. `tooMany`: the job had too many active runs.",
           ),
         },
         "The last scheduled run that was skipped. Mesolite only.",
       ).optional(),
     },
-    "The definition of a job, with the runtime state that `embed` selects.",
+    "The definition of a job, together with its runtime state. The `embed` parameter determines which state fields are included.",
   )
   .named("Job");
 
@@ -105,7 +109,7 @@ export const jobQueueItemSchema = object(
     jobId: string("The ID of the job."),
     runs: array(object({ runId: string("The ID of the run."), processedOffersSummary: offersSummary }), "The waiting runs."),
   },
-  "A job with runs that wait for an offer.",
+  "A job whose runs are waiting for an offer.",
 ).named("JobQueueItem");
 
 export type Schedule = Infer<typeof scheduleSchema>;

@@ -20,14 +20,14 @@ import {
  */
 export type HiddenRole = "that is hidden from you";
 
-export const amountsSchema = record(number(), "Amounts by resource name, each in the unit of its resource.");
+export const amountsSchema = record(number(), "A map from resource names to amounts. Each amount uses the unit of its resource.");
 export type Amounts = Infer<typeof amountsSchema>;
 
-export const textSchema = string("The same information in English. The wording may change between releases.");
+export const textSchema = string("A human-readable description in English. The wording may change between releases.");
 
 const role = string("The role.");
-const sinceMs = number("When this began, in milliseconds since the epoch.");
-const untilMs = number("When this ends, in milliseconds since the epoch.");
+const sinceMs = number("The time at which this condition began, in milliseconds since the epoch.");
+const untilMs = number("The time at which this condition ends, in milliseconds since the epoch.");
 
 const resources = array(
   object(
@@ -57,7 +57,12 @@ const framework = {
 const allocation = {
   holders: array(
     object(
-      { ...framework, resources, sinceMs, offered: amountsSchema.describe("The part that is in outstanding offers.") },
+      {
+        ...framework,
+        resources,
+        sinceMs,
+        offered: amountsSchema.describe("The part of `resources` that is in outstanding offers."),
+      },
       "A framework that holds resources.",
     ),
     "The frameworks that hold resources on the agent.",
@@ -70,17 +75,20 @@ const offerReasonSchema = union(
     object(
       {
         kind: literal("agentInactive"),
-        why: enumOf(["notConnected", "deactivated", "draining", "drained", "notListed", "manyExecutors"], "The cause."),
+        why: enumOf(
+          ["notConnected", "deactivated", "draining", "drained", "notListed", "manyExecutors"],
+          "Why the agent is not offered.",
+        ),
       },
       "The agent is not offered to any framework.",
     ),
     object({ kind: literal("constraint") }, "The framework's offer constraints exclude the agent."),
-    object({ kind: literal("nothingFree"), ...allocation }, "No resources are free for the role."),
+    object({ kind: literal("nothingFree"), ...allocation }, "The agent has no free resources that the role can use."),
     object(
       {
         kind: literal("tooSmall"),
         free: resources,
-        least: array(amountsSchema, "An offer must contain at least one of these."),
+        least: array(amountsSchema, "The minimum resources for an offer. An offer must meet at least one of these minimums."),
         ...allocation,
       },
       "The free resources are below the minimum for an offer.",
@@ -99,12 +107,16 @@ const offerReasonSchema = union(
       {
         kind: literal("quotaLimit"),
         role,
-        limit: amountsSchema.describe("The limit. Requires the get_quotas permission.").optional(),
-        consumed: amountsSchema.describe("The role's consumption. Requires the get_quotas permission.").optional(),
+        limit: amountsSchema
+          .describe("The role's quota limit. Present only if the caller has the get_quotas permission.")
+          .optional(),
+        consumed: amountsSchema
+          .describe("The resources that the role consumes. Present only if the caller has the get_quotas permission.")
+          .optional(),
       },
       "The role has reached its quota limit.",
     ),
-    object({ kind: literal("headroom"), required: amountsSchema }, "The free resources are held for quota guarantees."),
+    object({ kind: literal("headroom"), required: amountsSchema }, "The free resources are set aside for quota guarantees."),
     object({ kind: literal("multiRole") }, "The agent does not support MULTI_ROLE frameworks."),
     object({ kind: literal("hierarchicalRole") }, "The agent does not support hierarchical roles."),
     object({ kind: literal("filtered"), sinceMs, untilMs }, "The framework declined an offer from the agent."),
@@ -112,9 +124,9 @@ const offerReasonSchema = union(
       {
         kind: literal("wouldBeOffered"),
         resources,
-        ahead: integer("The number of frameworks that are offered the agent earlier."),
-        first: object(framework, "The first of those frameworks.").optional(),
-        isDrawn: boolean("True if the random sorter decides the order.").optional(),
+        ahead: integer("The number of frameworks that are ahead of this framework in the allocation order for the agent."),
+        first: object(framework, "The first framework in the allocation order.").optional(),
+        isDrawn: boolean("True if the allocation order is random, because the master uses the random sorter.").optional(),
       },
       "Nothing prevents an offer.",
     ),
@@ -127,10 +139,10 @@ const offerChangeSchema = union(
   [
     object({ kind: literal("activateAgent") }, "Make the agent available again."),
     object({ kind: literal("relaxOfferConstraints") }, "Relax the framework's offer constraints."),
-    object({ kind: literal("free"), amounts: amountsSchema }, "Free resources on the agent."),
+    object({ kind: literal("free"), amounts: amountsSchema }, "Free up resources on the agent."),
     object(
       { kind: literal("enlarge"), amounts: amountsSchema, least: amountsSchema, total: amountsSchema },
-      "The agent's total is below the framework's minimum.",
+      "Use a larger agent, or lower the framework's minimum for an offer. The agent's total resources are below that minimum.",
     ),
     object(
       { kind: literal("frameworkCapabilities"), capabilities: array(string(), "The capabilities.") },
@@ -138,10 +150,13 @@ const offerChangeSchema = union(
     ),
     object({ kind: literal("agentCapability"), capability: string("The capability.") }, "Upgrade the agent."),
     object({ kind: literal("raiseLimit"), role, amounts: amountsSchema }, "Raise a quota limit."),
-    object({ kind: literal("lowerGuarantees"), amounts: amountsSchema }, "Lower unsatisfied quota guarantees."),
+    object(
+      { kind: literal("lowerGuarantees"), amounts: amountsSchema },
+      "Lower the quota guarantees that are not yet satisfied.",
+    ),
     object({ kind: literal("wait"), untilMs }, "Wait until a decline filter expires."),
   ],
-  "A change that is needed before the agent is offered.",
+  "A change that is required before the master offers the agent's resources.",
 ).named("OfferChange");
 export type OfferChange = Infer<typeof offerChangeSchema>;
 
@@ -153,17 +168,20 @@ export const agentOffersSchema = object(
     text: textSchema,
     lost: object(
       {
-        kind: enumOf(["silent", "away"], "Whether the agent missed pings or did not reregister.").optional(),
+        kind: enumOf(
+          ["silent", "away"],
+          "Why the agent is to be removed. `silent`: it did not respond to pings. `away`: it did not reregister.",
+        ).optional(),
         because: textSchema,
         text: textSchema,
       },
       "Present while --agent_removal_rate_limit delays the removal of the agent.",
     ).optional(),
-    changes: array(offerChangeSchema, "The changes that are needed together for an offer."),
-    changeTexts: array(string(), "The changes in English."),
+    changes: array(offerChangeSchema, "The changes that are all required before the master offers the agent's resources."),
+    changeTexts: array(string(), "English descriptions of the changes."),
     total: amountsSchema.describe("The agent's total resources."),
   },
-  "Why one agent is not offered.",
+  "Why the master does not offer one agent's resources to the framework.",
 ).named("AgentOffers");
 export type AgentOffers = Infer<typeof agentOffersSchema>;
 
@@ -191,7 +209,7 @@ export const reasonCountSchema = object(
     agents: integer("The number of agents."),
     text: textSchema,
   },
-  "The number of agents that are not offered for one reason.",
+  "The number of agents that are not offered for a given reason.",
 ).named("ReasonCount");
 export type ReasonCount = Infer<typeof reasonCountSchema>;
 
@@ -203,15 +221,18 @@ export const roleOffersSchema = object(
         object({ kind: literal("notSubscribed") }, "The framework is not subscribed to the role."),
         object({ kind: literal("inactive"), sinceMs }, "The framework is disconnected or inactive."),
         object({ kind: literal("suppressed"), sinceMs }, "The framework suppressed offers."),
-        object({ kind: literal("recovering") }, "The master waits for agents after a failover."),
+        object({ kind: literal("recovering") }, "The master is waiting for agents to reregister after a failover."),
         object({ kind: literal("noAgents") }, "No agent is registered."),
       ],
-      "Present if no agent can be offered. `agents` is then empty.",
+      "Why the framework receives no offers at all in this role. If this field is present, `agents` is empty.",
     ).optional(),
     text: textSchema,
     share: number("The framework's weighted dominant share within the role."),
     roleShare: number("The role's weighted dominant share."),
-    summary: array(reasonCountSchema, "All agents counted by reason, most frequent first."),
+    summary: array(
+      reasonCountSchema,
+      "The number of agents for each reason, with the most frequent reason first. All agents are counted.",
+    ),
     agents: array(agentOffersSchema, "A sample of the agents."),
   },
   "Why a framework is not offered more resources in one role.",
@@ -227,10 +248,16 @@ export type AgentSize = Infer<typeof agentSizeSchema>;
 const clusterCapacitySchema = object(
   {
     largeEnough: integer("The number of agents whose total resources are enough for the task."),
-    nearest: agentSizeSchema.describe("If no agent is large enough, the agent that comes closest.").optional(),
-    agents: array(agentSizeSchema, "The requested agents that are registered."),
-    limitLeft: amountsSchema.describe("What the role's quota limit still allows.").optional(),
-    headroomLeft: amountsSchema.describe("What the guarantees of other roles still allow.").optional(),
+    nearest: agentSizeSchema
+      .describe("The agent that comes closest to fitting the task. Present only if no agent is large enough.")
+      .optional(),
+    agents: array(agentSizeSchema, "The agents that were named in the request and are registered."),
+    limitLeft: amountsSchema.describe("The resources that the role can still use before it reaches its quota limit.").optional(),
+    headroomLeft: amountsSchema
+      .describe(
+        "The resources that the role can still use without taking those that are set aside for the quota guarantees of other roles.",
+      )
+      .optional(),
   },
   "Whether a task would fit on an empty agent. Present if the request specifies the resources of a task.",
 );
@@ -244,15 +271,15 @@ const frameworkOffersSchema = object(
     held: object(
       {
         messages: integer("The number of queued messages."),
-        perSecond: number("The rate limit."),
-        principal: string("The principal. Absent for the default limit.").optional(),
+        perSecond: number("The rate limit, in messages per second."),
+        principal: string("The principal that the rate limit applies to. Absent if the default limit applies.").optional(),
         text: textSchema,
       },
       "Present while --rate_limits throttles the scheduler's messages.",
     ).optional(),
     unacknowledged: object(
-      { tasks: integer("The number of tasks."), sinceMs, text: textSchema },
-      "Present while status updates wait for an acknowledgement.",
+      { tasks: integer("The number of tasks with unacknowledged status updates."), sinceMs, text: textSchema },
+      "Present while the framework has unacknowledged status updates.",
     ).optional(),
     roles: array(roleOffersSchema, "The explanation for each role."),
   },
@@ -265,15 +292,15 @@ export const offerExplanationSchema = object(
     atMs: number("The master's time, in milliseconds since the epoch."),
     agents: object(
       {
-        registered: integer("Registered agents."),
-        recovered: integer("Agents that have not reregistered since the failover."),
-        unreachable: integer("Unreachable agents."),
+        registered: integer("The number of registered agents."),
+        recovered: integer("The number of agents that have not reregistered since the master failover."),
+        unreachable: integer("The number of unreachable agents."),
       },
       "The number of agents in each state.",
     ),
     frameworks: array(frameworkOffersSchema, "The requested frameworks."),
     room: clusterCapacitySchema.optional(),
-    leftOut: integer("The number of pairs of framework and role that were omitted to limit the response."),
+    leftOut: integer("The number of (framework, role) pairs that were omitted to limit the size of the response."),
   },
   "The response of the master's GET /explain.",
 );

@@ -76,7 +76,7 @@ function errorResponsesOf(operation: Operation): Operation["responses"] {
   const statuses = Object.keys({ ...errors, ...textErrors }).map(Number);
   const responses = statuses.map((status): [number, Response] => {
     const codes = errors[status] ?? [];
-    const text = textErrors[status] ?? (operation.forwardsErrors && "The agent's own error.");
+    const text = textErrors[status] ?? (operation.forwardsErrors && "The error response of the agent, forwarded by Marathon.");
     const lines = [...codes.map((code) => `- \`${code}\`: ${errorCodes[code]}`), ...(text ? [`- As plain text: ${text}`] : [])];
     const content = Object.fromEntries<AnySchema>([
       ...(codes.length > 0 ? [["application/json", errorSchema] as const] : []),

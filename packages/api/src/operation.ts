@@ -42,19 +42,21 @@ export const pathParameters: Readonly<Record<string, { readonly description: str
   scheduleId: { description: "The ID of the schedule." },
   runId: { description: "The ID of the run." },
   agentId: { description: "The ID of the agent." },
-  operation: { description: "The endpoint of the agent's files API: `browse`, `read` or `download`." },
+  operation: { description: "The endpoint of the agent's files API to call: `browse`, `read` or `download`." },
 };
 
 export const responseHeaders = {
   "Marathon-Deployment-Id": "The ID of the deployment that carries out the change.",
   Location: "The URL of the resource.",
-  Warning: "Lists up to five unknown fields of the request, which were ignored.",
+  Warning: "Lists up to five unknown fields that Marathon ignored in the request.",
 } as const;
 
-export const force = boolean("Cancels deployments in progress that change the same apps, instead of failing with 409.").default(
+export const force = boolean(
+  "Cancels any deployment in progress that changes the same apps. Without this parameter, such a conflict returns status 409.",
+).default(false);
+export const dryRun = boolean("Performs a dry run: changes nothing, and returns the plan of the change with status 200.").default(
   false,
 );
-export const dryRun = boolean("Changes nothing and returns a plan with status 200.").default(false);
 
 export function embed(values: readonly string[], description = "Additional data to include."): AnySchema {
   return array(enumOf(values), description).optional();
@@ -68,7 +70,7 @@ export function optionalText(description: string): AnySchema {
 export const textErrors: Readonly<Record<number, string>> = {
   401: "The request has no valid credentials.",
   403: "The request comes from a web page of another origin.",
-  429: "The client is throttled after repeated failed logins. `Retry-After` says for how long.",
+  429: "The client is throttled after repeated failed logins. The `Retry-After` header specifies how long to wait.",
 };
 
 /**

@@ -42,13 +42,16 @@ function created(schema: AnySchema, description: string): Response {
 /** Describes the response to a change. A dry run also returns status 200, so the body is either one of `schemas` or a plan. */
 function changed(schemas: readonly AnySchema[], description: string): Response {
   return {
-    ...returns(union([...schemas, planSchema]), `${description} With \`dryRun\`, the plan.`),
+    ...returns(union([...schemas, planSchema]), `${description} With \`dryRun\`, the response is the plan instead.`),
     headers: ["Marathon-Deployment-Id", "Warning"],
   };
 }
 
 function killed(schema: AnySchema): Response {
-  return changed([schema, deploymentResultSchema], "What is being killed. With `scale`, the deployment.");
+  return changed(
+    [schema, deploymentResultSchema],
+    "The task or tasks that are being killed. With `scale`, the response is the deployment instead.",
+  );
 }
 
 function changeErrors(...notFound: readonly ErrorCode[]): Errors {
@@ -67,12 +70,15 @@ function appEmbeds(prefix: string): readonly string[] {
 }
 
 const change = { force, dryRun };
-const partialUpdate = boolean("Whether omitted fields keep their values. With false they are reset to their defaults.").default(
-  true,
-);
+const partialUpdate = boolean(
+  "Whether omitted fields keep their values. If false, omitted fields are reset to their defaults.",
+).default(true);
 const wipe = boolean("Also destroys the persistent volumes of the instances.").default(false);
 const kill = { scale: boolean("Scales the app down instead of replacing the tasks.").default(false), wipe, ...change };
-const rollback = { version: optionalText("The stored version to roll back to, instead of the last healthy one."), dryRun };
+const rollback = {
+  version: optionalText("The stored version to roll back to. The default is the last healthy version."),
+  dryRun,
+};
 const groupEmbed = {
   embed: embed(
     ["group.groups", "group.apps", "group.pods", ...appEmbeds("group.apps.")],
@@ -84,16 +90,18 @@ const callbackUrl = string("An http:// or https:// URL.");
 const appUpdates = array(appUpdateSchema, "The apps. Each needs an `id`.").named("Apps");
 const pong = literal("pong");
 
-const planned = returns(planSchema, "With `dryRun`: the plan.");
+const planned = returns(planSchema, "The plan of the change. Returned only with `dryRun`.");
 const deployed = { 200: changed([deploymentResultSchema], "The deployment has started.") };
 const groupCreated = { 200: planned, 201: created(deploymentResultSchema, "The group was created.") };
 const groupStored = { ...groupCreated, ...deployed };
 const jobCreated = { 200: planned, 201: returns(jobSchema, "The new job.") };
-const jobUpdated = { 200: returns(union([jobSchema, planSchema]), "The stored job. With `dryRun`, the plan.") };
+const jobUpdated = {
+  200: returns(union([jobSchema, planSchema]), "The stored job. With `dryRun`, the response is the plan instead."),
+};
 const tasksOrText = {
   200: {
     description:
-      "The tasks. As text, one tab-separated line for each service port: the app, the port, and `host:port` of each running task.",
+      "The tasks. The plain text format has one line for each service port, with tab-separated fields: the app, the service port, and the `host:port` of each running task.",
     content: { ...json(taskListSchema), "text/plain": string() },
   },
 };
@@ -137,7 +145,7 @@ const core = {
     summary: "Make the leader step down",
     query: {
       backup: optionalText(
-        "A `file:///` URI in the same directory as --backup_location. The next leader writes a backup to it before it starts.",
+        "A `file:///` URI in the same directory as --backup_location. Before the next leader starts, it writes a backup to this file.",
       ),
       restore: optionalText(
         "A `file:///` URI in the same directory as --backup_location. The next leader replaces its state with this backup.",
@@ -198,7 +206,7 @@ const core = {
       label: optionalText("A label selector: `k`, `k==v`, `k!=v`, `k in (a,b)` or `k notin (a,b)`, joined by commas."),
       embed: embed(appEmbeds("apps.")),
       fields: optionalText(
-        "Comma-separated names. At every level, only fields with these names are returned, so required ones may be absent. Mesolite only.",
+        "A comma-separated list of field names. At every nesting level, the response contains only fields with these names, so even required fields may be absent. Mesolite only.",
       ),
     },
     responses: { 200: returns(appListSchema) },
@@ -300,7 +308,7 @@ const core = {
     responses: {
       200: returns(
         union([appResponseSchema, appWildcardSchema]),
-        "The app. For an ID that ends with `/*`, all apps below that group.",
+        "The app. If the ID ends with `/*`, the response contains all apps in that group and its subgroups.",
       ),
     },
     errors: { 404: ["appNotFound"] },
@@ -368,7 +376,7 @@ const core = {
     responses: {
       200: returns(
         union([versionsSchema, versionListSchema]),
-        "The versions, newest first: a list, or an object with `embed=history`.",
+        "The versions, newest first. The response is a list by default, and an object with `embed=history`.",
       ),
     },
     errors: { 404: ["podNotFound"] },
@@ -474,7 +482,7 @@ const core = {
   putRootGroup: {
     method: "PUT",
     path: "/v2/groups",
-    summary: "Update the root group, or create or update the group that the body names",
+    summary: "Update the root group, or create or update the group whose ID is in the request body",
     query: change,
     body: json(groupUpdateSchema),
     responses: groupStored,
@@ -543,7 +551,7 @@ const core = {
   createSubgroup: {
     method: "POST",
     path: "/v2/groups/{groupId}",
-    summary: "Create a group at or below this ID",
+    summary: "Create the group with this ID, or a subgroup of it",
     query: change,
     body: json(groupUpdateSchema),
     responses: groupCreated,
@@ -561,7 +569,7 @@ const core = {
   patchGroup: {
     method: "PATCH",
     path: "/v2/groups/{groupId}",
-    summary: "Set enforceRole of a top-level group",
+    summary: "Change the enforceRole setting of a top-level group",
     query: change,
     body: json(groupPatchSchema),
     responses: deployed,
@@ -597,13 +605,13 @@ const core = {
     path: "/v2/deployments/{deploymentId}",
     summary: "Roll back a deployment; with force, cancel it without a rollback",
     query: { force: force.describe("Cancels the deployment without a rollback."), dryRun },
-    responses: { ...deployed, 202: { description: "With `force`: the deployment was canceled." } },
+    responses: { ...deployed, 202: { description: "The deployment was canceled. Returned only with `force`." } },
     errors: changeErrors("deploymentNotFound"),
   },
   promoteDeployment: {
     method: "POST",
     path: "/v2/deployments/{deploymentId}/promote",
-    summary: "Promote the canaries of one app, or of the current step",
+    summary: "Promote the canary instances of one app, or of all apps in the current deployment step",
     query: { app: optionalText("Only this app or pod.") },
     responses: { 200: returns(deploymentResultSchema, "The deployment continues.") },
     errors: { 404: ["deploymentNotFound", "notFound"] },
@@ -612,7 +620,7 @@ const core = {
   listSecrets: {
     method: "GET",
     path: "/v2/secrets",
-    summary: "List secrets and their users, without values",
+    summary: "List secrets and the apps, pods and jobs that use them, without the secret values",
     responses: { 200: returns(secretListSchema) },
   },
   putSecret: {
@@ -645,7 +653,7 @@ const core = {
     summary: "Destroy a persistent volume that is not in use",
     query: { dryRun: dryRun.describe("Only checks that the volume can be destroyed.") },
     responses: {
-      200: returns(volumeResponseSchema, "With `dryRun`: the volume that would be destroyed."),
+      200: returns(volumeResponseSchema, "The volume that would be destroyed. Returned only with `dryRun`."),
       202: returns(volumeResponseSchema, "The volume will be destroyed."),
     },
     errors: { 404: ["volumeNotFound"], 409: ["inUse"] },
@@ -654,7 +662,7 @@ const core = {
   getQueue: {
     method: "GET",
     path: "/v2/queue",
-    summary: "List the apps and pods that wait to be launched",
+    summary: "List the apps and pods that are waiting to be launched",
     query: { embed: embed(["lastUnusedOffers"]) },
     responses: { 200: returns(queueSchema) },
   },
@@ -722,7 +730,11 @@ const core = {
     method: "DELETE",
     path: "/v1/jobs/{jobId}",
     summary: "Delete a job and its history",
-    query: { stopCurrentJobRuns: boolean("Stops active runs instead of failing with 409.").default(false) },
+    query: {
+      stopCurrentJobRuns: boolean(
+        "Stops the active runs of the job. Without this parameter, deleting a job with active runs returns status 409.",
+      ).default(false),
+    },
     responses: { 200: returns(jobSchema, "The deleted job.") },
     errors: { 404: ["jobNotFound"], 409: ["inUse"] },
   },
@@ -801,7 +813,7 @@ const core = {
   getJobQueue: {
     method: "GET",
     path: "/v1/queue",
-    summary: "List the job runs that wait for an offer",
+    summary: "List the job runs that are waiting for an offer",
     responses: { 200: returns(array(jobQueueItemSchema, "The waiting runs, by job.")) },
   },
   createScheduledJob: {
@@ -825,7 +837,7 @@ const core = {
 } satisfies Record<string, Operation>;
 
 const file = string("The content of the file.", { format: "binary" });
-const uploadForm = object({ file }, "A form with the file.");
+const uploadForm = object({ file }, "A multipart form that contains the file.");
 const upload = { "multipart/form-data": uploadForm, "application/octet-stream": file };
 const uploaded: Operation["responses"] = {
   200: { description: "The artifact was replaced.", headers: ["Location"] },
@@ -835,8 +847,10 @@ const uploadErrors: Errors = { 404: ["featureDisabled"], 409: ["conflict"], 507:
 const artifactErrors: Errors = { 404: ["artifactNotFound", "featureDisabled"] };
 const fileQuery = {
   path: string("The path on the agent."),
-  offset: integer("For `read`: the first byte. With -1, only the file size is returned.").optional(),
-  length: integer("For `read`: the maximum number of bytes.").optional(),
+  offset: integer(
+    "The offset of the first byte to return, for the `read` endpoint. With -1, only the file size is returned.",
+  ).optional(),
+  length: integer("The maximum number of bytes to return, for the `read` endpoint.").optional(),
 };
 const agentFiles = {
   200: {
@@ -857,7 +871,8 @@ const server = {
     },
     responses: {
       200: {
-        description: "Server-sent events. The `data` of each is an `Event` as JSON. Send `Last-Event-ID` to resume a stream.",
+        description:
+          "A stream of server-sent events. The `data` field of each event is an `Event` in JSON. To resume a stream, send the `Last-Event-ID` header.",
         content: { "text/event-stream": string() },
       },
     },
@@ -949,11 +964,11 @@ const server = {
     summary: "Get a file of the web UI",
     responses: {
       200: { description: "The file.", content: { "*/*": file } },
-      304: { description: "The cached copy is current." },
+      304: { description: "The client's cached copy is up to date." },
     },
     errors: { 404: ["notFound"] },
   },
-  redirectHelp: { method: "GET", path: "/help", summary: "Redirect to this document", responses: redirect },
+  redirectHelp: { method: "GET", path: "/help", summary: "Redirect to this OpenAPI document", responses: redirect },
 } satisfies Record<string, Operation>;
 
 export type CoreOperationId = keyof typeof core;

@@ -6,7 +6,7 @@ import { volumeSchema } from "./tasks.ts";
 
 const differenceSchema = object(
   {
-    path: string("The path of the field, as in validation errors: /healthChecks(0)/path."),
+    path: string("The path of the field, in the same format as in validation errors, such as /healthChecks(0)/path."),
     before: unknown("The current value. Absent if the field is added.").optional(),
     after: unknown("The new value. Absent if the field is removed.").optional(),
   },
@@ -23,22 +23,25 @@ const planWarningSchema = union(
     object(
       {
         code: literal("deadlineTooShort"),
-        deadlineSeconds: number("The deadline."),
-        minSeconds: number("How long a new instance must run before it counts."),
+        deadlineSeconds: number("The deployment deadline of the definition."),
+        minSeconds: number("How long a new instance must run before the deployment counts it as successful."),
         text,
       },
-      "No instance can meet the deadline.",
+      "The deployment deadline is too short for any new instance to succeed.",
     ),
-    object({ code: literal("canariesCoverAll"), text }, "The update does not pause."),
+    object(
+      { code: literal("canariesCoverAll"), text },
+      "The canary instances cover all instances, so the update does not pause.",
+    ),
     object(
       {
         code: literal("volumeKeepsSize"),
         containerPath: string("The path of the volume."),
-        sizeMiB: number("Its current size."),
-        requestedMiB: number("The size in the definition."),
+        sizeMiB: number("The current size of the volume."),
+        requestedMiB: number("The size that the definition requests."),
         text,
       },
-      "A reused volume is not resized.",
+      "An existing volume is reused and keeps its current size.",
     ),
   ],
   "A valid setting that probably does not have the intended effect.",
@@ -50,7 +53,7 @@ const volumeChangeSchema = object(
     ...volumeSchema.fields,
     action: enumOf(
       ["delete", "retain", "reuse", "skip"],
-      "`delete`: the volume is destroyed. `retain`: it loses its owner and keeps its data. `reuse`: an instance starts on this retained volume. `skip`: this retained volume has another role or path, so the app starts without it.",
+      "What happens to the volume. `delete`: the volume is destroyed. `retain`: the volume keeps its data, but no longer has an owner. `reuse`: an instance starts on this retained volume. `skip`: this retained volume has a different role or path, so the app starts without it.",
     ),
   },
   "What a change does to a persistent volume.",
@@ -63,7 +66,7 @@ const change = {
   differences: array(differenceSchema, "The fields that an update changes."),
 };
 
-const groupPlanSchema = object(change, "A group whose settings change, or that is created or removed without any app.");
+const groupPlanSchema = object(change, "A group whose settings change, or a group without apps that is created or removed.");
 export type GroupPlan = Infer<typeof groupPlanSchema>;
 
 const appPlanSchema = object(
@@ -74,26 +77,30 @@ const appPlanSchema = object(
     restarts: boolean("Whether existing instances are replaced."),
     canary: object(
       {
-        instances: integer("The number of instances that are replaced before the pause."),
-        pauseSeconds: number("The length of the pause. If absent, the update waits for a promotion.").optional(),
+        instances: integer("The number of canary instances, which are replaced before the update pauses."),
+        pauseSeconds: number("The length of the pause. If absent, the update pauses until it is promoted.").optional(),
       },
-      "Present if the update pauses.",
+      "The canary phase. Present if the update pauses after it has replaced the canary instances.",
     ).optional(),
     volumes: array(volumeChangeSchema, "The affected persistent volumes.").optional(),
     warnings: array(string(), "The warnings in English.").optional(),
-    warningDetails: array(planWarningSchema, "The same warnings with codes and parameters.").optional(),
-    start: integer("The instances that start."),
-    stop: integer("The instances that stop."),
-    keep: integer("The instances that keep running."),
+    warningDetails: array(planWarningSchema, "The same warnings as in `warnings`, with codes and parameters.").optional(),
+    start: integer("The number of instances that would start."),
+    stop: integer("The number of instances that would stop."),
+    keep: integer("The number of instances that would keep running."),
     placement: array(
       object(
-        { agentId: string("The agent ID."), host: string("Its host name."), instances: integer("The number of instances.") },
+        {
+          agentId: string("The agent ID."),
+          host: string("The host name of the agent."),
+          instances: integer("The number of instances."),
+        },
         "An agent.",
       ),
-      "Where the new instances would run now. Absent if the available capacity is unknown.",
+      "The agents on which the new instances would be placed if the change were applied now. Absent if the available capacity is unknown.",
     ).optional(),
-    waiting: integer("The instances that could not be placed.").optional(),
-    causes: array(causeSchema, "Why instances would wait.").optional(),
+    waiting: integer("The number of instances that could not be placed.").optional(),
+    causes: array(causeSchema, "Why some instances could not be placed and would have to wait.").optional(),
     agents: array(unmatchedAgentSchema, "The agents that come closest to matching.").optional(),
     help: array(adviceSchema, "Suggestions that would let the instances start.").optional(),
   },
@@ -111,12 +118,12 @@ export const planSchema = object(
     steps: array(object({ actions: array(actionSchema, "The concurrent actions.") }, "A step."), "The deployment steps."),
     deployments: array(
       object({ id: string("The deployment ID.") }, "A deployment."),
-      "The deployments in progress that lock these apps. The change then requires force=true.",
+      "The deployments in progress that lock the affected apps. If there are any, the change requires force=true.",
     ),
     apps: array(appPlanSchema, "The affected apps, pods and jobs."),
     groups: array(groupPlanSchema, "The affected groups.").optional(),
     excluded: array(reasonCountSchema, "The agents that the master does not offer to Marathon.").optional(),
-    problem: string("Why the placement is unknown or incomplete, in English.").optional(),
+    problem: string("An English explanation of why the placement is unknown or incomplete.").optional(),
     problemDetail: masterProblemSchema.optional(),
   },
   "What a change would do.",

@@ -54,14 +54,19 @@ const variableName = /^[a-zA-Z_][a-zA-Z0-9_]{0,253}$/;
 
 const endpoint = object(
   {
-    name: name("The name of the endpoint, unique in the pod. Tasks read the port from `ENDPOINT_<NAME>`."),
+    name: name(
+      "The name of the endpoint. It must be unique within the pod. Tasks read the port number from the environment variable `ENDPOINT_<NAME>`.",
+    ),
     containerPort: port("The port inside the container. Required on a container network, and not allowed on the host network.")
       .min(1)
       .optional(),
     hostPort: port("The port on the agent. With 0, any offered port is used. Required on the host network.").optional(
       "not mapped",
     ),
-    protocol: array(name(undefined, true), "Protocol names for service discovery. All except `udp` and `sctp` are mapped as TCP.")
+    protocol: array(
+      name(undefined, true),
+      "Protocol names for service discovery. In port mappings, every protocol except `udp` and `sctp` is treated as TCP.",
+    )
       .min(1)
       .default(["tcp"]),
     labels: labels("Labels for service discovery and load balancers.").default({}),
@@ -76,10 +81,10 @@ const check = object(
   {
     http: object(
       { endpoint: checkedEndpoint, path: path("The path of the request.").optional("`/`"), scheme: scheme.default("HTTP") },
-      "Checks with an HTTP request.",
+      "Performs the check with an HTTP request.",
     ).optional(),
-    tcp: object({ endpoint: checkedEndpoint }, "Checks with a TCP connection.").optional(),
-    exec: object({ command }, "Checks with a command.").optional(),
+    tcp: object({ endpoint: checkedEndpoint }, "Performs the check by opening a TCP connection.").optional(),
+    exec: object({ command }, "Performs the check by running a command.").optional(),
     intervalSeconds: natural(checkDescriptions.intervalSeconds).default(60),
     timeoutSeconds: natural(checkDescriptions.timeoutSeconds).default(20),
     delaySeconds: natural(checkDescriptions.delaySeconds).default(15),
@@ -93,7 +98,7 @@ const healthCheck = check
       gracePeriodSeconds: natural(checkDescriptions.gracePeriodSeconds).default(300),
       maxConsecutiveFailures: natural(checkDescriptions.maxConsecutiveFailures).default(3),
     },
-    "A periodic check. The instance is replaced if the container keeps failing it. Set exactly one of `http`, `tcp` and `exec`.",
+    "A periodic health check. If the container fails it repeatedly, the pod instance is replaced. Set exactly one of `http`, `tcp` and `exec`.",
   )
   .named("PodHealthCheck");
 
@@ -109,12 +114,12 @@ export const containerResources = object(
 
 const container = object(
   {
-    name: name("The name of the container, unique in the pod."),
+    name: name("The name of the container. It must be unique within the pod."),
     exec: object(
       {
         command,
         overrideEntrypoint: boolean(
-          "Whether `argv` replaces the image's entrypoint. With `false` it is appended as arguments.",
+          "Whether `argv` replaces the image's entrypoint. If false, `argv` is passed to the entrypoint as arguments.",
         ).optional("`true`"),
       },
       "What to run. Required unless the container has an image.",
@@ -175,12 +180,14 @@ const scheduling = object(
     backoff: object(
       {
         backoff: number("The launch delay in seconds after the first failure.").min(0).default(1),
-        backoffFactor: number("The factor by which each further failure multiplies the launch delay.").min(0).default(1.15),
+        backoffFactor: number("The factor by which the launch delay is multiplied after each further failure.")
+          .min(0)
+          .default(1.15),
         maxLaunchDelay: number("The maximum launch delay in seconds.").min(0).default(300),
       },
       "How long to wait before launching again after a failure.",
     ).default({}),
-    upgrade: upgradeStrategy.computedDefault("the defaults of its fields"),
+    upgrade: upgradeStrategy.computedDefault("each field has its own default"),
     placement: object(
       {
         constraints: array(
@@ -199,7 +206,9 @@ const scheduling = object(
       "Which agents and resources the pod may use.",
     ).default({}),
     killSelection: killSelection.default("YOUNGEST_FIRST"),
-    unreachableStrategy: unreachableStrategy.computedDefault('both times 0; "disabled" with a persistent volume'),
+    unreachableStrategy: unreachableStrategy.computedDefault(
+      '`inactiveAfterSeconds` and `expungeAfterSeconds` are both 0. With a persistent volume, the default is "disabled"',
+    ),
   },
   "How instances are placed, restarted and updated.",
 ).named("PodScheduling");
@@ -212,13 +221,16 @@ export const podFields = object(
     version: timestamp("The time at which this version was stored. Ignored in requests.").computedDefault("set by Marathon"),
     user: text("The user that runs the containers.").optional("`--mesos_user`"),
     environment: record(envValue, "Environment variables of all containers.", variableName).lateDefault({}),
-    containers: array(container, "The containers. If one fails, the others are killed and the instance is replaced.")
+    containers: array(
+      container,
+      "The containers of the pod. If one container fails, the other containers are killed and the pod instance is replaced.",
+    )
       .min(1)
       .lateRequired(),
     secrets: secrets.lateDefault({}),
     volumes: array(
       volume,
-      "Volumes that the containers can mount. A volume without `host`, `persistent` and `secret` is an empty directory that lives as long as the instance.",
+      "Volumes that the containers can mount. A volume that sets none of `host`, `persistent` and `secret` is an empty directory that exists for the lifetime of the instance.",
     ).lateDefault([]),
     networks: array(network, "The networks that all containers share.").lateDefault([{ mode: "host" }]),
     scaling: object(
@@ -228,13 +240,15 @@ export const podFields = object(
       },
       "How many instances run.",
     ).lateDefault({ kind: "fixed", instances: 1 }),
-    scheduling: scheduling.computedDefault("the defaults of its fields"),
-    executorResources: executorResources.computedDefault("the defaults of its fields"),
+    scheduling: scheduling.computedDefault("each field has its own default"),
+    executorResources: executorResources.computedDefault("each field has its own default"),
     role: text(
-      "The Mesos role that the pod's resources are allocated to: `--mesos_role` or the top-level group's name.",
+      "The Mesos role that the pod's resources are allocated to. It must be the value of `--mesos_role` or the name of the pod's top-level group.",
     ).computedDefault(roleDefault),
     linuxInfo: linuxInfo.describe("Linux settings of the pod as a whole.").optional(),
-    legacySharedCgroups: boolean("Not supported: validation rejects `true`.").optional("`false`"),
+    legacySharedCgroups: boolean("Not supported. A definition that sets this field to `true` fails validation.").optional(
+      "`false`",
+    ),
   },
   "The definition of a pod: containers that run together on one agent and share its network and volumes.",
 ).named("Pod");

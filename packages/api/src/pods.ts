@@ -15,9 +15,11 @@ const termination = object(
 ).named("ContainerTermination");
 
 const containerCondition = object({
-  name: string("The name of the condition: `healthy`."),
-  value: string('"true" or "false".'),
-  reason: string("Whether Mesos has reported the health yet."),
+  name: string("The name of the condition, which is always `healthy`."),
+  value: string('Whether the container is healthy, as the string "true" or "false".'),
+  reason: string(
+    "Whether Mesos has reported the container's health yet: `health-reported-by-mesos` or `health-unreported-by-mesos`.",
+  ),
   lastChanged,
   lastUpdated,
 });
@@ -28,13 +30,16 @@ const containerStatus = object(
     status: taskState,
     statusSince,
     message: string("The message of the last status update.").optional(),
-    conditions: array(containerCondition, "The health of a started container that has a health check."),
+    conditions: array(
+      containerCondition,
+      "The health status of the container. Reported only if the container has started and has a health check.",
+    ),
     containerId: string("The ID of the container's task."),
     endpoints: array(
       object({
         name: string("The name of the endpoint."),
         allocatedHostPort: integer("The port on the agent.").optional(),
-        healthy: boolean("The health, if the health check uses this endpoint.").optional(),
+        healthy: boolean("Whether the container is healthy. Present only if the health check uses this endpoint.").optional(),
       }),
       "The ports of the container.",
     ),
@@ -49,7 +54,10 @@ const containerStatus = object(
 const instanceStatus = object(
   {
     id: string("The instance ID."),
-    status: enumOf(["PENDING", "STAGING", "STABLE", "DEGRADED", "TERMINAL"], "`DEGRADED` means unhealthy or unreachable."),
+    status: enumOf(
+      ["PENDING", "STAGING", "STABLE", "DEGRADED", "TERMINAL"],
+      "The status of the instance. `DEGRADED` means that the instance is unhealthy or unreachable.",
+    ),
     statusSince,
     message: string("Why the instance is degraded.").optional(),
     agentHostname: string("The host name of the agent.").optional(),
@@ -86,7 +94,10 @@ export const podStatusSchema = object(
   {
     id: string("The ID of the pod."),
     spec: podDefinitionSchema,
-    status: enumOf(["STABLE", "DEGRADED"], "`STABLE` if the requested number of instances is stable."),
+    status: enumOf(
+      ["STABLE", "DEGRADED"],
+      "The status of the pod. It is `STABLE` if the pod has the requested number of stable instances.",
+    ),
     statusSince,
     instances: array(instanceStatus, "The instances."),
     terminationHistory: array(terminatedInstance, "The most recent failure, if any."),
@@ -107,7 +118,7 @@ export const podInstanceSchema = object(
         healthy: boolean("The result of the health checks, if any.").optional(),
         goal: string("The target state: `Running`, `Stopped` or `Decommissioned`."),
       },
-      "The state before the kill.",
+      "The state of the instance before it was killed.",
     ),
     agentInfo: object(
       {

@@ -7,7 +7,7 @@ import { array, boolean, type Infer, integer, number, object, string } from "./s
 const value = object({
   scalar: number("The value, if it is a number.").optional(),
   ranges: array(
-    object({ begin: number("The first value."), end: number("The last value, inclusive.") }),
+    object({ begin: number("The first value of the range."), end: number("The last value of the range, inclusive.") }),
     "The value, if it is a list of ranges.",
   ).optional(),
   set: array(string(), "The value, if it is a set.").optional(),
@@ -26,7 +26,7 @@ const offer = object(
     resources: array(
       object({
         name: string("The name of the resource."),
-        role: string("The role that it is reserved for, or `*`."),
+        role: string("The role that the resource is reserved for, or `*` if it is unreserved."),
         ...value.fields,
       }),
       "The offered resources.",
@@ -68,19 +68,22 @@ export const offersSummary = object(
 
 const queueItem = object(
   {
-    count: integer("The number of instances that wait to be launched."),
-    role: string("The Mesos role that needs offers."),
+    count: integer("The number of instances that are waiting to be launched."),
+    role: string("The Mesos role for which the instances need offers."),
     delay: object(
       { timeLeftSeconds: integer("The remaining delay."), overdue: boolean("Whether the delay has elapsed.") },
       "The launch delay after task failures.",
     ),
     since: timestamp("The time at which the instances were queued."),
     processedOffersSummary: offersSummary,
-    lastUnusedOffers: array(unusedOffer, "The last unused offer of each agent, with `embed=lastUnusedOffers`.").optional(),
+    lastUnusedOffers: array(
+      unusedOffer,
+      "The last unused offer from each agent. Returned only with `embed=lastUnusedOffers`.",
+    ).optional(),
     app: appDefinitionSchema.describe("The app. Absent for a pod.").optional(),
     pod: podDefinitionSchema.describe("The pod. Absent for an app.").optional(),
   },
-  "An app or pod with instances that wait to be launched.",
+  "An app or pod whose instances are waiting to be launched.",
 ).named("QueueItem");
 
 export const queueSchema = object({ queue: array(queueItem, "The waiting apps and pods.") }, "The launch queue.").named("Queue");

@@ -5,15 +5,17 @@ import { array, boolean, enumOf, type Infer, number, object, record, string, uni
 
 const violation = object(
   {
-    path: string("The path of the field. `/` is the document, and `/a(0)/b` is field `b` of the first element of `a`."),
-    errors: array(string(), "Messages, or Marathon's codes such as `error.path.missing`."),
+    path: string(
+      "The path of the field. `/` is the whole request body, and `/a(0)/b` is the field `b` of the first element of `a`.",
+    ),
+    errors: array(string(), "The errors. Each is a message or a Marathon error code such as `error.path.missing`."),
   },
   "The problems of one field.",
 ).named("Violation");
 
 export const errorSchema = object(
   {
-    message: string("A message for people. Its wording may change."),
+    message: string("A human-readable error message. Its wording may change."),
     details: union([string(), array(violation)], "The position of a JSON syntax error, or the invalid fields.").optional(),
     deployments: deploymentRefs.describe("The deployments that lock the apps.").optional(),
     code: enumOf(
@@ -37,15 +39,21 @@ export const infoSchema = object(
     name: string("The framework name."),
     version: string("The version of Marathon whose API this server implements."),
     buildref: string("The build of the server."),
-    elected: boolean("Always true, because the leader serves this request."),
+    elected: boolean("Always true, because this request is always served by the leader."),
     leader,
     frameworkId: string("The Mesos framework ID. Absent until Marathon has registered.").optional(),
-    marathon_config: record(unknown(), "The main flags. Empty if the caller may not view the configuration."),
-    zookeeper_config: record(unknown(), "The ZooKeeper flags. Empty if the caller may not view the configuration."),
-    http_config: record(unknown(), "The HTTP flags. Empty if the caller may not view the configuration."),
+    marathon_config: record(
+      unknown(),
+      "The values of Marathon's main command-line flags. Empty if the caller may not view the configuration.",
+    ),
+    zookeeper_config: record(
+      unknown(),
+      "The values of Marathon's ZooKeeper flags. Empty if the caller may not view the configuration.",
+    ),
+    http_config: record(unknown(), "The values of Marathon's HTTP flags. Empty if the caller may not view the configuration."),
     groupsWithoutPolicy: array(
       string(),
-      "Groups that ACLs let users change and that no app policy covers. Mesolite only.",
+      "The groups that users may change according to the ACLs, but that are not covered by any app policy. Mesolite only.",
     ).optional(),
   },
   "The version and configuration of Marathon.",
@@ -69,7 +77,7 @@ export const metricsSchema = object(
   {
     version: string("The version of the Dropwizard metrics format."),
     gauges: record(object({ value: number("The current value.") }), "Gauges by name."),
-    counters: record(object({ count: number("The total so far.") }), "Counters by name."),
+    counters: record(object({ count: number("The cumulative value of the counter.") }), "Counters by name."),
     histograms: record(unknown(), "Always empty."),
     meters: record(unknown(), "Always empty."),
     timers: record(unknown(), "Always empty."),
@@ -82,7 +90,9 @@ export const logLevelsSchema = object({ ROOT: string("The current log level.") }
 export const logLevelChangeSchema = object(
   {
     level: enumOf(["trace", "debug", "info", "warn", "error"], "The new log level. `trace` is the same as `debug`."),
-    durationSeconds: number("The time after which the previous level is restored.").optional("until Marathon exits"),
+    durationSeconds: number("The time after which the previous level is restored.").optional(
+      "the new level applies until Marathon exits",
+    ),
   },
   "A change of the log level.",
 ).named("LogLevelChange");

@@ -20,7 +20,7 @@ export const conditionSchema = enumOf(
     "Dropped",
     "Unknown",
   ],
-  "The state of an instance. `Scheduled` means that it waits for an offer.",
+  "The state of an instance. `Scheduled` means that the instance is waiting for an offer.",
 ).named("Condition");
 
 export const taskState = string("The Mesos task state, such as `TASK_RUNNING`.");
@@ -67,7 +67,7 @@ export const taskSchema = object(
     ipAddresses,
     stagedAt: timestamp("The launch time. Absent after the task has terminated.").optional(),
     state: taskState,
-    ports: array(integer(), "The host ports, in the order of the definition. Empty after the task has terminated."),
+    ports: array(integer(), "The host ports, in the order in which the app defines them. Empty after the task has terminated."),
     startedAt: timestamp("The time at which the task began running.").optional(),
     version: string("The app version that the task runs. Absent after the task has terminated.").optional(),
     id: string("The task ID."),
@@ -79,7 +79,7 @@ export const taskSchema = object(
     role: string("The Mesos role of the task's resources."),
     healthCheckResults: array(healthCheckResult, "One result for each health check that has run."),
     checkResult: checkResult.optional(),
-    heldBack: string("The agent's message if it throttles the task. Mesolite only.").optional(),
+    heldBack: string("If the agent is throttling the task, the agent's message about it. Mesolite only.").optional(),
     servicePorts: array(integer(), "The service ports of the app."),
     localVolumes: array(localVolume, "The persistent volumes of the instance."),
   },
@@ -89,7 +89,7 @@ export const taskSchema = object(
 export const taskListSchema = object({ tasks: array(taskSchema, "The tasks.") }, "A list of tasks.").named("TaskList");
 
 export const killedTaskSchema = object(
-  { task: taskSchema.describe("The task before it was killed. Absent if the instance has no task.").optional() },
+  { task: taskSchema.describe("The state of the task before it was killed. Absent if the instance has no task.").optional() },
   "A task that is being killed.",
 ).named("KilledTask");
 
@@ -117,7 +117,7 @@ export const readinessCheckResults = array(
       ready: boolean("Whether the task has passed the check."),
       lastResponse: object(
         { status: integer("The HTTP status."), contentType: string("The content type."), body: string("The body.") },
-        "The last response, if the check sets `preserveLastResponse`.",
+        "The task's last HTTP response to the check. Present only if the check sets `preserveLastResponse`.",
       ).optional(),
       taskId: string("The task ID.").optional(),
     },
@@ -130,18 +130,18 @@ export const volumeSchema = object(
   {
     id: string("The ID of the volume."),
     persistenceId: string("The Mesos persistence ID, which is the name of the directory on the agent."),
-    appId: string("The app or pod that owns the volume, or owned it last."),
-    instanceId: string("The instance that owns the volume, or owned it last."),
+    appId: string("The app or pod that owns the volume. If the volume has no owner, this is its last owner."),
+    instanceId: string("The instance that owns the volume. If the volume has no owner, this is its last owner."),
     containerPath: string("The path in the container."),
     sizeMiB: number(
-      "The size. For a volume that an older release retained, it is absent until the agent has reported it.",
+      "The size of the volume. If an older release retained the volume, the size is absent until the agent reports it.",
     ).optional(),
     role: string("The role of the reservation."),
     agentId: string("The ID of the agent."),
     host: string("The host name of the agent."),
     state: enumOf(
       ["in-use", "suspended", "retained", "deleting", "missing"],
-      "`in-use`: its instance runs or is about to. `suspended`: its app was scaled down. `retained`: it has no owner. `deleting`: it was deleted and is not destroyed yet. `missing`: the agent does not have it.",
+      "The state of the volume. `in-use`: its instance is running or about to start. `suspended`: its app was scaled down. `retained`: it has no owner. `deleting`: its deletion was requested, but it has not been destroyed yet. `missing`: the agent does not have the volume.",
     ),
     retainedAt: timestamp("The time at which the volume lost its owner.").optional(),
     retainedBecause: enumOf(["appRemoved", "restored", "imported", "discovered"], "Why the volume has no owner.").optional(),
