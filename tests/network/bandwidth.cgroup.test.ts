@@ -111,7 +111,7 @@ test("shares survive an agent crash, exited tasks are cleaned up, and disabling 
   await third.stop();
 
   const plain = link.agent();
-  await plain.waitForOutput("Restored the original queueing discipline of e0");
+  await plain.waitForOutput("Restored the original queueing discipline of network interface e0");
   await plain.waitForOutput("egistered ");
   expect(queue()).toEqual(["noqueue"]);
   expect(link.inside("nft", "list", "tables")).toBe("");
@@ -149,7 +149,7 @@ test.each<[string, readonly string[], string, string]>([
     "another agent's queue",
     ["--eth0_name=e0", fast],
     "tc qdisc add dev e0 root handle 4d65: htb",
-    "another agent manages the queueing discipline of e0",
+    "another agent manages the queueing discipline of network interface e0",
   ],
   [
     "neither tc nor nft",

@@ -30,7 +30,7 @@ test("a retained volume is listed, named in a plan and deleted; destroying an ap
   await put(cluster, "groups/old", { apps: [] });
 
   const retained = rowOf(page, shortId(orders));
-  await retained.getByText("A rollback or a group update removed its owner").waitFor();
+  await retained.getByText("A rollback or a group update removed the app or pod that owned this volume").waitFor();
   expect(await retained.innerText()).toMatch(/\/old\/orders.*data.*10 MiB.*Retained.*ago/s);
   expect(await rowOf(page, shortId(db)).getByRole("button").count(), "a volume in use has no delete button").toBe(0);
   const violations = [...(await checkAppearance(page, "volumes", retained))];
@@ -116,7 +116,7 @@ test("a missing volume is reached from its app and deleted; the page handles a m
   await rowOf(page, "The agent does not have this volume")
     .getByRole("button", { name: `Delete volume ${shortId(lost)}` })
     .click();
-  await dialog.getByText("starts with an empty volume").waitFor();
+  await dialog.getByText("starts with an empty one instead").waitFor();
   await dialog.getByRole("button", { name: "Delete volume" }).click();
   expect((await volumeIn(cluster, "/db", "in-use")).id).not.toBe(lost.id);
 

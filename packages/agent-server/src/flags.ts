@@ -10,7 +10,7 @@ const atLeastOneMs = inRange(1, Infinity, "1ms or more");
 const watchInterval = inRange(1_000, Infinity, "1secs or more");
 
 const containerizerNames: FlagMeaning<readonly string[], readonly ("mesos" | "docker")[]> = {
-  expected: "mesos, docker or both separated by a comma",
+  expected: "mesos, docker, or both separated by a comma",
   convert: (names) => (names.every((name) => name === "mesos" || name === "docker") ? names : undefined),
 };
 
@@ -44,7 +44,7 @@ export const agentFlags = [
     "master",
     "string",
     undefined,
-    "Master to register with: host:port, zk://host1:2181/mesos, or a file:// URL of a file that contains either",
+    "Master to register with: host:port, zk://host1:2181/mesos, or the file:// URL of a file that contains one of these",
     { required: true },
   ),
   flag("zk_session_timeout", "duration", "10secs", "ZooKeeper session timeout"),
@@ -115,7 +115,7 @@ export const agentFlags = [
     "reconfiguration_policy",
     "string",
     "equal",
-    "Changes to resources and attributes that are allowed across a restart: none (equal), only additions (additive), or all (any)",
+    "Which changes to resources and attributes are allowed across a restart: equal allows none, additive allows only additions, and any allows all",
     { meaning: oneOf("equal", "additive", "any") },
   ),
   flag(
@@ -155,7 +155,7 @@ export const agentFlags = [
     "executor_shutdown_grace_period",
     "duration",
     "5secs",
-    "Time that a task or executor has to shut down before it is killed, unless it specifies its own grace period",
+    "Grace period for a task or executor to shut down before it is killed. Applies if the task or executor does not specify its own",
   ),
   flag("http_executor_domain_sockets", "bool", "false", "Let executors connect to the agent through a Unix domain socket"),
   flag(
@@ -189,7 +189,7 @@ export const agentFlags = [
     "container_logger",
     "string",
     undefined,
-    "How task output is stored: org_apache_mesos_LogrotateContainerLogger (built in, the default) rotates the logs, sandbox does not",
+    "How task output is stored. org_apache_mesos_LogrotateContainerLogger (built in, the default) rotates the log files; sandbox writes them without rotation",
   ),
   flag(
     "modules",
@@ -244,7 +244,7 @@ export const agentFlags = [
     "default_container_disk",
     "bytes",
     undefined,
-    "Disk quota that the disk/du isolator applies to containers that request no disk. By default they are unlimited",
+    "Disk quota that the disk/du isolator applies to containers that request no disk space. By default these containers have no quota",
   ),
   flag(
     "enforce_container_disk_quota",
@@ -265,13 +265,13 @@ export const agentFlags = [
     "docker_config",
     "content",
     undefined,
-    "Docker configuration with registry credentials, as JSON or the path of a JSON file. The default is the file that docker login wrote for the agent's user",
+    "Docker configuration with registry credentials, as JSON or the path of a JSON file. The default is the file created by `docker login` for the agent's user",
   ),
   flag(
     "docker_kill_orphans",
     "bool",
     "true",
-    "At startup, kill Docker containers that a previous agent started and that belong to no known task",
+    "At startup, kill orphaned Docker containers: those that were started by a previous agent and do not belong to any known task",
   ),
   flag("docker_remove_delay", "duration", "6hrs", "Time to keep exited Docker containers before removing them"),
   flag("docker_stop_timeout", "duration", "0ns", "Time to wait after stopping a Docker container before killing it"),
@@ -300,7 +300,7 @@ export const agentFlags = [
     "egress_rate_per_cpu",
     "string",
     undefined,
-    "Outbound bandwidth per CPU of a container, in bytes per second. With auto, it is the link speed divided by the host's CPUs",
+    "Outbound bandwidth that a container gets for each of its CPUs, in bytes per second. With auto, it is the link speed divided by the number of CPUs of the host",
     { optionalBuild: true, meaning: ratePerCpu },
   ),
   flag("minimum_egress_rate_limit", "bytes", undefined, "Minimum outbound bandwidth of a container, in bytes per second", {
@@ -337,7 +337,7 @@ export const agentFlags = [
     "ingress_rate_per_cpu",
     "string",
     undefined,
-    "Inbound bandwidth per CPU of a container, in bytes per second. With auto, it is the link speed divided by the host's CPUs",
+    "Inbound bandwidth that a container gets for each of its CPUs, in bytes per second. With auto, it is the link speed divided by the number of CPUs of the host",
     { optionalBuild: true, meaning: ratePerCpu },
   ),
   flag("minimum_ingress_rate_limit", "bytes", undefined, "Minimum inbound bandwidth of a container, in bytes per second", {

@@ -180,15 +180,27 @@ export const ignoredFlags = [
     "Interval at which the listening ports of containers are checked",
     { optionalBuild: true },
   ),
-  ignoredFlag("check_agent_port_range_only", "bool", "false", "Check only the ports that the agent offers", {
-    optionalBuild: true,
-  }),
+  ignoredFlag(
+    "check_agent_port_range_only",
+    "bool",
+    "false",
+    "Limit the check of listening ports to the ports that the agent offers",
+    {
+      optionalBuild: true,
+    },
+  ),
   ignoredFlag("enforce_container_ports", "bool", "false", "Kill containers that listen on ports that are not allocated to them", {
     optionalBuild: true,
   }),
-  ignoredFlag("container_ports_isolated_range", "string", undefined, "Range of ports to check, such as [0-35000]", {
-    optionalBuild: true,
-  }),
+  ignoredFlag(
+    "container_ports_isolated_range",
+    "string",
+    undefined,
+    "Range of ports in which listening ports are checked, such as [0-35000]",
+    {
+      optionalBuild: true,
+    },
+  ),
   ignoredFlag("network_cni_plugins_dir", "string", undefined, "Colon-separated list of CNI plugin directories"),
   ignoredFlag("network_cni_config_dir", "path", undefined, "Directory of CNI network configuration files"),
   ignoredFlag("network_cni_root_dir_persist", "bool", "false", "Keep CNI state across reboots"),

@@ -6,7 +6,7 @@ import type { ApiRequestEvent } from "@mesolite/marathon";
  */
 export function rejectionOnFullDisk(request: ApiRequestEvent, shortage: string | undefined): string | undefined {
   if (shortage === undefined || onlyRemoves(request)) return undefined;
-  return `No space to save state: ${shortage}. Nothing was changed. Free some space; until then you can only delete, kill tasks and scale to 0`;
+  return `No space to save state: ${shortage}. Nothing was changed. Free some space; until then, only deletions, task kills and scaling to 0 are accepted`;
 }
 
 function onlyRemoves({ method, path, body }: ApiRequestEvent): boolean {

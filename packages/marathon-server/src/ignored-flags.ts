@@ -182,7 +182,7 @@ export const ignoredFlags = [
   ignoredFlag("storage_execution_context_size", "int", undefined, "Number of threads for storage", { instead: singleThreaded }),
   ignoredFlag("max_queued_root_group_updates", "int", "500", "Maximum number of queued group updates", {
     hidden: true,
-    instead: "up to 1,000 changes are queued behind a slow change, and additional ones get status 503",
+    instead: "up to 1,000 changes are queued while a slow change is processed, and additional changes get status 503",
   }),
   ignoredFlag("instance_tracker_num_parallel_updates", "int", "16", "Number of instances saved concurrently", {
     hidden: true,
@@ -276,7 +276,7 @@ export const ignoredFlags = [
   ignoredFlag("enable_tracing", "bool", undefined, "Log internal calls (Marathon 0.15)", { hidden: true, instead: noTracing }),
   ignoredFlag("marathon_store_timeout", "int", undefined, "Timeout in milliseconds for a storage operation (Marathon 0.15)", {
     hidden: true,
-    instead: "Marathon responds to a change once it is stored, without a time limit",
+    instead: "Marathon waits without a time limit until a change is stored, and then responds",
   }),
   ignoredFlag("revive_offers_for_new_apps", "toggle", "true", "Revive offers when an app is created (Marathon 0.15)", {
     hidden: true,
@@ -294,7 +294,7 @@ export const ignoredFlags = [
     "int",
     "3000",
     "Timeout in milliseconds for storing tasks before they are launched (Marathon 0.15)",
-    { hidden: true, instead: "a task is launched once it is stored, without a time limit" },
+    { hidden: true, instead: "Marathon waits without a time limit until a task is stored, and then launches it" },
   ),
   ignoredFlag("max_tasks_per_offer_cycle", "int", "1000", "Maximum number of tasks launched per offer cycle (Marathon 0.15)", {
     hidden: true,

@@ -213,7 +213,8 @@ export class MarathonTerm implements Term {
     const agents = await listReservations(masterUrl, masterCredential && basicAuthorization(masterCredential)).catch(
       (error: unknown) => {
         const problem = `Cannot list the reservations at ${masterUrl}/slaves: ${(error as Error).message}`;
-        if (problem !== this.#listingProblem) log.warn(`${problem}. Unknown persistent volumes are found only through offers`);
+        if (problem !== this.#listingProblem)
+          log.warn(`${problem}. Marathon can discover unknown persistent volumes only when they appear in offers`);
         this.#listingProblem = problem;
         return undefined;
       },

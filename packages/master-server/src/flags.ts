@@ -130,7 +130,7 @@ export const masterFlags = [
     "recovery_agent_removal_limit",
     "string",
     "100%",
-    "Maximum percentage of agents that may fail to reregister after a failover. Above it, the master exits instead of removing them",
+    "Maximum percentage of agents that may fail to reregister after a failover. If more agents fail to reregister, the master exits instead of removing them",
     { alias: ["recovery_slave_removal_limit"], meaning: percentage },
   ),
   flag(
@@ -180,7 +180,7 @@ export const masterFlags = [
     "filter_gpu_resources",
     "bool",
     "true",
-    "Offer agents that have GPUs only to frameworks with the GPU_RESOURCES capability",
+    "If an agent has GPUs, offer its resources only to frameworks with the GPU_RESOURCES capability",
   ),
   flag(
     "offer_constraints_re2_max_program_size",

@@ -148,7 +148,8 @@ function rateLimitsOf(text: string | undefined): Pick<MasterFlags, "rateLimits">
   const { limits = [], aggregate_default_qps } = rateLimits;
   const principals = limits.map(({ principal }) => principal);
   const duplicate = principals.find((principal, i) => principals.indexOf(principal) !== i);
-  if (duplicate !== undefined) throw new StartError(`master: --rate_limits: principal '${duplicate}' has two limits`);
+  if (duplicate !== undefined)
+    throw new StartError(`master: --rate_limits: principal '${duplicate}' has two limits; remove one of them`);
   const wrong = [...limits.map(({ qps }) => qps), aggregate_default_qps].find((qps) => qps !== undefined && !(qps > 0));
   if (wrong !== undefined) throw new StartError(`master: --rate_limits: ${wrong} messages per second: expected more than 0`);
   return { rateLimits };

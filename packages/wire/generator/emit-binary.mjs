@@ -141,6 +141,7 @@ function readRepeated(field, tag, held, imports) {
  */
 function readMap(field, held, imports) {
   const value = field.kind === "message" ? `readEntry(r, ${imports.use(field.target, "read")})` : `readTextEntry(r)`;
-  if (field.kind !== "message" && field.kind !== "string") throw new Error(`${field.name}: maps hold messages or text`);
+  if (field.kind !== "message" && field.kind !== "string")
+    throw new Error(`${field.name}: unsupported map value type; only message and string values are supported`);
   return [`setEntry((${held} ??= {}), ${value});`];
 }

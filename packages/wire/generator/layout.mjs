@@ -26,7 +26,8 @@ const namespaces = [
 
 export function namespaceOf(file) {
   const matches = namespaces.filter(([prefix]) => file.startsWith(prefix));
-  if (matches.length === 0) throw new Error(`proto/${file}: no namespace; add a row to generator/layout.mjs`);
+  if (matches.length === 0)
+    throw new Error(`proto/${file}: no namespace is configured for this file; add a row to generator/layout.mjs`);
   return matches.sort((a, b) => b[0].length - a[0].length)[0][1];
 }
 

@@ -74,7 +74,8 @@ function describe(object, homes) {
 function describeField(field, homes) {
   const target = field.resolvedType;
   const label = field instanceof MapField ? "map" : field.repeated ? "repeated" : field.required ? "required" : "optional";
-  if (label === "map" && field.keyType !== "string") throw new Error(`${field.fullName}: only text keys are supported`);
+  if (label === "map" && field.keyType !== "string")
+    throw new Error(`${field.fullName}: unsupported map key type; only string keys are supported`);
   return {
     name: field.name,
     id: field.id,

@@ -64,7 +64,7 @@ export function containerEffects(
       const spec = isExecutor && tokens ? withToken(requested, tokens.tokenOf(requested)) : requested;
       const { containerId, taskId, uris } = spec;
       const fetched = uris.map(({ value }) => ` with ${value.replace(/\/\/[^/@]*@/, "//").slice(0, 200)}`).join(""); // Omits passwords.
-      watch(`launching ${containerId} for the task ${taskId}${fetched}`, launch(spec, attempt), ({ message }) =>
+      watch(`launching container ${containerId} for task ${taskId}${fetched}`, launch(spec, attempt), ({ message }) =>
         feed({ kind: "containerLaunchFailed", containerId, message }),
       );
     },

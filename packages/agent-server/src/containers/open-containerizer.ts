@@ -153,14 +153,17 @@ async function openLink({ isolation, runtimeDir, core, log }: AgentOptions): Pro
   const place = { runtimeDir, tag: ownerTag(core.workDir), hierarchy, root };
   if (!sharesLink(isolation.isolation)) {
     const given = await releaseLink(place);
-    if (!given.ok) log.warn(`Failed to remove the queueing discipline and rules of network/bandwidth: ${given.error}`);
+    if (!given.ok)
+      log.warn(`Failed to remove the queueing discipline and rules that the network/bandwidth isolator created: ${given.error}`);
     else if (given.value !== undefined)
-      log.info(`Restored the original queueing discipline of ${given.value}, because network/bandwidth is disabled`);
+      log.info(
+        `Restored the original queueing discipline of network interface ${given.value}, because the network/bandwidth isolator is disabled`,
+      );
     return undefined;
   }
   const taken = await acquireLink(place, link);
   if (!taken.ok) throw new StartError(`agent: --isolation=${isolation.isolation}: ${taken.error}`);
   const { name, speed } = taken.value.link;
-  log.info(`Containers share ${name}, ${Math.round(speed / 125_000)} Mbit/s`);
+  log.info(`Containers share the bandwidth of network interface ${name} (${Math.round(speed / 125_000)} Mbit/s)`);
   return new LinkShares(taken.value, link.rules, (message) => log.warn(message));
 }

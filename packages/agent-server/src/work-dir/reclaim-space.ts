@@ -24,7 +24,8 @@ export function withSpaceReclamation(store: Store, sandboxes: ReclaimableSandbox
     for (const path of paths) {
       tried.add(path);
       const error = await sandboxes.remove(path);
-      if (error === undefined) log.warn(`Removed the sandbox ${path}: there was no space to save state`);
+      if (error === undefined)
+        log.warn(`Removed the sandbox ${path} to free disk space, because the agent could not save its state`);
     }
   }
 

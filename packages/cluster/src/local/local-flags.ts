@@ -11,7 +11,7 @@ const managedFlags: ReadonlySet<string> = new Set(["zk", "master", "runtime_dir"
 export const ownLocalFlags = [
   flag("num_slaves", "int", "1", "Number of agents to start"),
   flag("ip", "string", "127.0.0.1", "IP address to listen on", { extraEnv: "LIBPROCESS_IP" }),
-  flag("port", "int", "5050", "Port of the master. The agents use the following ports"),
+  flag("port", "int", "5050", "Port of the master. The agents use the next consecutive port numbers"),
   flag("work_dir", "path", join(tmpdir(), "mesos/work"), "Directory for the persistent state of the master and the agents"),
 ] as const;
 

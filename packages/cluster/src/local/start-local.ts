@@ -31,7 +31,7 @@ async function start(flags: LocalFlags, log: Logger, cleanup: Cleanup): Promise<
   const port = flags.port;
   if (port < 0 || port + count > maxPort)
     throw new StartError(
-      `mesos-local: --port=${port}: expected a number up to ${maxPort - count}, because the agents use the following ports`,
+      `mesos-local: --port=${port}: expected a number up to ${maxPort - count}, because the agents use the port numbers directly above it`,
     );
   const masterSettings = daemonFlags(flags, "master", masterFlags, { ip, port: `${port}`, work_dir: `${dir}/master` });
   const master = await startMaster(await masterOptionsFromFlags(masterSettings, log));

@@ -86,7 +86,9 @@ async function agentsNeeded({ dir, agents }: UpOptions): Promise<number> {
 function moreAgents(requested: UpOptions, { agents }: UpOptions): readonly string[] {
   return agents === requested.agents
     ? []
-    : [`Started ${agents} agents instead of ${requested.agents}, because tasks from a previous run are still running on them.`];
+    : [
+        `Started ${agents} agents instead of ${requested.agents}, because the additional agents still have running tasks from a previous run.`,
+      ];
 }
 
 /** The code that reads credentials is loaded only if the user gives flags. */

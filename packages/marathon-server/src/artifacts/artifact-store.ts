@@ -152,7 +152,7 @@ async function makeInside(directory: string, inner: string): Promise<void> {
   try {
     await mkdir(inner, { recursive: true, mode: 0o750 });
   } catch {
-    throw new ArtifactProblem(409, "A parent of this path is an artifact, not a directory");
+    throw new ArtifactProblem(409, "Cannot store the artifact: a parent of its path is an artifact, not a directory");
   }
   const root = await realpath(directory);
   if (`${await realpath(inner)}/`.startsWith(`${root}/`)) return;

@@ -53,7 +53,9 @@ async function commitIfSpace(store: Store, puts: readonly Put[], log: Log): Prom
     return true;
   } catch (error) {
     if (!(error instanceof StoreError && error.fault === "full")) throw error;
-    log.error(`The disk is full, so the state is unchanged and any restore is canceled: ${error.message}`);
+    log.error(
+      `The disk is full, so Marathon's stored state was not changed and any requested restore is canceled: ${error.message}`,
+    );
     return false;
   }
 }

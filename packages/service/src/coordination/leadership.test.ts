@@ -79,7 +79,7 @@ test("logs a demotion as one WARN line with the reason and what happens next", a
   broken[0]?.(new StoreError("fenced", sessionEnd));
   await vi.waitFor(() => expect(broken).toHaveLength(2));
   expect(lines).toEqual([
-    `WARN This process is no longer the leader (${sessionEnd}). It discards its in-memory state and rejoins the election; no action is needed`,
+    `WARN This process is no longer the leader (${sessionEnd}). The process discards its in-memory state and rejoins the election; no action is needed`,
   ]);
   expect(onFatal).not.toHaveBeenCalled();
   await leadership.stop();

@@ -32,7 +32,7 @@ export interface LeadershipParts<T extends Term> {
   readonly onFatal: (message: string) => void;
 }
 
-const whatNext = "It discards its in-memory state and rejoins the election; no action is needed";
+const whatNext = "The process discards its in-memory state and rejoins the election; no action is needed";
 
 /** The delay before retrying after a failed attempt. */
 const retryMs = 1_000;
@@ -73,7 +73,7 @@ export class Leadership<T extends Term> {
   /** Gives up leadership and rejoins the election behind the waiting candidates. */
   abdicate(): void {
     this.#enqueue(async () => {
-      if (this.#current) await this.#deposed("it abdicated");
+      if (this.#current) await this.#deposed("it stepped down");
     });
   }
 
@@ -163,7 +163,7 @@ export class Leadership<T extends Term> {
     const current = this.#current;
     this.#current = undefined;
     if (!current) return;
-    await this.#tolerate("end the term cleanly", () => current.term.end());
+    await this.#tolerate("shut down the leader's components cleanly", () => current.term.end());
     await current.release();
   }
 

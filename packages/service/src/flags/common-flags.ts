@@ -17,7 +17,7 @@ export const loggingFlags = [
     "external_log_file",
     "path",
     undefined,
-    "Log file written by another program, such as a process supervisor, to show as this daemon's log",
+    "Log file to show as this daemon's log. Use it if another program, such as a process supervisor, writes the daemon's output to a file",
   ),
   ignoredFlag("logbufsecs", "int", "0", "Maximum number of seconds to buffer log messages. Mesolite never buffers them"),
   ignoredFlag("initialize_driver_logging", "bool", "true", "Let scheduler and executor drivers initialize logging"),

@@ -15,6 +15,6 @@ export function domainFlag(program: "master" | "agent", text: string | undefined
     throw new StartError(`${program}: --domain: expected JSON such as ${example}: ${(error as Error).message}`);
   }
   if (domain.fault_domain === undefined)
-    throw new StartError(`${program}: --domain: 'fault_domain' is missing, as in ${example}`);
+    throw new StartError(`${program}: --domain: 'fault_domain' is missing; expected JSON such as ${example}`);
   return domain;
 }

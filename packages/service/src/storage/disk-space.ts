@@ -50,7 +50,10 @@ export class DiskSpace {
     if (this.#isFull === (shortage !== undefined)) return shortage;
     this.#isFull = shortage !== undefined;
     if (shortage === undefined) this.#log.info(`The disk of ${this.#dir} has free space again`);
-    else this.#log.error(`The disk is full: ${shortage}. State is saved to reserved space while that lasts; free some space`);
+    else
+      this.#log.error(
+        `The disk is full: ${shortage}. State is saved to reserved disk space until that is used up too; free some space`,
+      );
     this.onChange();
     return shortage;
   }

@@ -9,7 +9,7 @@ const pause = "The update pauses until you promote it; the other instances keep 
 test("an update without canaries has no pause", () => {
   expect(textsOf({})).toEqual([
     "4 new instances start alongside the old ones",
-    "4 old instances stop, each when a new one is ready",
+    "4 old instances stop, each after its replacement is ready",
   ]);
 });
 

@@ -40,7 +40,7 @@ export const messages = catalogue({
     agentUnreachable: "The agent is unreachable",
     agentUnreachableText: "Sandboxes are stored on their agent. This page reloads automatically when the agent responds.",
     agentGone: "The agent is not registered",
-    agentGoneText: "The agent is unreachable or was removed. The sandbox may still exist in its --work_dir.",
+    agentGoneText: "The agent is unreachable or was removed. The sandbox may still exist in the agent's --work_dir.",
     unreadable: "The sandbox could not be read",
     fileGone: "This file or directory no longer exists",
     fileGoneText: "The task removed or renamed it, or its sandbox was removed.",

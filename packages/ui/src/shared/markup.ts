@@ -9,11 +9,14 @@ export function markup(node: ReactNode): string {
   if (node === null || node === undefined || typeof node === "boolean") return "";
   if (typeof node === "string" || typeof node === "number") return escaped(String(node));
   if (Array.isArray(node)) return node.map(markup).join("");
-  if (!isValidElement<Props>(node)) throw new TypeError("markup: neither text nor an element");
+  if (!isValidElement<Props>(node)) throw new TypeError("markup: cannot render a node that is neither text nor a React element");
   const { type, props } = node;
   if (type === Fragment) return markup(props.children);
   if (typeof type === "function") return markup(((type as Still<Props>).still ?? (type as (props: Props) => ReactNode))(props));
-  if (typeof type !== "string") throw new TypeError("markup: a component of a kind that needs React");
+  if (typeof type !== "string")
+    throw new TypeError(
+      "markup: cannot render this type of component without React; only function components and HTML elements are supported",
+    );
   const start = `<${type}${Object.entries(props).map(attribute).join("")}`;
   return empty.has(type) ? `${start}/>` : `${start}>${markup(props.children)}</${type}>`;
 }

@@ -13,7 +13,7 @@ function withoutCommands(cause: Cause): string {
   if (cause.kind === "waitsForPromotion")
     return "The canaries are running. The other instances are replaced after you promote the update, or after pauseSeconds if that is set.";
   if (cause.kind !== "waitsForData" || cause.why !== "missing") return cause.text;
-  return `The data of ${plural(cause.instances, "instance")} no longer exists on agent ${cause.host}. To start on an empty volume, delete the missing one.`;
+  return `The data of ${plural(cause.instances, "instance")} no longer exists on agent ${cause.host}. To start on an empty volume, delete the missing volume.`;
 }
 
 export const mismatchText = (mismatch: Mismatch): string => translate(mismatch, mismatch.text ?? mismatch.reason, zh.mismatch);

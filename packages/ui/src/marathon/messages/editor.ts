@@ -21,7 +21,7 @@ export const editorMessages = catalogue({
       id: { label: "ID", hint: "/group/name" },
       cmd: { label: "Command", hint: "python3 -m http.server $PORT0" },
       name: { label: "Name", hint: "web" },
-      endpoints: { label: "Endpoints", hint: "http, or http:80 with the port in the container" },
+      endpoints: { label: "Endpoints", hint: "http, or http:80 to set the container port" },
       volumeMounts: { label: "Shared volumes", hint: "shared=data" },
       image: { label: "Docker image", hint: "nginx:1.27" },
       containerPorts: { label: "Container ports", hint: "80, 443" },

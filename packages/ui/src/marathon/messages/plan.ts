@@ -17,7 +17,8 @@ export const planMessages = catalogue({
     nothingHappens: "No instance starts or stops.",
     stopsDeployment: "The deployment in progress is cancelled first.",
     planStartsNew: (n: number) => `${plural(n, "new instance")} ${n === 1 ? "starts" : "start"} alongside the old ones`,
-    planStopsOld: (n: number) => `${plural(n, "old instance")} ${n === 1 ? "stops" : "stop"}, each when a new one is ready`,
+    planStopsOld: (n: number) =>
+      `${plural(n, "old instance")} ${n === 1 ? "stops" : "stop"}, each after its replacement is ready`,
     bounds: (min: number, max: number) => `At least ${min} ready at all times; at most ${max} running`,
     planStarts: (n: number) => `${plural(n, "instance")} ${n === 1 ? "starts" : "start"}`,
     planStops: (n: number) => `${plural(n, "instance")} ${n === 1 ? "stops" : "stop"}`,

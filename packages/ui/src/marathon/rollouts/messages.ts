@@ -36,7 +36,8 @@ export const rolloutMessages = catalogue({
     notHealthyYet: "Not yet confirmed healthy",
     healthNotes: {
       never: "This version was never healthy. It is deployed like a new change, with any canaries and deadline that it defines.",
-      unknown: "This version never had an instance, or it is older than the last upgrade or import of Marathon.",
+      unknown:
+        "The health of this version is unknown: it never had an instance, or it predates the last upgrade or import of Marathon.",
     },
   },
   zh: {

@@ -28,15 +28,15 @@ export const volumeMessages = catalogue({
       missing: "Missing",
     } satisfies Record<VolumeState, string>,
     stateNotes: {
-      suspended: "Its owner was scaled down, and gets the data back when it is scaled up.",
+      suspended: "The app or pod that owns this volume was scaled down. It uses the data again when it is scaled up.",
       deleting: "The data is destroyed when the agent next offers the volume.",
-      missing: "The agent does not have this volume. Delete it to let its instance start on an empty one.",
+      missing: "The agent does not have this volume. Delete the volume so that its instance can start on a new, empty volume.",
     },
     retentionReasons: {
-      appRemoved: "A rollback or a group update removed its owner.",
-      restored: "The restored backup does not contain its instance.",
-      imported: "The import could not take over its instance.",
-      discovered: "Marathon found it on the agent and had no record of it.",
+      appRemoved: "A rollback or a group update removed the app or pod that owned this volume.",
+      restored: "The restored backup does not contain the instance that owned this volume.",
+      imported: "The instance that owned this volume could not be imported.",
+      discovered: "Marathon found this volume on the agent and had no record of it.",
     } satisfies Record<RetentionReason, string>,
     // Deleting a volume
     delete: "Delete",
@@ -48,7 +48,7 @@ export const volumeMessages = catalogue({
       `All data that ${owner} stored in "${path}" on this volume is destroyed. This cannot be undone.`,
     instanceIsRemoved: "The suspended instance is removed too. Any other volumes of that instance are retained.",
     recordIsRemoved:
-      "The agent does not have this volume, so Marathon removes its record. An instance that waits for it starts with an empty volume in its place, and keeps its other volumes.",
+      "The agent does not have this volume, so Marathon only removes its record of the volume. An instance that is waiting for the volume starts with an empty one instead, and keeps its other volumes.",
     // Plans
     planned: {
       delete: (n: number) => `${plural(n, "volume")} ${byCount(n, "is deleted with its", "are deleted with their")} data`,
@@ -60,7 +60,7 @@ export const volumeMessages = catalogue({
       delete: "This cannot be undone, not even by a rollback.",
       retain: "The data stays on the agent until its owner is created again or you delete the volume.",
       reuse: "Instances start with the existing data. To start without it, delete the volume first.",
-      skip: "This definition has another role, or no volume at that path. The data stays retained.",
+      skip: "The new definition uses a different role, or has no volume at that path. The data is still retained.",
     } satisfies Record<VolumeAction, string>,
     description: (path: string, owner: string, agent: string) => `"${path}" of ${owner} on ${agent}`,
     showAll: (n: number) => `Show all ${numberText(n)}`,

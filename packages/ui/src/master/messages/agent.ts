@@ -12,7 +12,7 @@ export const agentMessages = catalogue({
     drainWhat: (tasks: number) =>
       tasks === 0
         ? "No tasks are running on this agent. It accepts no new tasks until you reactivate it."
-        : `${tasks === 1 ? "Its task is" : `All ${tasks} tasks are`} stopped, and Marathon restarts its tasks on other agents. The agent accepts no new tasks until you reactivate it. A drain in progress cannot be cancelled.`,
+        : `${tasks === 1 ? "Its task is" : `All ${tasks} tasks are`} stopped, and Marathon restarts the tasks that it manages on other agents. The agent accepts no new tasks until you reactivate it. A drain in progress cannot be cancelled.`,
     grace: "Maximum grace period in seconds",
     graceDefault: "each task's own setting",
     deactivateTitle: (name: string) => `Deactivate ${name}`,

@@ -7,7 +7,7 @@ export const roleMessages = catalogue({
     edit: "Change",
     none: "–",
     editRole: (role: string) => `Role ${role}`,
-    weightHint: "A role of weight 2 gets twice the share of one of weight 1.",
+    weightHint: "A role with weight 2 gets twice the share of a role with weight 1.",
     quotaHint: "Leave a field empty for no guarantee or no limit. Running tasks are not affected.",
     save: "Save",
     forceQuota: "Force the quota even if it conflicts with cluster capacity or current usage",
