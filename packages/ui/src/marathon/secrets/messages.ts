@@ -32,7 +32,7 @@ const own = catalogue({
   zh: {
     secret: "密钥",
     setOne: "设置密钥",
-    noSecretYet: "还没有密钥。应用和作业引用保存在这里的密码和密钥：任何人都看不到它们的值。",
+    noSecretYet: "暂无密钥。可在此保存密码和密钥，并在应用和作业中引用。密钥的值不会显示。",
     changedAt: "设置于",
     cannotDecrypt: "无法解密：加密时使用的是另一把密钥",
     usedBy: "使用者",
@@ -42,7 +42,7 @@ const own = catalogue({
     replaceOf: (name) => `替换 ${name}`,
     remove: "删除",
     removeOf: (name) => `删除 ${name}`,
-    replaceTitle: (name) => `${name} 的新值`,
+    replaceTitle: (name) => `替换 ${name} 的值`,
     set: "设置",
     name: "名称",
     nameHint: "shop/db",
@@ -50,8 +50,8 @@ const own = catalogue({
     showValue: "显示输入内容",
     restartNeeded: (users) => `正在运行的任务在重启之前保留旧值：${users}。`,
     removeTitle: (name) => `删除 ${name}？`,
-    removePlan: "没有人能找回它的值。",
-    removeInUse: (users) => `${users} 正在使用它。运行中的任务继续运行；新任务会等待它被重新设置。`,
+    removePlan: "删除后，密钥的值无法恢复。",
+    removeInUse: (users) => `${users} 正在使用此密钥。运行中的任务不受影响，但新任务需等到密钥重新设置后才能启动。`,
   },
 });
 

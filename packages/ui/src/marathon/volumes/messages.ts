@@ -82,7 +82,7 @@ export const volumeMessages = catalogue({
     noVolumesOf: (id) => `${id} 没有持久卷。`,
     onlyPermitted: "列表只包含您拥有 view_apps 权限的应用和容器组。",
     notLoaded: "无法加载持久卷",
-    unsupported: "当前的 Marathon 主节点不提供 /v2/volumes。升级后即可在此查看和删除持久卷。",
+    unsupported: "当前的 Marathon 领导者不提供 /v2/volumes。升级后即可在此查看和删除持久卷。",
     states: { "in-use": "使用中", suspended: "已暂停", retained: "已保留", deleting: "删除中", missing: "缺失" },
     stateNotes: {
       suspended: "所有者已缩容，扩容时会重新使用这些数据。",

@@ -34,28 +34,28 @@ export const agentMessages = catalogue({
     registered: "Registered",
   },
   zh: {
-    searchAgents: "搜索主机、标识、属性",
+    searchAgents: "搜索主机、ID、属性",
     noAgents: "还没有代理节点注册。",
-    noSuchAgent: "主节点目前没有此标识的代理节点：它已失联或被移除。",
+    noSuchAgent: "没有以此 ID 注册的代理节点，该节点已失联或被移除。",
     drain: "排空",
     deactivate: "停用",
     reactivate: "重新启用",
     drainTitle: (name: string) => `排空 ${name}`,
     drainWhat: (tasks: number) =>
       tasks === 0
-        ? "那里没有任务运行。重新启用之前，它不会接收新任务。"
-        : `那里的 ${tasks} 个任务将被终止，Marathon 会在别处启动它自己的任务。重新启用之前不会有新任务。排空开始后无法撤销。`,
-    grace: "任务结束的最长时间（秒）",
+        ? "该节点上没有运行中的任务。重新启用之前，该节点不接受新任务。"
+        : `该节点上的 ${tasks} 个任务将被停止，Marathon 会在其他节点上重启由它管理的任务。重新启用之前，该节点不接受新任务。排空开始后无法取消。`,
+    grace: "最长宽限期（秒）",
     graceDefault: "按各任务的设置",
     deactivateTitle: (name: string) => `停用 ${name}`,
     deactivateWhat: (tasks: number) =>
-      `重新启用之前不会有新任务。${tasks === 0 ? "那里现在没有任务运行。" : `那里的 ${tasks} 个任务继续运行。`}`,
+      `重新启用之前，该节点不接受新任务。${tasks === 0 ? "该节点上没有运行中的任务。" : `现有的 ${tasks} 个任务继续运行。`}`,
     reactivateTitle: (name: string) => `重新启用 ${name}`,
-    reactivateWhat: "它的资源将重新被邀约，任务可能立即在那里启动。",
-    usage: "容器的实际用量",
+    reactivateWhat: "该节点的资源将重新参与分配，任务可能会立即在该节点上启动。",
+    usage: "资源用量",
     usageOf: (kind: string) => `${kind}，最近 2 分钟`,
-    noUsage: "那里没有可测量的容器。",
-    usageFailed: "代理节点没有给出容器的用量",
+    noUsage: "没有运行中的容器，暂无用量数据。",
+    usageFailed: "无法加载代理节点的资源用量",
     nothingReserved: "此节点上没有预留资源。",
     resource: "资源",
     amount: "数量",

@@ -25,11 +25,11 @@ export const overviewMessages = catalogue({
   },
   zh: {
     by: "按",
-    hoverHint: "将鼠标移到任务上，可看到其应用的所有任务",
+    hoverHint: "将鼠标悬停在任务上，可在所有节点上高亮其所属应用",
     hovered: (name: string, tasks: string, agents: string) => `${name}：${tasks}，位于 ${agents}`,
     topologyLabel: (agents: string, kind: string) => `${agents}，按${kind}显示占用情况。“代理节点”页面以表格形式显示相同内容。`,
     attention: "需要关注",
-    noProblems: "没有：所有节点在线，所有任务正常。",
+    noProblems: "所有节点均已连接，没有不健康或反复失败的任务。",
     andMore: (n: string) => `以及另外 ${n} 项`,
     noFramework: "没有已注册的框架。",
     unreachableFor: (name: string, time: string, tasks: number) =>
@@ -40,6 +40,6 @@ export const overviewMessages = catalogue({
     frameworkAway: (name: string) => `${name} 没有调度器；其任务继续运行`,
     heldLong: (name: string, cpus: string, time: string) => `${name} 在邀约中占用 ${cpus} 个 CPU 已 ${time}`,
     drainingAgent: (name: string, tasks: number) => `${name} 正在等待 ${tasks} 个任务结束`,
-    drainedAgent: (name: string) => `${name} 已清空，不再接收任务`,
+    drainedAgent: (name: string) => `${name} 已排空，不再接受任务`,
   },
 });
