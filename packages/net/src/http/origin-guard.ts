@@ -12,7 +12,7 @@ export interface OriginGuardOptions {
  * Protects an unauthenticated server on a developer's machine from malicious web pages. The guard responds with 403 if the Host
  * header is unknown (DNS rebinding), or if a browser marks the request as cross-site.
  *
- * Other clients are not affected: they do not send the cross-site headers. A request without a Host header is allowed, because
+ * Clients other than browsers do not send the cross-site headers. A request without a Host header is allowed, because
  * browsers always send one, whereas HTTP/1.0 health checks from load balancers do not. The port in the Host header is ignored,
  * because a local tunnel or proxy has its own port, and a web page cannot choose that port.
  */
