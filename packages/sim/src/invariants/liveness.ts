@@ -51,8 +51,7 @@ const maxOfferWaitMs = 60_000;
  * Checks at quiescence that a framework that wants offers gets them, and that it receives a terminal update for each of its
  * tasks.
  * @param agentIds the IDs of the live agents. If the record of an agent's first registration is lost from its disk,
- * it returns
- * under a new ID. The old ID stays unreachable, and so do its tasks.
+ * the agent returns under a new ID. The old ID stays unreachable, and so do its tasks.
  * @param isRemoved whether any master has removed the framework. The framework may then resubscribe to a second master, while a
  * delayed message from the first master makes an agent kill the framework's tasks silently. The second master keeps tracking
  * those tasks until the agent reregisters.
