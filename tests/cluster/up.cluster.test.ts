@@ -175,7 +175,7 @@ test("agents with running tasks are restarted even if fewer agents are requested
     await running.stop("SIGINT");
     running = up();
     await running.waitForOutput("Ctrl-C ends it");
-    expect(running.output()).toContain("Started 2 agents instead of 1, because tasks from a previous run");
+    expect(running.output()).toContain("Started 2 agents instead of 1, because the additional agents still have running tasks");
     await running.stop("SIGINT");
     expect(running.output()).toContain("1 task keeps running");
     running = up();
