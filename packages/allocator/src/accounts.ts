@@ -16,7 +16,10 @@ import { makeSplit, type Split, splitOf } from "./split.ts";
 
 // Resource accounting. Every change to free resources, holdings, shares and headroom goes through this module.
 
-/** Allocates part of an agent to a client. `split` is `resources` without the allocation role. */
+/**
+ * Allocates part of an agent's resources to a client (a framework in one role). `split` is `resources` without the allocation
+ * role.
+ */
 export function take(pool: Pool, agent: number, client: number, resources: Resources, split: Split, nowMs: number): void {
   takeFree(pool, agent, split);
   hold(pool, agent, client, resources, split, nowMs);
@@ -83,8 +86,9 @@ export function releaseResources(pool: Pool, agent: number, client: number, reso
 }
 
 /**
- * Returns the part of the released resources that the client actually holds. A port used by two of its tasks counts only once.
- * This can happen when two successive leaders each launched one of the tasks and the next leader learns of both.
+ * Returns the part of the released resources that the client actually holds. A port that two of the client's tasks use is held
+ * only once. Two tasks can share a port if successive leading masters each launched one of them, and a later leader learns of
+ * both.
  */
 function heldOf(pool: Pool, agent: number, client: number, holding: Holding, resources: Resources): Resources {
   if (containsResources(holding.resources, resources)) return resources;
@@ -123,7 +127,8 @@ function makeFree(pool: Pool, agent: number, split: Split): void {
   accumulate(pool.headroom, split.quota);
 }
 
-// Reuses the total's array once all resources are free again, so that filters can compare by identity.
+// Adds released extras (ports, reservations and so on) back to the free ones. Once all of them are free again, returns the array
+// from the agent's total, so that offer filters can compare arrays by identity.
 function restoreExtras(pool: Pool, agent: number, extras: Resources, split: Split): Resources {
   const sum = addResources(extras, split.extras);
   const total = (pool.agents.totalSplits[agent] as Split).extras;
@@ -131,8 +136,8 @@ function restoreExtras(pool: Pool, agent: number, extras: Resources, split: Spli
 }
 
 /**
- * Whether clients hold more than the agent has (its total shrank, or two clients hold the same port). If so, released resources
- * do not always become free.
+ * Whether clients hold more resources than the agent has, because its total shrank or two clients hold the same port. On such an
+ * agent, released resources do not always become free.
  */
 function isOvercommitted(pool: Pool, agent: number): boolean {
   return pool.overcommitted.has(agent);

@@ -65,7 +65,10 @@ function countReservations(pool: Pool, resources: Resources, factor: 1 | -1): vo
 export interface AgentChange {
   readonly total?: Resources;
   readonly traits?: AgentTraits;
-  /** Clears all filters for the agent, because frameworks may have declined it for its old attributes. */
+  /**
+   * Set this to clear all offer filters for the agent, because frameworks may have declined the agent based on its old
+   * attributes.
+   */
   readonly attributesChanged?: boolean;
 }
 
@@ -80,7 +83,7 @@ export function updateAgent(pool: Pool, id: string, change: AgentChange): void {
 /** A reservation or volume operation that converts resources held by a framework and changes the agent's total accordingly. */
 export interface HeldConversion {
   readonly frameworkId: string;
-  /** Carries allocation roles, like all held resources. */
+  /** The resources before the conversion. Like all held resources, they carry allocation roles. */
   readonly consumed: Resources;
   readonly converted: Resources;
   /** The agent's total after the conversion. */
@@ -91,7 +94,7 @@ export function convertHeld(pool: Pool, id: string, change: HeldConversion, nowM
   const { frameworkId, consumed, converted, total } = change;
   const agent = must(pool.agents.rowOf(id), `agent ${id} in the allocator`);
   const framework = must(pool.frameworks.get(frameworkId), `framework ${frameworkId} in the allocator`);
-  holdUsed(pool, agent, frameworkId, converted, nowMs); // Add first, so that the holding is never empty and keeps its start time.
+  holdUsed(pool, agent, frameworkId, converted, nowMs); // Add before releasing, so that the holding is never empty and keeps its start time.
   for (const [role, part] of allocationsByRole(consumed))
     releaseResources(pool, agent, clientOf(pool, framework, role), part, false);
   changeTotal(pool, agent, total);

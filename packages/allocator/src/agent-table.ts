@@ -28,7 +28,10 @@ export interface AgentTraits {
   readonly region: string | undefined;
 }
 
-/** Agents indexed by row. Free plain scalars are stored in columns, everything else in parallel arrays. */
+/**
+ * The table of all agents, with one row per agent. Free plain scalars (see `Split`) are stored in columns, and everything else in
+ * parallel arrays.
+ */
 export class AgentTable {
   readonly free = new Columns();
   readonly ids: (string | undefined)[] = [];
@@ -37,7 +40,7 @@ export class AgentTable {
   readonly totalSplits: Split[] = [];
   /** Free resources other than plain scalars. */
   readonly extras: Resources[] = [];
-  /** An agent usually has only a few holdings, so scanning a list is faster than a map lookup. */
+  /** The holdings on each agent. An agent usually has only a few, so scanning a list is faster than a map lookup. */
   readonly holdings: Holding[][] = [];
   readonly lastOffered: (OfferedPart | undefined)[] = [];
   readonly active: boolean[] = [];
@@ -45,13 +48,16 @@ export class AgentTable {
   readonly hasShared: boolean[] = [];
   /** Shared volumes offered in the current round; undefined between rounds. */
   readonly offeredShared: (Resources | undefined)[] = [];
-  /** The pool version at which the agent last gained offerable resources. */
+  /** The value of `Pool.version` when the agent last gained resources that can be offered. */
   readonly grownAt: number[] = [];
-  /** The pool version of the last round that evaluated the agent for all clients. */
+  /** The value of `Pool.version` in the last round that evaluated the agent for all clients. */
   readonly lookedAt: number[] = [];
   /** Whether quota withheld resources when the agent was last evaluated. */
   readonly heldBack: boolean[] = [];
-  /** Whether new free resources are offered immediately. Declined resources wait for the next batch round. */
+  /**
+   * Whether the agent has newly freed resources that should be offered immediately. Declined resources instead wait for the next
+   * periodic (batch) round.
+   */
   readonly urgent: boolean[] = [];
   private readonly rowsById = new Map<string, number>();
   private readonly vacant: number[] = [];

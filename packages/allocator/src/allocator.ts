@@ -15,20 +15,22 @@ import { type Allocation, type RoundRequest, runRound } from "./round.ts";
 
 export interface AllocateRequest extends Selection {
   readonly nowMs: number;
-  /** Shuffles the agents once per stage and drives the random sorters. */
+  /** The source of randomness for the random sorters, and for shuffling the agents once per allocation stage. */
   readonly random: Random;
 }
 
 /**
- * Decides which framework is offered which resources. Implements hierarchical Dominant Resource Fairness with weights, quota,
- * reservations and filters, modeled on Mesos's HierarchicalDRF allocator. It is synchronous and has no clock or random source;
- * the caller decides when a round runs.
+ * Decides which resources are offered to which framework. Implements hierarchical Dominant Resource Fairness with weights, quota,
+ * reservations and filters, modeled on Mesos's HierarchicalDRF allocator. The allocator is synchronous and has no clock or random
+ * source; the caller decides when an allocation round runs.
  *
- * With random sorters, the order of clients is drawn again for every agent.
+ * A "client" is a framework in one of its roles. With random sorters, the clients are shuffled again for every agent.
  *
- * Deliberate differences from Mesos: a round evaluates only agents affected by a change, and quota consumed by frameworks in
- * sub-roles counts immediately instead of from the next round. As in Mesos, quota applies to top-level roles, a limit is not
- * enforced on frameworks in their sub-roles, and shared volumes count once per framework and agent.
+ * There are two deliberate differences from Mesos. A round evaluates only the agents that a change affects. Quota that frameworks
+ * in sub-roles consume counts immediately instead of from the next round.
+ *
+ * As in Mesos, quota applies to top-level roles, a role's limit is not enforced on frameworks in its sub-roles, and shared
+ * volumes count once per framework and agent.
  */
 export class Allocator {
   private readonly pool: Pool;
@@ -84,12 +86,12 @@ export class Allocator {
     frameworks.setFrameworkActive(this.pool, frameworkId, active, nowMs);
   }
 
-  /** An empty list means all of the framework's roles. */
+  /** Stops offers to the framework for the given roles. An empty list means all of the framework's roles. */
   suppress(frameworkId: string, roles: readonly string[], nowMs: number): void {
     frameworks.suppress(this.pool, frameworkId, roles, nowMs);
   }
 
-  /** An empty list means all of the framework's roles. */
+  /** Resumes offers to the framework for the given roles. An empty list means all of the framework's roles. */
   revive(frameworkId: string, roles: readonly string[]): void {
     frameworks.revive(this.pool, frameworkId, roles);
   }
@@ -103,7 +105,7 @@ export class Allocator {
     for (const [role, weight] of weights) this.pool.roles.setWeight(role, weight);
   }
 
-  /** Empty guarantees and limits remove the quota. */
+  /** Sets a role's quota. A quota without guarantees and limits removes the role's quota. */
   updateQuota(role: string, quota: Quota): void {
     this.pool.roles.setQuota(role, quota);
     noteQuotaChange(this.pool);
@@ -140,17 +142,20 @@ export class Allocator {
     return runRound(this.pool, request);
   }
 
-  /** Whether an urgent round has anything to evaluate. */
+  /** Whether any change should be evaluated immediately instead of waiting for the next periodic (batch) round. */
   get hasUrgentWork(): boolean {
     return this.pool.urgent && !this.paused;
   }
 
-  /** Whether a sliced round has slices left. See `maxEvaluations`. */
+  /** Whether a round was split into slices and has not finished yet. See `maxEvaluations`. */
   get isRoundInProgress(): boolean {
     return this.pool.rest !== undefined && !this.paused;
   }
 
-  /** See {@link explain}. Must not change state: queries are not replayed, and a replayed master has to reach the same state. */
+  /**
+   * See {@link explain}. This method must not change state: queries are not recorded, and replaying a master's recording has to
+   * reproduce the same state.
+   */
   explain(request: ExplainRequest, nowMs: number): readonly RoleExplanation[] | undefined {
     return explain(this.pool, request, nowMs);
   }

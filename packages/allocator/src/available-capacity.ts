@@ -19,19 +19,25 @@ export interface CapacityRequest {
 export interface AvailableCapacity {
   /** The resources free for the role on each agent, before quota. Empty for an agent that is fully allocated. */
   readonly agents: readonly { readonly agentId: string; readonly resources: Resources }[];
-  /** The number of agents that would not be offered regardless of their free resources, by reason. */
+  /** The number of agents that are excluded from offers no matter what resources they have free, grouped by reason. */
   readonly excluded: Readonly<Partial<Record<Exclusion, number>>>;
-  /** The role's remaining quota limit across all agents, by scalar name. Resources without a limit are omitted. */
+  /**
+   * How much more the role may consume across all agents before it reaches its quota limit, by resource name. Resources without a
+   * limit are omitted.
+   */
   readonly limitLeft: AmountsByName;
-  /** The amounts usable without consuming the headroom for other roles' guarantees. Unrestricted resources are omitted. */
+  /**
+   * How much the role can use without taking resources that are set aside for other roles' guarantees (the headroom).
+   * Unrestricted resources are omitted.
+   */
   readonly headroomLeft: AmountsByName;
   /** The cursor for the next page; absent on the last page. */
   readonly next?: number;
 }
 
 /**
- * Evaluates agents as a round would, but without filters and without quota, which applies to the cluster-wide sum. Does not
- * change state.
+ * Evaluates agents as an allocation round would, but ignores filters and quota. Quota is left out because it limits the
+ * cluster-wide sum rather than a single agent. Does not change state.
  */
 export function availableCapacity(
   pool: Pool,
@@ -62,7 +68,7 @@ export function availableCapacity(
   return { agents, excluded, ...quotaLeft(pool, node), ...(end < pool.agents.rows ? { next: end } : {}) };
 }
 
-/** The verdicts that do not depend on how much is free. */
+/** The reasons for not offering an agent that do not depend on its free resources. */
 const exclusions = ["agentInactive", "constraint", "gpus", "region", "multiRole", "hierarchicalRole"] as const;
 
 type Exclusion = (typeof exclusions)[number];

@@ -3,8 +3,9 @@ import type { Pool, RestOfRound } from "./pool.ts";
 /** Selects the agents that a round evaluates. */
 export interface Selection {
   /**
-   * "all" is the batch round, which covers every change. "urgent" covers only changes that should not wait for the batch: added
-   * or updated agents, resources that were freed rather than declined, and frameworks that subscribed or revived.
+   * "all" is the periodic (batch) round, which handles every change. "urgent" handles only the changes that should not wait for
+   * that round: added or updated agents, resources that were freed rather than declined, and frameworks that subscribed or
+   * revived.
    */
   readonly scope: "urgent" | "all";
   /**
@@ -15,10 +16,16 @@ export interface Selection {
   readonly maxEvaluations?: number;
 }
 
-/** The cost of visiting an agent and building its offer, in evaluations. */
+/**
+ * The fixed cost of visiting an agent and building its offer. The unit is the time needed to evaluate one framework for one
+ * agent.
+ */
 export const evaluationsPerAgent = 20;
 
-/** Returns the rows of changed agents that have free resources, in the order used by the first stage. */
+/**
+ * Returns the rows of the agents that have changed and have free resources, in the order in which the first allocation stage
+ * visits them.
+ */
 export function candidatesOf(pool: Pool, { scope, maxEvaluations }: Selection, arrange: (rows: number[]) => void): number[] {
   if (maxEvaluations === undefined && pool.rest !== undefined) abandonSlicedRound(pool);
   if (pool.rest === undefined) {
@@ -49,7 +56,10 @@ function changedAgents(pool: Pool, scope: Selection["scope"]): number[] {
   return rows;
 }
 
-/** Checks each row again, because it may have been evaluated, exhausted or reassigned to another agent since the round began. */
+/**
+ * Returns the next agents of a round that was split into slices. Each row is checked again, because since the round began its
+ * agent may have been evaluated, fully allocated or replaced by another agent.
+ */
 function takeSlice(pool: Pool, rest: RestOfRound, maxAgents: number): number[] {
   const slice: number[] = [];
   while (rest.next < rest.rows.length && slice.length < maxAgents) {
@@ -67,7 +77,10 @@ export function requeueAgents(pool: Pool, agents: readonly number[]): void {
   pool.rest = { rows: [...agents, ...later], next: 0 };
 }
 
-/** Abandons a sliced round because an unsliced one was requested, and forces that round to scan all agents. */
+/**
+ * Abandons a partly finished round because the caller requested a round without slices. The new round is forced to scan all
+ * agents.
+ */
 function abandonSlicedRound(pool: Pool): void {
   pool.rest = undefined;
   pool.changed = true;
@@ -80,7 +93,9 @@ function needsEvaluation(pool: Pool, row: number): boolean {
   return hasGrown(pool, row) || pool.widenedAt > evaluatedAt;
 }
 
-/** Whether a change affects the agent itself, in which case it is evaluated for all clients. */
+/**
+ * Whether the agent itself was affected by a change since its last evaluation. Such an agent is evaluated again for all clients.
+ */
 export function hasGrown(pool: Pool, row: number): boolean {
   const { agents } = pool;
   const evaluatedAt = agents.lookedAt[row] as number;

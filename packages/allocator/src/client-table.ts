@@ -3,8 +3,8 @@ import type { RoleNode } from "./role-tree.ts";
 import { ShareTable } from "./share-table.ts";
 
 /**
- * Alternative minimum amounts; an offer must satisfy at least one. `resource` is `unknownResource` until some agent has that
- * resource.
+ * Alternative sets of minimum amounts. An offer must satisfy at least one set. `resource` is `unknownResource` as long as no
+ * agent has a resource of that name.
  */
 export type MinAllocatable = readonly (readonly (readonly [resource: number, millis: number, name: string])[])[];
 
@@ -14,7 +14,7 @@ export class ClientTable extends ShareTable {
   readonly node: RoleNode[] = [];
   /** Whether the client takes part in rounds: the framework is active, and the role is subscribed and not suppressed. */
   readonly enlisted: boolean[] = [];
-  /** The pool version at which the client last became eligible for more resources. */
+  /** The value of `Pool.version` when the client last became eligible for more resources. */
   readonly widenedAt: number[] = [];
   readonly minAllocatable: MinAllocatable[] = [];
   /** The number of agents on which the client holds resources. */

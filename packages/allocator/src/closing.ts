@@ -4,14 +4,18 @@ import type { QuotaState } from "./consider.ts";
 import { surplus } from "./consider.ts";
 
 /**
- * Tracks closed clients: those that quota excludes from all further offers in this round, on any agent. The role's remaining
- * limit or the remaining headroom is below the minimum allocatable resources, and both only shrink during a round. Closed clients
- * are removed from the sort orders until the round finishes, so thousands of roles at their limit add no cost per agent.
+ * Tracks closed clients. A client (a framework in one role) is closed when quota rules out any further offer to it in this round,
+ * on any agent. That happens when the role's remaining limit or the remaining headroom falls below the minimum allocatable
+ * resources; neither can grow during a round. Closed clients are removed from the sort orders until the round finishes, so
+ * thousands of roles at their limit add no cost per agent.
  */
 export class Closing {
   readonly #pool: Pool;
   readonly #closed: number[] = [];
-  /** Names of resources whose non-quota amounts could still satisfy a closed client's minimum. */
+  /**
+   * The resource names in the closed clients' minimum allocatable resources. An agent that has reserved or revocable resources
+   * with these names may still satisfy a closed client.
+   */
   readonly #names = new Set<string>();
 
   constructor(pool: Pool) {
@@ -23,8 +27,8 @@ export class Closing {
   }
 
   /**
-   * Called after quota reduced the client's offer. Closes the client if no agent can satisfy its minimum, and returns whether it
-   * did.
+   * Called after quota has reduced a client's offer. If the remaining quota is below the client's minimum allocatable resources,
+   * excludes (closes) the client for the rest of the round. Returns whether the client was closed.
    */
   tryClose(quota: QuotaState, client: number): boolean {
     const node = this.#pool.clients.node[client] as RoleNode;
@@ -40,7 +44,10 @@ export class Closing {
     return true;
   }
 
-  /** Call before visiting an agent. Quota does not limit reserved or revocable resources, so they may satisfy closed clients. */
+  /**
+   * Call before visiting an agent. Reopens the closed clients if the agent may have reserved or revocable resources for them,
+   * because quota does not limit such resources.
+   */
   reopenFor(agent: number): void {
     if (this.any && this.#pool.agents.extras[agent]!.some((extra) => this.#names.has(extra.name))) this.reopenAll();
   }

@@ -1,6 +1,9 @@
 import type { Amounts } from "./resource-index.ts";
 
-/** One Float64Array per resource and one cell per row, so that thousands of agents can be compared without touching an object. */
+/**
+ * A table of amounts with one Float64Array per resource, indexed by row. It allows thousands of agents to be compared without
+ * accessing any objects.
+ */
 export class Columns {
   readonly columns: Float64Array[] = [];
   private rows = 64;

@@ -21,7 +21,8 @@ import type { RoleNode } from "./role-tree.ts";
 import { isQuotaScalar } from "./split.ts";
 
 /**
- * Why an agent's resources are or are not offered to a framework in a role. Rounds and explanations both get it from `consider`.
+ * Why an agent's resources are or are not offered to a framework in a role. Allocation rounds and `explain` both use `consider`
+ * to compute this result.
  */
 export type Verdict =
   | "offer"
@@ -31,7 +32,7 @@ export type Verdict =
   | "gpus" // The agent has GPUs and the framework does not declare GPU_RESOURCES.
   | "region" // The agent is in a remote region and the framework is not REGION_AWARE.
   | "incapable" // The free resources are shared, revocable or refined, and the framework lacks that capability.
-  | "guarantee" // First stage only: the agent has nothing that counts toward the role's guarantee.
+  | "guarantee" // The agent has nothing that counts toward the role's guarantee (first allocation stage only).
   | "quotaLimit" // The role's quota limit leaves too little to offer.
   | "headroom" // The resources are withheld for unsatisfied guarantees of other roles.
   | "multiRole" // The framework is MULTI_ROLE and the agent is too old to support that.
@@ -85,7 +86,10 @@ export function makeEvaluation(pool: PoolView): Evaluation {
   return { want: new Float64Array(pool.names.names.length), extras: [], clippedBy: undefined, filter: undefined };
 }
 
-/** Evaluates one agent for one client. If the verdict is "offer", `evaluation` holds the resources to offer. */
+/**
+ * Evaluates one agent for one client (a framework in one role). If the result is "offer", `evaluation` holds the resources to
+ * offer.
+ */
 export function consider(pool: PoolView, quota: QuotaState, agent: number, client: number, evaluation: Evaluation): Verdict {
   const { agents, clients } = pool;
   const node = clients.node[client] as QuotaHolder;
@@ -128,7 +132,7 @@ function loadFree(pool: PoolView, agent: number, evaluation: Evaluation): boolea
   return any;
 }
 
-/** Whether there are only unreserved ranges and sets, such as ports, which any client may be offered. */
+/** Whether `extras` contains only unreserved ranges and sets, such as ports. These may be offered to any client. */
 function isSimple(extras: Resources): boolean {
   for (const extra of extras) {
     if (extra.type === "SCALAR" || isReserved(extra) || isRevocable(extra) || isShared(extra)) return false;
@@ -176,8 +180,8 @@ function isAllZero(want: Float64Array): boolean {
 }
 
 /**
- * Reduces unreserved, non-revocable scalars to what quota allows. Returns false in the first stage if nothing counts toward the
- * guarantee.
+ * Reduces the unreserved, non-revocable scalars in `evaluation` to what quota allows. In the first allocation stage, returns
+ * false if none of them counts toward the role's guarantee.
  */
 function clip(pool: PoolView, quota: QuotaState, node: QuotaHolder, evaluation: Evaluation): boolean {
   const limited = node.limit.length > 0;
@@ -200,7 +204,9 @@ function clip(pool: PoolView, quota: QuotaState, node: QuotaHolder, evaluation: 
   return useful;
 }
 
-/** Returns the amount that can be allocated beyond guarantees without endangering those of other roles. */
+/**
+ * Returns how much of a resource can be allocated beyond a role's own guarantee while leaving enough for other roles' guarantees.
+ */
 export function surplus(pool: PoolView, quota: QuotaState, r: number): number {
   if (quota.required.length === 0) return Number.POSITIVE_INFINITY;
   return Math.max(0, (pool.headroom[r] ?? 0) - (quota.required[r] ?? 0));
@@ -214,7 +220,10 @@ export function extraAmount(extras: Resources, name: string): number {
   return millis;
 }
 
-/** Reduces a resource to `allowed`, keeping plain scalars first and then disks. An indivisible disk is kept whole or dropped. */
+/**
+ * Reduces the offered amount of a resource to `allowed`. Plain scalars are kept in preference to disks. An indivisible disk is
+ * either kept whole or dropped.
+ */
 function cut(evaluation: Evaluation, r: number, name: string, allowed: number): void {
   const plain = Math.min(evaluation.want[r] as number, allowed);
   evaluation.want[r] = plain;

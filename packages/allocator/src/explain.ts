@@ -9,7 +9,10 @@ import { isUnsatisfied, requiredHeadroom } from "./guarantees.ts";
 import { type OfferChange, smallestChanges } from "./smallest-changes.ts";
 import { joinAllocated } from "./split.ts";
 
-/** Kept small because each listed agent requires a search for the changes that would unblock it. */
+/**
+ * The default number of agents to list. It is small because each listed agent requires a search for the changes that would allow
+ * an offer.
+ */
 const defaultAgentLimit = 25;
 
 /** Why a framework gets no offers in a role, regardless of the agent. Times are epoch milliseconds. */
@@ -26,7 +29,10 @@ export interface Holder {
   readonly sinceMs: number;
 }
 
-/** Accounts for the agent's other resources: they are either held, or free but reserved for other roles. */
+/**
+ * Explains why the rest of the agent's resources are unavailable: they are either held by frameworks, or free but reserved for
+ * other roles.
+ */
 export interface UnavailableResources {
   readonly holders: readonly Holder[];
   readonly reservedFor: readonly string[];
@@ -51,8 +57,8 @@ export type AgentReason =
   | { readonly kind: "hierarchicalRole" }
   | { readonly kind: "filtered"; readonly sinceMs: number; readonly untilMs: number }
   /**
-   * `ahead` other clients would be offered the agent earlier, because of their share or a guarantee. `first` is the first of
-   * them.
+   * `ahead` is the number of other clients that would be offered the agent earlier, because of their share or a guarantee.
+   * `first` is the first of those clients.
    */
   | ({ readonly kind: "wouldBeOffered"; readonly resources: Resources } & QueuePosition);
 
@@ -67,12 +73,18 @@ export interface RoleExplanation {
   readonly role: string;
   /** Set when no agent can be offered at all, in which case `agents` is empty. */
   readonly reason: RoleReason | undefined;
-  /** The framework's dominant share within the role, and the role's own, each divided by its weight. */
+  /**
+   * `share` is the framework's dominant share within the role, and `roleShare` is the role's dominant share. Each is divided by
+   * its weight.
+   */
   readonly share: number;
   readonly roleShare: number;
   /** The number of agents for each reason. */
   readonly counts: Readonly<Partial<Record<AgentReason["kind"], number>>>;
-  /** The requested agent, or up to `limit` agents picked round-robin across reasons so that rare reasons are included. */
+  /**
+   * The requested agent, or otherwise up to `limit` agents. They are picked from each reason in turn, so that rare reasons are
+   * included.
+   */
   readonly agents: readonly AgentExplanation[];
 }
 
@@ -151,7 +163,7 @@ function interleave(lists: readonly (readonly number[])[], limit: number): numbe
   return rows;
 }
 
-/** Must be called right after evaluating the agent, because it reads that result from `look`. */
+/** Must be called right after the agent is evaluated, because it reads the result from `context.evaluation`. */
 function explainAgent(context: ExplainContext, row: number, kind: AgentReason["kind"]): AgentExplanation {
   const { pool, nowMs, quota, client } = context;
   const reason = detail(context, row, kind);
@@ -185,7 +197,10 @@ function agentVerdict({ pool, world, quota, client, evaluation }: ExplainContext
   return pool.agents.active[row] === true ? consider(world, quota, row, client, evaluation) : "agentInactive";
 }
 
-/** Tries the first stage of a round too, because headroom does not restrict what the role needs for its own guarantee. */
+/**
+ * Evaluates the agent, starting with the guarantees stage as a round does. That stage matters because headroom does not restrict
+ * what a role needs for its own guarantee.
+ */
 function firstVerdict(context: ExplainContext, row: number): Verdict | "agentInactive" {
   const verdict = agentVerdict({ ...context, quota: { ...context.quota, stage: "guarantees" } }, row);
   return verdict === "offer" || verdict === "agentInactive" ? verdict : agentVerdict(context, row);
@@ -236,7 +251,7 @@ function holdersOf(pool: Pool, row: number): Holder[] {
   }));
 }
 
-/** Returns the roles that have free reservations on the agent which `role` cannot use. */
+/** Returns the roles for which the agent has free reserved resources that `role` cannot use. */
 function reservedForOthers(pool: Pool, row: number, role: string): string[] {
   const others = freeSplit(pool, row).extras.filter((extra) => !isAllocatableTo(extra, role));
   return [...new Set(others.map((extra) => extra.reservations?.at(-1)?.role).filter((other) => other !== undefined))];
@@ -257,7 +272,7 @@ function numbersOf(pool: Pool, amounts: readonly number[]): Amounts {
   return Object.fromEntries([...pool.names.quantitiesOf(amounts)].map(([name, millis]) => [name, fromMillis(millis)]));
 }
 
-/** Unlike `numbersOf`, keeps limits of 0. */
+/** Returns the role's quota limits by resource name. Unlike `numbersOf`, it keeps limits of 0. */
 function limitOf(pool: Pool, node: RoleNode): Amounts {
   const limits = node.limit.map((millis, r) => [pool.names.names[r] as string, fromMillis(millis)] as const);
   return Object.fromEntries(limits.filter(([, amount]) => Number.isFinite(amount)));

@@ -26,7 +26,7 @@ export function clientOf(pool: Pool, framework: Framework, role: string): number
   return client;
 }
 
-/** Removes the row unless the framework is subscribed to the role or still holds something in it. */
+/** Removes a framework's row for a role, unless the framework is subscribed to the role or still holds resources in it. */
 export function dropUnneededClient(pool: Pool, framework: Framework, role: string): void {
   const client = framework.clients.get(role);
   if (client === undefined || framework.spec.roles.includes(role) || pool.clients.agents[client]! > 0) return;
@@ -90,7 +90,7 @@ export function updateFramework(pool: Pool, id: string, spec: FrameworkSpec, now
   for (const role of [...framework.suppressed.keys()]) if (!wanted.has(role)) framework.suppressed.delete(role);
   refreshClients(pool, framework);
   for (const role of before.roles) if (!roles.has(role)) dropUnneededClient(pool, framework, role);
-  // New capabilities, constraints or minimum amounts may make more resources eligible.
+  // After a change of capabilities, constraints or minimum amounts, the framework may be eligible for more resources.
   for (const client of framework.clients.values()) if (pool.clients.enlisted[client] === true) noteWidened(pool, client);
 }
 
@@ -130,9 +130,12 @@ function clearFilters(pool: Pool, framework: Framework, role: string): void {
   if (pool.clients.enlisted[client] === true) noteWidened(pool, client);
 }
 
-/** Updates each client's minimum allocatable resources, and whether it takes part in rounds, from the framework's state. */
+/**
+ * Updates the framework's clients (one per role) from its current state: their minimum allocatable resources, and whether they
+ * take part in rounds.
+ */
 function refreshClients(pool: Pool, framework: Framework): void {
-  const roles = new Set(framework.spec.roles); // A framework can have many roles.
+  const roles = new Set(framework.spec.roles); // A set, because a framework can have many roles.
   for (const [role, client] of framework.clients) {
     pool.clients.minAllocatable[client] = minAllocatableOf(pool, framework.spec, role);
     enlist(pool, client, framework.active && roles.has(role) && !framework.suppressed.has(role));
@@ -146,7 +149,10 @@ function minAllocatableOf(pool: Pool, spec: FrameworkSpec, role: string): MinAll
   );
 }
 
-/** Resolves minimum allocatable resources again after an agent introduces a new resource name, which frameworks may refer to. */
+/**
+ * Maps the resource names in the frameworks' minimum allocatable resources to column numbers again. This is needed when an agent
+ * introduces a new resource name, because a framework may already refer to that name.
+ */
 export function resolveNames(pool: Pool): void {
   if (pool.resolvedNames === pool.names.names.length) return;
   pool.resolvedNames = pool.names.names.length;

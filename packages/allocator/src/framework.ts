@@ -34,6 +34,9 @@ export interface Framework {
   spec: FrameworkSpec;
   /** Maps each suppressed role to the time it was suppressed. */
   readonly suppressed: Map<string, number>;
-  /** Rows of the client table by role: subscribed roles and roles in which it still holds something. */
+  /**
+   * The framework's rows in the client table, by role. Covers its subscribed roles and the roles in which it still holds
+   * resources.
+   */
   readonly clients: Map<string, number>;
 }

@@ -42,7 +42,8 @@ export class OfferFilters {
   }
 
   /**
-   * Returns the blocking filter that expires last. For read-only queries: filters expired at `nowMs` are ignored but not removed.
+   * Returns the blocking filter that expires last. This method is for read-only queries, so it ignores filters that have expired
+   * at `nowMs` without removing them.
    */
   lastBlocking(client: number, agent: number, want: Float64Array, extras: Resources, nowMs: number): OfferFilter | undefined {
     let last: OfferFilter | undefined;
@@ -110,7 +111,8 @@ export class OfferFilters {
     else agents?.delete(filter.agent);
   }
 
-  // Filters can last a year, so without compaction repeated revives would fill the heap with removed filters.
+  // Rebuilds the heap without the removed filters. Filters can last a year, so repeated revives would otherwise fill the heap
+  // with them.
   private compact(): void {
     if (this.heap.length < 2 * this.live.size + 1024) return;
     this.heap.length = 0;

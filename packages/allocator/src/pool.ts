@@ -25,21 +25,21 @@ export interface Pool {
   readonly totals: Totals;
   /** The total non-revocable scalars of all agents, whether free or not. */
   readonly capacity: number[];
-  /** Free unreserved, non-revocable scalars of all agents: the headroom. */
+  /** The headroom: the sum of the free, unreserved, non-revocable scalars of all agents. */
   readonly headroom: number[];
-  /** The number of known resource names when the clients' minimum allocatable resources were last resolved. */
+  /** The number of resource names that were known when `resolveNames` last ran. */
   resolvedNames: number;
   /** Agents on which clients hold more than the total, for example because the total shrank. */
   readonly overcommitted: Set<number>;
   /** Incremented on every change that can make resources offerable. */
   version: number;
-  /** The version of the last change that affects all agents: a framework became eligible for more resources. */
+  /** The `version` at which a framework last became eligible for more resources. Such a change affects all agents. */
   widenedAt: number;
   /** The version of the last change of quota, consumption or headroom. */
   quotaChangedAt: number;
   /** The version of the last round over all agents. */
   roundedAt: number;
-  /** Whether the next full round has anything to evaluate. Makes idle rounds free. */
+  /** Whether the next full round has anything to evaluate. If not, the round is skipped at no cost. */
   changed: boolean;
   /** Whether some change must be handled before the next batch round. */
   urgent: boolean;
@@ -80,7 +80,10 @@ export function makePool(options: AllocatorOptions): Pool {
   };
 }
 
-/** Records that an agent has more to offer. If `urgent` is set, it is offered before the next batch round. */
+/**
+ * Records that an agent has more resources to offer. If `urgent` is set, they are offered without waiting for the next periodic
+ * (batch) round.
+ */
 export function noteGrowth(pool: Pool, agent: number, urgent: boolean): void {
   pool.agents.grownAt[agent] = ++pool.version;
   pool.changed = true;
@@ -96,7 +99,10 @@ export function noteWidened(pool: Pool, client: number): void {
   pool.urgent = true;
 }
 
-/** Records a change of quota, consumption or headroom, so that agents on which quota withheld resources are evaluated again. */
+/**
+ * Records a change of quota, consumption or headroom. The next round then evaluates again every agent whose offer was reduced by
+ * quota.
+ */
 export function noteQuotaChange(pool: Pool): void {
   pool.quotaChangedAt = ++pool.version;
   pool.changed = true;

@@ -19,8 +19,8 @@ export interface QueuePosition {
 }
 
 /**
- * Returns the clients, across all roles, that the next round would reach first and offer this agent to. Costs one evaluation per
- * client ahead, so use it only for agents that are reported individually.
+ * Returns the clients, across all roles, to which the next round would offer this agent before the given client. Each of those
+ * clients costs one evaluation, so call this only for agents that are listed individually.
  */
 export function queuePositionOf(
   pool: Pool,
@@ -49,7 +49,7 @@ export function queuePositionOf(
   return { ahead: clientsAhead.size, first: firstClient };
 }
 
-/** Visits the enlisted clients under a role in allocation order until `visit` returns true. */
+/** Visits the clients that want offers in a role and its sub-roles, in allocation order, until `visit` returns true. */
 function walk(pool: Pool, node: RoleNode, visit: (client: number, node: RoleNode) => boolean): boolean {
   return inOrder(node.order, (row) => {
     const child = pool.roles.nodeOfRow[row] as RoleNode;

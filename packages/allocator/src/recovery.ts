@@ -7,11 +7,12 @@ import { noteGrowth, noteQuotaChange, type Pool } from "./pool.ts";
 export interface Recovery {
   readonly frameworkId: string;
   readonly agentId: string;
-  /** Carries the allocation roles that held the resources. */
+  /** The resources, with the allocation roles under which they were held. */
   readonly resources: Resources;
   /**
-   * Set when the framework declined the resources. It is not offered them again for `refuseSeconds` (default 5), and other
-   * frameworks get them in the next batch round. If unset, the resources are offered to any framework immediately.
+   * Set when the framework declined the resources. That framework is not offered them again for `refuseSeconds` (default 5), and
+   * other frameworks get them in the next periodic (batch) round. If unset, the resources are offered to any framework
+   * immediately.
    */
   readonly filters?: { readonly refuseSeconds?: number };
 }
@@ -36,7 +37,8 @@ export function recover(pool: Pool, recovery: Recovery, nowMs: number): void {
   noteQuotaChange(pool);
 }
 
-// In the common case of a single role, passes on the offered array itself, because it is compared by identity.
+// Groups resources by allocation role. In the common case of a single role, returns the original array, because it is later
+// compared by identity.
 function rolesOf(resources: Resources): Iterable<readonly [string, Resources]> {
   const first = resources[0]?.allocation_info?.role;
   if (first !== undefined && resources.every((r) => r.allocation_info?.role === first)) return [[first, resources]];

@@ -1,7 +1,10 @@
 import type { Resources } from "@mesolite/resources";
 import type { Split } from "./split.ts";
 
-/** The number of refusals at which an agent gets a bitset. Below it, the filters are checked directly. */
+/**
+ * The number of clients that must decline an agent's resources before they are tracked in a bitset. With fewer clients, their
+ * filters are checked directly.
+ */
 const BITSET_THRESHOLD = 8;
 
 /** The clients that declined the same resources of an agent. */
@@ -12,13 +15,17 @@ interface Refusers {
 }
 
 /**
- * A fast path for filter checks that tracks, per agent, which clients declined the most recently declined resources. While no
- * more than those resources are free, a round can skip these clients by testing one bit instead of their filters.
+ * A fast path for filter checks. For each agent, it remembers the resources that were declined last and the clients that declined
+ * them. As long as the agent has no other free resources, a round can skip these clients by testing one bit instead of their
+ * filters.
  */
 export class Refusals {
   private readonly agents: (Refusers | undefined)[] = [];
 
-  /** Records a refusal. If `part` differs from the previous one, a new set is started. */
+  /**
+   * Records that a client declined `part` of an agent. If `part` differs from the resources that were declined last, the earlier
+   * clients are forgotten.
+   */
   add(agent: number, client: number, part: Split): void {
     let refusers = this.agents[agent];
     if (refusers?.part !== part) this.agents[agent] = refusers = { part, few: [], many: undefined };
@@ -40,7 +47,10 @@ export class Refusals {
     this.agents[agent] = undefined;
   }
 
-  /** Returns a bitset of the clients that declined at least the free resources, or undefined if the fast path does not apply. */
+  /**
+   * Returns a bitset of the clients that have declined all of the agent's free resources, or undefined if the fast path does not
+   * apply.
+   */
   coveringFree(agent: number, free: readonly Float64Array[], extras: Resources): Uint32Array | undefined {
     const refusers = this.agents[agent];
     if (refusers?.many === undefined) return undefined;

@@ -1,18 +1,20 @@
-/** Amounts of scalar resources in thousandths, by {@link ResourceIndex} number; absent means 0. */
+/**
+ * Amounts of scalar resources in thousandths, indexed by the resource's number in {@link ResourceIndex}. A missing entry means 0.
+ */
 export type Amounts = readonly number[];
 
 /** The index of an unknown resource name. It matches no column. */
 export const unknownResource = -1;
 
 /**
- * Assigns each scalar resource name a column number. Numbers are never released and every evaluation scans all columns, so only
- * names from agents and operators may get one, never names from frameworks.
+ * Assigns a column number to each scalar resource name. Numbers are never released, and every evaluation scans all columns.
+ * Therefore only names from agents and operators may be given a number, never names from frameworks.
  */
 export class ResourceIndex {
   readonly names: string[] = [];
   private readonly numbers = new Map<string, number>();
 
-  /** @param names the names to number up front */
+  /** @param names the resource names that get the first column numbers */
   constructor(names: readonly string[] = []) {
     for (const name of names) this.numberOf(name);
   }

@@ -10,8 +10,9 @@ export interface Quota {
 }
 
 /**
- * A role and its sub-roles. It has two rows in the share table: one for the subtree, sorted among its siblings, and one for the
- * role's own frameworks, sorted among its children (Mesos calls that one ".").
+ * A role and its sub-roles. The node has two rows in the share table. `row` stands for the whole subtree and is sorted among the
+ * role's siblings. `ownRow` stands for the role's own frameworks and is sorted among the role's children (Mesos calls this entry
+ * ".").
  */
 export interface RoleNode {
   readonly path: string;
@@ -19,7 +20,10 @@ export interface RoleNode {
   readonly row: number;
   readonly ownRow: number;
   readonly children: Map<string, RoleNode>;
-  /** The rows of children that have enlisted frameworks, plus `ownRow` if this role has any. */
+  /**
+   * The sort order of the child roles whose frameworks want offers. It includes `ownRow` if this role's own frameworks want
+   * offers.
+   */
   readonly order: ShareOrder;
   /** Rows of the client table: frameworks in this role that want offers. */
   readonly clients: ShareOrder;
@@ -32,7 +36,7 @@ export interface RoleNode {
   readonly reserved: number[];
   /** Unreserved, non-revocable resources offered or allocated to this role or its sub-roles. */
   readonly spent: number[];
-  /** Shared as `allocation_info` by every resource allocated to the role. */
+  /** The `allocation_info` object that all resources allocated to the role share. */
   readonly allocation: { readonly role: string };
 }
 

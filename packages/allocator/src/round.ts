@@ -35,8 +35,8 @@ interface Round {
   readonly quota: QuotaState;
   readonly unsatisfied: Set<RoleNode>;
   /**
-   * The rows of the unsatisfied roles, lowest share first. Undefined if one of them is a sub-role, which must be reached through
-   * its parents.
+   * The rows of the roles with an unsatisfied guarantee, lowest share first. Undefined if any of them is a sub-role, because a
+   * sub-role must be reached through its parents.
    */
   readonly needy: ShareOrder | undefined;
   readonly evaluation: Evaluation;
@@ -47,10 +47,10 @@ interface Round {
   /** The clients that declined all free resources of the current agent; see {@link Refusals}. */
   refused: Uint32Array | undefined;
   agent: number;
-  /** The evaluations used in the current stage, limited by `maxEvaluations`. */
+  /** The number of evaluations performed in the current stage. It is limited by `maxEvaluations`. */
   evaluations: number;
   readonly maxEvaluations: number;
-  /** The pool version up to which the current agent has already been evaluated. */
+  /** The value of `Pool.version` when the current agent was last evaluated. */
   knownUpTo: number;
 }
 
@@ -71,13 +71,17 @@ export function runRound(pool: Pool, request: RoundRequest): Allocation[] {
   visitAgents(round, candidates);
   round.closing.reopenAll();
   for (const agent of candidates) settle(round, agent);
-  // If the round reduced the required headroom, agents on which it withheld resources may have more to offer in the next round.
+  // If this round reduced the headroom that guarantees require, agents whose resources were withheld may have more to offer in
+  // the next round.
   const required = round.allocations.length > 0 ? requiredHeadroom(pool) : round.quota.required;
   if (round.quota.required.some((millis, r) => (required[r] ?? 0) < millis)) noteQuotaChange(pool);
   return round.allocations;
 }
 
-/** Visits agents until the evaluation budget is used up. The rest are requeued and removed from `agents`. */
+/**
+ * Visits agents until `maxEvaluations` is reached. Agents that were not visited are removed from `agents` and queued for the next
+ * slice.
+ */
 function visitAgents(round: Round, agents: number[]): void {
   round.evaluations = 0;
   for (let i = 0; i < agents.length; i++) {
@@ -120,7 +124,8 @@ function unsatisfiedOrder({ roles }: Pool, unsatisfied: ReadonlySet<RoleNode>): 
 }
 
 function prepare(pool: Pool, agent: number): void {
-  // A full evaluation resets the agent's state. An evaluation for newly eligible clients only adds to it.
+  // If the agent will be evaluated for all clients, discard the earlier results. If it will be evaluated only for newly eligible
+  // clients, keep them.
   if (hasGrown(pool, agent)) {
     pool.agents.heldBack[agent] = false;
     pool.agents.lookedAt[agent] = 0;
@@ -179,8 +184,8 @@ function visitUnsatisfiedRoles(round: Round, order: ShareOrder): void {
 }
 
 /**
- * Visits children in share order as it was when the visit began: an allocation moves a row to the right, where the
- * `visited` mark keeps it from being visited twice. Returns true when the agent has nothing left.
+ * Visits a role's children in the share order that held when the visit began. An allocation moves a child's row further back in
+ * the order, and the `visited` mark keeps that row from being visited twice. Returns true when the agent has no resources left.
  */
 function visitRole(round: Round, node: RoleNode): boolean {
   const { table, nodeOfRow } = round.pool.roles;
@@ -205,7 +210,10 @@ function visitRole(round: Round, node: RoleNode): boolean {
   return false;
 }
 
-/** A random order is redrawn for every agent. Drawing about eight rows costs as much as one evaluation. */
+/**
+ * Sorts the order, or shuffles it if a random sorter is used. The shuffle is repeated for every agent, so it counts toward
+ * `maxEvaluations`: shuffling about eight rows costs as much as one evaluation.
+ */
 function settleOrder(round: Round, order: ShareOrder, { random }: ShareTable): void {
   order.settle();
   if (random !== undefined) round.evaluations += order.length / 8;
@@ -248,7 +256,7 @@ function isSettled(round: Round, client: number): boolean {
   return (round.pool.clients.widenedAt[client] as number) <= round.knownUpTo;
 }
 
-/** If quota reduced the offer, marks the agent for another evaluation when quota or consumption changes. */
+/** If quota reduced the offer, marks the agent so that it is evaluated again after the next change of quota or consumption. */
 function noteClipped(round: Round): boolean {
   if (round.quota.stage === "guarantees" || round.evaluation.clippedBy === undefined) return false;
   round.pool.agents.heldBack[round.agent] = true;

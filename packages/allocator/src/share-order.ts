@@ -5,8 +5,8 @@ import type { ShareTable } from "./share-table.ts";
  * Rows of a {@link ShareTable}, ordered by share and sorted lazily. During a round only `moveRight` changes the order, because an
  * allocation never lowers a share.
  *
- * The rows occupy a window of a larger buffer, so that the common move from front to back shifts the few elements outside the
- * move instead of the thousands within it.
+ * The rows occupy a window within a larger buffer. The most common move takes a row from the front to the back. Sliding the
+ * window lets that move shift only the few rows outside the two positions, instead of the thousands between them.
  */
 export class ShareOrder {
   private readonly table: ShareTable;
@@ -41,7 +41,9 @@ export class ShareOrder {
     this.count--;
   }
 
-  /** Call when a share or the membership changed other than through `moveRight`. */
+  /**
+   * Marks the order for sorting. Call this when rows are added or removed, or when a share changes without a call to `moveRight`.
+   */
   markStale(): void {
     this.sortedAt = -1;
   }
@@ -82,7 +84,10 @@ export class ShareOrder {
     this.buffer[this.head + target] = row;
   }
 
-  /** The last index whose row comes before the row at `index`, or `index` itself. */
+  /**
+   * Returns the new position of the row at `index`: the index of the last row that now sorts before it, or `index` if it does not
+   * need to move.
+   */
   private targetOf(index: number): number {
     const row = this.at(index);
     let low = index;
@@ -95,7 +100,7 @@ export class ShareOrder {
     return low;
   }
 
-  /** Opens a gap at `target` by shifting the rows before `index` and after `target`. */
+  /** Opens a gap at `target` by sliding the window. Only the rows before `index` and the rows after `target` are shifted. */
   private moveAround(index: number, target: number): void {
     if (this.head + this.count === this.buffer.length) this.makeRoom();
     const head = this.head;

@@ -11,15 +11,16 @@ export interface Totals {
 }
 
 /**
- * Allocations and dominant shares of everything that is sorted: role nodes in one table, frameworks within roles in
- * another. share = max over resources of allocated / total, divided by the weight.
+ * Stores the allocations and dominant shares that determine the sort orders. One table holds the role nodes, and another holds
+ * the frameworks within roles. A row's share is the highest ratio of allocated to total over all resources, divided by the row's
+ * weight.
  */
 export class ShareTable {
   readonly allocated = new Columns();
   share = new Float64Array(64);
   /** The number of allocations made to the row, used to break ties between equal shares. */
   count = new Float64Array(64);
-  /** The pass that visited the row last, see {@link ShareOrder}. */
+  /** The number of the last pass over the sort orders that visited the row. See {@link ShareOrder}. */
   visited = new Float64Array(64);
   readonly path: string[] = [];
   readonly weight: number[] = [];

@@ -21,7 +21,7 @@ export type AmountsByName = Readonly<Record<string, number>>;
 export type OfferChange =
   | { readonly kind: "activateAgent" }
   | { readonly kind: "relaxOfferConstraints" }
-  /** These additional amounts must become free on the agent, by being released, unreserved or added. */
+  /** The agent needs these additional free amounts. They can come from resources that are released, unreserved or added. */
   | { readonly kind: "free"; readonly amounts: AmountsByName }
   /** Like `free`, but the agent's `total` is below the framework's minimum (`least`), so freeing resources is not enough. */
   | {
@@ -33,7 +33,7 @@ export type OfferChange =
   | { readonly kind: "frameworkCapabilities"; readonly capabilities: readonly FrameworkCapability[] }
   | { readonly kind: "agentCapability"; readonly capability: "MULTI_ROLE" | "HIERARCHICAL_ROLE" }
   | { readonly kind: "raiseLimit"; readonly role: string; readonly amounts: AmountsByName }
-  /** The reduction can come from any roles whose guarantees are unsatisfied. */
+  /** The guarantees of other roles must be lowered by these amounts. Any role with an unsatisfied guarantee can contribute. */
   | { readonly kind: "lowerGuarantees"; readonly amounts: AmountsByName }
   /** Wait for the filter to expire. Reviving the framework has the same effect. */
   | { readonly kind: "wait"; readonly untilMs: number };
@@ -45,7 +45,7 @@ export type FrameworkCapability =
   | "REVOCABLE_RESOURCES"
   | "RESERVATION_REFINEMENT";
 
-/** Thousandths by resource number. */
+/** Required amounts in thousandths, each with the resource's column number (`r`) and name. */
 type Needs = readonly { readonly r: number; readonly name: string; readonly millis: number }[];
 
 /** A hypothetical pool with one agent and one client, both at index 0, in which changes are tried out. */
@@ -58,12 +58,16 @@ interface Scenario {
   ignoresFilters: boolean;
 }
 
-/** There cannot be more steps than verdicts. A second change of the same kind is a last resort for indivisible resources. */
+/**
+ * The maximum number of changes to try. Each change removes one reason for not offering the agent, and there are only so many
+ * reasons. A second change of the same kind is tried only as a last resort for indivisible resources.
+ */
 const maxSteps = 10;
 
 /**
- * Returns the smallest set of changes that would make a round offer the agent to the client; empty if it would already be
- * offered. Applies one change at a time to a hypothetical pool and calls `consider` again after each.
+ * Returns the smallest set of changes that would make a round offer the agent to the client. The set is empty if the agent would
+ * already be offered. The search applies one change at a time to a hypothetical pool and calls `consider` again after each
+ * change.
  */
 export function smallestChanges(
   pool: Pool,
@@ -101,7 +105,7 @@ function makeScenario(pool: Pool, nowMs: number, quota: QuotaState, row: number,
   const { agents, clients, filters, names, options } = pool;
   const node = clients.node[client] as QuotaHolder;
   const { path, reserved, spent, guarantee } = node;
-  // The hypothetical pool also needs columns for resources that the client requires and no agent has yet.
+  // The hypothetical pool also needs columns for resources that the client requires but that no agent has yet.
   const scenarioNames = new ResourceIndex(names.names);
   const minAllocatable = clients.minAllocatable[client]!.map((least) =>
     least.map(([, millis, name]) => [scenarioNames.numberOf(name), millis, name] as const),
@@ -140,7 +144,7 @@ function makeScenario(pool: Pool, nowMs: number, quota: QuotaState, row: number,
   return scenario;
 }
 
-/** Applies and returns the change that resolves one verdict. */
+/** Applies and returns the change that removes one reason (`verdict`) for not offering the agent. */
 function change(pool: Pool, row: number, scenario: Scenario, verdict: Verdict, isRepeated: boolean): OfferChange[] {
   const { spec } = scenario.world.clients.framework[0]!;
   switch (verdict) {
@@ -195,7 +199,7 @@ const special = [
   ["RESERVATION_REFINEMENT", { reservationRefinement: true }],
 ] as const satisfies readonly (readonly [FrameworkCapability, Partial<FrameworkTraits>])[];
 
-/** Adds the fewest framework capabilities that leave something to offer. */
+/** Adds the smallest set of framework capabilities with which some resources can be offered. */
 function enable(scenario: Scenario): OfferChange[] {
   const before = scenario.world;
   const subsets = [0b001, 0b010, 0b100, 0b011, 0b101, 0b110, 0b111];
@@ -212,7 +216,7 @@ function enable(scenario: Scenario): OfferChange[] {
   return [];
 }
 
-/** Returns, for each alternative of the minimum allocatable resources, the amounts missing from `look`. */
+/** Returns, for each alternative of the minimum allocatable resources, the amounts that `evaluation` lacks. */
 function needsOf(scenario: Scenario, evaluation: Evaluation): Needs[] {
   const alternatives = scenario.world.clients.minAllocatable[0]!;
   // Without a minimum, the smallest possible amount of any resource is enough.
@@ -287,7 +291,10 @@ function isAvailable(needs: Needs, whole: Evaluation, clipped: Evaluation): bool
   return needs.every((need) => amountIn(whole, need) >= amountIn(clipped, need) + need.millis);
 }
 
-/** Returns everything that quota removed. An indivisible disk is removed entirely, so all of it has to fit. */
+/**
+ * Returns all amounts that quota removed from the offer. Quota removes an indivisible disk entirely, so the whole disk has to fit
+ * within the quota.
+ */
 function allClipped({ world }: Scenario, whole: Evaluation, clipped: Evaluation): Needs {
   const all = world.names.names.map((name, r) => ({ r, name, millis: 0 }));
   return all

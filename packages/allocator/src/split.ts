@@ -48,7 +48,7 @@ function withScalars(plain: Amounts, extras: Resources, names: ResourceIndex): A
   return sum;
 }
 
-/** The scalars among the extras. Copies of one shared volume count once. */
+/** Sums the scalar resources in `extras`. Copies of the same shared volume count once. */
 export function extraScalars(extras: Resources, names: ResourceIndex): number[] {
   const sum: number[] = [];
   const volumes = new Set<string>();

@@ -1,6 +1,6 @@
 /** The masters' nodes in ZooKeeper, below the path of --zk. */
 export const masterPaths = {
-  /** The path itself, because that is where agents, frameworks and Mesos tools look for the leader. */
+  /** Leader election uses the --zk path itself, because agents, frameworks and Mesos tools look for the leader there. */
   group: "",
   label: "json.info_",
   state: "registry",

@@ -4,7 +4,10 @@ import { flag, type FlagMeaning, type Flags, inRange, notNegative, oneOf, positi
 import { auditLogFlag, loggingFlags, tokenFlags, zookeeperFlags } from "@mesolite/service/common-flags";
 import { ignoredFlags } from "./ignored-flags.ts";
 
-/** A recording has sixteen segments, and each must hold the largest single write. */
+/**
+ * The minimum size limit for a recording. The limit is divided among sixteen segments, and each segment must hold the largest
+ * single write.
+ */
 const minRecordBytes = 4 * 2 ** 20;
 
 /** Converts "25%" to 0.25. */

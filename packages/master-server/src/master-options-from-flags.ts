@@ -130,7 +130,10 @@ function coreFlags(flags: MasterServerFlags): MasterFlags {
   };
 }
 
-/** Validates the value at startup. The core parses it only after an election, which is too late to tell the operator. */
+/**
+ * Validates --min_allocatable_resources at startup. The master parses the value only after it is elected, which is too late to
+ * report an error to the operator.
+ */
 function minAllocatable(text: string): string {
   const parsed = parseMinAllocatable(text);
   if (!parsed.ok) throw new StartError(`master: --min_allocatable_resources=${text}: ${parsed.error}`);
@@ -156,8 +159,8 @@ function rateLimitsOf(text: string | undefined): Pick<MasterFlags, "rateLimits">
 }
 
 /**
- * Returns the settings for authenticating agents and scheduler drivers over libprocess. They contain no secrets, because the
- * core's inputs are recorded.
+ * Returns the settings for authenticating agents and scheduler drivers over libprocess. The settings contain no secrets, because
+ * all inputs of the master's core may be written to a recording.
  */
 function authenticationOf(
   flags: MasterServerFlags,

@@ -18,12 +18,12 @@ export interface MasterOptions {
   readonly domain?: DomainInfo | undefined;
   /** Absent only with an in-memory registry. */
   readonly workDir?: string | undefined;
-  /** The directory in which each term's input events are recorded. If absent, nothing is recorded. */
+  /** The directory in which the master records its input events while it leads. If absent, nothing is recorded. */
   readonly recordDir?: string | undefined;
   /** The maximum total size of all recordings. Defaults to 1 GiB. */
   readonly recordMaxBytes?: number | undefined;
   readonly registry: "durable" | "in_memory";
-  /** The ZooKeeper ensemble that the masters share. It also holds the registry, unless that is in memory. */
+  /** The ZooKeeper ensemble that the masters share. It also stores the registry, unless `registry` is "in_memory". */
   readonly zookeeper?: CoordinationOptions | undefined;
   readonly logDir?: string | undefined;
   /** The parsed flags, for settings that need no conversion. Absent if a program builds the options directly. */
@@ -31,7 +31,7 @@ export interface MasterOptions {
   readonly core: MasterFlags;
   /** The credentials that agents and scheduler drivers may authenticate with. */
   readonly credentials?: Credentials | undefined;
-  /** The path of a file of agent hostnames. If absent or "*", all agents are offered. */
+  /** The path of a file that lists the hostnames of the agents to offer. If absent or "*", all agents are offered. */
   readonly whitelist?: string | undefined;
   /** The HTTP authentication settings. If absent, no realm requires authentication. */
   readonly auth?: AuthConfig | undefined;

@@ -44,9 +44,9 @@ export interface MasterTermParts extends TermStart {
   readonly flags: MasterFlags;
   /** The credentials that agents and scheduler drivers may authenticate with. */
   readonly credentials?: Credentials | undefined;
-  /** The path of a file of agent hostnames. If absent or "*", all agents are offered. */
+  /** The path of a file that lists the hostnames of the agents to offer. If absent or "*", all agents are offered. */
   readonly whitelist?: string | undefined;
-  /** The directory in which the term's input events are recorded. */
+  /** The directory in which the master records its input events while it leads. */
   readonly recordDir?: string | undefined;
   readonly recordMaxBytes?: number | undefined;
   readonly log: Log;
@@ -56,7 +56,10 @@ export interface MasterTermParts extends TermStart {
   readonly onExit: (message: string) => void;
 }
 
-/** One term of leadership: a core, its runner, and the event streams of the subscribed frameworks. */
+/**
+ * One period of leadership (a term). It owns the master's state machine (the core), the runner that feeds it events, and the
+ * event streams of the subscribed frameworks.
+ */
 export class MasterTerm implements Term {
   readonly core = new Master();
   readonly pending = new PendingReplies();
@@ -155,7 +158,8 @@ export class MasterTerm implements Term {
     this.#stopWhitelistWatch?.();
     this.streams.closeAll();
     this.subscribers.closeAll();
-    // This process may lead again, and messages that peers sent to this term must not reach the next one.
+    // Disconnect all peers. This process may be elected again, and it must not then receive messages from its previous period as
+    // leader.
     this.#parts.node.disconnect();
     this.pending.abandon();
     await this.runner.stop();
@@ -164,8 +168,8 @@ export class MasterTerm implements Term {
 }
 
 /**
- * Starts recording the core's events. If that fails, the error is logged and the term begins anyway, because a master without a
- * recording is better than none.
+ * Starts recording the core's events. If that fails, the error is logged and the master leads anyway, because a master without a
+ * recording is better than no master.
  */
 function record(
   core: Master,

@@ -30,7 +30,7 @@ const messageNames: ReadonlySet<string> = new Set(masterMessageNames);
 const emptyMaster = new Master();
 const emptyMetrics = { gauges: new Map(), timersMs: new Map() };
 
-/** The same defaults as Marathon's leader proxy. */
+/** The timeouts for proxying requests to the leader. They match the defaults of Marathon's leader proxy. */
 const proxyTimeouts = { connectTimeoutMs: 5_000, readTimeoutMs: 10_000 };
 
 /** Starts a master, which contends for leadership and runs its core while it leads. @throws StartError */
@@ -128,7 +128,10 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
   return { url };
 }
 
-/** Each candidacy has a new master ID, because the counters for agent, framework and offer IDs restart in each term. */
+/**
+ * The master gets a new ID each time it contends for leadership, because the counters for agent, framework and offer IDs restart
+ * after each election.
+ */
 function candidacy(options: MasterOptions, server: ServerContext, node: LibprocessNode, id: string): Candidacy<MasterTerm> {
   const masterInfo = infoOf(options, node, id);
   return {
@@ -172,18 +175,20 @@ function infoOf({ advertiseIp, advertisePort, hostname, domain }: MasterOptions,
   };
 }
 
-/**
- * Returns an IPv4 address as MasterInfo.ip has always held it: the four bytes in network order, read as a little-endian number.
- */
+/** Converts an IPv4 address to the format of MasterInfo.ip: the four bytes in network order, read as a little-endian number. */
 function networkOrder(ip: string): number {
   const [a = 0, b = 0, c = 0, d = 0] = ip.split(".").map(Number);
   return (((d << 24) >>> 0) + (c << 16) + (b << 8) + a) >>> 0;
 }
 
-/** @param ownPid called only if there is a leader, because before that this master may not be listening yet */
+/**
+ * @param ownPid returns this master's pid. It is called only if there is a leader, because this master may not be listening
+ * before then
+ */
 export function roleOf(hasTerm: boolean, leader: MasterInfo | undefined, ownPid: () => string): ApiContext["role"] {
   if (hasTerm) return "leading";
-  // This master is either elected and still loading the registry, or deposed but still announced. A redirect would loop.
+  // If this master is announced as the leader, it is either still loading the registry or has just lost leadership. Redirecting
+  // to the leader would then cause a loop.
   return leader !== undefined && leader.pid === ownPid() ? "recovering" : "following";
 }
 

@@ -2,13 +2,13 @@ import { readFile } from "node:fs/promises";
 import { decodeText, splitLines } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
 
-/** WHITELIST_WATCH_INTERVAL in Apache Mesos. */
+/** The interval between reads of the whitelist file (WHITELIST_WATCH_INTERVAL in Apache Mesos). */
 const pollIntervalMs = 5_000;
 
 /**
- * Reads the --whitelist file, which has one host per line, now and every 5 s, and reports the hosts when the file changes. While
- * the file is unreadable, the previous list applies. Before the first successful read, all agents are offered, as in Apache
- * Mesos.
+ * Reads the --whitelist file immediately and then every 5 s, and reports the hosts whenever the file changes. The file has one
+ * host per line. While the file is unreadable, the previous list applies. Before the first successful read, all agents are
+ * offered, as in Apache Mesos.
  * @returns a function that stops the watch. The promise resolves after the first read attempt
  */
 export async function watchWhitelist(path: string, onChange: (hosts: readonly string[]) => void, log: Log): Promise<() => void> {

@@ -11,7 +11,7 @@ import { type Job, type JobId, jobKey, type JobOf } from "./state/job.ts";
 import { continueExplicitReconciliation, continueImplicitReconciliation } from "./tasks/reconcile.ts";
 import type { Turn } from "./turn.ts";
 
-/** Runs the next slice of each kind of job. Any remaining work is requeued with `enqueueJob`. */
+/** For each kind of job, the function that runs its next slice. That function requeues any remaining work with `enqueueJob`. */
 const slices: { readonly [Kind in Job["kind"]]: (turn: Turn, job: JobOf<Kind>) => void } = {
   allocate: continueAllocation,
   markUnreachable: markNextUnreachable,
@@ -32,5 +32,5 @@ export function continueJob(turn: Turn, id: JobId): void {
   jobs.delete(jobKey(id));
   const othersWait = jobs.size > 0;
   if (job) (slices[job.kind] as (turn: Turn, job: Job) => void)(turn, job);
-  if (othersWait) scheduleFirstJob(turn); // Otherwise `enqueueJob` has already set the timer if any work remains.
+  if (othersWait) scheduleFirstJob(turn); // If the queue was empty, `enqueueJob` has set the timer for any remaining work.
 }

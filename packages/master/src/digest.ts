@@ -5,9 +5,9 @@ import type { MasterState } from "./state/master-state.ts";
 
 /**
  * Returns the state as chunks of canonical text for hashing. Two masters with the same digest behave the same from then on,
- * except for state held only in the allocator's filters, timers, jobs and stale messages. Immutable records are captured by
- * reference and mutable state is serialized during the call, which takes 4 to 17 ms for 200,000 tasks and 10,000 agents. Indexes
- * are omitted because they are derived from the rest.
+ * except that the digest does not cover the allocator's filters, timers, jobs and stale messages. The call captures immutable
+ * records by reference and serializes mutable state immediately, which takes 4 to 17 ms for 200,000 tasks and 10,000 agents.
+ * Indexes are omitted because they are derived from the other state.
  */
 export function masterDigest({ state, allocator }: Master): Iterable<string> {
   const now = mutableStateText(state);
@@ -36,7 +36,10 @@ export function masterDigest({ state, allocator }: Master): Iterable<string> {
   return pieces([now, canonicalText(shares), String(allocator.isPaused)], records);
 }
 
-/** The first release had no operations, so they are omitted when there are none to keep its recordings valid. */
+/**
+ * Operations are omitted from the digest when there are none. This keeps the hashes valid in recordings from the first Mesolite
+ * release, which had no operations.
+ */
 function operationsOf({ operations, operationEnds }: MasterState): readonly (readonly [string, readonly unknown[]])[] {
   if (operations.size + operationEnds.size === 0) return [];
   return [
@@ -73,7 +76,10 @@ function mutableStateText(state: MasterState): string {
   return canonicalText([once, counters, observersOf(state), [...state.frameworksByStream], frameworks, completed]);
 }
 
-/** There is one observer per agent, so they are formatted by hand. The generic serializer takes ten times as long. */
+/**
+ * Serializes the agents' ping state. There is one entry per agent, so the text is built directly. The generic serializer takes
+ * ten times as long.
+ */
 function observersOf({ observers }: MasterState): string {
   let text = "";
   for (const [agentId, { number, waiting, missed }] of observers) text += `${agentId} ${number} ${waiting} ${missed}\n`;

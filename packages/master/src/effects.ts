@@ -67,7 +67,10 @@ export type MasterEffect =
   | { readonly kind: "sendState"; readonly streamId: string; readonly cluster: ClusterSnapshot }
   /** Publish an event to the operator API subscribers that may see it. `visibleEvent` filters it for each one. */
   | ({ readonly kind: "publish" } & Published)
-  /** Close a scheduler's or subscriber's stream after its pending records. The driver need not report the close. */
+  /**
+   * Close a scheduler's or subscriber's stream after its pending records are sent. The server does not need to report the close
+   * back to the core.
+   */
   | { readonly kind: "closeStream"; readonly streamId: string }
   /** Log a rejected action of a peer. A peer can cause thousands per second, so only some lines and a count are logged. */
   | { readonly kind: "logPeer"; readonly pid: string; readonly message: string }

@@ -150,7 +150,9 @@ function handlePeerEvent(turn: Turn, event: MessageReceived | LinkBroken): void 
   driverLinkBroken(turn, event.pid);
 }
 
-/** Processes a registration that was waiting for authentication. It has already been counted. */
+/**
+ * Processes a registration that was waiting for authentication. The message was already counted in the metrics when it arrived.
+ */
 function resumeRegistration(turn: Turn, registration: MessageReceived | undefined): void {
   if (registration) receive(turn, registration);
 }

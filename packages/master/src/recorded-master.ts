@@ -17,7 +17,10 @@ export const recordedMaster: Recordable<Master> = {
   upgrade: { state: upgradeState, event: upgradeEvent },
 };
 
-/** The first release had a separate continuation event for each of these jobs, which carried the remaining work. */
+/**
+ * Maps legacy event names to job kinds. The first Mesolite release continued each of these jobs with a separate event that
+ * carried the remaining work.
+ */
 const legacyEvents: Readonly<Record<string, Job["kind"]>> = {
   allocationContinued: "allocate",
   recoveryTimeoutContinued: "markUnreachable",
@@ -34,7 +37,7 @@ function upgradeEvent({ state }: Master, recorded: unknown): MasterEvent {
   if (kind === undefined) return event;
   const job = { ...event, kind } as unknown as Job;
   const key = jobKey(job);
-  if (!state.jobs.has(key)) state.jobs.set(key, job); // Needed after a snapshot from that release, which has no job queue.
+  if (!state.jobs.has(key)) state.jobs.set(key, job); // Snapshots from the first release have no job queue.
   return { kind: "jobDue", job };
 }
 
@@ -59,7 +62,10 @@ type LaterField =
   | "removals"
   | "nextRemovalAtMs";
 
-/** Adds the missing fields and migrates a declined offer's filter, which the first release called `refusal`. */
+/**
+ * Upgrades a state from the first Mesolite release. Adds the missing fields, and migrates the filter of a declined offer, which
+ * that release called `refusal`.
+ */
 function upgradeState({ state }: Master): void {
   const former = state as { -readonly [Field in LaterField]?: MasterState[Field] };
   former.jobs ??= new Map();

@@ -7,7 +7,7 @@ import type { MasterState } from "./state/master-state.ts";
 
 export { finishTurn, log } from "@mesolite/base";
 
-/** One step of the master in progress. */
+/** The context for handling one event: the master's state, the current time and the effects produced so far. */
 export interface Turn extends base.TurnOf<MasterState, MasterEffect> {
   readonly allocator: Allocator;
   readonly random: base.Random;

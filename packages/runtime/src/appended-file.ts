@@ -5,15 +5,15 @@ interface Options {
   readonly mode: number;
   readonly maxBytes?: number;
   readonly nowMs?: () => number;
-  /** Called before each attempt to open the file for the first time. */
+  /** Called before the file is first opened, and before each retry until that succeeds. */
   readonly prepare?: () => void;
 }
 
-/** The default file size and the number of rotated files, which add up to 300 MB. */
+/** The default size limit per file, and the number of rotated files to keep. Together, the files take up to 300 MB. */
 const defaultMaxBytes = 50 * 2 ** 20;
 const maxRotatedFiles = 5;
 
-/** The minimum interval between checks of the path, which keeps frequent writes cheap. */
+/** The minimum interval between checks for whether the file was moved or needs rotation. It keeps frequent writes cheap. */
 const checkIntervalMs = 1_000;
 
 /**

@@ -5,8 +5,8 @@ const retryMs = 1_000;
 const logEveryMs = 60_000;
 
 /**
- * Commits, retrying every second and logging once a minute while the disk is full. Nothing that depends on the commit runs
- * meanwhile, so unsaved state is never acknowledged.
+ * Commits the writes. While the disk is full, retries every second and logs once a minute. Nothing that depends on the commit
+ * runs in the meantime, so unsaved state is never acknowledged.
  * @param onFull called with the error message after the second failed attempt, and with `undefined` once the commit succeeds
  * @returns true once the commit is durable, or false if `cancel` was aborted while waiting for space
  * @throws any other store error (corrupt, fenced, io), because no progress is possible

@@ -32,8 +32,8 @@ export interface Logger extends Log {
 
 /**
  * Creates a logger that writes readable lines to the terminal and glog lines to a file. The file has the same name as in Mesos,
- * such as `mesos-master.INFO`, but is a regular file. While it cannot be written (full disk), its lines are lost; the daemon
- * keeps running and warns on the terminal once a minute.
+ * such as `mesos-master.INFO`, but it is a regular file rather than a symlink. While the file cannot be written, for example
+ * because the disk is full, its lines are lost. The daemon keeps running and prints a warning to the terminal once a minute.
  * @throws if the log file cannot be opened at startup
  */
 export function createLogger(options: LoggerOptions): Logger {

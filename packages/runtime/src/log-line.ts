@@ -13,8 +13,8 @@ export interface LogRecord {
 export const severity: Readonly<Record<LogLevel, number>> = { debug: 0, info: 1, warn: 2, error: 3 };
 
 /**
- * Formats a line like `12:34:56.789 WARN  message key=value`. A TTY gets colors. Other output is usually stored, so it also gets
- * the date.
+ * Formats a line like `12:34:56.789 WARN  message key=value`. On a TTY, the line is colored. Otherwise the line includes the
+ * date, because such output is usually stored.
  */
 export function terminalLine(record: LogRecord, isTty: boolean): string {
   const [date = "", clock = ""] = new Date(record.timeMs).toISOString().split(/[TZ]/);
@@ -27,7 +27,8 @@ export function terminalLine(record: LogRecord, isTty: boolean): string {
 
 /**
  * Formats a line in glog's format, in UTC, for log viewers and collectors: `W0131 12:34:56.789000 4711 mesos-master:0] message
- * key=value`. They expect `file:line`, for which the program name is used, and only the levels I, W, E and F.
+ * key=value`. These tools expect a `file:line` field, so the program name is used as the file. They accept only the levels I, W,
+ * E and F.
  */
 export function glogLine(record: LogRecord, program: string): string {
   const [date = "", time = ""] = new Date(record.timeMs).toISOString().split("T");

@@ -4,12 +4,12 @@ import type { Log } from "./log.ts";
 import { dumpEvent, StepFailure, stepBatch } from "./step-batch.ts";
 import { TimerHeap } from "./timer-heap.ts";
 
-/** The effect kinds that the driver performs itself. All other kinds need an executor. */
+/** The effect kinds that `runCore` performs itself. All other kinds need an executor function. */
 export type DriverEffectKind = "persist" | "setTimer" | "clearTimer" | "log";
 
 /**
- * One function per effect kind, so a missing one is a compile error. An executor starts the work and returns, and the outcome
- * (success or failure) comes back as an event. An executor that throws is a bug and stops the daemon.
+ * One function per effect kind, so that a missing function is a compile error. An executor starts the work and returns, and the
+ * outcome (success or failure) comes back as an event. An executor that throws is a bug and stops the daemon.
  */
 export type Executors<Effect extends { readonly kind: string }> = {
   readonly [K in Exclude<Effect["kind"], DriverEffectKind>]: (effect: Extract<Effect, { readonly kind: K }>) => void;
@@ -23,22 +23,26 @@ export interface RunCoreOptions<Event, Effect extends { readonly kind: string }>
   readonly executors: Executors<Effect>;
   readonly log: Log;
   /**
-   * Called once when the runner stops because the core or the store failed, or because leadership was lost. Failures have already
-   * been logged. Lost leadership has not, because only the caller knows what happens next.
+   * Called once when the runner stops because the core or the store failed, or because leadership was lost. A failure has already
+   * been logged. A loss of leadership has not been logged, because only the caller knows what happens next.
    */
   readonly onFatal: (error: Error) => void;
   /**
-   * Called with the reason when the store has been full for a second, so that callers that cannot wait can be notified. Called
-   * again with `undefined` once the commit succeeds.
+   * Called with the reason when the store has been full for a second, so that the daemon can notify clients that cannot wait.
+   * Called again with `undefined` once the commit succeeds.
    */
   readonly onFull?: (why: string | undefined) => void;
   /** The maximum number of queued events. Default 100,000, which is about ten messages from each of 10,000 agents. */
   readonly maxInboxSize?: number;
   /**
-   * Called before each batch's effects. If it returns false (the lease was lost), the effects are dropped and the runner stops.
+   * Returns whether this daemon is still the leader. Called before each batch's effects are performed. If it returns false (the
+   * lease was lost), the effects are dropped and the runner stops.
    */
   readonly mayAct?: () => boolean;
-  /** Whether an event may overtake the queued ones. Its meaning must not depend on their order. */
+  /**
+   * Whether an event may be processed before the events that are already queued. Return true only if the order does not affect
+   * the event's meaning.
+   */
   readonly isUrgent?: (event: Event) => boolean;
 }
 
@@ -57,7 +61,10 @@ export interface CoreRunner<Event> {
   nowMs(): number;
   /** Resolves when the inbox is empty and all resulting effects have been performed. */
   idle(): Promise<void>;
-  /** Like `idle`, but also resolves while a commit is blocked by a full store, which must not block a daemon's startup. */
+  /**
+   * Like `idle`, but also resolves while a commit is waiting for space in a full store. This keeps a full store from blocking a
+   * daemon's startup.
+   */
   idleOrFull(): Promise<void>;
   /**
    * Stops accepting events, processes those in the inbox, and drops the timers. A commit that is waiting for disk space is
@@ -76,15 +83,18 @@ export interface CoreRunnerStats {
 }
 
 /**
- * Stepping the core and performing effects yield to the event loop after this long, so other work waits for at most one slice at
- * each of its steps.
+ * How long the runner processes events or performs effects before it yields to the event loop. Other work therefore waits at most
+ * this long each time it needs the loop.
  */
 const sliceMs = 4;
 
 /** Pending microtasks get to run after this many effects. */
 const effectsPerYield = 16;
 
-/** The maximum number of due timers that are dispatched in one turn. The rest follow in the next turn. */
+/**
+ * The maximum number of due timers that are dispatched in one event loop iteration. The remaining timers follow in the next
+ * iteration.
+ */
 const timersPerTurn = 5_000;
 
 /** Node's maximum timeout. For a later deadline, the timer is simply re-armed. */
@@ -172,7 +182,7 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
     (this.#options.isUrgent?.(event) ? this.#urgent : this.#inbox).push(event);
     if (this.#pumping) return;
     this.#pumping = true;
-    // Use setImmediate rather than a microtask, so that all events from this event loop turn share one commit.
+    // Use setImmediate rather than a microtask, so that all events from this event loop iteration share one commit.
     setImmediate(() => void this.#pump());
   }
 
@@ -193,7 +203,8 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
 
   async #runBatch(): Promise<void> {
     const deadlineMs = this.#options.env.monotonicMs() + sliceMs;
-    // Urgent events get their own batch, so that their effects do not wait for other events. Two such batches never run in a row.
+    // Urgent events get their own batch, so that their effects do not wait for other events. Two urgent batches never run in a
+    // row.
     const onlyUrgent = this.#urgent.length > 0 && !this.#wasUrgent;
     this.#wasUrgent = onlyUrgent;
     const next = (): Event | undefined => {
@@ -243,8 +254,8 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
     if (mayAct && !mayAct()) return this.#end();
     for (const [i, effect] of effects.entries()) {
       this.#performOne(effect);
-      // Let the microtasks that effects trigger, such as HTTP responses, run before the clock is read, so that they count toward
-      // this slice.
+      // Effects trigger microtasks, such as HTTP responses. Let them run before the clock is read, so that their time counts
+      // toward this slice.
       if (i % effectsPerYield === effectsPerYield - 1) await Promise.resolve();
       if (env.monotonicMs() < deadlineMs) continue;
       await nextTurn();

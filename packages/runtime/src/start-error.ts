@@ -1,5 +1,5 @@
 export type StartErrorCode =
-  /** A flag, an environment variable or a file that one of them names is invalid or unusable. */
+  /** A flag or an environment variable is invalid, or a file that it names is invalid or unusable. */
   | "invalidConfiguration"
   /** Another process listens on the port. */
   | "addressInUse"

@@ -6,7 +6,7 @@ export interface Batch<Effect> {
   readonly effects: readonly Effect[];
 }
 
-/** A step threw, so the core's state can no longer be trusted. */
+/** The core threw an error while it handled an event, so its state can no longer be trusted. */
 export class StepFailure extends Error {
   override readonly name = "StepFailure";
   readonly event: unknown;
@@ -23,9 +23,9 @@ export class StepFailure extends Error {
 }
 
 /**
- * Steps a core through the events from `next` until it returns undefined, and collects the effects. Both the real driver and the
- * simulator use this to implement "persist, then act". A later write to a key replaces an earlier one, and all other effects keep
- * their order.
+ * Passes the events from `next` to a core until `next` returns undefined, and collects the effects. Both `runCore` and the
+ * simulator use this function to persist state before they perform any other effect. A later write to a key replaces an earlier
+ * write, and all other effects keep their order.
  * @throws StepFailure if `core.step` throws; no part of the batch may then be performed
  */
 export function stepBatch<Event, Effect extends { readonly kind: string }>(
@@ -61,9 +61,9 @@ function describeEvent(event: unknown): string {
 }
 
 /**
- * Summarizes an event for a crash report in at most 2,000 characters, showing only the sizes of bytes and maps. Never throws,
- * because the event that crashed the core may also be unprintable (nested too deeply for JSON), and the report must not keep the
- * process from exiting.
+ * Summarizes an event for a crash report in at most 2,000 characters. For byte arrays and maps, only the size is shown. This
+ * function never throws, because the report must not keep the process from exiting. The event that crashed the core may well be
+ * unprintable, for example if it is nested too deeply for JSON.
  */
 export function dumpEvent(event: unknown): string {
   try {

@@ -7,7 +7,7 @@ const wireType = (kind) => wireTypes[kind] ?? 0;
 const tagOf = (id, type) => ((id << 3) | type) >>> 0;
 const methodOf = (kind) => methods[kind] ?? kind;
 
-/** Fields are written last to first: see codec/writer.ts. */
+/** The fields are written in reverse order; see codec/writer.ts. */
 export function emitWrite(type, imports) {
   const fields = [...type.fields].sort((a, b) => b.id - a.id);
   const unused = fields.length === 0 ? "_" : "";

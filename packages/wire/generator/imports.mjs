@@ -1,4 +1,4 @@
-// Collects the imports of one generated module. A name that collides with one of the module's own is imported under an alias.
+// Collects the imports of one generated module. An imported name that collides with a name defined in the module gets an alias.
 
 export class Imports {
   #module;

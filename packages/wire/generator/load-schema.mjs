@@ -17,7 +17,7 @@ export function schemaFiles(directory) {
 /** @returns {{root: Root, files: {file: string, module: string, namespace: string, types: object[]}[]}} */
 export function loadSchema(directory) {
   const root = new Root();
-  // Skip options.proto: it defines no messages, and extends protobuf's own descriptor, which only protoc provides.
+  // Skip options.proto. It defines no messages, and it extends protobuf's own descriptor, which only protoc provides.
   const files = schemaFiles(directory)
     .filter((file) => file !== "options.proto")
     .map((file) => {

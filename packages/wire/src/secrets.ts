@@ -1,6 +1,6 @@
 /**
- * Transforms one secret. Code that stores, displays or sends a launch uses the functions in this file to transform all of its
- * secrets.
+ * A function that transforms one secret. Code that stores, displays or sends a task launch applies such a function to all secrets
+ * in the launch, using the helpers in this file.
  */
 import type {
   CheckInfo,

@@ -88,7 +88,7 @@ export const pageRoutes: readonly PageRoute[] = [
     handler: ({ agentFiles }) => agentFiles,
     refusal: ({ params, query }, context) => {
       const [path = "", ...others] = query.getAll("path");
-      if (others.length > 0) throw new HttpError(400, "Only one 'path' parameter is allowed"); // The agent might use a different value than the one that is authorized here.
+      if (others.length > 0) throw new HttpError(400, "Only one 'path' parameter is allowed"); // The agent might not use the value that is authorized here.
       return agentFilesRefusal(context, params["agentId"] ?? "", path);
     },
   },
@@ -141,7 +141,7 @@ export function masterHttp(parts: MasterHttpParts): RequestListener {
       return denial === undefined ? handle(request) : textResponse(403, denial);
     });
   }
-  // The master's only file is its log.
+  // The only file that the master serves is its log.
   addFilesRoutes(app.within("readonly"), parts.files, (_, principal) => parts.viewerOf(principal).refusal("access_mesos_logs"));
   app.rows(findRoute, rowHandler(parts), parts.page);
   return joinSlashes(app.listener);
@@ -213,7 +213,7 @@ async function dispatchAndWait(
 ): Promise<HttpResponse> {
   const leading = term();
   if (!leading) return textResponse(503, "No leader elected");
-  // A scheduler call waits for a full disk to recover, because failing it would lose offers and acknowledgements.
+  // While the disk is full, a scheduler call waits instead of failing, because a failure would lose offers and acknowledgements.
   const waitsForDisk = events[0]?.kind === "schedulerCall";
   const requestId = events[0]?.requestId ?? "";
   return leading.pending.request(

@@ -23,18 +23,24 @@ import type { Log } from "@mesolite/runtime";
 type ClusterSnapshot = Extract<MasterEffect, { kind: "sendState" }>["cluster"];
 
 /**
- * The maximum number of subscribers that receive the initial state concurrently. Each retains the records from the moment it
- * subscribed.
+ * The maximum number of subscribers that receive the initial state concurrently. Each of them keeps a snapshot of the cluster
+ * state in memory, taken when it subscribed.
  */
 const maxConcurrentSnapshots = 20;
 
-/** The state of a large cluster is about 100 MB. A subscriber that needs longer than this to read it would never catch up. */
+/**
+ * The time limit for a subscriber to read the initial state, which is about 100 MB in a large cluster. A slower subscriber would
+ * never catch up.
+ */
 const snapshotTimeoutMs = 5 * 60_000;
 
-/** How often the state is polled for changes that the web UI needs but that have no event. */
+/** The interval for polling the state. Polling finds the changes that the web UI needs but that no event reports. */
 const pollIntervalMs = 500;
 
-/** The web UI treats a stream as dead after two missed heartbeats, and proxies time out sooner than operator API clients. */
+/**
+ * The heartbeat interval for web UI streams. It is shorter than that of the operator API, because the web UI treats a stream as
+ * dead after two missed heartbeats, and proxies time out sooner than operator API clients do.
+ */
 const pageHeartbeatMs = 5_000;
 
 export interface OperatorStreamsParts {
@@ -46,8 +52,8 @@ export interface OperatorStreamsParts {
 }
 
 /**
- * A group of subscribers with the same permissions, who receive the same events: all subscribers if there are no ACLs, otherwise
- * those of one principal.
+ * A group of subscribers that have the same permissions and therefore receive the same events. Without ACLs, all subscribers form
+ * one group. With ACLs, there is one group per principal.
  */
 interface Audience {
   readonly viewer: Viewer;
@@ -66,7 +72,7 @@ type Event = Published["event"];
 const formats = ["json", "protobuf", "lines"] as const satisfies readonly EventFormat[];
 const encoder = new TextEncoder();
 
-/** Caches the encoded frames of an event, so that it is encoded once for all audiences with the same view of it. */
+/** Caches the encoded frames of an event, so that it is encoded only once for all subscribers that see the same version of it. */
 class Frames {
   readonly #cache = new Map<Event, Partial<Record<EventFormat, Uint8Array>>>();
 

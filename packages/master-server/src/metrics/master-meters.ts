@@ -7,7 +7,10 @@ import type { CoreRunnerStats } from "@mesolite/runtime";
 /** The number of samples kept per timer for percentiles, as in Apache Mesos. */
 const maxSamples = 1_000;
 
-/** Measures a term's store and allocation runs for `/metrics/snapshot`. All other metrics come from the core's state. */
+/**
+ * Measures the leader's store operations and allocation runs for `/metrics/snapshot`. All other metrics come from the core's
+ * state.
+ */
 export class MasterMeters {
   #fetchMs: number | undefined;
   #storesMs: number[] = [];
@@ -69,8 +72,8 @@ export class MasterMeters {
       ["master/dropped_messages", master.state.counters.byName.dropped_messages + runner.shed + node.dropped],
       ["registrar/queued_operations", this.#queued],
       ["registrar/registry_size_bytes", this.#registryBytes],
-      // A term begins only after the registry is recovered. There is one registry, because replication is left to the disk or
-      // ZooKeeper.
+      // Both values are always 1. A master leads only after it has recovered the registry, and there is only one copy of the
+      // registry, because replication is left to the disk or ZooKeeper.
       ["registrar/log/recovered", 1],
       ["registrar/log/ensemble_size", 1],
     ]);

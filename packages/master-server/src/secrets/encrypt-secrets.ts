@@ -51,7 +51,8 @@ function encryptMessage(message: MasterMessage, encrypt: SecretChange): MasterMe
     case "mesos.internal.LaunchTasksMessage":
       return { ...message, body: { ...message.body, tasks: withTasksSecrets(message.body.tasks, encrypt) } };
     case "mesos.internal.ReregisterSlaveMessage": {
-      // Apache Mesos agents include secret values. They are dropped, because running tasks are never launched again.
+      // Apache Mesos agents include secret values when they reregister. The master drops the values, because it never launches a
+      // running task again.
       const { tasks, executor_infos, completed_frameworks } = message.body;
       const body = {
         ...message.body,

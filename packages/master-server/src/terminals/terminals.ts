@@ -18,20 +18,21 @@ export interface TaskLocation {
   readonly address: string;
 }
 
-/** The same as an agent's session limit. */
+/** The maximum number of open terminals. It equals an agent's session limit. */
 const maxOpen = 100;
 /** The size limit for one request with typed or pasted input. */
 const maxInputBytes = 1_048_576;
 
 /**
- * Terminal sessions in tasks for the web UI. The master relays them because browsers cannot send the streaming request that
- * ATTACH_CONTAINER_INPUT requires, and so that they need no route to agents. `POST /terminals` streams the terminal's output
- * while it is open, and `POST /terminals/ID` sends input. The agent decides whether the command may run, as for `mesolite exec`.
+ * The terminal sessions that web UI users open in tasks. The master relays them for two reasons: browsers cannot send the
+ * streaming request that ATTACH_CONTAINER_INPUT requires, and browsers may have no network route to the agents. `POST /terminals`
+ * opens a terminal and streams its output, and `POST /terminals/ID` sends input. The agent decides whether the command may run,
+ * as it does for `mesolite exec`.
  */
 export class Terminals {
   readonly #locateTask: (frameworkId: string, taskId: string) => TaskLocation | undefined;
   readonly #open = new Map<string, RemoteSession>();
-  /** Includes terminals whose agent has not responded yet. */
+  /** The number of open terminals, including those whose agent has not responded yet. */
   #count = 0;
 
   constructor(locateTask: (frameworkId: string, taskId: string) => TaskLocation | undefined) {
@@ -77,7 +78,8 @@ export class Terminals {
     try {
       await pipeline(bytesOf(session), response);
     } catch {
-      // Either the browser has disconnected, or it detects the failure from the truncated response.
+      // There is nothing to report: either the browser has disconnected, or it will detect the failure from the truncated
+      // response.
     } finally {
       session.close();
       this.#open.delete(id);

@@ -10,8 +10,8 @@ import { count, log, type Turn } from "../turn.ts";
 import { applyAccept } from "./apply-accept.ts";
 
 /**
- * Handles ACCEPT. Always consumes the offers, applies the operations in order to their combined resources, and returns the rest
- * to the allocator. A call that launches many tasks continues in later steps.
+ * Handles ACCEPT. Always consumes the offers, applies the operations in order to their combined resources, and returns the unused
+ * resources to the allocator. A call that launches many tasks is processed in slices, with other events in between.
  */
 export function acceptOffers(turn: Turn, framework: FrameworkRecord, call: scheduler.Call_Accept): void {
   const inProgress = begin(turn, framework, call);
@@ -20,7 +20,7 @@ export function acceptOffers(turn: Turn, framework: FrameworkRecord, call: sched
   turn.state.accepting.set(framework.id, { underWay: inProgress, waiting });
 }
 
-/** @returns the work that remains for later steps */
+/** @returns the work that remains for later slices */
 function begin(turn: Turn, framework: FrameworkRecord, accept: scheduler.Call_Accept): Accept | undefined {
   const { offer_ids: ids = [], operations = [], filters } = accept;
   if (operations.length === 0) {
@@ -32,8 +32,8 @@ function begin(turn: Turn, framework: FrameworkRecord, accept: scheduler.Call_Ac
   const bundle = bundleOffers(turn, framework, ids);
   if (!bundle.ok) {
     log(turn, "warn", `ACCEPT of framework ${framework.id} uses invalid offers: ${bundle.error}`);
-    // Recover the offers without a filter, but only for the next batch round, so that a framework that keeps making this mistake
-    // cannot keep the allocator busy.
+    // Return the offers to the allocator without a filter. They are not offered again until the next periodic allocation round,
+    // so that a framework that keeps sending invalid ACCEPT calls cannot keep the allocator busy.
     recoverOffers(turn, outstandingOffers(turn, framework, ids), { refuseSeconds: 0 });
     return applyAccept(turn, framework, { ...begun, problem: bundle.error }, []);
   }

@@ -9,16 +9,17 @@ import { dropOperation, isLaunch, tasksOf } from "./operations/reject.ts";
 import { applyOperation } from "./operations/table.ts";
 
 /**
- * The number of tasks that one step launches or rejects. That takes about 2 ms, or ten times as long before the JIT has warmed
- * up.
+ * The number of tasks that are launched or rejected in one slice of an ACCEPT. A slice takes about 2 ms, or ten times as long
+ * before the JIT has warmed up.
  */
 const sliceSize = 200;
 
 /**
- * Applies the next slice of an ACCEPT. Each task draws on the resources left by earlier ones, and what is left at the end is
- * returned to the allocator.
+ * Applies the next slice of an ACCEPT. Each task uses the resources that earlier tasks left, and the resources left at the end
+ * are returned to the allocator.
  * @param remaining the offered resources that are still unused
- * @returns the remaining work, if any. Until it resumes, the unused resources are tracked as an offer that cannot be accepted.
+ * @returns the remaining work, if any. Until the work resumes, the unused resources are tracked as an offer that cannot be
+ * accepted.
  */
 export function applyAccept(
   turn: Turn,
@@ -46,8 +47,9 @@ export function applyAccept(
 }
 
 /**
- * Returns the remaining resources to the allocator. The filter applies only to the unused part of the offers, because the
- * framework has not declined the reservations and volumes that its operations created. Those are offered in the next batch round.
+ * Returns the remaining resources to the allocator. The filter applies only to the unused part of the offers. It does not apply
+ * to reservations and volumes that the operations created, because the framework has not declined them. They are offered in the
+ * next periodic allocation round.
  */
 function recoverRemaining(turn: Turn, accept: Accept, { framework, agentId, remaining }: AcceptedOffers, hasUsed: boolean): void {
   const recover = (resources: readonly Resource[], filters: DeclineFilter | undefined): void =>
@@ -60,15 +62,18 @@ function recoverRemaining(turn: Turn, accept: Accept, { framework, agentId, rema
 }
 
 /**
- * A framework that used resources and set `refuse_seconds` to 0 probably has more to launch, so the rest is offered immediately
- * instead of in the next batch round. A framework that used nothing is excluded, because it could keep the allocator busy that
- * way.
+ * A framework that used some resources and set `refuse_seconds` to 0 probably has more tasks to launch, so the unused resources
+ * are offered again immediately instead of in the next periodic round. This does not apply to a framework that used nothing,
+ * because such a framework could keep the allocator permanently busy.
  */
 function shouldReofferImmediately({ filters }: Accept, hasUsed: boolean): boolean {
   return hasUsed && filters?.refuse_seconds === 0;
 }
 
-/** Continues an ACCEPT in a later step. If the framework has been removed since, the remaining operations are discarded. */
+/**
+ * Applies the next slice of an ACCEPT in progress. If the framework has been removed in the meantime, the remaining operations
+ * are discarded.
+ */
 export function continueAccept(turn: Turn, framework: FrameworkRecord | undefined, accept: Accept): Accept | undefined {
   const found = turn.state.offers.get(accept.first?.id ?? "");
   const held = found?.accepted ? found : undefined;
@@ -114,7 +119,7 @@ function weightOf(remaining: readonly Resource[]): number {
   return 1 + Math.floor(pieces / piecesPerWeight);
 }
 
-/** This many ranges or set items double the cost of a task. */
+/** The number of free ranges or set items at which launching a task costs twice as much. */
 const piecesPerWeight = 1_000;
 
 function countOperation({ metrics }: FrameworkRecord, operation: Offer_Operation): void {

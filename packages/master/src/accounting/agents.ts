@@ -16,7 +16,7 @@ export function noteEmptied(state: MasterState, agentId: string): void {
   if (state.agents.get(agentId)?.drain?.state === "DRAINING") state.perhapsDrained.add(agentId);
 }
 
-/** Marks resources as used by a task or executor. The allocator must already count them for the framework. */
+/** Marks resources as used by a task or executor. The allocator must already have charged them to the framework. */
 export function use(turn: Turn, agentId: string, resources: readonly Resource[]): void {
   const agent = turn.state.agents.get(agentId);
   if (agent) patchAgent(turn, agentId, { used: addResources(agent.used, resources) });
@@ -31,9 +31,9 @@ export function release(turn: Turn, frameworkId: string, agentId: string, resour
 }
 
 /**
- * Whether the master has already seen this resource version, or a later one, from the agent. A report is always the first message
- * with its version, so such a report is stale: it came over a previous connection, and the agent reregisters because that
- * connection broke.
+ * Whether an agent's report is stale, because the master has already seen its resource version or a later one. A report is always
+ * the first message to carry its version. A report with a known version must therefore have been delayed on a previous
+ * connection. The agent will reregister anyway, because that connection broke.
  */
 export function isStaleReport({ resourceVersion }: AgentRecord, reported: Uint8Array | undefined): boolean {
   if (reported === undefined || resourceVersion === undefined) return false;
@@ -45,7 +45,10 @@ export function latestVersion(agent: AgentRecord, reported: Uint8Array | undefin
   return isStaleReport(agent, reported) ? agent.resourceVersion : (reported ?? agent.resourceVersion);
 }
 
-/** Records the version carried by a message other than a report. It proves that the report with that version was sent earlier. */
+/**
+ * Records the resource version of an agent's message that is not a report. Such a message proves that the agent has already sent
+ * the report with that version.
+ */
 export function noteVersion(turn: Turn, agentId: string, reported: UUID | undefined): void {
   const known = turn.state.agents.get(agentId)?.resourceVersion;
   if (reported && known && isOfSameRun(reported.value, known) && isEarlierVersion(known, reported.value))

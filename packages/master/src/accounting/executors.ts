@@ -23,7 +23,7 @@ export function executorsOnAgent(state: MasterState, agentId: string, ofFramewor
   return result;
 }
 
-/** Adds an executor. The allocator must already count its resources. */
+/** Adds an executor. The allocator must already have charged its resources to the framework. */
 export function addExecutor(turn: Turn, executor: ExecutorRecord): void {
   const { executors } = turn.state;
   let byFramework = executors.get(executor.agentId);

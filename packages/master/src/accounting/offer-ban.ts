@@ -21,7 +21,7 @@ function executorsOn({ executors }: MasterState, agentId: string): number {
   return count;
 }
 
-/** Must be called whenever an input of `offerBan` changes. */
+/** Activates or deactivates the agent in the allocator. Must be called whenever an input of `offerBan` changes. */
 export function syncOfferBan(turn: Turn, agentId: string): void {
   const agent = turn.state.agents.get(agentId);
   if (agent) turn.allocator.setAgentActive(agentId, offerBan(turn.state, agent) === undefined);

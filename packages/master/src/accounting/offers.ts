@@ -32,14 +32,15 @@ export function takeOffer(turn: Turn, offer: OfferRecord): void {
 
 /**
  * Removes an offer and frees its resources.
- * @param filter set when the framework declined the offer. It is not offered the resources again for a while, and others get them
- * only in the next batch round.
+ * @param filter set when the framework declined the offer. That framework is not offered the resources again for a while, and
+ * other frameworks get them only in the next periodic allocation round.
  */
 export function discardOffer(turn: Turn, offer: OfferRecord, filter?: DeclineFilter): void {
   takeOffer(turn, offer);
   const { frameworkId, agentId, resources } = offer;
   const agent = turn.state.agents.get(agentId);
-  // The framework may have declined the offer because of a marker that is now stale, so the filter is not applied.
+  // Skip the filter if the offer had a marker attribute (such as "full disk") that the agent no longer has, because the framework
+  // may have declined the offer for that reason.
   const filters = agent && hasStaleMarker(offer.offer, agent) ? undefined : filter;
   turn.allocator.recover({ frameworkId, agentId, resources, filters }, turn.nowMs);
 }

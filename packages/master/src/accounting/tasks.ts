@@ -42,7 +42,7 @@ export function agentsOfFramework(state: MasterState, frameworkId: string): Set<
   return ids;
 }
 
-/** Adds an active task. A non-terminal task holds its resources, which the allocator must already count. */
+/** Adds an active task. A non-terminal task holds resources, which the allocator must already have charged to the framework. */
 export function addTask(turn: Turn, task: TaskRecord): void {
   enter(turn, task);
   if (!isTerminal(task.state)) use(turn, task.agentId, task.resources);

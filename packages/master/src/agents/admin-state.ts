@@ -9,8 +9,8 @@ import { persist, type Turn } from "../turn.ts";
 import { syncAgent } from "./sync.ts";
 
 /**
- * Returns the operator-set state (deactivation, drain) of an agent, even a recovered or unreachable one. Undefined if the agent
- * is unknown or gone.
+ * Returns the state that operators have set on an agent (deactivation, drain). This also works for recovered and unreachable
+ * agents. Returns undefined if the agent is unknown or gone.
  */
 export function adminStateFor(
   { agents, recoveredAgents, unreachableAgents }: MasterState,
@@ -20,8 +20,9 @@ export function adminStateFor(
 }
 
 /**
- * Stores an agent's operator-set state. Deactivation rescinds the agent's offers. The remainder of an ACCEPT in progress is
- * rescinded only for a drain, because a task launched after the kills would never be stopped.
+ * Stores the state that operators have set on an agent. Deactivating an agent rescinds its offers. A drain also rescinds the
+ * unused resources of an ACCEPT in progress, because a task launched after the drain has killed the others would never be
+ * stopped.
  */
 export function setAdminState(turn: Turn, id: string, given: AgentAdminState): void {
   const adminState = adminStateOf(given); // Also clears the drain if `given` has none.

@@ -101,9 +101,13 @@ export function versionProblem(version: string | undefined): string | undefined 
   return undefined;
 }
 
-// Limits specific to Mesolite, which keep any computation on an agent's resources within milliseconds.
+// The following limits are specific to Mesolite. They ensure that any computation on an agent's resources takes only
+// milliseconds.
 
-/** The maximum number of resource entries: ten times the reservations and volumes of a realistic agent. */
+/**
+ * The maximum number of resource entries per agent. This is ten times the number of reservations and volumes on a realistic
+ * agent.
+ */
 const maxResources = 2_000;
 
 /** The maximum number of ranges and set items combined. It is enough for a port range with every second port missing. */

@@ -5,8 +5,8 @@ import { markGone } from "./gone.ts";
 import { setAdminState } from "./admin-state.ts";
 
 /**
- * Instructs a draining agent to kill its tasks. Sent on every reregistration, because a drained agent may come back with tasks of
- * a framework that a previous master removed.
+ * Instructs a draining agent to kill its tasks. The message is sent on every reregistration, because even a drained agent may
+ * come back with tasks, if they belong to a framework that a previous master removed.
  */
 export function sendDrain(turn: Turn, { id, pid, drain }: AgentRecord): void {
   if (!drain) return;
@@ -17,8 +17,8 @@ export function sendDrain(turn: Turn, { id, pid, drain }: AgentRecord): void {
 }
 
 /**
- * Completes the drains of agents that have no tasks or operations left. Runs after a step, because during a step an agent can
- * temporarily be without its tasks.
+ * Completes the drains of agents that have no tasks or operations left. Runs only after an event has been fully handled, because
+ * an agent's tasks can be temporarily missing from the state until then.
  */
 export function completeDrains(turn: Turn): void {
   const { perhapsDrained, agents, tasksByAgent, operations } = turn.state;

@@ -28,7 +28,7 @@ export function markGone(turn: Turn, id: string): void {
     return removeAgent(turn, agent, loss);
   }
   if (unreachableAgents.delete(id)) return markUnreachableTasksGone(turn, id);
-  // The master knows no tasks of an agent that never reregistered with it.
+  // If the agent never reregistered with this master, the master does not know any of its tasks.
   if (!recoveredAgents.delete(id)) return;
   removals.delete(id);
   resumeWhenRecovered(turn);
@@ -43,7 +43,7 @@ function markUnreachableTasksGone(turn: Turn, agentId: string): void {
       if (task.agentId !== agentId) continue;
       unreachable.delete(task.id);
       if (isTerminal(task.state)) {
-        completed.push(task); // Already reported lost to a framework that is not partition-aware.
+        completed.push(task); // The task was already reported lost, because its framework is not partition-aware.
         continue;
       }
       const status = statusOf(turn, task, loss.state, loss.reason, `Agent ${agentId} removed: ${loss.because}`);

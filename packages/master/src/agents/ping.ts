@@ -4,7 +4,7 @@ import { log, setTimer, type Turn } from "../turn.ts";
 import { cancelRemoval, declareUnreachable } from "./removal-rate.ts";
 import { syncAgent } from "./sync.ts";
 
-// Each agent is pinged from its own actor, `slave-observer(N)`, because agents reply to the sender.
+// The master pings each agent from a separate actor, `slave-observer(N)`, because agents reply to the sender of the ping.
 
 /** Starts pinging a newly admitted agent. */
 export function startObserving(turn: Turn, agentId: string): void {
@@ -38,8 +38,8 @@ export function pongReceived(turn: Turn, from: string, { disk_full = false }: in
 }
 
 /**
- * Decline filters are cleared once there is space again, because frameworks may have declined the agent because of its full-disk
- * marker.
+ * Records whether the agent's disk is full. Once the disk has space again, the agent's decline filters are cleared, because
+ * frameworks may have declined its offers due to the full-disk attribute.
  */
 function recordDiskState(turn: Turn, agentId: string, isFull: boolean): void {
   const agent = turn.state.agents.get(agentId);
@@ -50,7 +50,7 @@ function recordDiskState(turn: Turn, agentId: string, isFull: boolean): void {
   log(turn, "info", `Agent ${agentId} (${agent.info.hostname}) has free disk space again`);
 }
 
-/** Makes the agent reregister, for when its state may differ from the master's view. */
+/** Makes the agent reregister. Use this when the agent's state may differ from the master's view. */
 export function requestReregistration(turn: Turn, agentId: string): void {
   const agent = turn.state.agents.get(agentId);
   const observer = turn.state.observers.get(agentId);

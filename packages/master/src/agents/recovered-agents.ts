@@ -5,15 +5,15 @@ import { declareUnreachable } from "./removal-rate.ts";
 import { markRecoveredUnreachable } from "./unreachable.ts";
 
 /**
- * The number of agents that one step marks unreachable, which takes a few milliseconds. Every framework is notified of each
- * agent.
+ * The number of agents that are marked unreachable in one slice. A slice takes a few milliseconds, because every framework is
+ * notified about each agent.
  */
 const sliceSize = 200;
 
 /**
- * Marks agents from the registry unreachable if they have not reregistered within --agent_reregister_timeout of the election. If
- * there are more than --recovery_agent_removal_limit allows, the master exits instead, because the cause is probably elsewhere
- * (for example, the master is partitioned from the network).
+ * Marks the agents in the registry unreachable if they have not reregistered within --agent_reregister_timeout of the election.
+ * If more agents are missing than --recovery_agent_removal_limit allows, the master exits instead, because the agents are
+ * probably not at fault (for example, the master may be partitioned from the network).
  */
 export function recoveredAgentsTimedOut(turn: Turn): void {
   const { state } = turn;

@@ -24,8 +24,8 @@ export function removeAgent(turn: Turn, agent: AgentRecord, loss: AgentLoss): vo
   const { state } = turn;
   log(turn, "warn", `Agent ${agent.id} at ${agent.pid} (${agent.info.hostname}) removed: ${loss.because}`);
   count(turn, "slave_removals");
-  // Remove the agent first so that its holdings are dropped in one go. Releasing thousands of tasks one by one takes about 100
-  // ms.
+  // Remove the agent first, so that the allocator drops all of its allocations together. Releasing thousands of tasks one by one
+  // takes about 100 ms.
   state.agents.delete(agent.id);
   turn.allocator.removeAgent(agent.id);
   for (const offer of offersOnAgent(turn, agent.id)) rescindOffer(turn, offer);
@@ -39,7 +39,7 @@ export function removeAgent(turn: Turn, agent: AgentRecord, loss: AgentLoss): vo
   if (atPid === agent.id) state.agentsByPid.delete(agent.pid);
   clearTimer(turn, { kind: "agentReregisterTimedOut", agentId: agent.id });
   clearTimer(turn, { kind: "pingDue", agentId: agent.id, observer: 0 });
-  // Otherwise the link belongs to another agent that now has this address.
+  // Unlink only if the address still belongs to this agent. Another agent may have taken it over.
   if (atPid === agent.id) {
     forgetAuthentication(turn, agent.pid);
     turn.effects.push({ kind: "unlink", to: agent.pid });

@@ -5,7 +5,10 @@ import type { JobOf } from "../state/job.ts";
 import { persist, send, type Turn } from "../turn.ts";
 import { removeAgent } from "./remove.ts";
 
-/** The number of agents that one step removes, which takes a few milliseconds. Every framework is notified of each agent. */
+/**
+ * The number of agents that are removed in one slice. A slice takes a few milliseconds, because every framework is notified about
+ * each agent.
+ */
 const sliceSize = 200;
 
 /**
@@ -21,7 +24,7 @@ export function takeDownNext(turn: Turn, { agentIds }: JobOf<"takeDown">): void 
     send(turn, agent.pid, { name: "mesos.internal.ShutdownMessage", body: { message } });
     persist(turn, erase(keys.agent(id)));
     removeAgent(turn, agent, {
-      state: "TASK_LOST", // For all frameworks, as in Mesos, because the agent may not have killed the tasks yet.
+      state: "TASK_LOST", // Even for partition-aware frameworks, as in Mesos, because the tasks may still be running.
       reason: "REASON_AGENT_REMOVED",
       because: "the agent's machine is down for maintenance",
     });

@@ -1,6 +1,6 @@
 /**
- * Tasks of frameworks without checkpointing do not outlive their agent's connection. The master reports them lost when the agent disconnects,
- * and has them killed if the agent comes back with them, because the framework may have replaced them by then.
+ * When an agent disconnects, the master reports its tasks as lost if their framework does not use checkpointing. If the agent
+ * comes back with these tasks, the master kills them, because the framework may have replaced them by then.
  */
 import { isTerminal } from "@mesolite/wire";
 import { countTerminalTask } from "../accounting/task-counters.ts";
@@ -17,7 +17,10 @@ import { statusOf } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
 import { log, type Turn } from "../turn.ts";
 
-/** Removes those tasks and their executors from a disconnected agent. The caller must have rescinded the agent's offers. */
+/**
+ * Removes the tasks and executors of frameworks without checkpointing from a disconnected agent. The caller must have rescinded
+ * the agent's offers.
+ */
 export function loseUncheckpointedTasks(turn: Turn, agent: AgentRecord): void {
   const { state } = turn;
   const ids = new Set([...(state.tasksByAgent.get(agent.id)?.keys() ?? []), ...(state.executors.get(agent.id)?.keys() ?? [])]);
@@ -47,9 +50,9 @@ function loseTask(turn: Turn, framework: FrameworkRecord, task: TaskRecord, mess
 }
 
 /**
- * Prepares running tasks that a reregistering agent reports and the master does not have. Tasks that were reported lost are
- * removed from the completed tasks, because they hold their resources until they are killed.
- * @returns the tasks, with a pending kill on those of frameworks without checkpointing
+ * Prepares to add the running tasks that a reregistering agent reports but the master does not know. Tasks that were reported
+ * lost earlier are removed from the completed tasks, because they hold resources until they are killed.
+ * @returns the tasks. Those of frameworks without checkpointing are marked to be killed
  */
 export function reclaimLostTasks({ state }: Turn, tasks: readonly TaskRecord[]): readonly TaskRecord[] {
   const lost = tasks.filter((task) => isUncheckpointed(state, task.frameworkId));
@@ -64,7 +67,10 @@ export function reclaimLostTasks({ state }: Turn, tasks: readonly TaskRecord[]):
   return tasks.map((task) => (isUncheckpointed(state, task.frameworkId) ? stepTask(task, { kind: "killRequested" }) : task));
 }
 
-/** The first two releases treated every framework as checkpointing, and their recordings must replay that way. */
+/**
+ * Whether a framework runs without checkpointing. Always false while a recording from the first two Mesolite releases is
+ * replayed, because those releases treated every framework as using checkpointing.
+ */
 export function isUncheckpointed({ flags, frameworks }: MasterState, frameworkId: string): boolean {
   return flags.revision !== undefined && frameworks.get(frameworkId)?.info.checkpoint !== true;
 }

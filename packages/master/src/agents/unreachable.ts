@@ -35,7 +35,7 @@ export function markUnreachable(turn: Turn, agentId: string, because: string): v
   removeAgent(turn, agent, { state: "TASK_UNREACHABLE", reason: "REASON_AGENT_REMOVED", because });
 }
 
-/** Marks an agent unreachable that never reregistered with this master, so its tasks are unknown. */
+/** Marks an agent from the registry as unreachable. The agent never reregistered with this master, so its tasks are unknown. */
 export function markRecoveredUnreachable(turn: Turn, agentId: string): void {
   const agent = turn.state.recoveredAgents.get(agentId);
   if (!agent) return;

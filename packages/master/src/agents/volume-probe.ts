@@ -1,6 +1,7 @@
 /**
- * The probe that distinguishes a Mesos 1.12.0 agent from an agent of the first Mesolite release. The master reconciles an operation that
- * does not exist. Mesos responds with OPERATION_DROPPED and stores nothing; the first release does not respond.
+ * A probe that distinguishes a Mesos 1.12.0 agent from an agent of the first Mesolite release. The master asks the agent to
+ * reconcile an operation that does not exist. A Mesos agent responds with OPERATION_DROPPED and stores nothing. An agent of the
+ * first Mesolite release does not respond.
  */
 import { sameBytes, toVersion4Uuid } from "@mesolite/base";
 import type { UUID } from "@mesolite/wire";
@@ -9,12 +10,16 @@ import type { AgentRecord } from "../state/agent.ts";
 import { log, send, type Turn } from "../turn.ts";
 import { syncAgent } from "./sync.ts";
 
-/** Real operations have random UUIDs, so a constant identifies the response. */
+/**
+ * The UUID of the probe's nonexistent operation. Real operations have random UUIDs, so this constant identifies the response to
+ * the probe.
+ */
 const probeUuid: UUID = { value: toVersion4Uuid(new Uint8Array(16)) };
 
 /**
- * Called for each UpdateSlaveMessage, which is also when a Mesos master reconciles operations. An agent sends one after every
- * registration, so a probe that is lost with its connection is repeated.
+ * Sends the probe if the agent may lack volume support. Called for each UpdateSlaveMessage, which is also when a Mesos master
+ * reconciles operations. An agent sends that message after every registration, so the probe is repeated if it is lost with a
+ * broken connection.
  */
 export function probeVolumeSupport(turn: Turn, { pid, mayIgnoreVolumes }: AgentRecord): void {
   if (!mayIgnoreVolumes) return;
@@ -25,7 +30,10 @@ export function isProbeResponse(operationUuid: UUID | undefined): boolean {
   return sameBytes(operationUuid?.value, probeUuid.value);
 }
 
-/** Outstanding offers stay valid. Decline filters are cleared, because frameworks may have declined the agent for its attribute. */
+/**
+ * Records that the agent supports volumes. Outstanding offers stay valid. Decline filters are cleared, because frameworks may
+ * have declined the agent due to its no-volumes attribute.
+ */
 export function confirmVolumeSupport(turn: Turn, agentId: string): void {
   if (!turn.state.agents.get(agentId)?.mayIgnoreVolumes) return;
   patchAgent(turn, agentId, { mayIgnoreVolumes: undefined });

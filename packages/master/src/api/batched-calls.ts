@@ -5,12 +5,15 @@ import type { SchedulerCalled } from "../protocol/inbound.ts";
 import { schedulerCallProblem } from "../protocol/validate-call.ts";
 
 /**
- * Advertises to schedulers that they may batch acknowledgements in one RecordIO request, which Mesos does not support. When
- * thousands of tasks start together, one request per update costs more than all the rest of their launch.
+ * A header that informs schedulers that they may batch acknowledgements in one RecordIO request. Mesos does not support this.
+ * When thousands of tasks start together, acknowledging each update in a separate request costs more than the rest of the launch.
  */
 export const batchedCallsHeader = { "Accept-Post": recordType };
 
-/** Parsing this many calls takes about 10 ms, which is the longest that other requests should be blocked. */
+/**
+ * The maximum number of calls in one batch. Parsing them takes about 10 ms, which is the longest that other requests should be
+ * blocked.
+ */
 const maxCalls = 5_000;
 /** The body is decoded in chunks of this size, because it may contain millions of records that are not valid calls. */
 const chunkBytes = 65_536;

@@ -15,7 +15,7 @@ export function eventRecord(event: master.Event, format: ContentFormat): Uint8Ar
   return encodeRecord(format === "json" ? encodeUtf8(eventText(event)) : master.Event.encode(event));
 }
 
-/** Serializes agents the same way as all other responses of the master. */
+/** Serializes an event as JSON. An agent in the event gets the same format as in the master's other responses. */
 function eventText(event: master.Event): string {
   if (event.agent_added === undefined) return master.Event.toJsonText(event);
   return `{"type":"AGENT_ADDED","agent_added":{"agent":${agentText(event.agent_added.agent)}}}`;
@@ -23,7 +23,7 @@ function eventText(event: master.Event): string {
 
 /**
  * Yields SUBSCRIBED, a subscriber's first record, which contains the whole state. A record starts with its length, so the content
- * is generated twice: first to measure it, yielding empty chunks so that other work can run, and then to send it.
+ * is generated twice. The first pass measures it, and yields empty chunks so that other work can run. The second pass sends it.
  */
 export function subscribedRecord(
   cluster: ClusterSnapshot,

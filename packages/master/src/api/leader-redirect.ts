@@ -11,8 +11,8 @@ export function rejectUnlessLeading(request: ApiRequest, context: ApiContext): H
 }
 
 /**
- * Redirects to the same URL on the leader, without a scheme. `/redirect` goes to the leader's root, and paths below it are not
- * found. Uses the leader's advertised hostname, or its IP address if it has none.
+ * Redirects to the same URL on the leader, using a scheme-relative URL. `/redirect` itself redirects to the leader's root, and
+ * paths below `/redirect` return 404. Uses the leader's advertised hostname, or its IP address if it has no hostname.
  */
 export function redirect(request: ApiRequest, { leader }: ApiContext): HttpReply {
   if (leader === undefined) return textReply(503, "No leader elected");

@@ -32,7 +32,10 @@ import * as v0 from "./v0-writes.ts";
 
 type Rows = Readonly<Record<string, Route<ApiContext, ApiResult>>>;
 
-/** Route options for cluster state, which only the leader serves. Every master serves the routes without this gate itself. */
+/**
+ * Options for routes that only the leader serves, because they need the cluster state. Routes without this gate are served by
+ * every master.
+ */
 const leading = { gate: rejectUnlessLeading };
 const changing = { ...leading, realm: "readwrite" } as const;
 const open = { realm: "none" } as const;
@@ -144,7 +147,7 @@ export const routes = routeTable("master", masterRows, processRows, [
   "/redirect",
 ]);
 
-/** Returns the route for a path. Undefined means that the path is a web UI file or not found. */
+/** Returns the route for a path, or undefined if the path names a web UI file or does not exist. */
 export function findRoute(path: string): FoundRoute<ApiContext, ApiResult> | undefined {
   return nearestRoute(routes, path);
 }

@@ -33,7 +33,7 @@ export function schedulerApi(request: ApiRequest, context: ApiContext): ApiResul
   return schedulerEvent(call, request);
 }
 
-/** A framework that names a principal must be authenticated as that one. */
+/** If a framework names a principal, the request must be authenticated as that principal. */
 function principalProblem(call: scheduler.Call, principal: string | undefined): string | undefined {
   const named = call.subscribe?.framework_info.principal;
   if (call.type !== "SUBSCRIBE" || principal === undefined || named === undefined || named === principal) return undefined;
@@ -67,7 +67,10 @@ function schedulerEvent(call: scheduler.Call, request: ApiRequest): ApiResult {
   };
 }
 
-/** This call checks the Accept header although its response has no body. */
+/**
+ * Returns an error response if the Accept header is unsupported. Used for a call that validates the header even though its
+ * response has no body.
+ */
 function rejectFormat(request: ApiRequest): HttpReply | undefined {
   const format = acceptedFormat(request);
   return format.ok ? undefined : format.error;

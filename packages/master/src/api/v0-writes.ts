@@ -72,7 +72,10 @@ export function removeQuota(request: ApiRequest, below: string): ApiResult {
 
 type ResourceCall = (agentId: { readonly value: string }, resources: readonly Resource[]) => master.Call;
 
-/** POST /reserve, /unreserve, /create-volumes, /destroy-volumes: form `slaveId` and a JSON array of resources under `field`. */
+/**
+ * POST /reserve, /unreserve, /create-volumes and /destroy-volumes. The body is a form with `slaveId` and with a JSON array of
+ * resources in the field that `field` names.
+ */
 export function resourceWrite(request: ApiRequest, field: "resources" | "volumes", toCall: ResourceCall): ApiResult {
   const form = decodeForm(request.body);
   if (!form.ok) return badRequest(form.error);

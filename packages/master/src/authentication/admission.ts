@@ -2,8 +2,8 @@ import type { FrameworkInfo } from "@mesolite/wire";
 import { logPeer, send, type Turn } from "../turn.ts";
 
 /**
- * Rejects an unauthenticated agent if authentication is required. Mesos only logs this. The error message sent here lets a
- * Mesolite agent log why it is waiting; Mesos agents drop it.
+ * Rejects an unauthenticated agent if authentication is required. A Mesos master only logs the rejection. This master also sends
+ * an error message, so that a Mesolite agent can log why it is waiting. Mesos agents ignore that message.
  * @param what "registration" or "re-registration"
  */
 export function rejectUnauthenticatedAgent(turn: Turn, from: string, what: string): boolean {
@@ -24,7 +24,7 @@ export function driverAuthenticationProblem({ state }: Turn, pid: string, { prin
   return `Framework principal '${principal}' does not match authenticated principal '${authenticated}'`;
 }
 
-/** Defaults the framework's principal to the one that its driver authenticated as. */
+/** If the framework names no principal, fills in the principal that its scheduler driver authenticated as. */
 export function withPrincipal({ state }: Turn, pid: string, info: FrameworkInfo): FrameworkInfo {
   const principal = info.principal ?? state.authenticated.get(pid);
   return principal === info.principal ? info : { ...info, principal };

@@ -3,18 +3,19 @@ import type { MasterMessage, MessageReceived } from "../protocol/inbound.ts";
 import { parsePid } from "../protocol/pid.ts";
 import { clearTimer, count, log, logPeer, send, setTimer, type Turn } from "../turn.ts";
 
-// Tracks authentication over libprocess. The shell runs the exchange itself, because it needs the secrets and all core events are
-// recorded.
+// Tracks authentication over libprocess. The challenge-response exchange runs in the master server, outside this core, because it
+// needs the secrets and all inputs of the core are recorded.
 
 /**
- * A limit specific to Mesolite. An exchange takes milliseconds, so even the largest cluster has only a few hundred in progress
- * after an election. Beyond the limit the oldest exchange is dropped, and its peer retries after its own timeout.
+ * The maximum number of authentication exchanges in progress (specific to Mesolite). An exchange takes milliseconds, so even the
+ * largest cluster has only a few hundred in progress after an election. Beyond the limit, the oldest exchange is dropped, and its
+ * peer retries after its own timeout.
  */
 const maxOpenExchanges = 1_000;
 
 /**
- * Limits the pids that a client with a valid secret can invent. The largest cluster has fewer. Beyond the limit the oldest must
- * authenticate again.
+ * The maximum number of authenticated pids to remember. A limit is needed because a client with a valid secret can make up any
+ * number of pids. Even the largest cluster has fewer. Beyond the limit, the oldest pid must authenticate again.
  */
 const maxAuthenticated = 100_000;
 
@@ -84,7 +85,7 @@ export function authenticationTimedOut(turn: Turn, pid: string): MessageReceived
   return open?.waiting;
 }
 
-/** Call when the process at `pid` is gone, so that the next one at that address must authenticate again. */
+/** Call when the process at `pid` is gone, so that the next process at that address must authenticate again. */
 export function forgetAuthentication(turn: Turn, pid: string): void {
   turn.state.authenticated.delete(pid);
 }

@@ -2,7 +2,10 @@ import { agentsOfFramework } from "../accounting/tasks.ts";
 import { driverPid, isConnected, type FrameworkRecord } from "../state/framework.ts";
 import { send, type Turn } from "../turn.ts";
 
-/** Sends an agent the framework's info and driver pid. Without the pid, executor messages are routed through the master. */
+/**
+ * Sends a framework's info and the pid of its scheduler driver to an agent. If there is no such pid, the agent routes executor
+ * messages through the master.
+ */
 export function sendFrameworkUpdate(turn: Turn, agentPid: string, framework: FrameworkRecord): void {
   if (!isConnected(framework)) return;
   send(turn, agentPid, {

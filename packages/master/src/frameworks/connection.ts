@@ -6,7 +6,10 @@ import { clearTimer, type Turn } from "../turn.ts";
 // A scheduler is reached over one of two kinds of connection: the HTTP stream that it holds open, or the address of its
 // libprocess driver.
 
-/** Records a framework's new connection. A driver is linked to detect disconnects; an HTTP stream reports its own close. */
+/**
+ * Records a framework's new connection. The master links to a scheduler driver in order to detect a disconnect. An HTTP stream
+ * needs no link, because the server reports when it closes.
+ */
 export function openConnection(turn: Turn, frameworkId: string, connection: OpenConnection): void {
   if (connection.kind === "http") {
     turn.state.frameworksByStream.set(connection.streamId, frameworkId);
@@ -23,7 +26,7 @@ export function closeConnection(turn: Turn, framework: FrameworkRecord, error?: 
   forgetConnection(turn, connection);
   if (connection.kind === "http") turn.effects.push({ kind: "closeStream", streamId: connection.streamId });
   if (connection.kind !== "driver") return;
-  forgetAuthentication(turn, connection.pid); // After unlinking, no link break will clear the authentication.
+  forgetAuthentication(turn, connection.pid); // Clear it now, because no link break is reported after the unlink.
   turn.effects.push({ kind: "unlink", to: connection.pid });
 }
 
@@ -35,7 +38,10 @@ export function forgetConnection(turn: Turn, connection: FrameworkConnection): v
   clearTimer(turn, { kind: "heartbeatDue", streamId: connection.streamId });
 }
 
-/** The first heartbeat immediately follows SUBSCRIBED. Drivers get no heartbeats, because their link detects disconnects. */
+/**
+ * Starts heartbeats on an HTTP stream. The first heartbeat immediately follows SUBSCRIBED. Scheduler drivers get no heartbeats,
+ * because their link detects disconnects.
+ */
 export function startHeartbeat(turn: Turn, connection: OpenConnection): void {
   if (connection.kind === "http") sendHeartbeat(turn, connection.streamId);
 }

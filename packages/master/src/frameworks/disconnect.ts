@@ -13,12 +13,16 @@ export function streamClosed(turn: Turn, streamId: string): void {
   disconnect(turn, turn.state.frameworksByStream.get(streamId));
 }
 
-/** A break within this time after relinking means that the relink failed. It must be longer than a connection attempt. */
+/**
+ * If a link breaks again within this time after it was reopened, the reconnect is considered to have failed. The time must be
+ * longer than a connection attempt.
+ */
 const relinkWindowMs = 30_000;
 
 /**
- * Handles a broken link to a scheduler driver. If only this direction broke, the driver's own link is still up and it would wait
- * for offers forever. The master therefore relinks once, which fails immediately if the driver is gone.
+ * Handles a broken link to a scheduler driver. If only the link from the master to the driver broke, the driver would not notice
+ * and would wait for offers forever. The master therefore reopens the link once. That attempt fails immediately if the driver is
+ * gone.
  */
 export function driverLinkBroken(turn: Turn, pid: string): void {
   const { frameworks, frameworksByPid } = turn.state;
@@ -39,7 +43,7 @@ export function driverDisconnected(turn: Turn, pid: string): void {
 /** Stops offers to a framework whose scheduler disconnected, and starts its failover timer. */
 function disconnect(turn: Turn, frameworkId: string | undefined): void {
   const framework = turn.state.frameworks.get(frameworkId ?? "");
-  if (!framework) return; // The master closed the connection itself, or it belonged to a previous subscription.
+  if (!framework) return; // The master closed the connection itself, or the connection belonged to a previous subscription.
   const timeoutMs = failoverTimeoutMs(framework.info);
   log(
     turn,

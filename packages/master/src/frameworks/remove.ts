@@ -43,10 +43,13 @@ export function removeFramework(turn: Turn, framework: FrameworkRecord, because:
   continueRemoval(turn, { kind: "removeFramework", frameworkId: framework.id, offerIds, agentIds, unkept });
 }
 
-/** The number of offers and agents that one step cleans up, which takes a few milliseconds. */
+/** The number of offers and agents that are cleaned up in one slice, which takes a few milliseconds. */
 const sliceSize = 200;
 
-/** A step starts no further agent after this many tasks, which also take a few milliseconds. */
+/**
+ * The number of removed tasks after which a slice ends instead of continuing with the next agent. Removing this many tasks takes
+ * a few milliseconds.
+ */
 const tasksPerSlice = 2_000;
 
 /** Cleans up the next slice of a removed framework's offers and agents. */
@@ -76,7 +79,8 @@ export function continueRemoval(turn: Turn, rest: JobOf<"removeFramework">): voi
 }
 
 /**
- * @returns the number of tasks that the framework had on the agent. The first `unkept` of them are not kept as completed tasks.
+ * @param unkept how many of the first tasks to discard instead of keeping them as completed tasks
+ * @returns the number of tasks that the framework had on the agent
  */
 function removeFromAgent(turn: Turn, frameworkId: string, agentId: string, unkept: number): number {
   const agent = turn.state.agents.get(agentId);
@@ -100,7 +104,10 @@ function markTasksKilled(turn: Turn, frameworkId: string, tasks: readonly TaskRe
   for (const task of tasks.slice(unkept)) completed.push(killed(turn, task));
 }
 
-/** Runs last, so that it includes tasks whose agent became unreachable during the removal. */
+/**
+ * Marks the framework's unreachable tasks as killed. This runs last, so that it includes tasks whose agent became unreachable
+ * during the removal.
+ */
 function markUnreachableTasksKilled(turn: Turn, frameworkId: string, unkept: number): void {
   const { unreachable } = frameworkTasks(turn.state, frameworkId);
   markTasksKilled(turn, frameworkId, [...unreachable.values()], unkept);
@@ -136,7 +143,8 @@ function complete(turn: Turn, framework: FrameworkRecord): void {
 }
 
 /**
- * Evicts the oldest completed frameworks. One whose removal is still in progress is kept, so that its ID cannot be reused yet.
+ * Evicts the oldest completed frameworks. A framework whose removal is still in progress is kept, so that its ID cannot be reused
+ * yet.
  */
 function evictOldestCompleted({ state }: Turn): void {
   const { completedFrameworks, leavingFrameworks, flags, tasks } = state;

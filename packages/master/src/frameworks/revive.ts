@@ -4,8 +4,9 @@ import { clearInverseOfferFilters } from "../offers/inverse-offers.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import { count, log, type Turn } from "../turn.ts";
 
-// SUPPRESS and REVIVE turn offers off and on by role. An empty list means all roles. As in Mesos, a role that the framework does
-// not have invalidates the whole call. The 202 has already been sent, so the error is only logged.
+// SUPPRESS and REVIVE turn offers off and on for the listed roles. An empty list means all roles. As in Mesos, the whole call is
+// ignored if it lists a role that the framework does not have. The error is only logged, because the 202 response has already
+// been sent.
 
 export function suppress(turn: Turn, framework: FrameworkRecord, roles: readonly string[] = []): void {
   count(turn, "messages_suppress_offers");
@@ -18,7 +19,7 @@ export function suppress(turn: Turn, framework: FrameworkRecord, roles: readonly
   turn.allocator.suppress(framework.id, affected, turn.nowMs);
 }
 
-/** Also clears the filters of these roles. */
+/** Handles REVIVE, which resumes offers for the roles and also clears their filters. */
 export function revive(turn: Turn, framework: FrameworkRecord, roles: readonly string[] = []): void {
   count(turn, "messages_revive_offers");
   if (hasUnknownRole(turn, framework, "REVIVE", roles)) return;

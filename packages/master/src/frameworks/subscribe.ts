@@ -22,7 +22,7 @@ export interface Subscription {
   readonly force: boolean;
 }
 
-/** Handles SUBSCRIBE for a new framework, a known one, or one that only agents and its scheduler still know. */
+/** Handles SUBSCRIBE. The framework may be new, known to this master, or known only to its scheduler and to agents. */
 export function subscribe(turn: Turn, subscription: Subscription): void {
   const { connection, request } = subscription;
   const info = request.framework_info;
@@ -48,8 +48,8 @@ function subscriptionProblem(
   const permissions = frameworkPermissions(request.framework_info);
   const problem = frameworkProblem(flags, request) ?? permissionProblem(flags.acls, principal, permissions);
   if (problem !== undefined) return problem;
-  // A framework may gain a principal, and over HTTP it keeps its principal when it subscribes without one. Otherwise enabling or
-  // disabling authentication would lock out running frameworks.
+  // A framework without a principal may add one. A framework that resubscribes over HTTP without a principal keeps its previous
+  // one. Without these two exceptions, enabling or disabling authentication would lock out running frameworks.
   const isKept = principal === undefined && connection.kind === "http";
   if (known?.info.principal !== undefined && known.info.principal !== principal && !isKept)
     return "Changing framework's principal is not allowed.";
@@ -57,14 +57,17 @@ function subscriptionProblem(
 }
 
 /**
- * Whether another scheduler has taken over the framework since this one subscribed. Never true for a recovered framework, whose
- * previous address is unknown.
+ * Whether another scheduler has taken over the framework since this scheduler last subscribed. Never true for a recovered
+ * framework, because its previous address is unknown.
  */
 function isSuperseded(known: FrameworkRecord, { connection, force }: Subscription): boolean {
   return !force && known.phase !== "recovered" && driverPid(known) !== addressOf(connection);
 }
 
-/** Over HTTP the 200 has already been sent, so the error is sent as an event and the stream is then closed. */
+/**
+ * Rejects a subscription. Over HTTP, the 200 status has already been sent, so the error is sent as an event and the stream is
+ * then closed.
+ */
 export function rejectSubscription(turn: Turn, connection: OpenConnection, info: FrameworkInfo, message: string): void {
   const line = `Subscription of framework '${info.name}' was rejected: ${message}`;
   if (connection.kind === "http") log(turn, "warn", line);
@@ -108,7 +111,8 @@ function failOver(turn: Turn, known: FrameworkRecord, { connection: requested, r
   turn.allocator.setFrameworkActive(known.id, false, turn.nowMs); // Clears the filters of the previous subscription.
   forgetDeclineFilters(turn, offers);
   clearTimer(turn, { kind: "failoverTimedOut", frameworkId: known.id });
-  // User and checkpoint cannot change while tasks run under them. As in Mesos, the old values are silently kept.
+  // The `user` and `checkpoint` fields cannot change, because running tasks depend on them. As in Mesos, the old values are
+  // silently kept.
   const { principal = known.info.principal } = request.framework_info;
   const info = { ...request.framework_info, principal, user: known.info.user, checkpoint: known.info.checkpoint };
   const { offerConstraints: _, ...kept } = known;

@@ -64,9 +64,9 @@ function alternativesOf({ min_allocatable_resources: minimum }: OfferFilters): r
 }
 
 /**
- * Recovers a framework that an agent reports and that was subscribed to a previous master. It must resubscribe within its
- * failover timeout or the agent reregistration timeout, whichever is longer, because its scheduler may find the new master later
- * than the agents do.
+ * Recovers a framework that was subscribed to a previous master, from an agent's report. The framework must resubscribe within
+ * its failover timeout or the agent reregistration timeout, whichever is longer. The longer one applies because the scheduler may
+ * find the new master later than the agents do.
  */
 export function recoverFramework(turn: Turn, id: string, info: FrameworkInfo): FrameworkRecord {
   const framework: FrameworkRecord = {

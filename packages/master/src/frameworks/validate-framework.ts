@@ -29,8 +29,8 @@ function frameworkIdProblem(info: FrameworkInfo): string | undefined {
 }
 
 /**
- * A limit specific to Mesolite. Each role costs about 4 µs when the framework is added, updated or removed. Real frameworks have
- * a few hundred roles.
+ * The maximum number of roles per framework (specific to Mesolite). Each role costs about 4 µs when the framework is added,
+ * updated or removed. Real frameworks have a few hundred roles.
  */
 const maxRoles = 5_000;
 
@@ -56,7 +56,10 @@ function firstDuplicate(items: readonly string[]): string | undefined {
   return items.find((item) => seen.size === seen.add(item).size);
 }
 
-/** A limit specific to Mesolite on the quantities across all roles. A useful filter needs only a few. */
+/**
+ * The maximum number of quantities in a framework's offer filters, summed over all roles (specific to Mesolite). A useful filter
+ * needs only a few.
+ */
 const maxFilterQuantities = 1000;
 
 function offerFiltersProblem(info: FrameworkInfo): string | undefined {

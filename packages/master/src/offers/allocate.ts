@@ -5,24 +5,28 @@ import { makeOffers } from "./create-offers.ts";
 import { sendInverseOffers } from "./inverse-offers.ts";
 
 /**
- * How long an urgent run waits for further changes. Freed resources must be offered again within 20 ms, and a few milliseconds
- * let a burst of updates share one run.
+ * How long an urgent allocation run is delayed to collect further changes. Freed resources must be offered again within 20 ms,
+ * and a delay of a few milliseconds lets a burst of updates share one run.
  */
 const coalesceMs = 5;
 
-/** Called after every step. Schedules an allocation run if there is work that should not wait for the batch. */
+/** Called after every event. Schedules an allocation run if there is work that should not wait for the next periodic run. */
 export function scheduleAllocation(turn: Turn): void {
   if (turn.state.allocationScheduled || !turn.allocator.hasUrgentWork) return;
   turn.state.allocationScheduled = true;
   setTimer(turn, coalesceMs, { kind: "allocationDue", batch: false });
 }
 
-/** Allows at most 200 agents per slice, which take about 6 ms including their offers. See the allocator's `maxEvaluations`. */
+/**
+ * The amount of work in one slice of an allocation run; see the allocator's `maxEvaluations`. It allows at most 200 agents per
+ * slice, which takes about 6 ms including the creation of offers.
+ */
 const evaluationsPerSlice = 4_000;
 
 /**
- * Starts an allocation run: either the batch that runs every --allocation_interval, or an urgent run. A long run is split into
- * slices so that other events can be processed. A run that becomes due meanwhile starts after the current one finishes.
+ * Starts an allocation run: either the periodic (batch) run every --allocation_interval, or an urgent run. A long run is split
+ * into slices so that other events can be processed. A run that becomes due in the meantime starts after the current run
+ * finishes.
  */
 export function runAllocation(turn: Turn, batch: boolean): void {
   const { state, allocator } = turn;
@@ -39,7 +43,9 @@ function beginRun(turn: Turn, batch: boolean): void {
   runSlice(turn, batch);
 }
 
-/** Runs the next slice of the current run, or starts the batch that was waiting for it. */
+/**
+ * Runs the next slice of the current allocation run. If that run has finished, starts the periodic run that was waiting for it.
+ */
 export function continueAllocation(turn: Turn): void {
   if (turn.allocator.isRoundInProgress) return runSlice(turn, true);
   if (turn.state.batchWaits) beginRun(turn, true);

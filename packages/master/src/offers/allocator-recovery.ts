@@ -1,8 +1,9 @@
 import type { MasterState } from "../state/master-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 
-// Pauses offers after a failover until most agents have reregistered, if any quota is set. Otherwise the first agents could all
-// be allocated beyond quota, because other roles' guarantees would look unsatisfiable.
+// If any quota is set, pauses offers after a failover until most agents have reregistered. Without the pause, the allocator would
+// see only the first agents, consider some roles' guarantees unsatisfiable, and could give all of those agents to roles beyond
+// their quota.
 
 export function pauseForRecovery(turn: Turn): void {
   const { state, allocator } = turn;
@@ -14,7 +15,10 @@ export function pauseForRecovery(turn: Turn): void {
   log(turn, "info", `Quotas are set, so offers are paused until ${needed} agents have registered (the registry lists ${all})`);
 }
 
-/** Called when an agent is added, or when an agent in the registry is known not to return. */
+/**
+ * Resumes offers once enough agents are accounted for. Called when an agent is added, or when it becomes clear that an agent in
+ * the registry will not return.
+ */
 export function resumeWhenRecovered({ state, allocator }: Turn): void {
   if (!allocator.isPaused) return;
   const settled = state.recoveredAgentCount - state.recoveredAgents.size;
@@ -22,7 +26,10 @@ export function resumeWhenRecovered({ state, allocator }: Turn): void {
   if (Math.max(settled, state.agents.size) >= neededAgents(state)) allocator.resume();
 }
 
-/** Rounded down, so that one missing agent does not block a cluster of two. */
+/**
+ * Returns the number of agents needed to resume offers. It is rounded down, so that one missing agent does not block a cluster of
+ * two.
+ */
 function neededAgents({ flags, recoveredAgentCount }: MasterState): number {
   return Math.floor(flags.allocatorAgentRecoveryFactor * recoveredAgentCount);
 }

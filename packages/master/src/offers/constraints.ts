@@ -42,7 +42,7 @@ function problemOf({ selector, predicate }: scheduler.AttributeConstraint, maxPr
     : undefined;
 }
 
-/** Text predicates are always true for non-text attributes. */
+/** Whether an agent satisfies one constraint. Text predicates are always true for non-text attributes. */
 function holds(info: AgentInfo, { selector, predicate }: scheduler.AttributeConstraint): boolean {
   const values = valuesOf(info, selector);
   if (predicate.exists) return values.length > 0;

@@ -11,15 +11,16 @@ import { timeInfo } from "../state/task-status.ts";
 import { log, type Turn } from "../turn.ts";
 import { urlOf } from "./create-offers.ts";
 
-// Inverse offers ask frameworks with resources on a machine scheduled for maintenance whether they will release them in time. The
-// responses are only shown to the operator; the master never takes resources away.
+// When a machine is scheduled for maintenance, each framework with resources on it gets an inverse offer. The inverse offer asks
+// whether the framework will release those resources in time. The responses are only shown to the operator; the master never
+// takes resources away.
 
-/** The number of agents that one step processes, which takes a few milliseconds. */
+/** The number of agents that are processed in one slice, which takes a few milliseconds. */
 const sliceSize = 200;
 
 /**
- * Runs with each batch round. Sends inverse offers to new resource holders, and again to frameworks that responded and whose
- * filter has expired.
+ * Runs with each periodic allocation round. Sends inverse offers to frameworks that have not received one yet, and to frameworks
+ * that responded earlier but whose filter has expired.
  */
 export function sendInverseOffers(turn: Turn): void {
   const { machines, agents, jobs } = turn.state;

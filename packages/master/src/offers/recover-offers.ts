@@ -7,19 +7,23 @@ import { addressOf, type FrameworkRecord } from "../state/framework.ts";
 import type { OfferRecord, ReturningOffer } from "../state/offer.ts";
 import { count, log, type Turn } from "../turn.ts";
 
-/** The number of offers that one step recovers, which takes a few milliseconds. */
+/** The number of offers that are returned to the allocator in one slice, which takes a few milliseconds. */
 const sliceSize = 200;
 
 /**
- * Returns the offers' resources to the allocator, in slices because 10,000 offers take about 50 ms. A queued offer stays recorded
- * but can no longer be accepted. The queue is limited by the number of offers.
+ * Returns the offers' resources to the allocator. The offers are queued and processed in slices, because 10,000 offers take about
+ * 50 ms. A queued offer stays in the state but can no longer be accepted. The queue needs no limit of its own, because it cannot
+ * be longer than the number of offers.
  */
 export function recoverOffers(turn: Turn, offers: readonly OfferRecord[], filter?: DeclineFilter): void {
   const how = { filter };
   enqueue(turn, offers, () => how);
 }
 
-/** Like `recoverOffers`, but also sends RESCIND to each framework unless its connection has changed by then. */
+/**
+ * Like `recoverOffers`, but also sends RESCIND to each framework, unless the framework's connection changes before the offer is
+ * processed.
+ */
 export function rescindOffers(turn: Turn, offers: readonly OfferRecord[]): void {
   enqueue(turn, offers, ({ frameworkId }) => {
     const framework = turn.state.frameworks.get(frameworkId);
@@ -42,8 +46,9 @@ export function forgetDeclineFilters(turn: Turn, offers: readonly OfferRecord[])
 }
 
 /**
- * Rescinds one offer immediately. An offer that is already queued for recovery is completed as it was queued. For the remainder
- * of an accepted offer no RESCIND is sent, and the tasks still to be launched on it are dropped.
+ * Rescinds one offer immediately. An offer that is already queued for recovery is processed with the options that it was queued
+ * with. If the offer holds the unused resources of an ACCEPT in progress, no RESCIND is sent, and the tasks that have not been
+ * launched yet are dropped.
  */
 export function rescindOffer(turn: Turn, offer: OfferRecord, filter?: DeclineFilter): void {
   const how = turn.state.returningOffers.get(offer.id);
@@ -80,8 +85,8 @@ function finish(turn: Turn, offer: OfferRecord, { filter, toldOn }: ReturningOff
 }
 
 /**
- * Handles DECLINE. Other frameworks get the resources only in the next batch round, so that a framework that declines without a
- * filter cannot keep the allocator busy.
+ * Handles DECLINE. Other frameworks get the resources only in the next periodic allocation round, so that a framework that
+ * declines without a filter cannot keep the allocator busy.
  */
 export function declineOffers(
   turn: Turn,

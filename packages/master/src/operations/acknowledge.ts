@@ -34,7 +34,10 @@ export function acknowledgeOperation(
   count(turn, "valid_operation_status_update_acknowledgements");
 }
 
-/** Agents first retry a terminal status after a few seconds, and fewer operations than this are acknowledged in that time. */
+/**
+ * The number of acknowledged operations to remember, so that a late retry of their status is recognized. An agent sends its first
+ * retry after a few seconds, and fewer operations than this are acknowledged in that time.
+ */
 const maxRemembered = 10_000;
 
 function remember({ acknowledgedOperations }: MasterState, { uuid }: Operation): void {
@@ -43,7 +46,7 @@ function remember({ acknowledgedOperations }: MasterState, { uuid }: Operation):
   if (acknowledgedOperations.size > maxRemembered && oldest !== undefined) acknowledgedOperations.delete(oldest);
 }
 
-/** Looks up by the status UUID, because a framework may reuse an operation ID. */
+/** Finds an operation by the UUID of its status. The operation ID is not enough, because a framework may reuse it. */
 function find(operations: ReadonlyMap<string, Operation>, frameworkId: string, uuid: Uint8Array) {
   for (const operation of operations.values()) {
     if (operation.framework_id?.value !== frameworkId) continue;

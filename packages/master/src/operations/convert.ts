@@ -35,7 +35,8 @@ export function conversionProblem(
 ): string | undefined {
   const total = convertResources(agent.total, unallocated(conversion));
   if (!total.ok) return total.error;
-  // Beyond these limits the agent would be rejected when it reregisters.
+  // Reject an operation that would exceed the agent's resource limits, because the master would then reject the agent's next
+  // reregistration.
   const excess = excessProblem([...(agent.info.resources ?? []), ...checkpointedOf(total.value)]);
   return excess === undefined
     ? backlogProblem(state, agent, frameworkId)
@@ -63,8 +64,8 @@ export function convertAgent(
 }
 
 /**
- * Mesos agents since 1.5 and current Mesolite agents receive each operation and report its status. Older agents receive only the
- * resulting resources.
+ * Whether the agent receives each operation and reports its status. This is true for Mesos agents since 1.5 and for current
+ * Mesolite agents. Older agents receive only the resulting resources.
  */
 export function supportsOperations({ capabilities }: Pick<AgentRecord, "capabilities">): boolean {
   return capabilities.has("RESOURCE_PROVIDER");
@@ -75,7 +76,10 @@ export function possibleOf({ possible, checkpointed }: AgentRecord): readonly (r
   return possible ?? [checkpointed];
 }
 
-/** If an agent has missed more updates than this, its own reported resources win. */
+/**
+ * The maximum length of `AgentRecord.possible`. If an agent has missed more updates than this, the master accepts the resources
+ * that the agent reports.
+ */
 const maxPossible = 20;
 
 /** Rescinds offers that contain a shared volume which has just been destroyed. */

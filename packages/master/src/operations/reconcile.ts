@@ -10,10 +10,13 @@ import { count, log, type Turn } from "../turn.ts";
 
 type OperationQuery = scheduler.Call_ReconcileOperations_Operation;
 
-/** The number of operations that one step reconciles. Each step has to index all of the framework's operations. */
+/** The number of operations that are reconciled in one slice. Each slice has to index all of the framework's operations. */
 const sliceSize = 1_000;
 
-/** As for tasks, a call beyond this limit is ignored and the framework has to retry. */
+/**
+ * The maximum number of operations queued for reconciliation. As with task reconciliation, a call beyond this limit is ignored,
+ * and the framework has to retry.
+ */
 const maxQueued = 1_000_000;
 
 /** Handles RECONCILE_OPERATIONS for the listed operations, or for all of the framework's operations if none are listed. */

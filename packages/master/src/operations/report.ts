@@ -10,12 +10,16 @@ import { sendOperation } from "./begin.ts";
 
 // Handles the operations that an agent reports when it registers, and those that are missing from its report.
 
-/** Protects the master's memory from an agent that lists more operations than any master would leave open. */
+/**
+ * The maximum number of operations accepted from one agent's report. No master leaves this many unacknowledged. The limit
+ * protects the master's memory.
+ */
 const maxListed = 2_000;
 
 /**
- * Records listed operations that a previous master requested and this one does not know. Acknowledged operations are skipped,
- * because they would never be removed; the agent retries their status and is acknowledged again.
+ * Records the operations in an agent's report that this master does not know, because a previous master requested them.
+ * Operations that were already acknowledged are skipped, because their records would never be removed. The agent resends their
+ * status, and the master acknowledges it again.
  */
 export function recordListedOperations(turn: Turn, agentId: string, listed: readonly Operation[] = []): void {
   const known = operationsOn(turn.state, agentId);
@@ -37,9 +41,10 @@ export interface MissedOperations {
 }
 
 /**
- * Compares an agent's operations with the master's. A terminal operation that the agent no longer lists has been acknowledged.
- * @param listed undefined for Mesos agents, which report their operations later and are authoritative for their resources
- * @returns the missed operations, and the agent's description once it has applied them
+ * Compares an agent's operations with the master's. If the agent no longer lists a terminal operation, that operation has been
+ * acknowledged.
+ * @param listed undefined for Mesos agents, which report their operations later and whose reported resources are always accepted
+ * @returns the operations that the agent missed, and the agent's description as it will be after it applies them
  */
 export function withMissedOperations(
   turn: Turn,
@@ -94,8 +99,9 @@ function dropOperation(turn: Turn, operation: Operation): void {
 }
 
 /**
- * Handles the operations in an UpdateSlaveMessage. An unlisted operation either never reached the agent or was still in transit,
- * so the master reconciles it. The agent reports only the former as dropped.
+ * Handles the operations in an UpdateSlaveMessage. If the agent does not list an operation, either the operation never reached
+ * the agent or it was still in transit. The master therefore asks the agent to reconcile it. The agent reports the operation as
+ * dropped only if it never arrived.
  */
 export function reconcileMissingOperations(turn: Turn, agent: AgentRecord, { operations }: internal.UpdateSlaveMessage): void {
   const listed = operations?.operations ?? [];
@@ -103,8 +109,8 @@ export function reconcileMissingOperations(turn: Turn, agent: AgentRecord, { ope
   const listedKeys = new Set(listed.map(({ uuid }) => hexText(uuid.value)));
   const unlisted = [...operationsOn(turn.state, agent.id)].filter(([key]) => !listedKeys.has(key));
   const missing = unlisted.filter(([, { latest_status }]) => !isOperationOver(latest_status.state));
-  // These were acknowledged during the agent's registration, whose list still had them. If kept, they would block a drain
-  // forever.
+  // Remove the terminal operations that the agent no longer lists. They were acknowledged while the agent was registering, so its
+  // registration message still included them. If they were kept, they would block a drain forever.
   if (operations) {
     const forgotten = unlisted.filter(([, { latest_status }]) => isOperationOver(latest_status.state));
     for (const [, operation] of forgotten) removeOperation(turn.state, operation);

@@ -21,8 +21,8 @@ export function operationUpdated(turn: Turn, from: string, body: internal.Update
   }
   if (!operation_uuid) return forwardStatus(turn, body.framework_id?.value, status); // The response to a framework's own reconciliation request.
   const key = hexText(operation_uuid.value);
-  // This retry crossed its acknowledgement. If it were recorded, the operation would never be removed, because the agent does not
-  // mention it again.
+  // The agent resent this update before our acknowledgement reached it. Do not record the operation again: the agent will send
+  // nothing more about it, so the record would never be removed.
   if (status.uuid && turn.state.acknowledgedOperations.has(key)) {
     count(turn, "valid_operation_status_updates");
     return acknowledge(turn, from, { uuid: operation_uuid }, status.uuid);
@@ -37,7 +37,10 @@ export function operationUpdated(turn: Turn, from: string, body: internal.Update
   deliver(turn, from, next, next.statuses?.at(-1) ?? status);
 }
 
-/** Builds a record for an operation that a previous master requested, when its update arrives before the agent's list. */
+/**
+ * Builds a record for an operation that a previous master requested. This is needed when the operation's status update arrives
+ * before the agent has reported its operations.
+ */
 function unlisted(agentId: string, body: internal.UpdateOperationStatusMessage): Operation | undefined {
   const { framework_id, status, operation_uuid: uuid } = body;
   if (!status.uuid || !uuid) return undefined; // A response to a reconciliation that is already resolved.
@@ -45,10 +48,13 @@ function unlisted(agentId: string, body: internal.UpdateOperationStatusMessage):
   return { framework_id, agent_id: { value: agentId }, info: { type: "UNKNOWN", id: status.operation_id }, latest_status, uuid };
 }
 
-/** More than the number of operation states. */
+/** The maximum number of statuses kept per operation. It is larger than the number of operation states. */
 const maxStatuses = 16;
 
-/** Appends a status; a terminal state is final. Also fills in the IDs, which responses to `ReconcileOperationsMessage` omit. */
+/**
+ * Appends a status to an operation. A terminal state never changes afterwards. Also fills in the IDs in the status, because
+ * responses to `ReconcileOperationsMessage` omit them.
+ */
 function withStatus(operation: Operation, given: OperationStatus): Operation {
   const { info, agent_id, latest_status, statuses = [] } = operation;
   const status = { ...given, operation_id: info.id, agent_id };
@@ -62,8 +68,8 @@ function withStatus(operation: Operation, given: OperationStatus): Operation {
 }
 
 /**
- * The master applied the failed operation speculatively, so its view of the agent's resources is wrong until the agent
- * reregisters.
+ * Makes the agent reregister after an operation failed. The master had applied the operation speculatively, so its view of the
+ * agent's resources is wrong until then.
  */
 function resyncAgent(turn: Turn, agentId: string, { info, latest_status: { state, message } }: Operation): void {
   log(turn, "warn", `${info.type} on agent ${agentId} terminated with ${state}: ${message ?? "the agent gave no reason"}`);

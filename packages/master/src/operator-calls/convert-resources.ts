@@ -45,7 +45,7 @@ export const shrinkVolume = converting(
   resizeVolume,
 );
 
-/** The fields of a call's table entry that are derived from its operation. */
+/** The fields of an entry in the operator call table that can be derived from the call's operation. */
 interface Converting<Call> {
   readonly needs: (call: Call, state: MasterState) => readonly Permission[];
   readonly perform: (turn: Turn, call: Call, principal: string | undefined) => OperatorResponse;
@@ -90,7 +90,7 @@ function convertFree(turn: Turn, agentId: string, operation: Offer_Operation, co
 function makeFree(turn: Turn, { id, total, used }: AgentRecord, needed: readonly Resource[]): boolean {
   const notUsed = subtractResources(total, exclusive(used));
   const offers = offersOnAgent(turn, id);
-  // The remainder of an ACCEPT in progress may be used by a task in the next step.
+  // The unused resources of an ACCEPT in progress are not available, because its remaining tasks may use them.
   const busy = offers.filter(({ accepted }) => accepted).flatMap(({ resources }) => resources);
   if (!containsResources(subtractResources(notUsed, exclusive(busy)), needed)) return false;
   for (const offer of offers) {

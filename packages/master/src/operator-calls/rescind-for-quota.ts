@@ -27,8 +27,9 @@ function plain(scalars: Readonly<Record<string, Value_Scalar>>): Record<string, 
 }
 
 /**
- * Rescinds only as many offers as new quotas require: a role's own offers while it exceeds its limits, and other roles' offers
- * until they cover its unsatisfied guarantee. Free resources do not count, because they may be offered in the meantime.
+ * Rescinds only as many offers as the new quotas require. A role's own offers are rescinded until the role is within its limits.
+ * Other roles' offers are rescinded until they cover the role's unsatisfied guarantee. Free resources do not count toward the
+ * guarantee, because they may be offered to other roles in the meantime.
  */
 export function rescindForQuota(turn: Turn, configs: readonly quota.QuotaConfig[]): void {
   const offers = [...turn.state.offers.values()].filter((offer) => !offer.accepted);
@@ -64,7 +65,7 @@ export function consumedBy({ state, allocator }: Turn, role: string): Quantities
   return new Map([...consumed].filter(([, millis]) => millis > 0));
 }
 
-/** Groups offers by top-level role. Only those roles have a quota, and it covers their sub-roles. */
+/** Groups offers by top-level role. Only top-level roles have a quota, which also covers their sub-roles. */
 function byTopLevelRole(offers: readonly OfferRecord[]): ReadonlyMap<string, readonly OfferRecord[]> {
   const found = new Map<string, OfferRecord[]>();
   for (const offer of offers) {

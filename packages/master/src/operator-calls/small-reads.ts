@@ -49,7 +49,7 @@ function versionInfo(build: BuildInfo): master.Response_GetVersion["version_info
   };
 }
 
-/** Mesos omits this field when there are no weights, unlike in its other responses. */
+/** Mesos omits `get_weights` when there are no weights, although it includes empty fields in its other responses. */
 function weightsResponse(infos: readonly WeightInfo[]): Response {
   return infos.length === 0 ? {} : { get_weights: { weight_infos: infos } };
 }

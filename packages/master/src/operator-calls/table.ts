@@ -40,12 +40,12 @@ type OperatorCall<T extends CallType> = (Lowercase<T> extends keyof master.Call
   readonly check?: (carried: Payload<T>) => string | undefined;
 } & (
     | {
-        /** Serves a read from the current state, outside the core's steps. */
+        /** Serves a read directly from the current state, without sending an event to the core. */
         readonly read?: (request: ReadRequest<T, Payload<T>>) => ApiResult;
         readonly needs?: RequiredPermissions<T>;
       }
     | {
-        /** Performs a write within a step of the core. */
+        /** Performs a write while the core handles the call's event. */
         readonly perform: (turn: Turn, carried: Payload<T>, principal: string | undefined) => OperatorResponse;
         readonly needs: RequiredPermissions<T>;
       }
@@ -78,7 +78,7 @@ const operatorCalls: { readonly [T in CallType]: OperatorCall<T> } = {
   GET_METRICS: { member: "get_metrics", read: getMetrics },
 
   SET_LOGGING_LEVEL: { member: "set_logging_level", needs: requires("set_log_level"), read: setLoggingLevel },
-  // The log is the only file.
+  // The only file that the master serves is its log.
   LIST_FILES: { member: "list_files", needs: requires("access_mesos_logs"), read: listFiles },
   READ_FILE: { member: "read_file", needs: requires("access_mesos_logs"), read: readFile },
 

@@ -8,7 +8,8 @@ import type { OperatorResponse } from "./call.ts";
 export function tearDown(turn: Turn, { framework_id }: master.Call_Teardown): OperatorResponse {
   const framework = turn.state.frameworks.get(framework_id.value);
   if (!framework) return { status: 400, message: "No framework found with specified ID" };
-  // An HTTP stream is closed with its framework, but a driver would wait for offers forever without this error.
+  // An HTTP scheduler notices the removal because its stream is closed. A scheduler driver needs this error, or it would wait for
+  // offers forever.
   const error = { message: "Framework has been removed" };
   if (framework.connection.kind === "driver") sendEvent(turn, framework, { type: "ERROR", error });
   removeFramework(turn, framework, "an operator requested its teardown");

@@ -10,7 +10,10 @@ import type { OfferRecord } from "../state/offer.ts";
 import { log, persist, type Turn } from "../turn.ts";
 import type { OperatorResponse } from "./call.ts";
 
-/** A limit specific to Mesolite: the number of agents in the largest clusters. A larger schedule would block the master. */
+/**
+ * The maximum number of machines in a schedule (specific to Mesolite). It equals the number of agents in the largest clusters.
+ * Processing a larger schedule would block the master.
+ */
 const maxMachines = 10_000;
 
 /**
@@ -111,7 +114,7 @@ function isAddress(text: string): boolean {
   return /^\d{1,3}(\.\d{1,3}){3}$/.test(text) && text.split(".").every((part) => Number(part) <= 255);
 }
 
-/** `Machine '{"hostname":"node-a"}'` */
+/** Formats a machine for error messages, for example `Machine '{"hostname":"node-a"}'`. */
 export function nameOf(id: MachineID): string {
   return `Machine '${MachineID.toJsonText(id)}'`;
 }

@@ -50,7 +50,7 @@ export function allocatorQuota(config: quota.QuotaConfig): Quota {
   return { guarantees: guaranteesOf(config), limits: limitsOf(config) };
 }
 
-/** A guarantee of 0 is the same as no guarantee, but a limit of 0 is a real limit. */
+/** Whether the config sets no quota. A guarantee of 0 is the same as no guarantee, but a limit of 0 is a real limit. */
 function isDefault(config: quota.QuotaConfig): boolean {
   return guaranteesOf(config).size === 0 && limitsOf(config).size === 0;
 }
@@ -73,7 +73,8 @@ export function configsProblem(
 function quotaRoleProblem(role: string, accepted: readonly string[] | undefined): string | undefined {
   const problem = validateRole(role);
   if (problem !== undefined) return `Invalid quota: ${problem}`;
-  // Headroom would count a nested guarantee in addition to its parent's. Mesos rejects it too.
+  // Reject quota on a nested role, as Mesos does. Its guarantee would be set aside twice: once for the role and once as part of
+  // its parent's guarantee.
   if (role.includes("/")) return `Invalid quota: role '${role}' is nested, and only top-level roles can have a quota`;
   if (mayHaveRole(accepted, role)) return undefined;
   return `Invalid quota: role '${role}' is not in the list of --roles that this master accepts`;
@@ -121,7 +122,7 @@ export function overcommitProblem(capacity: Quantities, quotas: ReadonlyMap<stri
   );
 }
 
-/** `cpus:3; mem:128` */
+/** Formats quantities as in `cpus:3; mem:128`. */
 function textOf(quantities: ReadonlyMap<string, number>): string {
   const amounts = Object.entries(quantitiesToNumbers(quantities)).sort(([a], [b]) => (a < b ? -1 : 1));
   return amounts.map(([name, amount]) => `${name}:${amount}`).join("; ");

@@ -14,8 +14,8 @@ export function taskForAgent(agent: Pick<AgentRecord, "capabilities">, task: Tas
 }
 
 /**
- * Converts resources for a peer without MULTI_ROLE or RESERVATION_REFINEMENT. Refined reservations are never sent to a peer
- * without the latter.
+ * Converts resources for a peer that lacks the MULTI_ROLE or RESERVATION_REFINEMENT capability. A peer without
+ * RESERVATION_REFINEMENT is never sent refined reservations.
  */
 function resourcesFor(capabilities: ReadonlySet<string>, resources: readonly Resource[]): readonly Resource[] {
   const withRoles = capabilities.has("MULTI_ROLE") ? resources : withoutAllocation(resources);

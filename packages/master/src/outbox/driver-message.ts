@@ -10,7 +10,7 @@ const emptyPid = "@0.0.0.0:0";
 
 /**
  * Converts an event to a scheduler driver message. Returns undefined for heartbeats and operation feedback, which have no
- * equivalent. The Mesos driver drops inverse offers, but other drivers may respond to them.
+ * equivalent. Inverse offers are converted too: the Mesos driver ignores them, but other drivers may respond.
  */
 export function messageFor(
   state: MasterState,

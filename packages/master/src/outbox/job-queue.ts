@@ -1,8 +1,8 @@
 import { type Job, jobKey } from "../state/job.ts";
 import { setTimer, type Turn } from "../turn.ts";
 
-// A single queue for all long-running work. Each step runs one slice of the first job, so other events wait a few milliseconds at
-// most.
+// A single queue for all long-running work. The master runs one slice of the first job at a time, so other events wait a few
+// milliseconds at most.
 
 /**
  * Appends the remainder of a job to the queue. There is at most one job per kind, or per kind and framework, which limits the

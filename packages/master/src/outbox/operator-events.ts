@@ -10,8 +10,8 @@ import type { FrameworkRecord } from "../state/framework.ts";
 import { type TaskRecord, toTask } from "../state/task.ts";
 import { log, type Turn } from "../turn.ts";
 
-// Publishes an event to operator API subscribers. Applied to a subscriber's initial state, the events reproduce the agents,
-// frameworks and tasks of GET_STATE. An event is built only if there are subscribers.
+// Publishes an event to operator API subscribers. A subscriber that applies the events to its initial state gets the same agents,
+// frameworks and tasks as from GET_STATE. The event is built only if there are subscribers.
 
 function publish({ state, effects }: Turn, make: () => master.Event, usersOf?: () => TaskUsers): void {
   if (state.subscribers.size === 0) return;
@@ -33,8 +33,8 @@ export function publishAgentAdded(turn: Turn, agentId: string): void {
 }
 
 /**
- * Publishes that an agent left the cluster. Mesos sends no event for unreachable or gone agents, so its subscribers keep them
- * forever.
+ * Publishes that an agent left the cluster. Mesos sends no such event for unreachable or gone agents, so subscribers to a Mesos
+ * master never learn of their removal.
  */
 export function publishAgentRemoved(turn: Turn, agentId: string): void {
   publish(turn, () => ({ type: "AGENT_REMOVED", agent_removed: { agent_id: { value: agentId } } }));

@@ -3,8 +3,8 @@ import type { MasterState } from "../state/master-state.ts";
 import type { TaskRecord } from "../state/task.ts";
 import { userOfTask } from "./visibility.ts";
 
-// Authorizes web UI requests that the master proxies to agents. An agent enforces its own ACLs, but it may have none if only the
-// master can reach it.
+// Authorizes web UI requests that the master proxies to agents. An agent enforces its own ACLs, but an agent that only the master
+// can reach may have no ACLs configured.
 
 interface ProxyContext {
   readonly state: MasterState;

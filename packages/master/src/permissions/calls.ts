@@ -7,7 +7,7 @@ import { type Permission, permissionProblem } from "./permission.ts";
 
 // The permissions that operator API writes require.
 
-/** For a call whose ACLs do not distinguish between objects. */
+/** Builds the permission check for a call whose ACLs apply to the action as a whole rather than to specific objects. */
 export function requires(action: AclAction): () => readonly Permission[] {
   return () => [{ action }];
 }
@@ -16,7 +16,7 @@ export function drainPermissions({ mark_gone }: master.Call_DrainAgent): readonl
   return [{ action: "drain_agents" }, ...(mark_gone ? [{ action: "mark_agents_gone" as const }] : [])];
 }
 
-/** An unknown framework needs no permission, because the call itself rejects it. */
+/** No permission is needed for an unknown framework, because TEARDOWN fails for it anyway. */
 export function teardownPermissions({ framework_id }: master.Call_Teardown, { frameworks }: MasterState): readonly Permission[] {
   const framework = frameworks.get(framework_id.value);
   return framework ? [{ action: "teardown_frameworks", object: framework.info.principal }] : [];

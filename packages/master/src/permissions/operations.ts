@@ -23,7 +23,8 @@ export function operationPermissions(operation: Offer_Operation, agent: AgentRec
 type Reservation = NonNullable<Resource["reservations"]>[number];
 
 /**
- * With a source, the operation unreserves the source's reservations that the result lacks and makes the result's additional ones.
+ * Returns the permissions for RESERVE. If `source` is set, the operation changes existing reservations. It then needs permission
+ * to unreserve those that only `source` has, and to reserve those that only `resources` has.
  */
 function reservePermissions({ resources = [], source = [] }: Offer_Operation_Reserve): readonly Permission[] {
   if (source.length === 0) return resources.map((resource) => reservePermission(roleOf(resource)));
@@ -53,7 +54,10 @@ function roleOf(resource: Resource): string {
   return reservationRole(resource) ?? "*";
 }
 
-/** Uses the principal from the agent's record of the volume, because the one in the operation is not verified. */
+/**
+ * Returns the principal that created a volume. It is taken from the agent's record of the volume, because the principal in the
+ * operation is not verified.
+ */
 function creatorOf(volume: Resource, agent: AgentRecord | undefined): string | undefined {
   return agent?.total.find((held) => isSameVolume(held, volume))?.disk?.persistence?.principal;
 }

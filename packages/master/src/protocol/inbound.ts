@@ -1,8 +1,9 @@
-// Messages and calls from agents and schedulers. They are events of the core, but the state also queues them.
+// The types of the messages and calls that agents and schedulers send. They serve both as events for the core and as entries of
+// queues in the master's state.
 import type { internal, scheduler } from "@mesolite/wire";
 import { type DriverMessage, driverMessageNames } from "./driver-messages.ts";
 
-/** The libprocess messages that the master handles, discriminated by `name`. The driver logs and drops all others. */
+/** The libprocess messages that the master handles, discriminated by `name`. The server logs and drops all other messages. */
 export type MasterMessage =
   | { readonly name: "mesos.internal.RegisterSlaveMessage"; readonly body: internal.RegisterSlaveMessage }
   | { readonly name: "mesos.internal.ReregisterSlaveMessage"; readonly body: internal.ReregisterSlaveMessage }

@@ -41,7 +41,9 @@ export function schedulerCallProblem(call: scheduler.Call): string | undefined {
   }
 }
 
-/** As in Mesos, an absent ID equals an empty one. */
+/**
+ * Returns an error if the call's framework ID differs from the ID in its payload. As in Mesos, an absent ID equals an empty ID.
+ */
 function sameFramework(call: scheduler.Call, inner: string | undefined, member: string): string | undefined {
   if ((call.framework_id?.value ?? "") === (inner ?? "")) return undefined;
   return `'framework_id' differs from '${member}.framework_info.id'`;

@@ -17,9 +17,10 @@ import { admitAgent, replaceAgentAt } from "./register.ts";
 import { reportedExecutors, reportedFrameworks, reportedTasks, importCompletedTasks, usedBy } from "./report.ts";
 
 /**
- * Readmits an agent that is not registered with this master: it was recovered from the registry, was unreachable, or is unknown
- * because its entry was garbage collected. Its tasks keep running, and frameworks that were notified of their loss get an update.
- * @returns the kills to send after the reregistration is acknowledged
+ * Readmits an agent that is not registered with this master. The agent may have been recovered from the registry, may have been
+ * unreachable, or may be unknown because its registry entry was garbage collected. Its tasks keep running, and frameworks that
+ * were notified that the tasks were lost get a new status update.
+ * @returns the kill messages to send after the reregistration is acknowledged
  */
 export function readmitAgent(
   turn: Turn,
@@ -81,7 +82,7 @@ function reportReturnedTasks(turn: Turn, agentId: string, tasks: readonly TaskRe
 
 /** Reports a task as gone because its agent came back without it. Mesos drops such a task silently. */
 function markMissingTaskGone(turn: Turn, task: TaskRecord): TaskRecord {
-  if (isTerminal(task.state)) return task; // Already reported lost to a framework that is not partition-aware.
+  if (isTerminal(task.state)) return task; // Already reported lost, because its framework is not partition-aware.
   const status = statusOf(turn, task, "TASK_GONE", "REASON_AGENT_REREGISTERED", "The agent reregistered without this task");
   const framework = turn.state.frameworks.get(task.frameworkId);
   if (framework) sendStatus(turn, framework, status);

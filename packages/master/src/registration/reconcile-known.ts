@@ -18,8 +18,8 @@ import { reportedExecutors, reportedFrameworks, reportedTasks, usedBy } from "./
 /** The messages to send to an agent in response to its report. */
 export interface Reconciliation {
   /**
-   * Tasks missing from the report, for which the agent must send status updates. Only the agent knows whether the launch was lost
-   * or arrived after the report.
+   * The tasks that are missing from the agent's report. The agent must send status updates for them, because only the agent knows
+   * whether a launch was lost or arrived after the report was sent.
    */
   readonly missing: readonly internal.ReconcileTasksMessage[];
   /** The kills to send after the reregistration is acknowledged. */
@@ -60,14 +60,16 @@ function missingTasks(turn: Turn, agentId: string, reported: readonly TaskRecord
 }
 
 /**
- * Adds reported tasks and executors that this master does not know, because their framework was forgotten while the agent was
- * away or they were reported lost. Known tasks are updated by the status updates that the agent now resends. The allocator
- * accepts used resources only with a new agent, so the agent is removed and added again.
+ * Adds the reported tasks and executors that this master does not know. They are unknown either because the master forgot their
+ * framework while the agent was disconnected, or because it reported them lost. Known tasks need no handling here, because the
+ * agent now resends their status updates. The agent is removed from the allocator and added again, because the allocator accepts
+ * resources in use only when an agent is added.
  */
 function addUnknownWork(turn: Turn, agentId: string, tasks: readonly TaskRecord[], executors: readonly ExecutorRecord[]): void {
   const { state, allocator, nowMs } = turn;
-  // Skip unknown terminal tasks, which were acknowledged while the report was in transit. Also skip tasks that are completed
-  // here, because later messages on a new connection overtook the report. Their resources may have been reallocated.
+  // Skip unknown terminal tasks: they were acknowledged while the report was in transit. Also skip tasks that the master already
+  // lists as completed, which happens when later messages on a new connection arrive before the report. The resources of these
+  // tasks may have been reallocated.
   const unknown = tasks.filter((task) => !isTerminal(task.state) && !findTask(state, task.frameworkId, task.id));
   const newTasks = reclaimLostTasks(turn, unknown).filter((task) => !isCompleted(turn, task));
   const newExecutors = executors.filter((executor) => !findExecutor(state, agentId, executor.frameworkId, executor.id));
@@ -87,8 +89,8 @@ function isCompleted({ state }: Turn, { frameworkId, agentId, id }: TaskRecord):
 }
 
 /**
- * Removes executors missing from the report. The executor of a missing task is kept until the agent reports on that task, because
- * both launches may still be in transit.
+ * Removes the executors that are missing from the agent's report. If an executor's task is missing too, the executor is kept
+ * until the agent reports on that task, because both may still be in transit to the agent.
  */
 function dropMissingExecutors(
   turn: Turn,

@@ -40,10 +40,10 @@ function newAgentId({ state }: Turn): string {
 }
 
 /**
- * Handles a registration without an ID from the address of a disconnected agent. The sender is either a new agent, or the message
- * is a delayed attempt from before the old agent got its ID, and the old agent will come back with its tasks. Only a new agent
- * adopts the provisional ID assigned here. It is asked to reregister and is admitted when it does. Mesos removes the old agent
- * immediately instead.
+ * Handles a registration without an ID that comes from the address of a disconnected agent. There are two possible senders. It
+ * may be a new agent. It may also be the old agent, whose message was sent before it got its ID and was delayed; that agent will
+ * come back with its tasks. To distinguish them, the master assigns a provisional ID, which only a new agent adopts, and asks the
+ * sender to reregister. A new agent is admitted when it does. Mesos instead removes the old agent immediately.
  */
 function assignSuccessorId(turn: Turn, known: AgentRecord): void {
   const id = known.successorId ?? newAgentId(turn);
@@ -59,7 +59,7 @@ function assignSuccessorId(turn: Turn, known: AgentRecord): void {
   requestReregistration(turn, known.id);
 }
 
-/** Removes the agent at `pid` if the reregistering agent was given its ID as that agent's successor. */
+/** Removes the old agent at `pid` if a new agent reregisters with the provisional ID from `assignSuccessorId`. */
 export function replaceAgentAt(turn: Turn, pid: string, successorId: string): void {
   const agent = turn.state.agents.get(turn.state.agentsByPid.get(pid) ?? "");
   if (agent?.successorId !== successorId) return;
@@ -73,9 +73,9 @@ export function replaceAgentAt(turn: Turn, pid: string, successorId: string): vo
 }
 
 /**
- * Handles a repeated registration: the first response was lost, or arrived while the agent knew no leader. An unregistered agent
- * silently drops launches, so if tasks were launched on it meanwhile it must reregister and report what it has. Mesos only
- * resends the response, which leaves such a task in TASK_STAGING.
+ * Handles a repeated registration. An agent repeats it if the first response was lost or arrived while the agent knew no leader.
+ * An unregistered agent silently drops launches. If tasks were launched on the agent in the meantime, it must therefore
+ * reregister and report which tasks it has. Mesos only resends the response, which leaves such tasks in TASK_STAGING.
  */
 function acknowledgeAgain(turn: Turn, to: string, id: string): void {
   acknowledge(turn, to, id);
@@ -91,8 +91,9 @@ function acknowledge(turn: Turn, to: string, id: string): void {
 
 /**
  * Adds an agent to the registry, then to the state and the allocator, and starts pinging it.
- * @param held the resources of its tasks and executors, by framework. The caller adds the tasks and executors afterwards.
- * @param stored its registry entry, if any. An unchanged entry is not rewritten, or an election would cause thousands of writes.
+ * @param held the resources of the agent's tasks and executors, by framework. The caller adds the tasks and executors afterwards.
+ * @param stored the agent's registry entry, if any. An unchanged entry is not rewritten, because otherwise every election would
+ * cause thousands of writes.
  */
 export function admitAgent(
   turn: Turn,
@@ -126,7 +127,10 @@ export function shutDownAgent(turn: Turn, to: string, id: string, message: strin
   send(turn, to, { name: "mesos.internal.ShutdownMessage", body: { message } });
 }
 
-/** Sent with both registration responses: how long an agent waits without pings before it looks for another master. */
+/**
+ * Returns how long an agent should wait without pings before it looks for another master. The value is sent in the responses to
+ * both registration and reregistration.
+ */
 export function connectionOf(turn: Turn): { readonly total_ping_timeout_seconds: number } {
   const { agentPingTimeoutMs, maxAgentPingTimeouts } = turn.state.flags;
   return { total_ping_timeout_seconds: (agentPingTimeoutMs * maxAgentPingTimeouts) / 1_000 };

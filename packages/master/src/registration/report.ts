@@ -48,8 +48,8 @@ export interface ReportedTasks {
 }
 
 /**
- * Returns the agent's tasks whose frameworks have not been removed. The others are killed when their framework is shut down on
- * the agent.
+ * Returns the agent's tasks whose frameworks have not been removed. The tasks of a removed framework are killed when the agent
+ * shuts that framework down.
  */
 export function reportedTasks(turn: Turn, agentId: string, message: internal.ReregisterSlaveMessage): ReportedTasks {
   const [tasks, kills]: [TaskRecord[], internal.KillTaskMessage[]] = [[], []];
@@ -74,15 +74,16 @@ function reportProblem(
   task: Task,
   framework: FrameworkRecord | undefined,
 ): string | undefined {
-  // Its resources would be charged to one agent and released from another.
+  // Reject a task that names another agent. Its resources would be charged to one agent and released from the other.
   if (task.agent_id.value !== agentId) return `was reported by agent ${agentId} as a task of agent ${task.agent_id.value}`;
   const isUnknown = framework === undefined && !state.completedFrameworks.has(task.framework_id.value);
   return isUnknown ? "was reported without its framework" : undefined;
 }
 
 /**
- * After a failover, a framework may relaunch a task on another agent before the agent that still runs it reregisters. Active task
- * IDs are unique per framework, so the task that this master learned of first is kept.
+ * Whether a task with the same ID is already active on another agent. This can happen after a failover, if a framework relaunches
+ * a task before the agent that still runs it has reregistered. Active task IDs must be unique per framework, so the master keeps
+ * the task that it learned of first.
  */
 function isDuplicate(turn: Turn, { id, frameworkId, agentId }: TaskRecord): boolean {
   const known = findTask(turn.state, frameworkId, id);
@@ -109,7 +110,8 @@ export function importCompletedTasks(turn: Turn, message: internal.ReregisterSla
 }
 
 /**
- * Builds the record of a reported task. Agents without MULTI_ROLE omit the allocation role, but then the framework has only one.
+ * Builds the record of a task that an agent reported. Agents without the MULTI_ROLE capability omit the allocation role, but
+ * frameworks on such agents have only one role.
  */
 function reportedTask(task: Task, framework: FrameworkRecord): TaskRecord {
   const { state, statuses = [], status_update_state, status_update_uuid, ...rest } = task;

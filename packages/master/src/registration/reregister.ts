@@ -30,7 +30,8 @@ export function reregisterAgent(turn: Turn, from: string, message: internal.Rere
   const id = message.agent.id?.value;
   if (id === undefined) return log(turn, "warn", `Ignoring a reregistration without an agent ID from ${from}`);
   const known = turn.state.agents.get(id);
-  // A stale report would revive terminated tasks whose resources may have been reallocated. Each attempt has its own version.
+  // Ignore a stale report, because it would bring back terminated tasks whose resources may have been reallocated. A retry is not
+  // mistaken for a stale report, because each attempt has its own version.
   if (known && isStaleReport(known, message.resource_version_uuid?.value))
     return log(turn, "info", `Ignoring a stale reregistration of agent ${id}: a newer message has already arrived`);
   const problem =
@@ -68,9 +69,10 @@ function moveProblem(known: AgentRecord, from: string, info: AgentInfo): string 
 }
 
 /**
- * Decides which reservations and volumes are valid. If the agent reports an earlier set from `possible`, it missed updates, and
- * the master's set is sent again because frameworks rely on it. Any other set wins, because the master's view then came from a
- * stale report. Agents that receive individual operations are handled by `withMissedOperations` instead.
+ * Decides whether the master's or the agent's set of reservations and volumes is valid. If the agent reports an earlier set from
+ * `possible`, it has missed updates. The master's set is then sent again, because frameworks rely on it. If the agent reports any
+ * other set, that set is accepted, because the master's view must have come from a stale report. Agents that receive individual
+ * operations are handled by `withMissedOperations` instead.
  */
 function withMissed(known: AgentRecord, description: AgentDescription): AgentDescription {
   const { checkpointed } = known;
@@ -116,7 +118,7 @@ function acknowledge(turn: Turn, to: string, id: string, reconciliations: readon
   });
 }
 
-/** Sends the agent any updates or shutdowns that it may have missed for the frameworks that it runs. */
+/** Sends the agent any framework updates and framework shutdowns that it may have missed. */
 function sendFrameworkUpdates(turn: Turn, to: string, message: internal.ReregisterSlaveMessage): void {
   const ids = new Set((message.frameworks ?? []).flatMap((info) => info.id?.value ?? []));
   for (const task of message.tasks ?? []) ids.add(task.framework_id.value);

@@ -1,11 +1,11 @@
 /**
- * A master that starts with an empty registry may have replaced other masters, whose agents it does not know until they
- * reregister. For the duration of --agent_reregister_timeout it therefore does not report their tasks and operations as unknown,
- * just as after a failover.
+ * The migration window. A master that starts with an empty registry may have replaced other masters, and it does not know their
+ * agents until they reregister. For the duration of --agent_reregister_timeout, it therefore does not report tasks and operations
+ * as unknown, just as after a failover.
  *
- * The IDs of frameworks and agents begin with the ID of the master that issued them. Nothing that was issued since the registry
- * was created can predate it, so a new cluster never waits. The window is stored, and restarts at each election until one master
- * has led for its whole length.
+ * This applies only to frameworks and agents that may be older than the registry. Their IDs begin with the ID of the master that
+ * issued them, so the master can recognize the IDs issued since the registry was created. As a result, a new cluster never waits.
+ * The window is stored in the registry, and it restarts at each election until one master has led for the full duration.
  */
 import { idProblem } from "@mesolite/base";
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
@@ -15,12 +15,15 @@ import { persist, setTimer, type Turn } from "../turn.ts";
 import { erase, keys } from "./registry.ts";
 
 /**
- * The maximum number of elections tracked in one window. IDs issued by an evicted master are treated as older than the registry,
- * which only delays responses.
+ * The maximum number of master IDs remembered during the migration window. If a master's ID is dropped, the framework and agent
+ * IDs that it issued are treated as older than the registry. The only effect is that responses are delayed.
  */
 const maxMasterIds = 100;
 
-/** The number of agents in the largest clusters. Beyond it, a framework is not notified and has to reconcile again by itself. */
+/**
+ * The maximum number of unanswered requests about unknown agents to remember. It equals the number of agents in the largest
+ * clusters. Beyond this limit, a framework is not notified when the window closes, and has to reconcile again by itself.
+ */
 const maxAwaited = 10_000;
 
 export function openMigrationWindow(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void {
@@ -34,9 +37,8 @@ export function openMigrationWindow(turn: Turn, recovered: ReadonlyMap<string, U
 }
 
 /**
- * Whether a task or operation that this master does not know may be on an agent of the previous masters that has yet to
- * reregister.
- * @param agentId the agent on which the framework expects it, if specified
+ * Whether an unknown task or operation may be on an agent that belonged to the previous masters and has not reregistered yet.
+ * @param agentId the agent on which the framework expects the task or operation, if specified
  */
 export function mayBeMigrating(state: MasterState, frameworkId: string, agentId: string | undefined): boolean {
   const { migration } = state;

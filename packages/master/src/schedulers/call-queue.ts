@@ -7,13 +7,13 @@ import type { JobOf } from "../state/job.ts";
 import type { Turn } from "../turn.ts";
 import { replyToCall, performCall } from "./perform-call.ts";
 
-// An ACCEPT passes through these stages: this queue, which defers calls behind a multi-step ACCEPT; `acceptOffers`, which
-// consumes the offers; `applyAccept`, which applies the operations in slices; and the operations themselves, in
-// accept/operations/.
+// An ACCEPT call passes through four stages. First, this queue defers the call while an earlier ACCEPT is still in progress. Then
+// `acceptOffers` consumes the offers, and `applyAccept` splits the operations into slices. Finally, the code in
+// accept/operations/ applies each operation.
 
 /**
- * Handles any scheduler call other than SUBSCRIBE. A call waits for its framework's multi-step ACCEPT, so that a KILL finds its
- * task.
+ * Handles any scheduler call other than SUBSCRIBE. If the framework has a large ACCEPT in progress, the call waits for it to
+ * finish, so that a KILL finds the task that the ACCEPT launches.
  */
 export function handleSchedulerCall(turn: Turn, event: SchedulerCalled | DriverCalled): void {
   const { call } = event;
@@ -21,7 +21,8 @@ export function handleSchedulerCall(turn: Turn, event: SchedulerCalled | DriverC
   if (invalid !== undefined) return replyToCall(turn, event, 400, `Failed to validate scheduler::Call: ${invalid}`);
   const frameworkId = call.framework_id?.value ?? "";
   const accepting = turn.state.accepting.get(frameworkId);
-  // Calls from another driver are rejected immediately, because queuing them would delay the framework's own calls.
+  // Do not queue a call from a scheduler driver that does not own the framework. It is rejected immediately, so that it cannot
+  // delay the framework's own calls.
   if (!accepting || (event.kind === "driverCall" && turn.state.frameworksByPid.get(event.pid) !== frameworkId)) {
     performCall(turn, event);
     return scheduleNext(turn, frameworkId);
@@ -30,7 +31,10 @@ export function handleSchedulerCall(turn: Turn, event: SchedulerCalled | DriverC
   else replyToCall(turn, event, 503, "Too many calls from this framework are queued behind a large ACCEPT call; retry later");
 }
 
-/** Matches the driver's limit on pending requests, which does not count requests whose clients have disconnected. */
+/**
+ * The maximum number of calls queued per framework. It equals the HTTP server's limit on pending requests. That limit is not
+ * enough, because it does not count requests whose clients have disconnected.
+ */
 const maxWaiting = 10_000;
 
 /** Runs the next slice of a framework's ACCEPT, or the next call queued behind it. */

@@ -48,7 +48,7 @@ function register(
   if (problem !== undefined) return rejectSubscription(turn, connection, request.framework_info, problem);
   const frameworkId = callId === "" ? undefined : callId;
   const registered = turn.state.frameworks.get(turn.state.frameworksByPid.get(pid) ?? "");
-  // A driver retries until it receives the response.
+  // This is a retry: a scheduler driver repeats its registration until it receives the response.
   if (registered?.phase === "active" && frameworkId === undefined) return sendSubscribed(turn, registered);
   // A pid identifies one scheduler, so the framework previously registered there has disconnected without notice.
   if (registered && registered.id !== frameworkId) driverDisconnected(turn, pid);

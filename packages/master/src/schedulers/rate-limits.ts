@@ -7,10 +7,13 @@ import { logPeer, send, setTimer, type Turn } from "../turn.ts";
 // Implements --rate_limits: the messages per second that scheduler drivers may send, by principal. Excess messages are queued. As
 // in Mesos, schedulers on the v1 API are not limited.
 
-/** A limit specific to Mesolite, used when the flag sets no capacity. A scheduler that is this far behind will not catch up. */
+/**
+ * The maximum number of queued messages if --rate_limits sets no capacity (specific to Mesolite). A scheduler that is this far
+ * behind will not catch up.
+ */
 const defaultCapacity = 10_000;
 
-/** The maximum number of messages handled in one step, which takes a few milliseconds. */
+/** The maximum number of queued messages that are handled in one go, which takes a few milliseconds. */
 const maxPerStep = 100;
 
 /** @returns true if the event was queued or rejected, and false if the caller should handle it now */
@@ -75,7 +78,10 @@ function throttleOf({ state }: Turn, limit: Limit): Throttle {
   return fresh;
 }
 
-/** The clock has millisecond resolution, so several messages may share one millisecond. */
+/**
+ * Charges one message to the rate limit. The clock has millisecond resolution, so several messages may be allowed in the same
+ * millisecond.
+ */
 function spend({ nowMs }: Turn, throttled: Throttle): void {
   throttled.freeAtMs = Math.max(throttled.freeAtMs, nowMs - 1) + 1_000 / throttled.limit.perSecond;
 }

@@ -38,14 +38,14 @@ export function visibleAgent(viewer: Viewer, agent: Agent): Agent {
   };
 }
 
-/** Applies the same filter to an `AgentInfo`. */
+/** Like `visibleAgent`, but for an `AgentInfo`. */
 export function visibleAgentInfo(viewer: Viewer, info: AgentInfo): AgentInfo {
   return viewer.seesAll ? info : { ...info, resources: visibleResources(viewer, info.resources) };
 }
 
 /**
- * Serializes an `AgentInfo` for the master's JSON responses, which include `checkpoint`. The codec omits that field from JSON
- * because scheduler events carry it only in protobuf.
+ * Serializes an `AgentInfo` for the master's JSON responses, which include the `checkpoint` field. The field is added here
+ * because the codec omits it from JSON, to match scheduler events, which carry it only in protobuf.
  */
 export function agentInfoText(info: AgentInfo): string {
   const text = AgentInfo.toJsonText(info);

@@ -26,8 +26,8 @@ export interface FrameworkSnapshot {
 
 export interface ClusterSnapshot {
   /**
-   * The snapshot omits frameworks, tasks and executors that this viewer may not see. Agent resources are filtered by role later,
-   * during serialization.
+   * The viewer for whom the snapshot was taken. The snapshot omits the frameworks, tasks and executors that this viewer may not
+   * see. Agent resources are filtered by role later, during serialization.
    */
   readonly viewer: Viewer;
   readonly agents: readonly AgentRecord[];

@@ -6,7 +6,7 @@ import type { OfferRecord } from "./offer.ts";
 /** An ACCEPT with operations that have not been applied yet. */
 export interface Accept {
   readonly operations: readonly Offer_Operation[];
-  /** The index of the next operation; `task` is the index of its next task. */
+  /** `operation` is the index of the next operation to apply, and `task` is the index of the next task within that operation. */
   readonly operation: number;
   readonly task: number;
   /** Set if the offers cannot be used, in which case all operations are dropped. */
@@ -15,14 +15,17 @@ export interface Accept {
   readonly first?: OfferRecord;
   /** See {@link AcceptedOffers}; absent before the first slice. */
   readonly shared?: readonly Resource[];
-  /** The sum of its offers before any operation. Absent if the offers are invalid, and in recordings of the first two releases. */
+  /**
+   * The total resources of the offers before any operation was applied. Absent if the offers are invalid, and in recordings of
+   * the first two Mesolite releases.
+   */
   readonly offered?: readonly Resource[];
   /** Whether resources remained at the end of the last slice. */
   readonly isHeld: boolean;
   readonly filters?: Filters | undefined;
 }
 
-/** A framework's multi-step ACCEPT and the later calls queued behind it, in arrival order. */
+/** A framework's large ACCEPT that is still in progress, and the later calls that are queued behind it in arrival order. */
 export interface AcceptQueue {
   /** The ACCEPT in progress. The field keeps its name because recorded snapshots contain it. */
   underWay: Accept | undefined;
@@ -43,7 +46,7 @@ export interface AcceptedOffers {
   readonly agentId: string;
   readonly role: string;
   remaining: readonly Resource[];
-  /** The shared volumes that were offered or that its operations created. Each task may use a copy of them. */
+  /** The shared volumes that were offered, or that this ACCEPT's operations created. Each task may use a copy of them. */
   shared: readonly Resource[];
   /** Whether the resources left by an earlier slice are gone because the agent or its resources changed. */
   readonly isLost: boolean;

@@ -56,26 +56,33 @@ export interface AgentRecord extends AgentActivity, AgentAdminState {
   readonly offered: readonly Resource[];
   readonly registeredAtMs: number;
   readonly reregisteredAtMs?: number;
-  /** 16 bytes, sent with every launch so that the agent can reject one that is based on outdated resources. */
+  /**
+   * The agent's resource version (16 bytes). It is sent with every launch, so that the agent can reject a launch that is based on
+   * outdated resources.
+   */
   readonly resourceVersion?: Uint8Array;
   /** The dynamic reservations and persistent volumes that the agent must checkpoint. They are already included in `total`. */
   readonly checkpointed: readonly Resource[];
   /**
-   * The sets of checkpointed resources that the agent may have: the one from its last registration, and each one sent since,
-   * which may have been lost. Absent if none has been sent since.
+   * The sets of checkpointed resources that the agent may currently have. These are the set from its last registration and every
+   * set that the master has sent since, because any of those messages may have been lost. Absent if the master has sent none
+   * since the registration.
    */
   readonly possible?: readonly (readonly Resource[])[] | undefined;
   /** When the agent's machine will be unavailable, according to the maintenance schedule. */
   readonly unavailability?: Unavailability;
   /** Whether the agent lists its operations in every registration. Mesos agents do so later, in UpdateSlaveMessage. */
   readonly listsOperations?: true | undefined;
-  /** The agent may run the first release, so it gets no reservations or volumes. Recomputed on each registration. */
+  /**
+   * Set if the agent may be running the first Mesolite release, which ignores reservations and volumes. The master rejects both
+   * on such an agent. Recomputed on each registration.
+   */
   readonly mayIgnoreVolumes?: true | undefined;
-  /** As reported by the agent's last pong. */
+  /** Whether the agent's disk is full, according to its last ping response. */
   readonly isDiskFull?: true | undefined;
   /**
-   * The ID given to a new agent at the same address while this one was disconnected. An agent that reregisters with it replaces
-   * this one.
+   * The provisional ID given to a new agent that registered at the same address while this agent was disconnected. An agent that
+   * reregisters with that ID replaces this agent.
    */
   readonly successorId?: string;
 }

@@ -2,7 +2,7 @@
  * The monotonic counters of `/metrics/snapshot`, without their `master/` prefix. Gauges are computed from the state on each read.
  */
 export const counterNames = [
-  "dropped_messages", // Always 0: the driver logs undecodable messages and never passes them to the core.
+  "dropped_messages", // Always 0: the server logs undecodable messages and never passes them to the core.
   "invalid_executor_to_framework_messages",
   "invalid_framework_to_executor_messages",
   "invalid_operation_status_update_acknowledgements",

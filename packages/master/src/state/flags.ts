@@ -22,7 +22,7 @@ export interface MasterFlags {
   readonly roles?: readonly string[];
   readonly weights: Readonly<Record<string, number>>;
   readonly rootSubmissions: boolean;
-  /** Resource text alternatives, as in "cpus:0.01|mem:32". */
+  /** Alternative minimum amounts as text, separated by "|", as in "cpus:0.01|mem:32". */
   readonly minAllocatableResources: string;
   readonly fairSharingExcludedResourceNames: readonly string[];
   readonly filterGpuResources: boolean;
@@ -43,8 +43,8 @@ export interface MasterFlags {
   /** The messages per second that scheduler drivers may send. */
   readonly rateLimits?: RateLimits;
   /**
-   * Whether authentication over libprocess is required. Otherwise it is optional, and possible only if `authenticationTimeoutMs`
-   * is set.
+   * Whether agents and frameworks must authenticate over libprocess. If not, they may still authenticate, provided that
+   * `authenticationTimeoutMs` is set.
    */
   readonly mustAuthenticate?: { readonly agents: boolean; readonly frameworks: boolean };
   /** --authentication_v0_timeout. Absent if no credentials are configured, in which case authentication is unavailable. */
@@ -54,13 +54,13 @@ export interface MasterFlags {
   /** Beyond this limit the oldest operator API subscriber is disconnected. Defaults to 1,000. */
   readonly maxOperatorEventStreamSubscribers?: number;
   /**
-   * Not a Mesos flag. Caps the slice size of long-running work, so that a small simulated cluster also exercises slicing. By
-   * default a slice takes a few milliseconds.
+   * The maximum number of items in one slice of long-running work (not a Mesos flag). A low value makes even a small simulated
+   * cluster split its work into slices. By default a slice takes a few milliseconds.
    */
   readonly mostPerSlice?: number;
   /**
-   * Not a flag: the revision of the core's behavior. It is absent only while a recording of the first two releases is replayed, and the core
-   * then behaves as those did, so that the replay reaches the recorded state.
+   * The revision of the core's behavior (not a flag). It is absent only while a recording from the first two Mesolite releases is
+   * replayed. The core then behaves as those releases did, so that the replay reaches the recorded state.
    */
   readonly revision: 1 | undefined;
 }

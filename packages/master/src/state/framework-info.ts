@@ -33,7 +33,10 @@ export function describeFramework(
   };
 }
 
-/** The longest duration that fits the 64-bit nanoseconds of Mesos, in seconds (292 years). */
+/**
+ * The maximum failover timeout in seconds (292 years). Mesos stores durations as 64-bit nanoseconds and cannot represent a longer
+ * one.
+ */
 export const maxFailoverTimeoutSeconds = 2 ** 63 / 1e9;
 
 /** Returns how long a disconnected framework keeps its tasks, in milliseconds. Defaults to 0. */

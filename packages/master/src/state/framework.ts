@@ -4,8 +4,8 @@ import type { FrameworkInfo, scheduler } from "@mesolite/wire";
 export type OpenConnection =
   | { readonly kind: "http"; readonly streamId: string }
   /**
-   * `isBack`: the framework was registered from this pid before, so the driver gets a reregistered message. `mendedAtMs`: when
-   * the master last relinked after the link broke.
+   * `isBack` is set if the framework was registered from this pid before, in which case the driver gets a "reregistered" message.
+   * `mendedAtMs` is the time at which the master last reopened a broken link to the driver.
    */
   | { readonly kind: "driver"; readonly pid: string; readonly isBack?: true; readonly mendedAtMs?: number };
 

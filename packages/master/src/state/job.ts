@@ -2,9 +2,9 @@ import type { scheduler } from "@mesolite/wire";
 
 /** Long-running work that is done one slice at a time. The remaining work is stored in the job or in the state. */
 export type Job =
-  /** Continues the current allocation run, then a batch that is waiting for it. */
+  /** Continues the current allocation run, and then starts the periodic run if it is waiting. */
   | { readonly kind: "allocate" }
-  /** Marks agents unreachable that are in the registry and did not reregister after the election. */
+  /** Marks the agents in the registry as unreachable if they did not reregister after the election. */
   | { readonly kind: "markUnreachable" }
   /** Recovers the resources of the offers in `returningOffers`. */
   | { readonly kind: "giveBack" }
@@ -31,7 +31,10 @@ export type Job =
       readonly frameworkId: string;
       readonly offerIds: readonly string[];
       readonly agentIds: readonly string[];
-      /** The number of upcoming tasks not to keep as completed, because newer ones would evict them anyway. */
+      /**
+       * How many of the next tasks to discard instead of keeping them as completed tasks. Later tasks would evict them from that
+       * list anyway.
+       */
       readonly unkept: number;
     };
 

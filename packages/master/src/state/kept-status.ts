@@ -2,9 +2,9 @@ import type { ContainerStatus, TaskStatus } from "@mesolite/wire";
 import type { TaskRecord } from "./task.ts";
 
 /**
- * Returns the compact form of a status that a task stores. It drops `data`, which may be large, and reuses equal objects that the
- * task already holds. A master keeps several statuses for each of 100,000 tasks, and duplicate IDs and container status would be
- * half of each.
+ * Returns a compact copy of a status, for storing in the task's record. The copy omits `data`, which may be large, and reuses
+ * equal objects that the task already holds. This matters because a master keeps several statuses for each of 100,000 tasks, and
+ * duplicated IDs and container statuses would take half of their memory.
  */
 export function keptStatus({ definition, statuses }: TaskRecord, status: TaskStatus): TaskStatus {
   const last = statuses.at(-1);
@@ -19,7 +19,10 @@ export function keptStatus({ definition, statuses }: TaskRecord, status: TaskSta
   return kept;
 }
 
-/** Networks are compared by identity, because equal ones are decoded to one object; see codec/interned.ts in the wire package. */
+/**
+ * Networks are compared by identity, because equal networks are decoded to the same object; see codec/interned.ts in the wire
+ * package.
+ */
 function sameContainer(a: ContainerStatus | undefined, b: ContainerStatus | undefined): boolean {
   if (a === undefined || b === undefined || a.cgroup_info || b.cgroup_info || a.container_id?.parent) return false;
   const networks = a.network_infos ?? [];

@@ -1,6 +1,6 @@
 import type { allocator, InverseOffer, MachineID, Unavailability } from "@mesolite/wire";
 
-/** A machine in the maintenance schedule. One that is up has no record. */
+/** A machine in the maintenance schedule. A machine that is up has no record. */
 export interface MachineRecord {
   readonly id: MachineID;
   /**

@@ -10,8 +10,8 @@ export function machineKey({ hostname = "", ip = "" }: MachineID): string {
 }
 
 /**
- * Returns the scheduled machine that an agent runs on. An entry without a hostname or without an IP matches any value for it; in
- * Mesos such an entry matches no agent.
+ * Returns the scheduled machine that an agent runs on. If a schedule entry omits the hostname or the IP address, the omitted
+ * field matches any value. In Mesos, such an entry matches no agent.
  */
 export function machineOf(
   { machines }: MasterState,

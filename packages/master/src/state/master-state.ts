@@ -17,7 +17,10 @@ export interface Reconciling {
   readonly next: number;
 }
 
-/** The time after a start with an empty registry in which agents of other masters may reregister: see `registry/migration-window.ts`. */
+/**
+ * A master that starts with an empty registry waits for a while, so that the agents of the masters that it replaced can
+ * reregister. This is the state of that waiting period. See `registry/migration-window.ts`.
+ */
 interface MigrationWindow {
   readonly masterIds: readonly string[];
   /** Unknown agents that frameworks have asked about, by `<framework ID>/<agent ID>`. */
@@ -25,8 +28,8 @@ interface MigrationWindow {
 }
 
 /**
- * The master's entire state. The Maps are owned by the core and mutated inside `step`. The records in them are immutable and get
- * replaced, so copying references gives a consistent snapshot.
+ * The master's entire state. The core owns the Maps and mutates them inside `step`. The records in the Maps are immutable and are
+ * replaced when they change, so copying the references gives a consistent snapshot.
  */
 export interface MasterState {
   masterInfo: MasterInfo;
@@ -44,7 +47,7 @@ export interface MasterState {
   /** Oldest first. */
   readonly unreachableAgents: Map<string, UnreachableAgent>;
   readonly goneAgents: Map<string, GoneAgent>;
-  /** Draining agents that may have become empty in this step. They are checked when the step finishes. */
+  /** Draining agents that may have become empty during the current event. They are checked once the event has been handled. */
   readonly perhapsDrained: Set<string>;
   /** The ping state of every agent in `agents`, by agent ID. */
   readonly observers: Map<string, AgentObserver>;
@@ -69,9 +72,11 @@ export interface MasterState {
   /** Agent id -> framework id -> executor id. */
   readonly executors: Map<string, Map<string, Map<string, ExecutorRecord>>>;
 
-  /** Agent ID -> hex UUID -> operation, from when it is sent until its terminal status is acknowledged. */
+  /**
+   * Agent ID -> hex UUID -> operation. An operation is kept from the time it is sent until its terminal status is acknowledged.
+   */
   readonly operations: Map<string, Map<string, Operation>>;
-  /** The same operations by framework ID, excluding those of operators. */
+  /** The entries of `operations`, indexed by framework ID. Operations that operators requested are excluded. */
   readonly operationsByFramework: Map<string, Map<string, Operation>>;
   /** The hex UUIDs of recently acknowledged terminal operations, oldest first. Agents may still retry their updates. */
   readonly acknowledgedOperations: Set<string>;
@@ -91,7 +96,7 @@ export interface MasterState {
   readonly inverseAsks: Map<string, Map<string, InverseOfferState>>;
   /** The queue of long-running jobs, by `jobKey`. */
   readonly jobs: Map<string, Job>;
-  /** Framework ID -> its multi-step ACCEPT. */
+  /** Framework ID -> its large ACCEPT that is still in progress. */
   readonly accepting: Map<string, AcceptQueue>;
   /** Framework ID -> its pending explicit reconciliations. */
   readonly reconciling: Map<string, Reconciling>;
@@ -100,7 +105,7 @@ export interface MasterState {
   readonly authenticating: Map<string, OpenAuthentication>;
   /** Pid -> authenticated principal, oldest first. An entry lasts until the link to the pid breaks. */
   readonly authenticated: Map<string, string>;
-  /** The number of exchanges started, which is also the number of the latest one. */
+  /** The number of authentication exchanges started so far. It is also the sequence number of the latest exchange. */
   authentications: number;
 
   /** Message counts of scheduler drivers. */
@@ -124,7 +129,7 @@ export interface MasterState {
   readonly counters: MasterCounters;
   /** Whether an urgent allocation run is scheduled. Changes before it starts share that run. */
   allocationScheduled: boolean;
-  /** Whether the batch became due while another run was in progress. */
+  /** Whether the periodic allocation run became due while another run was in progress. */
   batchWaits: boolean;
   /** The sequence numbers for this master's next agent, framework, offer and observer. */
   readonly next: { agent: number; framework: number; offer: number; observer: number };

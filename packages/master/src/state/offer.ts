@@ -11,11 +11,11 @@ export interface OfferRecord {
   /** The offer message before any per-framework downgrade. */
   readonly offer: Offer;
   readonly madeAtMs: number;
-  /** Marks the remaining resources of an ACCEPT in progress, which cannot be accepted again. */
+  /** Set if this record holds the unused resources of an ACCEPT in progress. Such an offer cannot be accepted again. */
   readonly accepted?: true;
 }
 
-/** How to complete an offer that is queued for recovery. */
+/** What to do with a queued offer when its resources are returned to the allocator. */
 export interface ReturningOffer {
   /** The filter to install. Set only if the framework declined the offer. */
   readonly filter?: { readonly refuseSeconds?: number } | undefined;

@@ -14,11 +14,16 @@ export interface DriverMessages {
   processed: number;
 }
 
-/** Link breaks are queued with messages, so that a break cannot overtake the driver's earlier messages. */
+/**
+ * An event from a scheduler driver. Broken links are queued together with messages, so that a broken link is never handled before
+ * the driver's earlier messages.
+ */
 export type FromDriver = MessageReceived | LinkBroken;
 
 export interface Limit {
-  /** If absent, the limit is shared by all principals that the flag does not list. */
+  /**
+   * The principal that the limit applies to. If absent, the limit is shared by all principals that --rate_limits does not list.
+   */
   readonly principal?: string;
   readonly perSecond: number;
   /** The maximum number of queued messages. */

@@ -34,8 +34,8 @@ export function stepTask(task: TaskRecord, event: TaskEvent): TaskRecord {
 
 /** A terminal task still accepts updates, because its agent may have earlier ones to deliver. Its state does not change. */
 function withUpdate(task: TaskRecord, status: TaskStatus, uuid: Uint8Array | undefined, latest: TaskState): TaskRecord {
-  // Only updates with a UUID are acknowledged, so only those are tracked as forwarded. An agent sends the terminal update after
-  // all others are acknowledged, so any update that follows it is a duplicate.
+  // Only updates with a UUID are acknowledged, so only those updates are tracked as forwarded. An agent sends the terminal update
+  // only after all other updates are acknowledged, so any update that arrives after it is a duplicate.
   const isDuplicate = task.forwardedState !== undefined && isTerminal(task.forwardedState) && !isTerminal(status.state);
   const forwarded = uuid === undefined || isDuplicate ? task : { forwardedState: status.state, forwardedUuid: uuid };
   // The fields are listed explicitly because a spread is several times slower, and this runs several times per task.
@@ -60,5 +60,5 @@ function withUpdate(task: TaskRecord, status: TaskStatus, uuid: Uint8Array | und
 function withStatus(task: TaskRecord, status: TaskStatus): readonly TaskStatus[] {
   const { statuses } = task;
   const rest = statuses.at(-1)?.state === status.state ? statuses.slice(0, -1) : statuses;
-  return rest.concat(keptStatus(task, status)); // A spread would allocate spare capacity for sixteen more elements.
+  return rest.concat(keptStatus(task, status)); // Not a spread, which would allocate room for sixteen more elements.
 }

@@ -51,7 +51,7 @@ export function statusOf(
   return masterStatus(now, { taskId: task.id, agentId: task.agentId, executorId: task.executorId }, state, reason, message);
 }
 
-/** Returns the fields of the last status, other than the state, that reconciliation repeats. */
+/** Returns the fields of a task's last status that are copied into a reconciliation response, apart from the state. */
 export function lastKnown(task: TaskRecord): Partial<TaskStatus> {
   const last = task.statuses.at(-1);
   return {

@@ -1,8 +1,8 @@
 import type { KillPolicy, Resource, Task, TaskState, TaskStatus } from "@mesolite/wire";
 
 /**
- * The fields that never change after launch. It has the shape of the protobuf Task so that its parts can be shared with the
- * incoming TaskInfo instead of copied. The command is omitted because only the agent needs it.
+ * The fields of a task that never change after launch. The type has the shape of the protobuf Task, so that its parts can be
+ * shared with the incoming TaskInfo instead of being copied. The command is omitted because only the agent needs it.
  */
 export type TaskDefinition = Omit<Task, "state" | "statuses" | "status_update_state" | "status_update_uuid">;
 
@@ -13,7 +13,7 @@ export interface TaskRecord {
   readonly agentId: string;
   /** Empty for a command task. */
   readonly executorId: string;
-  /** The role that its resources are allocated to. */
+  /** The role to which the task's resources are allocated. */
   readonly role: string;
   readonly resources: readonly Resource[];
   readonly definition: TaskDefinition;

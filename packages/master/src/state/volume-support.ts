@@ -1,7 +1,8 @@
 /**
- * An agent of the first Mesolite release ignores all operations, and runs a task that has a persistent volume in a plain sandbox. Its
- * registration is the same as that of a Mesos 1.12.0 agent without reservations. The master therefore rejects reservations and volumes
- * on both until the agent responds to a probe, which only Mesos does: see `volume-probe.ts`.
+ * The version that agents of the first Mesolite release report. Such an agent ignores all operations, and runs tasks without
+ * their persistent volumes. Its registration looks the same as that of a Mesos 1.12.0 agent without reservations. The master
+ * therefore rejects reservations and volumes on both kinds of agent until the agent responds to a probe, which only a Mesos agent
+ * does. See `volume-probe.ts`.
  */
 import { checkpointedOf } from "@mesolite/resources";
 import type { Resource } from "@mesolite/wire";
@@ -9,7 +10,10 @@ import type { AgentRecord } from "./agent.ts";
 
 const firstReleaseVersion = "1.12.0";
 
-/** The first release never lists operations or checkpointed resources in a registration, even after a downgrade. */
+/**
+ * Whether an agent may be running the first Mesolite release. That release never lists operations or checkpointed resources in a
+ * registration, even after a downgrade.
+ */
 export function mayBeFirstRelease(
   agent: Pick<AgentRecord, "version" | "capabilities" | "checkpointed" | "listsOperations">,
 ): boolean {

@@ -28,16 +28,18 @@ function activeIds({ state }: Turn, frameworkId: string): readonly string[] {
   return [...(state.tasks.get(frameworkId)?.active.keys() ?? [])];
 }
 
-/** The number of tasks that one step reconciles. Handling 100,000 in one step would block the master. */
+/**
+ * The number of tasks that are reconciled in one slice. Reconciling 100,000 tasks without interruption would block the master.
+ */
 const sliceSize = 1_000;
 
 /**
- * The maximum number of queued tasks per framework, about ten times the tasks of the largest cluster. A call beyond it is
- * ignored, and the framework has to retry.
+ * The maximum number of tasks that one framework may have queued for reconciliation. It is about ten times the number of tasks in
+ * the largest cluster. A call beyond this limit is ignored, and the framework has to retry.
  */
 const maxQueued = 1_000_000;
 
-/** Queues an explicit reconciliation. A framework's requests are answered in order, one slice per step. */
+/** Queues an explicit reconciliation. The master responds to a framework's requests in order, one slice at a time. */
 function queueReconciliation(turn: Turn, framework: FrameworkRecord, requested: readonly scheduler.Call_Reconcile_Task[]): void {
   const { reconciling } = turn.state;
   const inProgress = reconciling.get(framework.id);
@@ -67,8 +69,8 @@ export function continueExplicitReconciliation(turn: Turn, { frameworkId }: JobO
 }
 
 /**
- * Sends the state of those tasks that are still active, one slice per step. A new implicit reconciliation replaces one in
- * progress.
+ * Sends the state of each task in `taskIds` that is still active, one slice at a time. A new implicit reconciliation replaces the
+ * one in progress.
  */
 export function continueImplicitReconciliation(turn: Turn, { frameworkId, taskIds }: JobOf<"reconcileAll">): void {
   const framework = turn.state.frameworks.get(frameworkId);
@@ -82,7 +84,10 @@ export function continueImplicitReconciliation(turn: Turn, { frameworkId, taskId
   if (rest.length > 0) enqueueJob(turn, { kind: "reconcileAll", frameworkId, taskIds: rest });
 }
 
-/** Sends the state of one task, known or not. Nothing is sent while an agent that may have the task has yet to reregister. */
+/**
+ * Sends the state of one task, even if the task is unknown. Nothing is sent if the task may be on an agent that has not
+ * reregistered yet.
+ */
 export function reconcileTask(turn: Turn, framework: FrameworkRecord, taskId: string, agentId: string | undefined): void {
   const task = findTask(turn.state, framework.id, taskId);
   if (task) return sendStatus(turn, framework, latest(turn, task));

@@ -37,8 +37,8 @@ export function statusUpdated(turn: Turn, { update }: internal.StatusUpdateMessa
 }
 
 /**
- * Shuts a removed framework down on the agent. An agent that had only pending updates for it was not notified, and would retry
- * them forever.
+ * Shuts down a removed framework on the agent. If the agent had only pending status updates for the framework, it was not
+ * notified of the removal and would retry those updates forever.
  */
 function shutDownRemovedFramework(turn: Turn, agentId: string, frameworkId: string): void {
   const agent = turn.state.agents.get(agentId);
@@ -82,8 +82,8 @@ export function acknowledgeUpdate(turn: Turn, framework: FrameworkRecord, acknow
     (!agent && "the agent is not registered") ||
     (!agent?.connected && "the agent is disconnected") ||
     (task && task.agentId === agent_id.value && !task.forwardedUuid && "no status update has been sent for the task yet") ||
-    // A Mesos agent would abort on an invalid UUID. Agents of earlier Mesolite releases may have sent one, and need its
-    // acknowledgement.
+    // Do not forward an invalid UUID, because a Mesos agent would abort. The exception is a UUID that the agent itself sent:
+    // agents of earlier Mesolite releases may send invalid UUIDs and need them acknowledged.
     (turn.state.flags.revision && !isValidUuid(uuid) && !sameBytes(task?.forwardedUuid, uuid) && "the UUID is not valid");
   if (!agent || ignored) {
     count(turn, "invalid_status_update_acknowledgements");

@@ -29,8 +29,8 @@ export interface MetricSources {
 export interface ApiContext extends CommonContext {
   readonly state: MasterState;
   /**
-   * `leading` once elected and recovered. A follower redirects, and an elected master that is still reading the registry returns
-   * 503.
+   * `leading`: this master is elected and has recovered the registry. `recovering`: it is elected but still reading the registry,
+   * and returns 503. `following`: it is not the leader, and redirects requests.
    */
   readonly role: "leading" | "recovering" | "following";
   /** The leading master as the detector last saw it. Absent if there is no leader. */

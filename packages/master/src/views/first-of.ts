@@ -5,7 +5,7 @@ export interface FirstOf<T> {
   take(): Generator<void, T[], undefined>;
 }
 
-/** Popping this many items from a heap of 100,000 takes about a millisecond. */
+/** The number of items to pop between two yields. On a heap of 100,000 items, this takes about a millisecond. */
 const itemsPerPause = 500;
 
 /** Keeps a heap of `count` items, so that finding the first 100 of 200,000 costs little more than a linear scan. */
@@ -48,7 +48,7 @@ function takeTop<T>(heap: T[], compare: (left: T, right: T) => number): T {
   return top;
 }
 
-/** Replaces the top. */
+/** Replaces the item at the top of the heap with `item`, and restores the heap order. */
 function siftDown<T>(heap: T[], item: T, compare: (left: T, right: T) => number): void {
   let at = 0;
   for (;;) {

@@ -21,7 +21,8 @@ export function metricsParts(context: ApiContext): Generator<string, void, undef
 }
 
 /**
- * GET /metrics/prometheus: the same metrics without the per-framework ones, whose names would grow with the number of frameworks.
+ * GET /metrics/prometheus: the same metrics as /metrics/snapshot, except for the per-framework metrics. These are omitted because
+ * the number of metric names would grow with the number of frameworks.
  */
 export function* prometheusParts(context: ApiContext): Generator<string, void, undefined> {
   for (const batch of metricBatches(context, false))

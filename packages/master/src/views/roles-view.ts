@@ -17,7 +17,10 @@ export function rolesParts({ state, viewer }: ApiContext): Generator<string, voi
   })();
 }
 
-/** The role permissions that the web UI needs to know about. Missing ones are listed in `lacks`, which Mesos does not have. */
+/**
+ * The role permissions that the web UI needs to know about. Those that the caller does not have are listed in the `lacks` field,
+ * which is specific to Mesolite.
+ */
 const updatePermissions = ["update_weights", "update_quotas"] as const;
 
 function roleJson(usage: RoleUsage, config: quota.QuotaConfig | undefined, viewer: Viewer): string {

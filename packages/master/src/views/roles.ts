@@ -27,7 +27,7 @@ interface Tally {
 
 const defaultWeight = 1;
 
-/** Summing this many agents between two yields takes about a millisecond. */
+/** The number of agents to sum between two yields, which takes about a millisecond. */
 const agentsPerPause = 500;
 
 /**
@@ -69,7 +69,7 @@ function roleUsage(name: string, weight: number | undefined, tally: Tally | unde
   return { name, weight: weight ?? defaultWeight, frameworkIds, allocated, offered, reserved, consumed };
 }
 
-/** A hidden framework's role is still listed. */
+/** A role is listed even if the viewer may not see the frameworks that use it. */
 function countFrameworks(frameworks: readonly FrameworkRecord[], viewer: Viewer, tallies: Map<string, Tally>): void {
   for (const { id, info, roles } of frameworks) {
     const isVisible = seesFramework(viewer, info);

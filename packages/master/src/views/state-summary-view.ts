@@ -22,7 +22,7 @@ const countedStates = [
 
 interface Summary {
   readonly counts: Map<TaskState, number>;
-  /** The framework IDs on an agent, or the agent IDs of a framework. */
+  /** In an agent's summary, the IDs of its frameworks. In a framework's summary, the IDs of its agents. */
   readonly others: Set<string>;
 }
 
@@ -58,7 +58,7 @@ export function stateSummaryParts(context: ApiContext): Generator<string, void, 
   })();
 }
 
-/** Counting this many tasks between two yields takes well under a millisecond. */
+/** The number of tasks to count between two yields, which takes well under a millisecond. */
 const tasksPerPause = 1_000;
 
 /** Yields only empty chunks, to let other work run. */

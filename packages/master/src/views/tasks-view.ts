@@ -7,7 +7,7 @@ import { taskJson } from "./json/task-json.ts";
 import { paused } from "./paused.ts";
 
 const defaultLimit = 100;
-/** Scanning this many tasks between two yields takes about a millisecond if all of them are kept. */
+/** The number of tasks to scan between two yields, which takes about a millisecond if all of them are kept. */
 const tasksPerPause = 2_000;
 
 /**
@@ -53,7 +53,7 @@ function taskLists(context: ApiContext, frameworkId: string | undefined): (reado
   ]);
 }
 
-/** In seconds. A task without a status sorts as the oldest. */
+/** Returns the time of a task's first status, in seconds. A task without a status sorts as the oldest. */
 function startedAt(task: TaskRecord): number {
   return task.statuses[0]?.timestamp ?? 0;
 }

@@ -25,7 +25,10 @@ export type FlagType = keyof ParsedValues;
 
 /** Validates a parsed value and converts it to the value that the program uses. */
 export interface FlagMeaning<Parsed, Value> {
-  /** Completes "expected …" in the error message. The reference shows it too. */
+  /**
+   * A description of the valid values. It follows the word "expected" in the error message, and also appears in the flag
+   * reference.
+   */
   readonly expected: string;
   /** Returns undefined if the value is invalid. */
   readonly convert: (parsed: Parsed) => Value | undefined;
@@ -35,7 +38,10 @@ interface RowOptions {
   /** Deprecated names, which are accepted with a warning. */
   readonly alias?: readonly string[];
   readonly required?: boolean;
-  /** For an ignored flag: what happens regardless of its value, as a clause for the warning and for `--help`. */
+  /**
+   * For an ignored flag, a clause that describes what the program does regardless of the flag's value. It appears in the warning
+   * and in `--help`.
+   */
   readonly instead?: string;
   /** Lists the flag as rejected in the reference. The program that reads the flag must refuse to start if it is used. */
   readonly rejected?: boolean;
@@ -47,21 +53,23 @@ interface RowOptions {
   readonly hidden?: boolean;
 }
 
-/** Any row, for code that treats all flags alike. */
+/** A flag definition of any type, for code that treats all flags alike. */
 export interface FlagSpec extends RowOptions {
   readonly name: string;
   readonly type: FlagType;
-  /** As text, in the form that `/flags` prints. */
+  /** The default value as text, in the form that `/flags` prints. */
   readonly default?: string;
   readonly help: string;
-  /** A flag with "none yet" is parsed and then ignored. Setting it logs a warning. */
+  /**
+   * Whether the flag has an effect. If this is "none yet", the flag is parsed and then ignored, and setting it logs a warning.
+   */
   readonly effect: "yes" | "none yet";
   readonly meaning?: FlagMeaning<never, unknown>;
 }
 
 export type FlagTable = readonly FlagSpec[];
 
-/** A row that the program can read as `flags[Name]`. */
+/** The definition of a flag that the program can read as `flags[Name]`. */
 export interface Flag<Name extends string, Value> extends FlagSpec {
   readonly name: Name;
   readonly effect: "yes";

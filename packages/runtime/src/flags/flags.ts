@@ -23,10 +23,11 @@ export type FlagsOutcome<Table extends FlagTable = FlagTable> =
   | { readonly kind: "refused"; readonly message: string; readonly exitCode: number };
 
 /**
- * One property for each flag of the table that has an effect.
+ * One property for each flag in the table, except for ignored flags.
  *
- * A row's `meaning` is applied when the property is read, and throws a StartError if the value is invalid. By then the daemon's log is
- * open, so the error is logged there. The flags of a disabled feature are never read and therefore cannot prevent a start.
+ * A flag's `meaning` validates and converts the value when the property is read, and throws a StartError if the value is invalid.
+ * By then the daemon's log is open, so the error is logged there. The flags of a disabled feature are never read and therefore
+ * cannot prevent a start.
  */
 export type FlagValues<Table extends FlagTable> = {
   readonly [Row in Extract<Table[number], { effect: "yes" }> as Row["name"]]: Row extends Flag<string, infer Value>

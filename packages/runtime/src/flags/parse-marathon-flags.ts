@@ -7,9 +7,10 @@ import { didYouMean, usageText } from "./usage.ts";
 const badFlagExit = 112;
 
 /**
- * Parses flags as Marathon does: `--name value`, `--name=value`, `--x` and `--disable_x` for toggles, and MARATHON_NAME in the
- * environment, where an empty value means a bare flag. It ignores MARATHON_APP… variables, which Marathon sets for its own tasks,
- * and the Java options that Marathon's start script accepts (`-Dk=v`, `--jvm-debug port`).
+ * Parses flags as Marathon does. The command line accepts `--name value` and `--name=value`, and `--x` and `--disable_x` for
+ * toggles. In the environment, MARATHON_NAME sets a flag, and an empty value is the same as a flag without a value. The parser
+ * ignores the MARATHON_APP… variables that Marathon sets for its own tasks. It also ignores the Java options that Marathon's
+ * start script accepts (`-Dk=v`, `--jvm-debug port`).
  */
 export function parseMarathonFlags<Table extends FlagTable>(input: FlagsInput<Table>): FlagsOutcome<Table> {
   const spellings = spellingsOf(input.specs);

@@ -3,7 +3,7 @@ import { promisify } from "node:util";
 
 const deflate = promisify(deflateRaw);
 const headBytes = 8;
-/** Recording favors speed, and level 1 already compresses to a tenth of the size. */
+/** The compression options. Speed matters most for recording, and level 1 already compresses to a tenth of the size. */
 const options = { level: 1 };
 
 /** Builds a frame: the payload's length and CRC-32 (4 bytes each, little-endian), then the payload, which must not be empty. */

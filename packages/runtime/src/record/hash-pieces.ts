@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 
-/** The hashing time per event loop turn, well below the 30 ms limit for blocking the loop. */
+/** How long to hash before yielding to the event loop. It is well below the 30 ms limit for blocking the loop. */
 const sliceMs = 4;
 
 /** Returns the hex SHA-256 of the concatenated pieces, yielding to the event loop while it works. */

@@ -3,7 +3,7 @@ import { InvariantError, type StateClass } from "@mesolite/base";
 
 interface Image {
   readonly root: object;
-  /** The instances by class name. Serialization preserves identity, so these are the same objects as in `root`. */
+  /** The class instances, grouped by class name. Serialization preserves identity, so these are the same objects as in `root`. */
   readonly instances: ReadonlyMap<string, readonly object[]>;
 }
 

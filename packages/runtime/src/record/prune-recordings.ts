@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { isRecording, listFiles, removeBefore, sizeOf } from "./recording-files.ts";
 
 /**
- * Deletes the oldest recordings in a directory until the rest takes at most `maxBytes`. Recording names sort by time. The active
- * recording, `keep`, is trimmed last, by deleting the segments before one of its snapshots.
- * @returns false if no snapshot allows enough to be deleted
+ * Deletes the oldest recordings in a directory until the remaining ones take at most `maxBytes`. Recording names sort by time. If
+ * that is not enough, the active recording (`keep`) is shortened by deleting the segments before one of its snapshots.
+ * @returns false if the recordings are still too large, because the active one has no sufficiently recent snapshot
  */
 export function pruneRecordings(dir: string, keep: string, maxBytes: number): boolean {
   const others = readdirSync(dir, { withFileTypes: true })

@@ -28,7 +28,7 @@ export function listRecordings(dir: string): readonly string[] {
 export interface RecordingReader {
   readonly directory: string;
   readonly head: SegmentHead;
-  /** The segments at which a replay can start, oldest first: segment 1 and those with a snapshot. */
+  /** The segments at which a replay can start, oldest first. These are segment 1 and the segments that have a snapshot. */
   readonly starts: readonly number[];
   /**
    * Returns the state before a segment, or undefined for segment 1.

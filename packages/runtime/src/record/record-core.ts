@@ -18,7 +18,7 @@ export interface RecordCoreOptions<C extends object> {
 }
 
 export interface RecordedCore<Event, Effect> {
-  /** A wrapper that records each event and then steps the real core. */
+  /** A wrapper that records each event and then passes it to the real core. */
   readonly core: Core<Event, Effect>;
   /** Resolves when all inputs so far have been written. Without a flush, that takes up to 200 ms. */
   flush(): Promise<void>;
@@ -71,7 +71,7 @@ export function recordCore<Event, Effect, C extends Core<Event, Effect>>(
         try {
           return core.step(event, nowMs);
         } catch (error) {
-          writer.flushSync(); // Make sure that the event that crashed the core is saved, because debugging that is the main use of a recording.
+          writer.flushSync(); // Save the event that crashed the core. Debugging such crashes is the main use of a recording.
           throw error;
         }
       },

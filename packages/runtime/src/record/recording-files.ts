@@ -46,7 +46,10 @@ export function sizeOf(directory: string): number {
   );
 }
 
-/** Deletes all files before this segment's snapshot, oldest first, so that the remainder is replayable at every point. */
+/**
+ * Deletes all files that precede this segment's snapshot. The oldest are deleted first, so that the recording can still be
+ * replayed if the deletion is interrupted.
+ */
 export function removeBefore(directory: string, segment: number): void {
   for (const name of readdirSync(directory).sort())
     if (Number(fileName.exec(name)?.[1]) < segment) rmSync(join(directory, name), { force: true });

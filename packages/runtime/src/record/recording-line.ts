@@ -7,7 +7,10 @@ export type RecordingLine =
   | { readonly kind: "event"; readonly nowMs: number; readonly event: unknown }
   /** Marks the point at which the state is hashed. */
   | { readonly kind: "mark"; readonly events: number }
-  /** The hash for the mark at `events`. It appears some lines later, because hashing is asynchronous. */
+  /**
+   * The state hash for the mark with the same `events` count. It appears some lines after that mark, because hashing is
+   * asynchronous.
+   */
   | { readonly kind: "hash"; readonly events: number; readonly hash: string }
   /** The last line of a recording that was closed cleanly. */
   | { readonly kind: "end"; readonly why: string };

@@ -12,8 +12,8 @@ export interface RecordingLimits {
   /** A new segment is started when the current one reaches this size. */
   readonly segmentBytes: number;
   /**
-   * The limit for all recordings in the directory. The oldest recordings are deleted first, then this one's segments before a
-   * snapshot.
+   * The size limit for all recordings in the directory. The oldest recordings are deleted first. After that, the current
+   * recording's oldest segments are deleted, up to a snapshot.
    */
   readonly totalBytes: number;
   /** The limit on text queued for writing. Above it, the disk is considered too slow and the recording stops. */
@@ -23,7 +23,8 @@ export interface RecordingLimits {
 const maxSegmentBytes = 16 * 2 ** 20;
 
 /**
- * Keeps segments small relative to the total, so that deleting the oldest leaves most of the data.
+ * Returns the limits for a recording. Segments are small relative to the total, so that deleting the oldest segment leaves most
+ * of the data.
  * @param totalBytes defaults to 1 GiB
  */
 export function recordingLimits(totalBytes: number = 2 ** 30): RecordingLimits {
@@ -114,7 +115,8 @@ export class RecordingWriter {
   flushSync(): void {
     if (!this.#isOpen) return;
     try {
-      // Include the lines being compressed. The asynchronous path drops its frame once the writer is closed.
+      // Include the lines that are being compressed in the background, because the background write discards them once the writer
+      // is closed.
       const lines = [...this.#packing, ...this.#waiting];
       if (lines.length > 0) writeSync(this.#file, packFrameSync(lines));
       this.#end();

@@ -23,8 +23,8 @@ export interface Replay<C> {
   readonly events: number;
   readonly replayed: number;
   /**
-   * The times of the core's first event, of the first replayed event (or the last one before the snapshot), and of the last
-   * event.
+   * `firstMs` is the time of the core's first event, and `lastMs` is the time of its last event. `fromMs` is the time of the
+   * first replayed event, or of the last event before the snapshot.
    */
   readonly firstMs: number;
   readonly fromMs: number;
@@ -35,8 +35,8 @@ export interface Replay<C> {
   /** The state's hash at the end of the replay. */
   readonly hash: string;
   /**
-   * `cut`: the recorder crashed without closing. `stopped`: the replay reached `untilMs`. `broken`: the core threw on the last
-   * event.
+   * Why the replay ended. `cut`: the recording process crashed without closing the recording. `stopped`: the replay reached
+   * `untilMs`. `broken`: the core threw an error on the last event.
    */
   readonly end: "closed" | "stopped" | "cut" | "broken";
   readonly failure: unknown;

@@ -4,7 +4,8 @@ import type { Log } from "../log.ts";
 import { snapshotName } from "./recording-files.ts";
 
 /**
- * Arranges for the snapshot before a segment to be written. See `writeSnapshot`, which blocks the event loop for a whole replay.
+ * Starts writing the snapshot that precedes a segment. The work is done by `writeSnapshot`, which blocks its event loop for a
+ * whole replay.
  * @param signal aborted when the recording has stopped and the snapshot is no longer needed
  */
 export type TakeSnapshot = (directory: string, segment: number, signal: AbortSignal) => Promise<void>;
@@ -16,7 +17,9 @@ export interface SnapshotScheduleOptions {
   readonly log: Log;
 }
 
-/** The fraction of the size limit between snapshots, and therefore the amount that is deleted at a time. */
+/**
+ * How much is recorded between two snapshots, as a fraction of the size limit. This is also the amount that is deleted at a time.
+ */
 const partOfTotal = 1 / 8;
 
 /** Decides which segments of a recording get a snapshot. Only one is taken at a time, and a failed one is retried later. */
@@ -40,7 +43,7 @@ export class SnapshotSchedule {
   /** @param bytes the size of the previous segment, which is now complete */
   segmentBegins(segment: number, bytes: number): void {
     this.#bytes += bytes;
-    // For a large state, wait until at least as much has been recorded as a snapshot takes.
+    // If snapshots are large, wait until the data recorded since the last snapshot is at least as large as that snapshot.
     const enough = Math.max(this.#options.totalBytes * partOfTotal, this.#snapshotBytes);
     if (this.#taking || this.#end.signal.aborted || this.#bytes < enough) return;
     this.#bytes = 0;

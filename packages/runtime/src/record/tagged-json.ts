@@ -1,7 +1,7 @@
 /**
- * Encodes plain data as JSON that round-trips. Bytes, Maps, Sets, bigints and numbers that JSON lacks become objects with a
- * single key that starts with "$". An object that has such a key itself is written as a list of entries. Undefined properties are
- * omitted.
+ * Encodes plain data as JSON that can be decoded without loss. Bytes, Maps, Sets, bigints and numbers that JSON cannot represent
+ * become objects with a single key that starts with "$". An ordinary object that has such a key is written as a list of entries.
+ * Undefined properties are omitted.
  */
 export function toTaggedJson(value: unknown): string {
   return JSON.stringify(tag(value));

@@ -1,5 +1,5 @@
 /**
- * Appends an item to a repeated field. Most lists, such as labels and resources, have one or two items, and a growing array
+ * Appends an item to a repeated field. Most lists, such as labels and resources, have one or two items, but pushing to an array
  * reserves 16 extra slots. Short lists are therefore allocated at their exact length.
  */
 export function append<T>(list: T[] | undefined, item: T): T[] {

@@ -3,7 +3,7 @@ import type { Writer } from "./writer.ts";
 
 /** The table size, which must be a power of two. A collision evicts the previous entry. */
 const slots = 1024;
-/** Longer messages are rarely identical, so they are not interned. */
+/** The maximum size of a message that is interned. Longer messages are rarely identical. */
 const maxBytes = 1024;
 
 interface Entry<M> {
@@ -24,11 +24,14 @@ interface Encodings {
  */
 export class Interned<M extends object> {
   readonly #entries: (Entry<M> | undefined)[] = Array.from({ length: slots }, () => undefined);
-  /** Has entries only for objects that were decoded again, so that unique messages cost nothing here. */
+  /**
+   * The cached encodings. Only messages that were decoded more than once have an entry, so unique messages take no space here.
+   */
   readonly #encodings = new WeakMap<M, Encodings>();
 
   read(r: Reader, into: M | undefined, readNew: (r: Reader, into?: M) => M): M {
-    // This is a second occurrence of the field. The first may be shared, so merge into a copy.
+    // The field occurs a second time, so the two values must be merged. The first value may be shared, so merge into a copy of
+    // it.
     if (into !== undefined) return readNew(r, deepCopy(into));
     const { pos: start, end, bytes } = r;
     if (end - start > maxBytes) return readNew(r);

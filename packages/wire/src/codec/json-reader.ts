@@ -5,7 +5,7 @@ import { WireError } from "./wire-error.ts";
 
 type Target = Record<string, unknown>;
 
-/** More deeply nested JSON is rejected. No real message comes close to this depth. */
+/** The maximum nesting depth of JSON input. No real message comes close to this depth. */
 const maxDepth = 100;
 
 /**
@@ -140,7 +140,7 @@ function numberOf(field: FieldSchema, text: string): number {
   throw new WireError(`Failed to parse '${text}' as a JSON number for field '${field.name}'`);
 }
 
-// 2^63 and 2^64 stand for the integers just below them, which JavaScript rounds up.
+// The valid range of each integer type. The 64-bit maximums are really 2^63 - 1 and 2^64 - 1, but JavaScript rounds both up.
 const ranges: Readonly<Record<string, readonly [number, number]>> = {
   int32: [-2147483648, 2147483647],
   uint32: [0, 4294967295],

@@ -10,7 +10,7 @@ export function locate(schema: MessageSchema, bytes: Uint8Array, offset: number)
   try {
     walk(schema, new Reader(bytes), offset, path);
   } catch {
-    // The scan fails at the same error as the decoder did. The path up to that point is the result.
+    // The scan is expected to fail where the decoder failed. The path up to that point is the result.
   }
   return path.join(".");
 }

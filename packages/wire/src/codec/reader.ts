@@ -2,7 +2,7 @@ import { keptBytes } from "@mesolite/base";
 import { decodeUtf8 } from "./text-codec.ts";
 import { WireError } from "./wire-error.ts";
 
-/** More deeply nested messages are rejected, as in the reference implementations. */
+/** The maximum nesting depth of messages, as in the reference protobuf implementations. */
 const maxDepth = 100;
 
 const high = 4294967296;
@@ -18,7 +18,8 @@ export class Reader {
   incomplete = false;
 
   constructor(bytes: Uint8Array) {
-    // Unwrap a Buffer: its `slice` returns a view, so payloads would alias the input and would be Buffers themselves.
+    // Convert a Buffer to a plain Uint8Array. `Buffer.slice` returns a view instead of a copy, so decoded payloads would be
+    // Buffers that share memory with the input.
     this.bytes = bytes.constructor === Uint8Array ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     this.end = bytes.length;
   }

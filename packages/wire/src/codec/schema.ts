@@ -51,7 +51,7 @@ export function missingFields(schema: MessageSchema, value: object): string[] {
   return missing.length > maxNames ? [...missing.slice(0, maxNames), "and more"] : missing;
 }
 
-/** Stops soon after it has found more than `maxNames` fields. */
+/** Collects the paths of missing fields in `missing`. Stops soon after it has found more than `maxNames` of them. */
 function gather(schema: MessageSchema, value: object, prefix: string, missing: string[]): void {
   const fields = value as Readonly<Record<string, unknown>>;
   for (const field of schema.fields) {

@@ -1,4 +1,5 @@
-// The pure packages compile without the DOM's and Node's types; these two classes exist in every JavaScript runtime.
+// These classes are declared here because the I/O-free packages compile without the DOM and Node type definitions. Both classes
+// exist in every JavaScript runtime.
 declare class TextEncoder {
   encode(text: string): Uint8Array<ArrayBuffer>;
   encodeInto(text: string, into: Uint8Array): { readonly read: number; readonly written: number };
@@ -27,8 +28,8 @@ export function writeAscii(text: string, into: Uint8Array): boolean {
 }
 
 /**
- * Encodes many strings in one call, which takes a third of the time for hundreds of short strings. The results are views of one
- * buffer, so any one of them keeps it alive.
+ * Encodes many strings in one call. For hundreds of short strings, this takes a third of the time of separate calls. The results
+ * are views of one buffer, so keeping any of them keeps the whole buffer in memory.
  */
 export function encodeAllUtf8(texts: readonly string[]): readonly Uint8Array[] {
   const joined = encodeUtf8(texts.join(""));
@@ -38,13 +39,16 @@ export function encodeAllUtf8(texts: readonly string[]): readonly Uint8Array[] {
   return texts.map((text) => joined.subarray(end, (end += text.length)));
 }
 
-/** Longer strings are rarely repeated, and the built-in decoder is fast for them. */
+/**
+ * The maximum length of a string that is cached. Longer strings are rarely repeated, and the built-in decoder is fast for them.
+ */
 const shortText = 48;
 /** Up to this length, a loop over char codes is faster than a call to the built-in decoder. */
 const tinyText = 12;
 
-// Messages repeat the same short strings, such as resource names, roles, and agent and framework IDs. The last string for each
-// hash is cached and reused if the bytes match. This is faster than creating a string, and lets 100,000 tasks share one copy.
+// The size of the string cache. Messages repeat the same short strings, such as resource names, roles, and agent and framework
+// IDs. The last string for each hash is cached and reused if the bytes match. This is faster than creating a string, and lets
+// 100,000 tasks share one copy.
 const slots = 2048;
 const recent = Array.from({ length: slots }, () => "");
 

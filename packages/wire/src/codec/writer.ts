@@ -3,7 +3,10 @@ import { WireError } from "./wire-error.ts";
 
 /** The largest buffer that a writer keeps between messages. */
 const keptBytes = 1 << 20;
-/** Up to this length, a loop is faster than a call to the built-in encoder. */
+/**
+ * The maximum length of a string that is encoded in a loop. Up to this length, the loop is faster than a call to the built-in
+ * encoder.
+ */
 const shortText = 32;
 
 const high = 4294967296;
@@ -13,8 +16,8 @@ const single = new Float32Array(1);
 const singleBytes = new Uint8Array(single.buffer);
 
 /**
- * Writes a message from its last field to its first, filling a buffer from the end: when a nested message's length is
- * needed, its bytes are already there, so nothing is measured twice or moved.
+ * Writes a message from its last field to its first, filling a buffer from the end. A nested message is thus complete before its
+ * length prefix is written, so nothing has to be measured twice or moved.
  */
 export class Writer {
   private bytes: Uint8Array<ArrayBuffer> = new Uint8Array(8192);

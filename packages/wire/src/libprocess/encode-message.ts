@@ -12,8 +12,8 @@ export interface OutgoingMessage {
 const tail = encodeUtf8("\r\n0\r\n\r\n");
 
 /**
- * The cached head of the last message with a body. Messages often come in runs, such as the tasks of one ACCEPT and their
- * acknowledgements.
+ * The cached HTTP head of the last message that had a body. Consecutive messages often have the same head, for example the task
+ * launches of one ACCEPT, or their acknowledgements.
  */
 let last: (Omit<OutgoingMessage, "body"> & { readonly head: Uint8Array }) | undefined;
 

@@ -10,7 +10,10 @@ export interface IncomingMessage {
   readonly to: string;
   readonly name: string;
   readonly body: Uint8Array;
-  /** Whether the sender waits for `202 Accepted` (or 404 if there is no actor `to`). All other senders discard responses. */
+  /**
+   * Whether the sender waits for a response: `202 Accepted`, or 404 if the actor `to` does not exist. If false, the sender
+   * discards responses.
+   */
   readonly wantsReply: boolean;
 }
 
@@ -20,7 +23,10 @@ export interface ParserLimits {
   readonly maxBodyBytes: number;
 }
 
-/** 64 KiB is far above what libprocess sends; 64 MiB holds the re-registration of an agent with 100,000 tasks. */
+/**
+ * The default size limits. 64 KiB is far larger than any head that libprocess sends. 64 MiB is enough for the reregistration
+ * message of an agent with 100,000 tasks.
+ */
 export const defaultParserLimits: ParserLimits = { maxHeadBytes: 64 * 1024, maxBodyBytes: 64 * 1024 * 1024 };
 
 /** The size of the head cache. There are about thirty message names, and few sender IDs per connection. */
@@ -58,7 +64,7 @@ export class MessageParser {
   private readonly limits: ParserLimits;
   private lines: string[] = [];
   private headBytes = 0;
-  /** Caches parsed heads, because a connection repeats the same few. */
+  /** Caches parsed request heads, because a connection repeats the same few heads. */
   private readonly heads = new Map<string, KnownHead>();
   private lastHead: KnownHead | undefined;
   private head: RequestHead | undefined;
@@ -186,8 +192,8 @@ export class MessageParser {
 const empty = new Uint8Array(0);
 
 /**
- * Appends a chunk. The first chunk, usually the only one, is kept without copying, with its trailing CRLF. Further chunks are
- * copied into a buffer that doubles in size.
+ * Appends a chunk to the body. The first chunk is usually the only one, so it is kept as it is (including its trailing CRLF)
+ * without being copied. Further chunks are copied into a buffer that doubles in size.
  */
 function append(body: ChunkedBody, chunk: Uint8Array, size: number): void {
   const bytes = body.bytes + size;

@@ -6,9 +6,9 @@ export type ConnectionKind = "libprocess" | "http" | "needMore";
 const post = "POST /";
 
 /**
- * Detects the protocol of a new connection. The path is not enough (`/master/api/v1/scheduler` is plain HTTP), so this looks for
- * the headers that only libprocess senders set. Returns "needMore" until such a header appears or the head ends. A head over the
- * limit counts as HTTP, so that the HTTP server rejects it.
+ * Detects whether a new connection uses libprocess or plain HTTP. The path is not enough (`/master/api/v1/scheduler` is plain
+ * HTTP), so this function looks for the headers that only libprocess senders set. Returns "needMore" until such a header appears
+ * or the request head ends. A head that exceeds the size limit counts as HTTP, so that the HTTP server rejects it.
  * @param bytes all bytes received so far
  */
 export function sniffConnection(bytes: Uint8Array): ConnectionKind {

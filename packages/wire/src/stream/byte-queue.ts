@@ -3,7 +3,7 @@ import { decodeUtf8 } from "../codec/text-codec.ts";
 const newline = 10;
 const carriageReturn = 13;
 
-/** Adjacent chunks are merged up to this size, so that a peer that sends single bytes cannot make the list long. */
+/** Adjacent chunks are merged up to this size, so that a peer that sends single bytes cannot make the chunk list very long. */
 const mergedBytes = 4096;
 
 function concat(first: Uint8Array, second: Uint8Array): Uint8Array {
@@ -36,7 +36,8 @@ export class ByteQueue {
   push(chunk: Uint8Array): void {
     if (chunk.length === 0) return;
     this.length += chunk.length;
-    // Unwrap a Buffer. Its views are Buffers, which are several times slower to create, and each message needs several views.
+    // Convert a Buffer to a plain Uint8Array. Each message needs several views of the bytes, and views of a Buffer are several
+    // times slower to create.
     const bytes = chunk.constructor === Uint8Array ? chunk : new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length);
     const last = this.chunks.at(-1);
     if (last !== undefined && last.length + bytes.length <= mergedBytes)

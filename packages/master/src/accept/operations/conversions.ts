@@ -14,14 +14,14 @@ import { volumeSupportProblem } from "../../state/volume-support.ts";
 /** The framework or operator that requests a conversion of an agent's resources. */
 export interface Requester {
   readonly principal?: string | undefined;
-  /** The role that the framework was offered the resources in. Absent for an operator, who may reserve for any role. */
+  /** The role in which the resources were offered to the framework. Absent for an operator, who may reserve for any role. */
   readonly role?: string;
   readonly mayShare: boolean;
 }
 
 /**
- * Returns an operation's effect on an agent, or an error if it is not possible there. There is one function per operation type,
- * shared by frameworks and operators. The caller must check that the resources exist and are free.
+ * Returns an operation's effect on an agent, or an error if the operation is not possible on that agent. There is one function
+ * per operation type, shared by frameworks and operators. The caller must check that the resources exist and are free.
  */
 export type Convert = (agent: AgentRecord, operation: Offer_Operation, requester: Requester) => Result<Conversion>;
 
@@ -73,7 +73,7 @@ export function principalProblem(requester: Requester, named: string | undefined
   return `the request is from principal '${requester.principal}', but ${field} specifies principal '${named}'`;
 }
 
-/** A framework may reserve only for the role that it was offered the resources in. */
+/** A framework may reserve resources only for the role in which they were offered. */
 export function roleProblem({ role }: Requester, resource: Resource): string | undefined {
   const wanted = reservationRole(resource);
   return role === undefined || wanted === role

@@ -14,7 +14,8 @@ import { sharedAfter } from "./shared-volumes.ts";
 
 /**
  * Applies an operation to the remaining accepted resources, so that later operations in the same ACCEPT see its result. As in
- * Mesos, the master does not wait for the agent, which receives the operation before any task that follows it.
+ * Mesos, the master does not wait for the agent to confirm the operation. The agent still receives the operation before any task
+ * that follows it.
  */
 export function convertOffer(convert: Convert): (turn: Turn, accepted: AcceptedOffers, portion: OperationPortion) => void {
   return (turn, accepted, { operation, isFirst }) => {
@@ -48,7 +49,9 @@ function perform(turn: Turn, accepted: AcceptedOffers, given: Offer_Operation, c
   return undefined;
 }
 
-/** Returns an error if feedback cannot be delivered for an operation that has an ID, and undefined otherwise. */
+/**
+ * Called for an operation that has an ID and therefore requests feedback. Returns an error if that feedback cannot be delivered.
+ */
 function feedbackProblem(turn: Turn, { framework }: AcceptedOffers, { id, capabilities }: AgentRecord): string | undefined {
   if (driverPid(framework) !== undefined) {
     const message =

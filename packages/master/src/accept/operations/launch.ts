@@ -82,8 +82,8 @@ export function completeExecutor(accepted: AcceptedOffers, executor: ExecutorInf
 }
 
 /**
- * Tasks of one call with equal resources share the result. Equal resources are decoded to a single object; see codec/interned.ts
- * in the wire package.
+ * Completes a task's resources. Tasks in the same call that have equal resources share one result. The comparison is cheap
+ * because equal resources are decoded to the same object; see codec/interned.ts in the wire package.
  */
 function completeResources(accepted: AcceptedOffers, given: readonly Resource[] = []): readonly Resource[] {
   const last = accepted.lastResources;
@@ -167,7 +167,7 @@ function newTask(
       framework_id: framework.info.id ?? { value: framework.id },
       executor_id: task.executor?.executor_id,
       agent_id: task.agent_id,
-      resources, // Shared with the record, because a copy per task is expensive with 100,000 tasks.
+      resources, // Shared with the task record, because 100,000 copies would be expensive.
       labels: task.labels,
       discovery: task.discovery,
       container: task.container,

@@ -43,8 +43,8 @@ export function rejectOperation(
 }
 
 /**
- * Drops an operation whose offers are invalid. Each of its tasks is reported dropped (lost, if the framework is not
- * partition-aware). An operation other than a launch gets feedback if it has an ID.
+ * Drops an operation whose offers are invalid. Each of its tasks is reported as TASK_DROPPED, or as TASK_LOST if the framework is
+ * not partition-aware. An operation other than a launch gets feedback if it has an ID.
  */
 export function dropOperation(
   turn: Turn,
@@ -58,7 +58,10 @@ export function dropOperation(
     rejectOperation(turn, framework, operation, `Operation attempted with invalid offers: ${problem}`);
 }
 
-/** Launches report through task status updates, never through operation status updates. */
+/**
+ * Whether the operation launches tasks. Launches report their outcome through task status updates, never through operation status
+ * updates.
+ */
 export function isLaunch({ type }: Offer_Operation): boolean {
   return type === "LAUNCH" || type === "LAUNCH_GROUP";
 }

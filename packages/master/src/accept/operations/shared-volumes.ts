@@ -11,7 +11,7 @@ import type { Turn } from "../../turn.ts";
 
 // A shared volume is offered once, but every task in the ACCEPT may use it.
 
-/** Returns the additional copies of shared volumes that `needed` requires beyond the remaining offered resources. */
+/** Returns the copies of shared volumes that are in `needed` but missing from the remaining offered resources. */
 export function additionalCopies(
   { shared, remaining }: Pick<AcceptedOffers, "shared" | "remaining">,
   needed: Resources,
@@ -21,7 +21,7 @@ export function additionalCopies(
   return missing.filter((one) => shared.some((offered) => containsResource(offered, one)));
 }
 
-/** Adds those copies to the remaining resources and charges them to the framework. */
+/** Adds the missing copies of shared volumes to the remaining resources, and charges them to the framework. */
 export function takeAdditionalCopies(turn: Turn, accepted: AcceptedOffers, needed: Resources): void {
   const converted = additionalCopies(accepted, needed);
   const agent = turn.state.agents.get(accepted.agentId);

@@ -17,10 +17,16 @@ import { additionalCopies } from "./shared-volumes.ts";
 import { checkProblem, healthCheckProblem } from "./validate-check.ts";
 import { containerPathProblem } from "./volumes.ts";
 
-/** A group is launched in a single step, so a larger one would block the master for too long. */
+/**
+ * The maximum number of tasks in a group. A group is launched without interruption, so a larger group would block the master for
+ * too long.
+ */
 const maxGroupSize = 500;
 
-/** Returns an error unless the whole group can be launched. The executor and the tasks must already have been completed. */
+/**
+ * Returns an error unless the whole group can be launched. The optional fields of the executor and the tasks must already be
+ * filled in (see `completeTask`).
+ */
 export function groupProblem(
   state: MasterState,
   accepted: AcceptedOffers,
@@ -166,7 +172,10 @@ function executorProblem(
 const minExecutorCpus = 0.01;
 const minExecutorMemMiB = 32;
 
-/** Mesos rejects a default executor with too few resources. Mesolite's needs none, but the group may run on a Mesos agent. */
+/**
+ * Validates a default executor. Like Mesos, this rejects an executor with too few resources. Mesolite's default executor needs no
+ * resources, but the group may run on a Mesos agent.
+ */
 function defaultExecutorProblem({ executor_id, command, container, resources = [] }: ExecutorInfo): string | undefined {
   const id = executor_id.value;
   if (command) return "'ExecutorInfo.command' must not be set for the default executor";
@@ -180,8 +189,9 @@ function defaultExecutorProblem({ executor_id, command, container, resources = [
 }
 
 /**
- * Compares encoded bytes, because a text form would hide the difference between unset and default fields, which agents do
- * compare. Secret values are ignored because the master does not keep them for the running executor.
+ * Compares two executors by their encoded bytes. A text comparison would hide the difference between an unset field and a default
+ * value, and agents treat those as different. Secret values are ignored, because the master does not keep them for a running
+ * executor.
  */
 function sameExecutor(known: ExecutorInfo, wanted: ExecutorInfo): boolean {
   return sameBytes(ExecutorInfo.encode(known), ExecutorInfo.encode(withExecutorSecrets(wanted, withoutValue)));
@@ -202,7 +212,10 @@ function fitProblem(
   return `${subject} more resources ${brief(needed)} than available ${brief(remaining)}`;
 }
 
-/** With thousands of port ranges, thousands of rejection messages could otherwise take megabytes each. */
+/**
+ * The maximum length of a resource list in an error message. Without a limit, thousands of port ranges would make each rejection
+ * message megabytes long, and there can be thousands of rejections.
+ */
 const maxTextLength = 2_000;
 
 function brief(resources: readonly Resource[]): string {

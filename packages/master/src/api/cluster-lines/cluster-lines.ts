@@ -18,9 +18,9 @@ import {
   taskStateRow,
 } from "./rows.ts";
 
-// The cluster state for the web UI, as newline-delimited JSON in which each key names a kind of data. The operator API's
-// SUBSCRIBE also reports tasks, but it starts with 78 MB for 100,000 of them, which takes seconds. It also omits offers, used
-// resources, drains and quota, so the UI would have to poll. This format needs 11 MB and streams every change.
+// The cluster state for the web UI, as newline-delimited JSON in which each key names a kind of data. The web UI does not use the
+// operator API's SUBSCRIBE call for two reasons. Its first record is 78 MB for 100,000 tasks, which takes seconds. It also omits
+// offers, used resources, drains and quota, so the UI would have to poll. This format needs 11 MB and streams every change.
 
 /** One line of the stream. A row replaces any earlier row with the same ID. */
 export interface ClusterLine {
@@ -52,7 +52,7 @@ export interface About {
   readonly version: string;
   readonly cluster: string;
   readonly electedMs: number;
-  /** The actions that the caller is not permitted on any object. */
+  /** The actions that the caller is not permitted to perform on any object. */
   readonly lacks: readonly AclAction[];
 }
 
@@ -60,7 +60,7 @@ export function lineText(line: ClusterLine): string {
   return `${JSON.stringify(line)}\n`;
 }
 
-/** A browser parses a line with this many rows in one or two milliseconds. */
+/** The maximum number of rows per line. A browser parses such a line in one or two milliseconds. */
 const rowsPerLine = 500;
 
 /** Yields the part of the cluster state that the viewer may see, line by line. Active tasks come before completed ones. */

@@ -5,11 +5,15 @@ import { type ClusterLine, lineText, machineRows, roleRows } from "./cluster-lin
 import { agentRow, frameworkRow, offerRow } from "./rows.ts";
 
 /**
- * Only offers outstanding for this long are reported. Short-lived ones are of no interest, and there can be thousands per second.
+ * How long an offer must be outstanding before it is reported. Short-lived offers are of no interest, and there can be thousands
+ * per second.
  */
 const heldMs = 1_000;
 
-/** The maximum number of rows of each kind per poll, which takes a few milliseconds. The rest follow in the next poll. */
+/**
+ * The maximum number of rows of each kind that one poll reports, so that a poll takes only a few milliseconds. The remaining rows
+ * follow in the next poll.
+ */
 const maxRows = 1_000;
 
 /**
@@ -46,7 +50,10 @@ export class ClusterWatch {
     };
   }
 
-  /** Returns a line with the most recently unreachable agents. A longer list would not be useful. */
+  /**
+   * Returns a line that lists the agents that became unreachable most recently. The list is truncated, because a longer one would
+   * not be useful.
+   */
   unreachable({ unreachableAgents }: MasterState): ClusterLine {
     const newest = [...unreachableAgents.values()].slice(-maxRows);
     return { unreachable: newest.map(({ id, unreachableSinceMs }) => [id, unreachableSinceMs, this.#lostHosts.get(id) ?? ""]) };
@@ -63,7 +70,7 @@ export class ClusterWatch {
   }
 }
 
-/** Returns the lines for the changes that the viewer may see, which can be none. */
+/** Returns the lines for the changes that the viewer may see. The result may be empty. */
 export function changeLines(changes: Changes, seen: { readonly state: MasterState; readonly viewer: Viewer }): readonly string[] {
   const { state, viewer } = seen;
   const { agents, unreachable, offers, hasNewSettings } = changes;
@@ -105,7 +112,7 @@ export interface Changes {
   readonly hasNewSettings: boolean;
 }
 
-/** The records as last reported. */
+/** Detects changes by remembering each record as it was last reported. */
 class ChangeTracker<T> {
   readonly #records: Map<string, T>;
   readonly #isSame: (before: T, now: T) => boolean;
@@ -134,7 +141,10 @@ class ChangeTracker<T> {
   }
 }
 
-/** Ignores changes to offered resources, which also replace the agent's record but are reported through the offer rows. */
+/**
+ * Whether two versions of an agent's record produce the same row. Changes to offered resources are ignored, because the offer
+ * rows report them.
+ */
 function isSameAgentRow(before: AgentRecord, now: AgentRecord): boolean {
   return (
     before === now ||

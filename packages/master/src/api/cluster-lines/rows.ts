@@ -142,10 +142,16 @@ function health(status: TaskStatus | undefined): number {
   return status?.healthy === undefined ? -1 : Number(status.healthy);
 }
 
-/** Messages are truncated because there can be 100,000 of them. The log has the full text. */
+/**
+ * The maximum length of a task's status message. Messages are truncated because there can be 100,000 of them. The log has the
+ * full text.
+ */
 const maxMessageChars = 200;
 
-/** Omits the message of a healthy task unless it reports a resource limit. Keeps only the first line; the rest is statistics. */
+/**
+ * Returns the status message to show. A healthy task's message is omitted unless it reports a resource limit. Only the first line
+ * is kept, because the other lines contain statistics.
+ */
 function message(status: TaskStatus | undefined): string {
   if (status?.message === undefined || status.state === "TASK_FINISHED") return "";
   const isHealthy = status.state === "TASK_RUNNING" && status.healthy !== false;

@@ -22,9 +22,9 @@ import { summaryText } from "./messages.ts";
 const pageSize = 500;
 
 /**
- * GET /prospects?framework_id=…&role=…[&from=…]: returns a page of agents, each with the offer that the framework could get in
- * the role and with the agent's `total`. `limitLeft` and `headroomLeft` are what quota leaves across all agents. If there are
- * more agents, `next` is the `from` of the next page.
+ * GET /prospects?framework_id=…&role=…[&from=…]: returns a page of agents. Each agent is listed with its `total` resources and
+ * with the offer that the framework could get in the role. `limitLeft` and `headroomLeft` are the amounts that quota still allows
+ * across all agents. If there are more agents, pass `next` as `from` to get the next page.
  */
 export function availableCapacityView({ query }: ApiRequest, context: ApiContext): ApiResult {
   const { state, allocator, viewer } = context;
@@ -55,8 +55,9 @@ export function availableCapacityView({ query }: ApiRequest, context: ApiContext
 }
 
 /**
- * Returns the usable resources in the framework's own offers and in offers being returned, so that the response does not depend
- * on whether offers are outstanding.
+ * Returns the resources on an agent that are currently offered but that the framework could use: those in its own offers, and
+ * those in offers that are being returned to the allocator. Counting them makes the response independent of which offers are
+ * outstanding.
  */
 function offeredAlready(state: MasterState, frameworkId: string, agentId: string, role: string): Resources {
   return [...(state.offersByAgent.get(agentId) ?? [])].flatMap((id) => {

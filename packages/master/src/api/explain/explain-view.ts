@@ -31,8 +31,9 @@ import { capacityFor } from "./capacity.ts";
 import { unacknowledged } from "./unacknowledged.ts";
 
 /**
- * The response is a consistent snapshot, so it is computed synchronously. Evaluating one agent for one framework and role takes
- * up to 0.15 µs, and listing an agent with its remedies up to 50 µs. This limit keeps a request at about 15 ms.
+ * The maximum number of agent evaluations per request, which keeps a request at about 15 ms. A limit is needed because the
+ * response is computed synchronously, in order to be consistent. Evaluating one agent for one framework and role takes up to 0.15
+ * µs, and listing an agent with its remedies takes up to 50 µs.
  */
 const maxEvaluations = 100_000;
 const maxPairs = 10;
@@ -105,7 +106,7 @@ function limitOf(text: string | undefined): number | undefined {
 
 /**
  * Returns an error if the caller may not view the framework or role. An unknown framework ID requires permission to view all
- * frameworks, so that it cannot be distinguished from a hidden one.
+ * frameworks, so that the caller cannot distinguish an unknown framework from a hidden one.
  */
 export function explainDenial(
   { state, viewer }: ApiContext,
@@ -128,7 +129,10 @@ function unknownFramework({ completedFrameworks }: MasterState, id: string): str
     : `Unknown framework ${id}`;
 }
 
-/** An older Marathon recognizes these messages by the prefix "Agent ID ", and quotes the rest. */
+/**
+ * Keep the prefix "Agent ID " in these messages. Older releases of Marathon recognize them by that prefix and quote the remaining
+ * text.
+ */
 function agentNotFound({ unreachableAgents, recoveredAgents, goneAgents }: MasterState, id: string): ApiResult {
   const notFound = (code: string, message: string): ApiResult => textReply(404, message, { "Mesolite-Error-Code": code });
   if (unreachableAgents.has(id))
@@ -283,7 +287,7 @@ interface Named {
   readonly role: string;
 }
 
-/** Names a competing framework and its role, hiding whichever the caller may not view. */
+/** Returns the names of a competing framework and its role. Either name is hidden if the caller may not view it. */
 function visibleNames(state: MasterState, viewer: Viewer, { frameworkId, role }: Omit<Named, "frameworkName">): Named {
   const names = { frameworkId, frameworkName: nameOf(state, frameworkId), role: visibleRole(viewer, role) };
   if (seesFrameworkId(viewer, state, frameworkId)) return names;

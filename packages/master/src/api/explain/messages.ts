@@ -1,4 +1,4 @@
-/** The English catalogue of the master's reasons for not making offers. The text about an agent is shown after the agent's name. */
+/** The English texts that explain why the master makes no offers. A text about an agent is shown after the agent's name. */
 import type { Amounts, HiddenRole, OfferChange, OfferReason, ReasonCount, RoleOffers } from "@mesolite/api";
 import { endlessMs, spanText, unreachable } from "@mesolite/base";
 import { formatResources, type Resources, unallocate } from "@mesolite/resources";
@@ -92,7 +92,7 @@ function tooSmall({ free, least }: ReasonOf<"tooSmall">): string {
   return `${available} is free, and an offer needs at least ${least.map(amounts).join(" or ")}`;
 }
 
-/** Who holds or has reserved the rest of the agent. */
+/** Describes the frameworks that hold the agent's other resources, and the roles for which they are reserved. */
 function allocations({ kind, holders, reservedFor }: ReasonOf<"nothingFree" | "tooSmall">, nowMs: number): string[] {
   const held = holders.map((holder) => heldText(holder, nowMs));
   if (reservedFor.length === 0) return held;
@@ -116,7 +116,9 @@ function frameworkText({ frameworkName, role }: Pick<Holder, "frameworkName" | "
   return `${frameworkName} (${role === hiddenRole ? "hidden role" : `role ${role}`})`;
 }
 
-/** The API schema describes only part of a Mesos resource. These values come from the allocator. */
+/**
+ * The API schema declares only some fields of a Mesos resource. The cast is safe because these values come from the allocator.
+ */
 function resourcesText(resources: Holder["resources"]): string {
   return formatResources(unallocate(resources as Resources));
 }
@@ -187,7 +189,7 @@ export function changeText(change: OfferChange, nowMs: number): string {
   }
 }
 
-/** "cpus 0.5 and mem 64", or "nothing". */
+/** Formats amounts as "cpus 0.5 and mem 64", or as "nothing" if there are none. */
 function amounts(of: Amounts): string {
   const parts = Object.entries(of).map(([name, amount]) => `${name} ${amount}`);
   return parts.length === 0 ? "nothing" : parts.join(" and ");

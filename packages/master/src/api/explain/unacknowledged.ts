@@ -4,7 +4,10 @@ import type { MasterState } from "../../state/index.ts";
 import type { TaskRecord } from "../../state/task.ts";
 import { unacknowledgedText } from "./messages.ts";
 
-/** Schedulers normally acknowledge within milliseconds, and agents retry an unacknowledged update after ten seconds. */
+/**
+ * How long an update must be unacknowledged before it is reported. Schedulers normally acknowledge within milliseconds, and
+ * agents retry an unacknowledged update after ten seconds.
+ */
 const minWaitMs = 10_000;
 
 /** Counts the tasks whose further updates are blocked because the framework has not acknowledged the last one. */
@@ -24,7 +27,10 @@ export function unacknowledged(
   return { unacknowledged: { tasks: count, sinceMs, text: unacknowledgedText(count, nowMs - sinceMs) } };
 }
 
-/** Whether the agent has a newer state to send, or the task is terminal and will be removed once acknowledged. */
+/**
+ * Whether the task is waiting for an acknowledgement: either the agent has a newer state to send, or the task is terminal and
+ * will be removed once its update is acknowledged.
+ */
 function isWaiting({ state, forwardedState }: TaskRecord): boolean {
   return forwardedState !== undefined && (forwardedState !== state || isTerminal(state));
 }

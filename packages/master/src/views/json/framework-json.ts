@@ -49,7 +49,10 @@ export function* frameworkParts(snapshot: FrameworkSnapshot): Generator<string, 
   yield `,"offer_constraints":${scheduler.OfferConstraints.toJsonText(framework.offerConstraints ?? {})}}`;
 }
 
-/** `held` is the total of the framework's tasks and executors. Its offers are added to it in place. */
+/**
+ * `held` is the total resources of the framework's tasks and executors. This function modifies it by adding the offered
+ * resources.
+ */
 function registrationMembers(snapshot: FrameworkSnapshot, held: ResourceTotals): string {
   const { framework, unregisteredAtMs = 0 } = snapshot;
   const { info, registeredAtMs, reregisteredAtMs = registeredAtMs } = framework;
@@ -64,7 +67,7 @@ function registrationMembers(snapshot: FrameworkSnapshot, held: ResourceTotals):
   return json + (multiRole ? `,"roles":${quoteAll(framework.roles)}` : `,"role":${quote(framework.roles[0] ?? "*")}`);
 }
 
-/** Summing this many tasks between two yields takes well under a millisecond. */
+/** The number of tasks to sum between two yields, which takes well under a millisecond. */
 const tasksPerPause = 1_000;
 
 /** Sums the resources of the framework's executors and non-terminal tasks. Yields only empty chunks, to let other work run. */

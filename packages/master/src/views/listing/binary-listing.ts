@@ -15,8 +15,8 @@ const pause = new Uint8Array(0);
 const lengthDelimited = 2;
 
 /**
- * Encodes a response as protobuf. Messages are length-prefixed, so everything is encoded before the first byte is sent. In the
- * meantime it yields empty slices, at which the caller may let other work run.
+ * Encodes a response as protobuf. Messages are length-prefixed, so everything is encoded before the first byte is sent. While
+ * encoding, the generator yields empty slices, so that the caller can let other work run.
  */
 export function* binaryListing(type: master.Response_Type, listing: Listing): Generator<Uint8Array, void, undefined> {
   const whole: Pieces = { pieces: [], bytes: 0 };

@@ -3,8 +3,9 @@ import { arrayParts } from "@mesolite/http-api";
 import type { MessageCodec, MessageSchema } from "@mesolite/wire";
 
 /**
- * Describes a potentially large v1 response once for both formats, as nested messages that end in lists of records. The records
- * are encoded lazily as the stream reaches them. As in Mesos, empty lists are included in the JSON of these calls.
+ * A description of a potentially large v1 response, from which both JSON and protobuf are produced. It consists of nested
+ * messages that end in lists of records. The records are encoded lazily as the stream reaches them. As in Mesos, the JSON of
+ * these calls includes empty lists.
  */
 export type Listing =
   | { readonly kind: "message"; readonly field: string; readonly members: readonly Listing[] }
@@ -17,8 +18,8 @@ export interface Records {
 }
 
 /**
- * Encoding this many records takes one or two milliseconds. Frameworks use a smaller batch, because one may have 100,000 tasks to
- * sum.
+ * The default number of records to encode between two yields, which takes one or two milliseconds. Frameworks use a smaller
+ * batch, because encoding one framework may require summing 100,000 tasks.
  */
 const defaultBatch = 100;
 

@@ -4,8 +4,9 @@ import { fieldHead } from "./binary-listing.ts";
 import { innerSchema, type Listing } from "./listing.ts";
 
 /**
- * Encodes a listing as a protobuf field of `parent` in two passes: one to compute the length prefixes and one to send the bytes.
- * A slow reader therefore holds no encoded copy of a large cluster's state. Empty chunks let other work run.
+ * Encodes a listing as a protobuf field of `parent` in two passes: the first computes the length prefixes, and the second sends
+ * the bytes. The master therefore does not have to keep an encoded copy of a large cluster's state for a slow reader. Empty
+ * chunks let other work run.
  */
 export function* measuredListing(listing: Listing, parent: MessageSchema): Generator<Uint8Array, MeasuredListing, undefined> {
   const lengths = new Map<Listing, number>();

@@ -3,7 +3,7 @@ import type { TaskRecord } from "../../state/index.ts";
 /** Full name and value. */
 export type MetricEntry = readonly [name: string, value: number];
 
-/** Counting this many tasks between two yields takes well under a millisecond. */
+/** The number of tasks to count between two yields, which takes well under a millisecond. */
 const tasksPerPause = 1_000;
 
 /**

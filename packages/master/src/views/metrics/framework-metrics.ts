@@ -33,7 +33,7 @@ export function* frameworkMetrics(
   return entries;
 }
 
-/** Mesos also escapes `~`. */
+/** Percent-encodes a name as Mesos does. Unlike `encodeURIComponent`, Mesos also escapes `~`. */
 function encodeName(name: string): string {
   return encodeURIComponent(name).replaceAll("~", "%7E");
 }

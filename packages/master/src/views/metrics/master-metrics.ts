@@ -116,7 +116,7 @@ function addResources(metrics: Metrics, sums: Sums): void {
 
 type Sums = Readonly<Record<"total" | "used" | "offered", Map<string, number>>>;
 
-/** Summing this many agents between two yields takes about a millisecond. */
+/** The number of agents to sum between two yields, which takes about a millisecond. */
 const agentsPerPause = 1_000;
 
 /** Sums scalars in thousandths by name. Revocable resources are listed as `<name>_revocable`. */

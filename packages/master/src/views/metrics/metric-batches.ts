@@ -6,9 +6,9 @@ import { frameworkMetrics } from "./framework-metrics.ts";
 import { masterMetrics } from "./master-metrics.ts";
 
 /**
- * Yields all metrics in batches of up to a few hundred: first the master's, sorted by name, then each framework's unless
- * `--no-publish_per_framework_metrics` is set. An empty batch lets other work run. The set of agents and frameworks is captured
- * at the call, but values are read lazily.
+ * Yields all metrics in batches of up to a few hundred. The master's metrics come first, sorted by name. Each framework's metrics
+ * follow, unless `--no-publish_per_framework_metrics` is set. An empty batch lets other work run. The set of agents and
+ * frameworks is fixed when this function is called, but their values are read lazily.
  */
 export function metricBatches(context: ApiContext, withFrameworks = true): Iterable<readonly MetricEntry[]> {
   const { state } = context;

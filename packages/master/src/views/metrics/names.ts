@@ -86,7 +86,7 @@ export const measuredResources = ["cpus", "gpus", "mem", "disk"] as const;
 /** Resources that have `allocator/mesos/resources/<name>/...` even when no agent has any. */
 export const allocatedResources = ["cpus", "disk", "mem"] as const;
 
-/** Always reported, defaulting to 0, because most of what they count in Mesos does not exist in Mesolite. */
+/** Mesos metrics that are always reported, with a default of 0. Most of them count things that do not exist in Mesolite. */
 export const unusedMetrics = [
   "allocator/event_queue_dispatches",
   "allocator/mesos/event_queue_dispatches",

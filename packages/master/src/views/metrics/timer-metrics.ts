@@ -10,8 +10,8 @@ const percentiles = [
 ] as const;
 
 /**
- * Returns a timer's metrics, or none without a sample. `name` is the last duration. With two or more samples it adds count, min,
- * max and percentiles (interpolated, as in Mesos).
+ * Returns a timer's metrics, or an empty list if there are no samples. The metric called `name` is the last duration. With two or
+ * more samples, the result also includes count, min, max and percentiles (interpolated, as in Mesos).
  */
 export function timerMetrics(name: string, samplesMs: readonly number[]): MetricEntry[] {
   const last = samplesMs.at(-1);
