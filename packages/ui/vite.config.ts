@@ -2,11 +2,11 @@ import react from "@vitejs/plugin-react";
 import { defineConfig, type Plugin } from "vite";
 
 /**
- * `--mode master` and `--mode marathon` build the two UIs separately from one code base. Browsers share no cache between two
- * servers, and a joint build would split the common code into a dozen small files. Paths are relative: the master serves its UI
- * at `/`, and Marathon at `/ui/`.
+ * `--mode master` and `--mode marathon` build the two UIs separately from one code base. A joint build would not help, because
+ * browsers share no cache between two servers, and it would split the common code into a dozen small files. Paths are relative:
+ * the master serves its UI at `/`, and Marathon at `/ui/`.
  *
- * `--mode en` and `--mode zh` build the module with which Marathon renders the first screen in that language
+ * `--mode en` and `--mode zh` build the module that Marathon uses to render the first screen in that language
  * (src/marathon/first-page.ts).
  */
 export default defineConfig(({ mode }) => {
@@ -36,7 +36,8 @@ function withoutLazyModules(): Plugin {
 }
 
 /**
- * Makes the rows the first thing that is painted: style sheets are inlined, and rendering is blocked until the script has run.
+ * Ensures that the first paint already shows the rows: style sheets are inlined, and rendering is blocked until the script has
+ * run.
  */
 function paintedOnce(): Plugin {
   return {

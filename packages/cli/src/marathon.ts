@@ -10,7 +10,7 @@ import { writeErr } from "./terminal/print.ts";
 // The packaged launcher accepted --no-logger to disable syslog. This program never writes to syslog.
 const args = process.argv.slice(2).filter((argument) => !/^--no[-_]logger$/.test(argument));
 process.argv.splice(2, Infinity, ...args);
-// Guides written for Upstart say `start mesos-master`.
+// Guides written for Upstart tell users to run `start mesos-master`, which would run this program instead.
 if (
   basename(process.argv[1] ?? "") === "start" &&
   /^(mesos-(master|slave|agent)|marathon|zookeeper|docker)$/.test(args[0] ?? "")

@@ -4,13 +4,13 @@ import { mesosVersion } from "@mesolite/runtime/mesos-version";
 import { aliases, commands, programWith } from "./commands.ts";
 import { manual } from "./help-text.ts";
 
-/** In a script with Windows line endings, the carriage return ends up in the last argument or becomes a separate one. */
+/** In a script with Windows line endings, the carriage return ends up in the last argument or becomes a separate argument. */
 const typed = process.argv.slice(2).flatMap((word) => (word === "\r" ? [] : [word.replace(/\r$/, "")]));
 const [first, ...rest] = typed;
 // `mesolite help logs` is the same as `mesolite logs --help`.
 const [name = "help", args] = first === "help" && rest[0] !== undefined ? [rest[0], ["--help"]] : [first, rest];
 
-// These texts contain nothing from the cluster, so they do not need print.ts.
+// These texts contain no data from the cluster, so they do not need the escaping in print.ts.
 if (name === "--version" || name === "-V") {
   process.stdout.write(`mesolite 0.1.0 (speaks Mesos ${mesosVersion})\n`);
 } else if (name === "help" || name === "--help" || name === "-h") {

@@ -24,8 +24,8 @@ interface Started {
 type Accepted = DeploymentResult | ApplyResult | Job;
 
 /**
- * Prints what the definitions change, sends them to Marathon, and waits until their apps run. If one definition is invalid, none
- * is sent. This check needs dry runs, which Apache Marathon does not support.
+ * Prints the changes that the definitions would make, sends the definitions to Marathon, and waits until their apps are running.
+ * If any definition is invalid, none is sent. That guarantee requires dry runs, which Apache Marathon does not support.
  * @throws CommandError if a definition is rejected, or if an app is not running after its deployment
  */
 export async function apply(files: readonly string[], options: WaitOptions & Addresses): Promise<void> {
@@ -88,7 +88,9 @@ function savedText({ id, schedules, dependencies }: Job): string {
   return `Job ${id} saved. ${others === "" ? `Start it with "mesolite job run ${id}"` : `It runs after ${others}`}`;
 }
 
-/** Fails if a deployment missed its deadline or was rolled back, so that the definitions are no longer the current ones. */
+/**
+ * Fails if the applied definitions are no longer the current ones, because a deployment missed its deadline or was rolled back.
+ */
 async function requireNotReverted(request: Definition, parts: readonly Started[], marathon: string): Promise<void> {
   const { apps } = await dryRunOf(request, marathon, { isQuiet: true });
   const reverted = parts.filter(({ definition: { route } }) => apps.some(({ id }) => parts.length === 1 || route?.isOurs(id)));

@@ -16,7 +16,10 @@ export function unfinishedIn({ waitsFor, currentActions }: Deployment): readonly
   return waitsFor?.map(({ app }) => app) ?? currentActions.map(({ pod = "", app = pod }) => app);
 }
 
-/** Returns why a recent deployment failed. Returns undefined if it did not, or if Marathon does not show its recent events. */
+/**
+ * Returns why a recent deployment failed. Returns undefined if the deployment did not fail, or if Marathon does not provide its
+ * recent events.
+ */
 export async function failureOf(marathon: string, deploymentId: string | undefined): Promise<string | undefined> {
   for (const event of (await bestEffort(marathonAt(marathon).recentEvents())) ?? [])
     if (event.eventType === "deployment_failed" && event.id === deploymentId) return event.reason;

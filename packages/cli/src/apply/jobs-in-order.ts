@@ -13,7 +13,7 @@ function jobOf({ route, text }: Definition): Job | undefined {
   return route?.isJob ? (JSON.parse(text) as Job) : undefined;
 }
 
-/** Skips items without a usable id. Marathon reports them with their path. */
+/** Skips dependencies without a usable ID. Marathon reports those as validation errors. */
 function dependenciesOf({ dependencies }: Job): readonly string[] {
   const items: readonly ({ readonly id?: unknown } | null)[] = Array.isArray(dependencies) ? dependencies : [];
   return items.flatMap((item) => (typeof item?.id === "string" && /^\w[\w.-]*$/.test(item.id) ? item.id : []));
@@ -40,7 +40,10 @@ export function jobsInOrder(definitions: readonly Definition[]): readonly Defini
   return [...ordered];
 }
 
-/** Error messages for dependencies on jobs that exist neither among the definitions nor in Marathon, and for cycles. */
+/**
+ * Returns an error message for each dependency cycle, and for each dependency on a job that is neither in the definitions nor in
+ * Marathon.
+ */
 export async function jobProblems(definitions: readonly Definition[], marathon: string): Promise<readonly string[]> {
   const defined = definitions.flatMap((one) => {
     const job = jobOf(one);

@@ -54,7 +54,8 @@ function isDirectoryPath(path: string): boolean {
 
 async function definitionsIn(file: string): Promise<readonly Definition[]> {
   const text = textOf(file);
-  // JSON that Marathon accepts starts with a bracket or a brace, and YAML rarely does.
+  // Treat the text as JSON if it starts with a bracket or a brace. All JSON that Marathon accepts starts that way, and YAML
+  // rarely does.
   if (text.trim() === "") throw new CommandError(`${file} is empty`);
   if (/^\s*[[{]/.test(text)) {
     const value = parsed(text);
@@ -86,7 +87,7 @@ function requireObject(place: string, item: unknown): object {
 
 function definitionOf(file: string, value: object, text = JSON.stringify(value)): Definition {
   const [kind, route] = [kindOf(value), routeOf(value)];
-  // Without a route the definition is sent as an app, and Marathon's errors would be about the wrong kind.
+  // A definition without a route would be sent as an app, so Marathon would report app errors for a pod, group or job.
   if (!route && kind !== "app") throw new CommandError(`${file}: a ${kind} needs an "id" that is a string`);
   // App IDs are separated by slashes, job IDs by dots.
   const { id } = value as { readonly id: string };

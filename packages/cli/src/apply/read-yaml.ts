@@ -86,7 +86,7 @@ class Conversion {
 
   #scalar({ value, source, range }: Scalar.Parsed): unknown {
     if (typeof value !== "number") return value;
-    // YAML 1.1 reads these as octal and YAML 1.2 as decimal, so the author's intent is unknown.
+    // YAML 1.1 reads a number with a leading zero as octal, and YAML 1.2 reads it as decimal, so the author's intent is unknown.
     const problem = /^[-+]?0\d+$/.test(source)
       ? `${source} has a leading zero; remove it, write 0o for an octal number, or quote it if it is text`
       : numberProblem(source, value);

@@ -18,8 +18,8 @@ interface Definition {
 }
 
 /**
- * Detects the kind from the fields that are unique to it. A field of the wrong type also counts, unless the definition has app
- * fields.
+ * Detects the kind of a definition from the fields that only that kind has. Such a field counts even if its value has the wrong
+ * type, unless the definition also has app fields.
  */
 export function kindOf(definition: object): "app" | "pod" | "group" | "job" {
   const { apps, pods, groups, run, containers } = definition as Definition;
@@ -55,8 +55,8 @@ function absolute(id: unknown): string | undefined {
 }
 
 /**
- * Escapes everything except slashes, so that an ID with `?` or `#` is rejected instead of truncated. The round trip through a
- * Buffer replaces lone surrogates.
+ * URL-encodes everything except slashes, so that Marathon rejects an ID with `?` or `#` instead of receiving a truncated ID.
+ * Converting to a Buffer and back replaces lone surrogates, which cannot be encoded.
  */
 function encoded(id: string): string {
   return encodeURIComponent(Buffer.from(id).toString()).replaceAll("%2F", "/");

@@ -8,7 +8,10 @@ import { CommandError } from "../report.ts";
 import type { Route } from "./route-of.ts";
 import { affectedBy, listDeployments, unfinishedIn } from "./deployments.ts";
 
-/** What apps and pods have in common here. With `onEveryAgent`, `instances` counts the matching agents, including full ones. */
+/**
+ * The fields of an app or pod that this module uses. With `onEveryAgent`, `instances` counts the matching agents, including those
+ * without free capacity.
+ */
 interface App extends Pick<api.App, "id" | "instances" | "onEveryAgent"> {
   readonly isPod?: true;
   readonly version?: string | undefined;
@@ -100,8 +103,8 @@ function canariesRun(app: string): string {
 }
 
 /**
- * Returns the reason from `explain` why an app is not running as defined. `about` identifies the reason, and stays the same if
- * only a duration in the text changes.
+ * Returns the reason that `explain` gives for an app not running as defined. `about` is a stable key for the reason: it stays the
+ * same if only a duration in the text changes.
  */
 async function reasonOf(marathon: string, app: string): Promise<{ readonly about: string; readonly text: string }> {
   const explained = await optional(marathonAt(marathon).apps.explain(app));

@@ -15,8 +15,8 @@ import { readTextFile } from "@mesolite/runtime";
 import { CommandError } from "../report.ts";
 
 /**
- * The command-line arguments. `ANY` means an unauthenticated principal, or no specific object. A token is replaced by the
- * principal it names.
+ * The command-line arguments. `ANY` as the principal means an unauthenticated client, and as the object it means no specific
+ * object. If the principal is a token, the principal named in the token is used.
  */
 export interface CanQuestion {
   readonly principal: string;
@@ -26,11 +26,13 @@ export interface CanQuestion {
   readonly acls: string;
 }
 
-/** Differs from the exit status of a denial (1), so that scripts can detect a typo. */
+/**
+ * The exit status for invalid arguments. It differs from the status for a denied action (1), so that scripts can detect a typo.
+ */
 export const usageErrorStatus = 2;
 
 /**
- * Checks whether an ACL file allows an action, and which rule decides.
+ * Checks whether an ACL file allows an action, and reports which rule made the decision.
  * @returns the text to print and the exit status
  * @throws CommandError if the arguments or the file are invalid
  */

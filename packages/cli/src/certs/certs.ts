@@ -16,7 +16,7 @@ export interface CertsOptions {
 
 const dayMs = 86_400_000;
 const authorityDays = 3_650;
-/** Each agent of `mesolite up` has its own loopback address. */
+/** The number of loopback addresses to include in the certificates. Each agent of `mesolite up` has its own loopback address. */
 const loopbackAddresses = 64;
 
 /** The certificate holders. `you` is the operator who runs commands. */
@@ -55,7 +55,8 @@ export function writeCertificates({ dir, hosts, days }: CertsOptions, nowMs: num
         until,
       });
       write(join(directory, `${owner}.key`), key);
-      // A keystore also contains the key. Programs that read only the certificate ignore it.
+      // For a daemon that uses a keystore, the file also contains the private key. Programs that read only the certificate ignore
+      // the key.
       write(join(directory, `${owner}.pem`), keystoreVariableOf(owner) ? certificate + key : certificate);
       write(join(directory, `${owner}.env`), environmentOf(owner, directory));
     }

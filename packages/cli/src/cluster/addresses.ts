@@ -73,7 +73,10 @@ function loginOf({ principal, secret, token }: TypedLogin, isPasswordTyped: bool
   );
 }
 
-/** If only `--marathon` is set, uses that Marathon's master instead of one that happens to run on this machine. */
+/**
+ * If only `--marathon` is set, uses the master that this Marathon is connected to, rather than any master that happens to run on
+ * this machine.
+ */
 async function findMaster(command: Command): Promise<void> {
   const isDefault = (option: keyof Addresses): boolean => command.getOptionValueSource(option) === "default";
   if (isDefault("marathon") || !isDefault("master")) return;

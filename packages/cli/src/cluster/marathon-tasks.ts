@@ -33,7 +33,8 @@ export async function marathonTasks(
 }
 
 /**
- * Classifies resident instances whose task has terminated. As many as the app is missing are waiting, and the rest are suspended.
+ * Classifies resident instances whose task has terminated. If the app is missing n instances, n of them are classified as
+ * waiting, and the rest as suspended.
  */
 function idleTasks(tasks: readonly WireTask[], wanted: number): ReadonlyMap<string, Task["idle"]> {
   const ended = tasks.filter(({ state }) => hasEnded(plainState(state)));
@@ -44,8 +45,9 @@ function idleTasks(tasks: readonly WireTask[], wanted: number): ReadonlyMap<stri
 }
 
 /**
- * Adds to the master's tasks the details that only Marathon has: its health check results, why it killed a task, and which
- * instances have persistent volumes. The last task of such an instance may have terminated before the master was elected.
+ * Extends the master's tasks with the details that only Marathon has: health check results, the reasons for kills, and which
+ * instances have persistent volumes. The master may not know the last task of such an instance, if that task terminated before
+ * the master was elected.
  */
 export function withMarathon(tasks: readonly Task[], marathon: MarathonTasks): Task[] {
   const known = new Map(marathon.tasks.map((task) => [task.id, task]));
@@ -54,7 +56,8 @@ export function withMarathon(tasks: readonly Task[], marathon: MarathonTasks): T
     known.delete(task.id);
     return {
       ...task,
-      // The master drops the host names of removed agents, and keeps only the latest of several statuses with the same state.
+      // Prefer Marathon's host and time where the master's may be inaccurate. The master drops the host names of removed agents,
+      // and keeps only the latest of several statuses with the same state.
       host: task.host === task.agentId ? own.host : task.host,
       sinceMs: task.state === "running" && own.state === "running" ? own.sinceMs : task.sinceMs,
       health: task.health ?? health,

@@ -12,7 +12,10 @@ const maxPorts = 20;
 
 const ended = new Set(["finished", "failed", "killed", "error", "lost", "dropped", "gone", "gone_by_operator"]);
 
-/** All tasks in a response to GET_STATE, including terminated ones. Only the operator API has the messages of statuses. */
+/**
+ * Returns all tasks in a GET_STATE response, including terminated ones. The operator API is used because only it includes status
+ * messages.
+ */
 export function tasksOf({ get_state = {} }: Json<master.Response>): Task[] {
   const { get_tasks = {}, get_frameworks = {}, get_agents = {} } = get_state;
   const frameworks = [...(get_frameworks.frameworks ?? []), ...(get_frameworks.completed_frameworks ?? [])];
@@ -27,7 +30,8 @@ function taskOf(task: WireTask, framework: string | undefined, agent: WireAgent 
   const { statuses = [] } = task;
   const [id, frameworkId, agentId] = [task.task_id.value, task.framework_id.value, task.agent_id.value];
   const state = plainState(task.state);
-  // The agent repeats the state on every health change, so the state began with the first status of the final run.
+  // The agent sends another status with the same state on every health change. The current state therefore began with the first
+  // of the trailing statuses that have this state.
   const before = statuses.findLastIndex((status) => status.state !== task.state);
   const began = statuses[before + 1] ?? statuses.at(-1);
   const last = statuses.at(-1);

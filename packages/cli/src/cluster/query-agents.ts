@@ -2,7 +2,10 @@
 const maxConcurrentQueries = 100;
 /** Idle timeout for each agent's response. */
 export const agentTimeoutMs = 3_000;
-/** No new requests start after this time. A firewall may make thousands of agents unreachable from this machine. */
+/**
+ * The total time after which no further requests are started. Without it, a command would take too long if a firewall blocks
+ * thousands of agents.
+ */
 const totalTimeoutMs = 10_000;
 
 /**

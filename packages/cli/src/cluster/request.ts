@@ -1,4 +1,7 @@
-/** Creates the clients that commands use, and turns their errors into messages that name the option to correct. */
+/**
+ * Creates the API clients that the commands use, and converts client errors into messages that tell the user which option to
+ * correct.
+ */
 import { oneLine } from "@mesolite/base";
 import { AgentClient, ClientError, codeOfResponse, MarathonClient, MasterClient } from "@mesolite/client";
 import { nodeTransport } from "@mesolite/client/node";
@@ -61,7 +64,11 @@ export async function required<T>(request: Promise<T>, rejectionText: (error: Cl
   }
 }
 
-/** Waits for a change of apps. @param subject a file or an ID, which starts the error message @throws CommandError */
+/**
+ * Waits for a request that changes apps.
+ * @param subject the file or ID that the error message starts with
+ * @throws CommandError
+ */
 export function change<T>(subject: string, request: Promise<T>): Promise<T> {
   return required(request, ({ code, body }) =>
     code === "lockedByDeployment" ? lockedText(subject) : `${subject}: ${problemText(body)}`,
@@ -85,7 +92,10 @@ function readErrorText(error: ClientError): string {
   return accessErrorText(error, url) ?? rejection;
 }
 
-/** The message for a wrong address or wrong credentials. Undefined for any other error. @param where names the server in a 401 */
+/**
+ * Returns the message for an error caused by a wrong address or wrong credentials, or undefined for any other error.
+ * @param where the name of the server to show in the message for a 401 response
+ */
 export function accessErrorText({ code, service, url, status, body, message }: ClientError, where: string): string | undefined {
   const option = service === "marathon" ? "--marathon" : "--master";
   const setAddress = `Set the address with ${option} http://HOST:PORT`;

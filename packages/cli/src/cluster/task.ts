@@ -51,8 +51,8 @@ interface MarathonId {
 }
 
 /**
- * The oldest Marathon versions used a time-based (version 1) UUID without a prefix. The version matters because many other
- * frameworks append a random UUID to a name.
+ * The oldest Marathon versions used a time-based (version 1) UUID without a prefix. The pattern checks the UUID version, because
+ * many other frameworks append a random UUID to a name.
  */
 const marathonPattern =
   /^(.+)\.(instance-|marathon-|(?=[0-9a-f-]{14}1))([0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12})(?:\.([^.]+))?(?:\.(\d+))?$/;
@@ -60,7 +60,8 @@ const marathonPattern =
 export function marathonId(taskId: string): MarathonId | undefined {
   const [, path, prefix, instance, first, second] = marathonPattern.exec(taskId) ?? [];
   if (path === undefined || instance === undefined) return undefined;
-  // Ids without a prefix have no container name. Ids of Marathon 1.7 and older may have a container name and no attempt.
+  // An ID without a prefix has no container name. An ID from Marathon 1.7 or older may have a container name but no attempt
+  // number.
   const [part, attempt] = prefix ? [first, second] : [second, first];
   if (!prefix && (part !== undefined || /\D/.test(attempt ?? ""))) return undefined;
   const names = path.split("_");
@@ -87,7 +88,7 @@ export function instanceKey({ frameworkId, id }: Pick<Task, "id" | "frameworkId"
 }
 
 /**
- * Returns the task that terminated last. The containers of a pod terminate together, so among those it prefers the one that
+ * Returns the task that terminated last. The containers of a pod terminate together, so for a pod it prefers the container that
  * caused the termination.
  */
 export function lastEnded(tasks: readonly Task[]): Task | undefined {

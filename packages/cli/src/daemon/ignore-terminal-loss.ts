@@ -10,8 +10,8 @@ export function ignoreOutputErrors(): void {
 }
 
 /**
- * SIGHUP terminates a program whose terminal closes, unless it was started with `nohup`. Node resets the signal disposition that
- * nohup sets, so nohup is detected by its other effect: none of the standard streams is a terminal.
+ * Ignores SIGHUP if the daemon was started with `nohup`, so that it survives when its terminal closes. Node resets the signal
+ * disposition that nohup sets, so nohup is detected by its other effect: none of the standard streams is a terminal.
  */
 export function ignoreHangup(log: (line: string) => void): void {
   if (![0, 1, 2].some((descriptor) => isatty(descriptor)))

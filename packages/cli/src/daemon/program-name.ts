@@ -8,12 +8,12 @@ export function nameStartedBy(names: readonly [string, ...string[]], script = pr
 
 /**
  * Sets the process name, so that init scripts and monitoring tools find the process with `pidof`, `pgrep` and `ps -C`. The
- * arguments and the start path stay visible, because some tools match on them (`pgrep -f /usr/sbin/mesos-slave`).
+ * program's path and arguments stay visible, because some tools match on them (`pgrep -f /usr/sbin/mesos-slave`).
  */
 export function showProcessName(name: string, script = process.argv[1] ?? ""): void {
   process.title = [basename(script) === name ? script : name, ...process.argv.slice(2)].join(" ");
   try {
-    writeFileSync("/proc/self/comm", name); // Setting the title set this to its first 15 characters, which can include arguments.
+    writeFileSync("/proc/self/comm", name); // Setting `process.title` also sets `comm` to the title's first 15 characters, which can include arguments.
   } catch {
     // Without Linux or /proc, only the title is set.
   }

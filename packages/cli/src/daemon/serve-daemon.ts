@@ -16,7 +16,7 @@ export async function serveDaemon<Table extends FlagTable>(
   before?: ReadBefore,
 ): Promise<void> {
   ignoreOutputErrors();
-  const logFlags = flags as Flags & LogFlags; // Every daemon's table has the logging flags.
+  const logFlags = flags as Flags & LogFlags; // The flag table of every daemon includes the logging flags.
   let opened: Logger | undefined;
   try {
     const log = openLog(name, logFlags);
@@ -25,7 +25,7 @@ export async function serveDaemon<Table extends FlagTable>(
     ignoreHangup((line) => log.info(line));
     if (before) log.info(before.line);
     for (const warning of [...(before?.warnings ?? []), ...flags.warnings]) log.warn(warning);
-    // Install the handler early. Without one, SIGUSR1 makes Node open its debugger to every user of the machine.
+    // Install the SIGUSR1 handler early. Without a handler, the signal makes Node open its debugger to every user of the machine.
     let leave = (): void => log.warn("SIGUSR1 is ignored");
     process.on("SIGUSR1", () => leave());
     const daemon = await program.start(flags, log);
@@ -47,7 +47,7 @@ async function serve(daemon: Daemon, log: Logger): Promise<void> {
   const ended = await Promise.race([signal, daemon.failed]);
   if (ended === "signal") log.info("stopping; tasks keep running");
   await stopInTime(daemon.stop(), (line) => log.warn(line));
-  if (ended !== "signal") log.error(ended.message); // Logged last, where operators look for the cause.
+  if (ended !== "signal") log.error(ended.message); // Log the error last, because operators look for the cause at the end of the log.
   process.exit(ended === "signal" ? 0 : ended.exitStatus);
 }
 

@@ -49,8 +49,8 @@ async function examine({ master, marathon }: Addresses): Promise<readonly Checke
 }
 
 /**
- * Probes Marathon without credentials, because it never reports whether --http_credentials is set. Returns nothing if there is no
- * Marathon.
+ * Sends Marathon a request without credentials to find out whether it requires authentication, because Marathon never reports
+ * whether --http_credentials is set. Returns an empty list if there is no Marathon.
  */
 async function marathonsOf(marathon: string): Promise<readonly Checked[]> {
   const url = `${marathon.replace(/^(https?:\/\/)[^/@]*@/, "$1")}/v2/info`;

@@ -8,7 +8,7 @@ export async function missingAclsWarning(marathon: string, daemons: readonly Che
   const missing = mesos.filter(({ flags }) => flags && !flags["acls"]).map(({ name }) => name);
   const unknown = mesos.filter(({ flags }) => !flags).map(({ name }) => name);
   if (missing.length + unknown.length === 0 || !daemons.some(({ kind }) => kind === "marathon")) return "";
-  // Empty for a caller that may not view the configuration.
+  // The configuration is empty if the caller may not view it.
   const config = (await bestEffort(marathonAt(marathon, agentTimeoutMs).info()))?.marathon_config;
   const unchecked = unknown.length > 0 ? `ACLs were not checked on ${headOf(unknown)}: /flags could not be read.\n` : "";
   if (config?.["acls_limit_groups"]) return unchecked + (missing.length > 0 ? warningText(missing) : "");

@@ -14,8 +14,9 @@ export async function checkDowngrade(url: string): Promise<readonly Risk[]> {
 }
 
 /**
- * Whether a Marathon that was reached over TLS also listens for plain HTTP. No credentials are sent.
- * @param httpPort from `/v2/info`, which has it even with --disable_http, when another program may be using that port
+ * Checks whether a Marathon that was reached over TLS also listens for plain HTTP. No credentials are sent.
+ * @param httpPort the port from `/v2/info`. Marathon reports it even with --disable_http, in which case another program may be
+ * using that port.
  */
 export async function checkHttpPort(url: string, httpPort: number): Promise<readonly Risk[]> {
   const plain = `http://${new URL(url).hostname}:${httpPort}`;

@@ -17,9 +17,12 @@ export interface Checked extends Findings {
   readonly kind: ServiceName;
   /** The display name, such as `master http://10.0.0.1:5050`. */
   readonly name: string;
-  /** The flags that the daemon reports. Undefined if they could not be read, so the daemon may or may not be open. */
+  /**
+   * The flags that the daemon reports. Undefined if they could not be read, in which case it is unknown whether the daemon
+   * requires authentication.
+   */
   readonly flags: Readonly<Record<string, string>> | undefined;
-  /** Whether it was reached without TLS, at an address other than loopback. */
+  /** Whether the daemon was reached without TLS at a non-loopback address, so that its traffic can be read on the network. */
   readonly isReadable?: boolean;
 }
 

@@ -3,7 +3,10 @@ import { writeErr } from "../terminal/print.ts";
 
 const remedy = "zk://NAME:PASSWORD@… in --zk, or ZooKeeper's setAcl";
 
-/** What a ZooKeeper client without credentials can do to a daemon's nodes. @param address the daemon's `--zk`, as it reports it */
+/**
+ * Checks what a ZooKeeper client without credentials can do to a daemon's nodes.
+ * @param address the value of `--zk` that the daemon reports
+ */
 export async function checkZooKeeper(daemon: "master" | "marathon", address: unknown): Promise<Findings> {
   if (typeof address !== "string" || !address.startsWith("zk://")) return {};
   const shown = address.replace(/\/\/.*@/, "//");

@@ -17,7 +17,10 @@ export interface DrainOptions extends Addresses {
 /** Interval for polling the agent's state from the master. */
 const pollIntervalMs = 1_000;
 
-/** Minimum interval for polling the tasks. The list can be long, so polling also takes at most a tenth of the time. */
+/**
+ * The minimum interval between polls of the task list. The list can be long, so the interval grows as needed to spend at most a
+ * tenth of the time on polling.
+ */
 const minTaskPollIntervalMs = 2_000;
 
 /** Drains an agent and waits until it is empty. Interrupting the wait does not cancel the drain. */

@@ -27,7 +27,7 @@ export async function exec(name: string, argv: readonly string[], options: ExecO
   if (options.tty && options.interactive && !process.stdin.isTTY)
     throw new CommandError("-t requires standard input to be a terminal. Use -i without -t");
   const { tasks, problem, hidden } = await clusterTasks(options);
-  // Query the agents only if no task matches the name, which may then be a standalone container.
+  // If no task matches the name, it may be the ID of a standalone container. The agents are queried only in that case.
   const isTask = problem !== undefined || targetOf(tasks, name) !== undefined;
   const task = runningTask(isTask ? tasks : (await standaloneContainers(options)).tasks, name);
   if (typeof task === "string") throw new CommandError(hidden === undefined ? task : `${task}. ${hidden}`);
@@ -85,8 +85,8 @@ async function relay(session: RemoteSession, { interactive, tty }: ExecOptions, 
 /** Passes all keys, including Ctrl-C, to the remote terminal, which also echoes them. */
 function enterRawMode(): void {
   process.stdin.setRawMode(true);
-  // Node's raw mode still adds a carriage return to each line feed, which misplaces the cursor in editors. `setRawMode(false)`
-  // undoes both settings.
+  // Node's raw mode still adds a carriage return to each line feed, which misplaces the cursor in editors, so disable that with
+  // `stty`. `setRawMode(false)` later undoes both changes.
   spawnSync("stty", ["-opost"], { stdio: ["inherit", "ignore", "ignore"] });
 }
 

@@ -23,7 +23,7 @@ export interface ExecuteTimes {
   readonly unreachableMs: number;
   /** Timeout for resubscribing after a disconnect. Long enough for another master to be elected. */
   readonly lostMs: number;
-  /** If no offer fits, this is reported after `noFitMs`, and then every `stillNoFitMs`. */
+  /** If no offer fits, a message is printed after `noFitMs` and repeated every `stillNoFitMs`. */
   readonly noFitMs: number;
   readonly stillNoFitMs: number;
   /** How long an interrupted task may take to stop, in addition to its grace period. */

@@ -44,7 +44,7 @@ export function stderrLines(cause: Cause, appId: string): string[] {
   const { kind, stderr, taskId } = cause;
   if (stderr === undefined) return [];
   if ("problem" in stderr) return [`    cannot read the task's stderr: ${stderr.problem}`];
-  // Name the failed task, because the logs of the app would show its other, running tasks.
+  // Suggest the failed task's ID, because `mesolite logs` with the app ID would show only the app's running tasks.
   const task = taskId === undefined ? appId : shortId({ id: taskId });
   if (stderr.lines.length === 0) return [`    the task's stderr is empty; "mesolite logs ${task}" shows its stdout`];
   const head = kind === "tasksFail" ? [`    last lines of stderr (run "mesolite logs ${task}" for the full log):`] : [];

@@ -24,7 +24,8 @@ export async function findExplanation(name: string, { marathon, master }: Addres
       `Marathon at ${shown(marathon)} has no app ${name}. The apps are listed at ${shown(marathon)}/v2/apps`,
     );
   }
-  // The remaining lookups need only the master. Marathon's error and any ACL denials are reported only if the name is not found.
+  // The remaining lookups need only the master. An error from Marathon, or an ACL denial, is reported only if no lookup finds the
+  // name.
   const hidden: string[] = [];
   const explain = async (query: { frameworkId?: string; role?: string }): Promise<OfferExplanation | undefined> => {
     const outcome = await attempt(masterAt(master).explain(query));

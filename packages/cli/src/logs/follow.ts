@@ -9,10 +9,16 @@ import { closeTask, type LogChoice, type OpenedTask, openTask, printNewOutput } 
 /** Maximum number of tasks to follow. Each is polled once a second. */
 export const maxTasks = 50;
 const pollMs = 1_000;
-/** The task list can be large, so the delay between listings is at least this multiple of the time that one took. */
+/**
+ * The delay between two requests for the task list, as a minimum multiple of the time that the last request took. The list can be
+ * large.
+ */
 const listDelayFactor = 20;
 
-/** Maximum number of terminated tasks to remember, so that none is printed twice when a new master reports it again. */
+/**
+ * The maximum number of terminated tasks to remember. They are remembered so that their logs are not printed twice when a new
+ * master reports them again.
+ */
 const maxSeen = 10_000;
 
 /** Prints new output, including that of tasks that start later. If the target is a single task, returns when it terminates. */

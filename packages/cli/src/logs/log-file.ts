@@ -52,7 +52,7 @@ export function logFile(task: Task, name: string, { master, marathon }: Partial<
   const urls = agentAddress === undefined ? proxies : [...proxies, agentUrl(master ?? "", agentAddress)];
   let sources = urls.map((url) => agentAt(url));
 
-  /** Tries each source in turn. The one that has the file is tried first from then on. */
+  /** Tries each source in turn. The source that has the file is tried first for later requests. */
   const first = async <T>(request: (source: AgentClient) => Promise<T>): Promise<T | undefined> => {
     const problems: string[] = [];
     for (const source of sources) {
@@ -75,7 +75,7 @@ export function logFile(task: Task, name: string, { master, marathon }: Partial<
     size,
     read: async (offset, maxLength = pageBytes) => {
       const found = await page(offset, maxLength);
-      // The file is also missing while its agent restarts, so the offset stays.
+      // Keep the offset if the file is missing, because it also appears to be missing while its agent restarts.
       if (found === undefined) return { text: "", next: offset };
       if (found.offset < offset) return { text: "", next: 0 };
       if (!found.data.includes("\uFFFD")) return pageOf(offset, found, Buffer.byteLength(found.data));
@@ -106,8 +106,8 @@ function wholeCharacters(page: LogPage, length: number): LogPage {
 }
 
 /**
- * Returns the offset of the last `lines` lines within the first `size` bytes of a file, reading backwards one page at a time.
- * Returns 0 if there are fewer lines.
+ * Returns the offset at which the last `lines` lines start, considering only the first `size` bytes of the file. It reads
+ * backwards one page at a time. Returns 0 if there are fewer lines.
  */
 export async function startOfLines(file: LogFile, lines: number, size: number): Promise<number> {
   if (lines === 0) return size;

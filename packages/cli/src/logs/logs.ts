@@ -10,7 +10,8 @@ import { closeTask, type LogChoice, openTask, printTail } from "./task-logs.ts";
 export interface LogsOptions extends LogChoice {
   readonly follow?: true;
   /**
-   * The number of lines, or Infinity for all. The default is all lines for a single task, and the last ten of each for several.
+   * The number of lines to print, or Infinity for all. By default, all lines are printed for a single task, and the last ten
+   * lines of each task if there are several.
    */
   readonly tail?: number;
 }
@@ -39,7 +40,7 @@ export async function logs(name: string, options: LogsOptions): Promise<void> {
     if (await printTail(one, tail, label)) isSilent = false;
     if (options.follow !== true || one.task.hasEnded) await closeTask(one, label);
   }
-  // Printed last, so that a long log does not scroll it away.
+  // Print these notes last, so that a long log does not scroll them out of view.
   for (const task of present) if (task.hasEnded) note(endText(task, Date.now()));
   if (options.follow !== true) {
     if (isSilent) note(nothingText(target, present, options) + beforeText(target, tasks));
@@ -51,7 +52,7 @@ export async function logs(name: string, options: LogsOptions): Promise<void> {
 }
 
 /**
- * Resolves an app or job that Marathon knows but that has had no tasks.
+ * Resolves the name of an app or job that exists in Marathon but has had no tasks.
  * @param hidden a message that says why tasks may be hidden
  * @throws CommandError if the name is unknown
  */
@@ -73,7 +74,8 @@ async function appWithoutTasks(name: string, { marathon, follow }: LogsOptions, 
 }
 
 /**
- * Points to the previous task. In a crash loop the current task has usually just started, and the cause is in the previous log.
+ * Returns a hint that refers to the previous task. In a crash loop the current task has usually just started, and the cause is in
+ * the previous task's log.
  */
 function beforeText({ kind, includes }: Target, tasks: readonly Task[]): string {
   const ended = tasks.filter((task) => task.hasEnded && includes(task)).toSorted((a, b) => b.sinceMs - a.sinceMs);

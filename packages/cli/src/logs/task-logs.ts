@@ -61,8 +61,8 @@ export async function printTail({ task, readings }: OpenedTask, tail: number, la
 }
 
 /**
- * Downloads the whole log unchanged. A slow reader such as a pager eventually loses the connection, and the rest is then read
- * page by page.
+ * Downloads the whole log unchanged. If the output is consumed slowly, as by a pager, the connection eventually closes, and the
+ * rest of the log is read page by page.
  */
 async function printWhole(reading: Reading, label: string | undefined): Promise<void> {
   const { start, chunks } = await reading.file.download();
@@ -86,7 +86,8 @@ export async function closeTask({ readings }: OpenedTask, label: string | undefi
 /** Prints new output up to the file's current size, so that a fast-growing file cannot starve the others. */
 export async function printNewOutput(reading: Reading, label: string | undefined): Promise<void> {
   const size = await reading.file.size();
-  // The size is also 0 while a restarting agent cannot find the file. Only a read can distinguish that from truncation.
+  // A smaller size does not prove that the file was truncated: the size is also 0 while a restarting agent cannot find the file.
+  // Only a read can tell the two cases apart.
   if (size < reading.next && (await reading.file.read(reading.next, 1)).next === 0) reading.next = 0;
   await readUntil(size, reading, label);
 }

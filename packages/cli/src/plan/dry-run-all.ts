@@ -25,7 +25,7 @@ export interface PlannedRequests {
  */
 export async function dryRunAll(definitions: readonly Definition[], marathon: string): Promise<PlannedRequests> {
   const results = new Map<Definition, Plan | CommandError>();
-  // A dry run of each definition reports its errors and warnings with the name of its file.
+  // Send a separate dry run for each definition, so that errors and warnings can be reported with its file name.
   for (const definition of definitions) results.set(definition, await attempt(dryRunOf(definition, marathon)));
   const parts = definitions.filter(({ route }) => route && !route.isJob);
   const combined = parts.length > 1 ? combine(parts) : undefined;
@@ -44,7 +44,7 @@ export async function dryRunAll(definitions: readonly Definition[], marathon: st
   const refusals = [...(await jobProblems(definitions, marathon))];
   for (const [definition, result] of results) {
     if (result instanceof CommandError) refusals.push(result.message);
-    // The combined request goes first: it can still be rejected as a whole, and then no job has been saved.
+    // Send the combined request before any jobs, so that no job has been saved yet if that request is rejected.
     else if (definition === combined) requests.unshift({ definition, parts, forecast: result });
     else requests.push({ definition, forecast: result });
   }
@@ -66,7 +66,7 @@ function combine(parts: readonly Definition[]): Definition {
   };
 }
 
-/** Marathon names a definition by its position, as in `/(2)/id`. */
+/** Replaces positions with file names in error messages. Marathon identifies a definition by its position, as in `/(2)/id`. */
 function withFileNames({ message }: CommandError, parts: readonly Definition[]): CommandError {
   return new CommandError(
     message.replace(/^ {2}\/\((\d+)\)/gm, (path, index: string) => `  ${parts[Number(index)]?.file ?? path}: `),

@@ -62,7 +62,7 @@ function volumeLines(volumes: readonly VolumeChange[]): string[] {
   return volumes.map((volume) => `  ${volumeTexts[volume.action](volumeText(volume))}`);
 }
 
-/** Only the closest matches among the agents that do not fit are shown. */
+/** The maximum number of non-fitting agents to show. The closest matches are shown. */
 const maxShown = 3;
 const maxPlaces = 20;
 

@@ -110,7 +110,7 @@ function contextOf(master: Master, nowMs: number): ApiContext {
     build: { version: "", date: "", timeSeconds: 0, user: "" },
     flags: new Map(),
     nowMs,
-    startedAtMs: master.state.startedAtMs, // The start of the term, because recordings do not contain the start time of the process.
+    startedAtMs: master.state.startedAtMs, // Use the time at which this master became the leader, because recordings do not contain the start time of the process.
     system: { load: [0, 0, 0], cpus: 0, memTotalBytes: 0, memFreeBytes: 0 },
     metrics: { gauges: new Map(), timersMs: new Map() },
     allocator: master.allocator,

@@ -7,7 +7,10 @@ import { findApp, type FoundApp } from "../change/find-app.ts";
 import { CommandError } from "../report.ts";
 import { affectedBy } from "../apply/deployments.ts";
 
-/** Rolls back the deployment of an app, or else deploys its previous version. @param to a version to deploy instead */
+/**
+ * Rolls back the app's deployment if one is in progress, and otherwise deploys the app's previous version.
+ * @param to a version to deploy instead
+ */
 export async function legacyRollBack(
   id: string,
   deployment: Deployment | undefined,

@@ -4,7 +4,10 @@ import type { ReadStream } from "node:tty";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 
-/** Higher than Marathon's limit, so that Marathon reports the actual limit. */
+/**
+ * The maximum number of bytes to read. It is higher than Marathon's limit, so that the error for an oversized value comes from
+ * Marathon and states the actual limit.
+ */
 const maxBytes = 2 ** 20;
 
 /** Reads a secret's value from a file, a prompt or a pipe. */

@@ -5,9 +5,10 @@ import { hasVariable, type Settings } from "./settings.ts";
 import { shellVariables } from "./shell-variables.ts";
 
 /**
- * Reads Marathon's settings like the launcher of Mesosphere's package. Variables from /etc/default/marathon and the service
- * override the files in /etc/marathon/conf, and /etc/mesos/zk is the fallback for `--master` and `--zk`. All settings become
- * variables, because that launcher passed them this way and unknown variables are harmless.
+ * Reads Marathon's settings in the same way as the launcher in Mesosphere's package. Variables from /etc/default/marathon and
+ * from the service's environment override the files in /etc/marathon/conf. /etc/mesos/zk is the fallback for `--master` and
+ * `--zk`. All settings are converted to environment variables, because that launcher did the same and unknown variables are
+ * harmless.
  */
 export function marathonSettings(root: string, processEnv: NodeJS.ProcessEnv): Settings {
   const defaults = join(root, "default/marathon");

@@ -12,15 +12,18 @@ const flagsOfVariables: Readonly<Record<MesosDaemon, Readonly<Record<string, str
   agent: { MASTER: "master", IP: "ip", LOGS: "log_dir", ISOLATION: "isolation" },
 };
 
-/** Variables that other packages mapped to flags. Mesosphere's packages also ignored them, but without a warning. */
+/**
+ * Variables that other packages mapped to flags. They are ignored with a warning. Mesosphere's packages ignored them silently.
+ */
 const formerVariables: Readonly<Record<string, string>> = { PORT: "port", WORKDIR: "work_dir", WHITELIST: "whitelist" };
 
-/** The packages set this default in a file, so the guides written for them omit --work_dir. */
+/** The default work directory. Mesosphere's packages set it in a file, so guides written for those packages omit --work_dir. */
 const packagedWorkDir = "/var/lib/mesos";
 
 /**
- * Matches a master address (HOST:5050) in /etc/mesos/zk. All machines may share that file, including a master without ZooKeeper.
- * Port 2181 is excluded: it means that `zk://` was forgotten, and every master would otherwise become its own leader.
+ * Matches a direct master address (HOST:5050) in /etc/mesos/zk. All machines may share that file, including a master that runs
+ * without ZooKeeper. Port 2181 does not match, because it indicates a ZooKeeper address with a missing `zk://`. Accepting it
+ * would make every master its own leader.
  */
 const addressOfMaster = /^[^/,]+:(?!2181$)\d+$/;
 
@@ -33,9 +36,9 @@ interface FoundFlag {
 }
 
 /**
- * Reads the settings of a master or an agent like `mesos-init-wrapper` of Mesosphere's packages: /etc/default/mesos, then
- * /etc/default/mesos-master, /etc/mesos/zk, and the files in /etc/mesos-master. If two sources set the same flag, the later one
- * wins, whereas Apache Mesos refused to start.
+ * Reads the settings of a master or an agent in the same way as `mesos-init-wrapper` in Mesosphere's packages. The order is
+ * /etc/default/mesos, /etc/default/mesos-master, /etc/mesos/zk, and then the files in /etc/mesos-master. If two sources set the
+ * same flag, the later one wins, whereas Apache Mesos refused to start.
  * @param typed command-line arguments, which override all files
  */
 export function mesosSettings(
@@ -58,7 +61,7 @@ export function mesosSettings(
     add({ name: clusterFlag, value: cluster, source: join(root, "mesos/zk") });
   flagsOf(daemon, env, defaults.sources).forEach(add);
   directory.flags.forEach(add);
-  // Mesosphere's wrapper logs to syslog unless that is disabled. This one never does, so `logger` is dropped.
+  // Drop the `logger` setting. It controls syslog output in Mesosphere's wrapper, but this wrapper never logs to syslog.
   for (const name of ["logger", ...typed.map(nameOf)]) for (const spelling of [name, `no-${name}`]) flags.delete(spelling);
 
   const variables = [...defaults.sources].filter(([name]) => flagsOfVariables[daemon][name] === undefined);
@@ -106,8 +109,8 @@ function flagsOf(daemon: MesosDaemon, env: NodeJS.ProcessEnv, sources: ReadonlyM
 }
 
 /**
- * Reads a directory such as /etc/mesos-slave, which has one file per flag. The files in its `attributes` and `resources`
- * subdirectories are joined into one value each.
+ * Reads a directory such as /etc/mesos-slave, which has one file per flag. The files in its `attributes` subdirectory are joined
+ * into one flag value, as are those in `resources`.
  */
 function filesOfDaemon(daemon: MesosDaemon, directory: string) {
   const joined = daemon === "master" ? [] : ["attributes", "resources"];

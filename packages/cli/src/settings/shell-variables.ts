@@ -14,14 +14,15 @@ export interface ShellVariables {
 const ownOfShell = new Set(["_", "SHLVL", "PWD", "OLDPWD"]);
 
 /**
- * Reads a file in the format of /etc/default. A shell evaluates it, because such files run commands: Mesosphere's package has
- * ZK=`cat /etc/mesos/zk`. Throws if the shell fails, because a daemon with partial settings could join the wrong cluster.
+ * Reads a file in the format of /etc/default. The file is evaluated with a shell, because such files may run commands: for
+ * example, Mesosphere's package has ZK=`cat /etc/mesos/zk`. Throws if the shell fails, because a daemon with partial settings
+ * could join the wrong cluster.
  */
 export function shellVariables(path: string, env: NodeJS.ProcessEnv): ShellVariables {
   if (!isFile(path)) return { variables: {}, outputLines: [] };
   const bytes = readFileSync(path);
   const decoded = decodeText(bytes);
-  // Characters in a legacy encoding become U+FFFD. That is harmless in a comment, and rejected in a value.
+  // Characters in a legacy encoding become U+FFFD. That is harmless in a comment, but a value that contains U+FFFD is rejected.
   const text = splitLines(decoded.ok ? decoded.value : bytes.toString("utf8"))
     .join("\n")
     .trim();

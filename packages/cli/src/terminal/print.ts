@@ -1,6 +1,6 @@
 /**
- * All output of the commands goes through this file. Text may contain names and messages from any user of the cluster, so its control
- * characters are escaped. Bytes, which are the content of a file or the output of a process, are written unchanged.
+ * All output of the commands goes through this module. Text may contain names and messages from any user of the cluster, so its
+ * control characters are escaped. Byte arrays, which hold file contents or process output, are written unchanged.
  */
 import { once } from "node:events";
 import type { Writable } from "node:stream";
@@ -39,7 +39,7 @@ const colour = new RegExp(`${escape}\\[[\\d;]{0,40}m`, "g");
 const control = new RegExp(`(?![\\n\\r\\t]|${escape}\\[[\\d;]{0,40}m)\\p{Cc}`, "gu");
 const openColour = new RegExp(`(${escape}(\\[[\\d;]{0,40})?)?$`);
 
-/** Limits the length, because a message may quote a task's entire output. */
+/** The maximum length of a message. A message may quote a task's entire output. */
 const maxTextLength = 1_000;
 
 /** Converts text to one line without colours or control characters. */

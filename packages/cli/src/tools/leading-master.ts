@@ -12,7 +12,7 @@ export interface MasterLookupOptions {
   readonly log?: (line: string) => void;
 }
 
-/** Apache Mesos exits with -1 if there is no leader. An invalid address has a different status. */
+/** The exit status if there is no leader, which matches the -1 of Apache Mesos. An invalid address has a different status. */
 const noLeaderStatus = 255;
 
 /**

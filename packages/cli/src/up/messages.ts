@@ -50,7 +50,7 @@ export function typed(
   script = process.argv[1] ?? "",
   { PATH, npm_lifecycle_event: event } = process.env,
 ): string {
-  if (event === "npx") return `npx ${program}`; // The directory is in PATH only under npx.
+  if (event === "npx") return `npx ${program}`; // npx adds the directory to PATH only temporarily, so the user must type `npx` again.
   const directory = dirname(script);
   if ((PATH ?? "").split(delimiter).includes(directory)) return program;
   // `npm run up` runs in the checkout, and its script path has no directory.

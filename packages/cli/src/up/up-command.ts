@@ -31,7 +31,7 @@ export function addUpCommands(program: Command): void {
     .usage("[options] [--] [daemon flags]")
     .description("Run a whole cluster on this machine: a master, agents and Marathon in one process, on 127.0.0.1")
     .addHelpText("after", moreHelp)
-    // Accept the daemons' flags. A preceding `--` is optional, because npm consumes the first one.
+    // Accept the daemons' flags. The `--` before them is optional, because npm removes the first `--` from the arguments.
     .allowUnknownOption()
     .allowExcessArguments();
   for (const option of [...options, ...agentOptions]) up.addOption(option);
@@ -91,8 +91,8 @@ async function runUp(options: UpOptions): Promise<void> {
   });
   const startedMs = performance.now();
   const starting = startAllInOne(options, (line) => writeErr(`  ${line}\n`));
-  // After a signal, wait briefly so that a nearly complete start can shut down cleanly. A start that hangs is abandoned, and the
-  // next one recovers its state.
+  // After a signal, wait briefly so that a startup that is nearly complete can finish and shut down cleanly. A startup that hangs
+  // is abandoned, and the next `mesolite up` recovers its state.
   const cluster = await Promise.race([starting, signal.then((name) => sleep(startGraceMs, name))]);
   if (typeof cluster === "string") return process.exit(cluster === "SIGINT" ? 130 : 143);
   writeOut(startupMessage(cluster, options, performance.now() - startedMs));

@@ -34,7 +34,7 @@ export async function listVolumes(
 /** How long the command waits for the volumes to be destroyed. An agent that is connected needs a few seconds. */
 const waitMs = 20_000;
 const pollIntervalMs = 500;
-/** A shorter prefix of an id is more likely to be a typing error. */
+/** The minimum length of a volume ID prefix. A shorter prefix is more likely to be a typo. */
 const minPrefixLength = 4;
 
 /** Deletes nothing unless all of the volumes can be deleted. */

@@ -18,7 +18,7 @@ export interface QueueItem extends Pick<api.QueueItem, "count" | "since" | "dela
 type AppWithCounts = api.App &
   Required<Pick<api.App, "tasksStaged" | "tasksRunning" | "tasksHealthy" | "tasksUnhealthy" | "deployments">>;
 
-/** The poll interval while the event stream is disconnected. Otherwise events trigger the refetches. */
+/** The poll interval while the event stream is disconnected. While the stream is connected, events trigger refetches instead. */
 const pollMs = 5000;
 const pollWhileDisconnected = (): number | false => (isLive() ? false : pollMs);
 
@@ -109,7 +109,7 @@ export const versionOf = (app: Named, version: string) =>
     staleTime: "static",
   });
 
-/** Whether the app does not exist. Polling then stops, and only an event triggers a refetch. */
+/** Whether the error means that the app does not exist. In that case polling stops, and only an event triggers a refetch. */
 export function isGone(error: Error | null): boolean {
   return statusOf(error) === 404;
 }

@@ -58,7 +58,10 @@ export function AppLogs({ app, isWhole = false }: { app: App; isWhole?: boolean 
 }
 
 const pollMs = 1000;
-/** Browsers allow six connections per server, and the rest of the page needs some of them. */
+/**
+ * The maximum number of concurrent log requests. Browsers allow six connections per server, and the rest of the page needs some
+ * of them.
+ */
 const maxConcurrentReads = 2;
 /** The number of existing lines to load when the page opens, divided among all files. */
 const initialLines = 200;

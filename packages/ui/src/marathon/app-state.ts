@@ -17,7 +17,10 @@ export const toneOfState: Readonly<Record<AppState, Tone>> = {
   suspended: "idle",
 };
 
-/** If there is capacity, an offer arrives within a second. A new app that has no offer after this long is shown as waiting. */
+/**
+ * How long a new app may go without an offer before it is shown as waiting. If the cluster has capacity, an offer arrives within
+ * a second.
+ */
 const offerTimeoutMs = 10_000;
 
 /** Returns the most important state that applies to the app, in Marathon's terminology. */
@@ -45,7 +48,7 @@ function missing({ instances, tasksRunning, tasksStaged }: App): number {
   return Math.max(0, instances - tasksRunning - tasksStaged);
 }
 
-/** Groups the app's instances into runs of needles: running, unhealthy, starting and missing. */
+/** Groups the app's instances by state for the `Needles` bar: running, unhealthy, starting and missing. */
 export function instanceRuns(app: App, state: AppState): Run[] {
   return [
     { tone: "ok", count: Math.max(0, app.tasksRunning - app.tasksUnhealthy) },

@@ -13,7 +13,7 @@ interface Props {
   readonly title: string;
   readonly confirm: string;
   readonly isDanger?: boolean;
-  /** Undefined while the input does not amount to a change. */
+  /** Undefined if the user's input does not change anything. */
   readonly change: Change | undefined;
   /** Shown above the steps of the plan. */
   readonly summary?: (plan: Plan) => ReactNode;
@@ -25,7 +25,8 @@ interface Props {
 /** A dialog that shows Marathon's plan for a change, with a button to apply it. */
 export function ChangeDialog({ title, confirm, isDanger = false, change, summary, close, done, children }: Props): ReactNode {
   const { data: plan, error } = usePlan(change);
-  // Only the plan names the data that a deletion destroys and the apps that a rollback changes.
+  // Wait for the plan before allowing confirmation, because only the plan shows which data a deletion destroys and which apps a
+  // rollback changes.
   const needsPlan = isDanger || summary !== undefined;
   const act = useAction(
     async (force) => change && send(change, force ? "force" : undefined),

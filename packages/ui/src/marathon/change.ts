@@ -15,7 +15,7 @@ export interface Change {
   readonly isWhole?: boolean;
   /** Set if the request must not be forced, because `force` would change its meaning. */
   readonly isUnforced?: boolean;
-  /** The change takes this app out of its deployment, which continues with its other apps. */
+  /** The ID of an app that this change rolls back on its own. The app's deployment continues with its other apps. */
   readonly rollsBackApp?: string;
 }
 
@@ -33,7 +33,10 @@ export const replacement = (app: Pick<App, "id" | "pod">, body: unknown): Change
   body,
   isWhole: !app.pod,
 });
-/** Never forced: with `force`, Marathon would only cancel the deployment and leave it half applied. */
+/**
+ * Rolls back a deployment. The request is never forced, because with `force` Marathon would only cancel the deployment and leave
+ * it half applied.
+ */
 export const rollBack = (deploymentId: string): Change => ({
   method: "DELETE",
   path: `deployments/${encodeURIComponent(deploymentId)}`,
@@ -74,7 +77,10 @@ export function isSameChange(a: Plan, b: Plan): boolean {
   return changes(a) === changes(b);
 }
 
-/** @param how `force` cancels deployments that lock the same apps; without it, they cause the request to be rejected */
+/**
+ * @param how `force` cancels deployments that lock the same apps; without `force`, such deployments cause the request to be
+ * rejected
+ */
 export async function send({ method, path, query: own, body, isWhole }: Change, how?: "dryRun" | "force"): Promise<unknown> {
   const query = { ...own, ...(how && { [how]: true }), ...(isWhole && { partialUpdate: false }) };
   return (await marathon.write(method, `/v2/${path}`, { query, body })).body;

@@ -30,7 +30,7 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
   const [last, setLast] = useState<Draft>(first);
   const now = textOf(first);
   if (now !== base && text === base) {
-    // Another client changed the definition and there are no local edits, so adopt the new one.
+    // Another client changed the definition and there are no local edits, so adopt the new definition.
     setBase(now);
     setText(now);
     setLast(first);
@@ -180,7 +180,10 @@ interface FieldProps {
   readonly change: (typed: string) => void;
 }
 
-/** A form field that keeps the user's input verbatim until its value in the JSON is changed elsewhere. */
+/**
+ * A form field that keeps the text exactly as the user typed it, until the field's value is changed elsewhere, such as in the
+ * JSON view.
+ */
 function Field({ field, value, error, isDisabled, change }: FieldProps): ReactNode {
   const id = useId();
   const [typed, setTyped] = useState({ text: value, value });

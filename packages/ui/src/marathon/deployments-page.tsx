@@ -46,13 +46,13 @@ export function DeploymentsPage(): ReactNode {
   );
 }
 
-/** A change to a large group has thousands of actions, so only this many current actions and upcoming steps are listed. */
+/** The maximum number of current actions and upcoming steps to list. A change to a large group has thousands of actions. */
 const maxActions = 8;
 
 function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
   const { id, version, affectedApps, steps, currentStep, totalSteps, currentActions, pausedApps = [] } = deployment;
   const paused = new Set(pausedApps);
-  // Paused apps come first, so that their buttons are not cut off in a long step.
+  // List paused apps first, so that their buttons stay visible when a long list of actions is truncated.
   const current = currentActions.toSorted((a, b) => Number(paused.has(b.app)) - Number(paused.has(a.app)));
   const [dialog, setDialog] = useState<"rollBack" | "stop" | null>(null);
   const title = affectedApps.length === 1 ? (affectedApps[0] ?? "") : messages.appsChange(affectedApps.length);

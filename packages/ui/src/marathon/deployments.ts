@@ -34,7 +34,10 @@ export const deployments = queryOptions({
   refetchInterval: () => (isLive() ? false : pollMs),
 });
 
-/** No event reports that an app has paused, so views that offer a promotion poll at this interval while a deployment is in progress. */
+/**
+ * The poll interval for views that show a promote button while a deployment is in progress. Polling is needed because no event
+ * reports that an app has paused.
+ */
 const pausePollMs = 3000;
 
 export const polledDeployments = queryOptions({

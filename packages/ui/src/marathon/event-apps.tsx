@@ -2,7 +2,7 @@ import { Link } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { messages } from "./messages.ts";
 
-/** An event for a large group can name hundreds of apps. */
+/** The maximum number of apps to show for one event. An event for a large group can name hundreds of apps. */
 const maxApps = 3;
 
 export function EventApps({ appIds }: { appIds: readonly string[] }): ReactNode {

@@ -37,12 +37,18 @@ export function isUnfinished(app: App, queued: QueueItem | undefined): boolean {
   return queued !== undefined || app.deployments.length > 0 || app.tasksUnhealthy > 0 || isShort;
 }
 
-/** The causes to display, root cause first. Offers that do not fit are omitted if the funnel shows them rule by rule. */
+/**
+ * The causes to display, root cause first. The "offers do not fit" cause is omitted if the funnel chart already shows the
+ * mismatches for each rule.
+ */
 export function mainCauses({ causes, agents }: Explanation): readonly Cause[] {
   return causes.filter(({ kind }) => kind !== "nothingToLaunch" && !(kind === "offersDoNotFit" && agents.length > 0));
 }
 
-/** Lists the agents whose offers did not fit, then the agents that were not offered for a reason other than a decline. */
+/**
+ * Lists the agents whose offers did not fit, followed by the agents that the master did not offer. Agents that were not offered
+ * because Marathon had declined them are omitted.
+ */
 export function obstacles({ agents, master, waitsForOffers }: Explanation): Obstacle[] {
   const misfits = agents.map(({ agentId, host, mismatches, changes }) => ({
     agentId,

@@ -4,7 +4,7 @@ import { language } from "../shared/language.ts";
 import type { Scheme } from "../shared/scheme.ts";
 import { type FirstResponses, firstMarkup } from "./first-screen.tsx";
 
-/** The height of a typical window. React renders the remaining rows. */
+/** The height of a typical window. Only the rows within this height are rendered on the server, and React renders the rest. */
 const heightPx = 1000;
 const link = /\s*<link\b[^>]*\bas="fetch"[^>]*>/g;
 const rootElement = '<div id="root"></div>';

@@ -18,8 +18,8 @@ export interface Source {
 /** The number of existing bytes to load from each file when the page opens. */
 const initialBytes = 8192;
 /**
- * Each instance has two files, and each file takes one request per second, so only this many of the newest instances are
- * followed.
+ * The maximum number of instances to follow, newest first. Each instance has two log files, and each file needs one request per
+ * second.
  */
 export const maxInstances = 12;
 
@@ -82,7 +82,7 @@ async function readUnread(
   if (size === from) return { text: "", at: size };
   let page = await readPage(files, path, from, size, signal);
   if (page.offset > from) {
-    // The page fell behind. It continues near the end, because the oldest file is the next to be deleted.
+    // The log view has fallen behind log rotation. Skip to near the end of the log, because the oldest file will be deleted next.
     const resumeAt = Math.max(page.offset, size - initialBytes);
     page = resumeAt < size ? await readPage(files, path, resumeAt, size, signal) : page;
     return { text: (from === at ? deletedLine(page.offset - from) : "") + page.text, at: page.next };

@@ -131,8 +131,8 @@ export function environment(path = "/env", secrets = "/secrets"): FormField {
 }
 
 /**
- * Picks the key of a secret entry: `DB`, or `DB-2` if another secret already uses `DB`. The containers of a pod share their
- * entries.
+ * Picks the key of a secret entry: `DB`, or `DB-2` if another secret already uses `DB`. Conflicts are possible because all
+ * containers of a pod share one set of entries.
  */
 function freeKey(entries: unknown, name: string, source: string): string {
   for (let n = 1; ; n++) {
@@ -211,7 +211,7 @@ export function constraints(
   };
 }
 
-/** Replaces the instance count: the app runs one instance on every matching agent. */
+/** The `onEveryAgent` field, which is used instead of an instance count: the app runs one instance on every matching agent. */
 const onEveryAgent: FormField = {
   key: "onEveryAgent",
   kind: "flag",

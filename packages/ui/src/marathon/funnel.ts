@@ -18,8 +18,8 @@ const resources: Readonly<Record<string, (app: Definition) => boolean>> = {
 };
 
 /**
- * Lists the rules, from all agents that made offers down to the rule that left none. A rule that the app does not use is omitted
- * unless it excluded an agent.
+ * Lists the placement rules with the number of agents left after each. The list starts with all agents that made offers, and ends
+ * at the rule that left no agents. A rule that the app does not use is omitted unless it excluded an agent.
  */
 export function funnelRows(app: Definition, steps: readonly RejectStep[]): FunnelRow[] {
   const offered = steps[0]?.processed ?? 0;

@@ -13,7 +13,10 @@ export function isLiveTask({ state }: Pick<Instance, "state">): boolean {
   return live.has(state);
 }
 
-/** The paths of an instance's volumes, with their agent if the instance is not running. The volumes may be missing there. */
+/**
+ * Returns the paths of an instance's volumes. If the instance is not running, the text also names the agent, although the volumes
+ * may no longer exist there.
+ */
 export function dataText({ localVolumes = [], state, host }: Instance): string {
   const paths = localVolumes.map(({ containerPath }) => containerPath).join(", ");
   return paths === "" || isLiveTask({ state }) ? paths : volumeMessages.pathsOnAgent(paths, host);

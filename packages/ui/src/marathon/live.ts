@@ -57,7 +57,10 @@ const silent = new Set([
   "deployment_step_success",
   "job_run_updated",
 ]);
-/** Enough to fill several screens. The limit keeps memory from growing in a tab that stays open for days. */
+/**
+ * The maximum number of events to keep, which is enough to fill several screens. It bounds the memory of a tab that stays open
+ * for days.
+ */
 const maxEvents = 1000;
 
 let live: Live = { brokenSinceMs: undefined, events: [] };
@@ -97,7 +100,7 @@ export function useLiveEvents(): void {
       },
       (isOpen) => {
         if (isOpen !== isLive()) change({ brokenSinceMs: isOpen ? undefined : Date.now() });
-        refetch(); // On open, this catches up on missed changes. After a disconnect, it starts the polling.
+        refetch(); // When the stream opens, this catches up on missed changes. When it disconnects, this starts polling.
         if (isOpen) void fetchEarlierEvents();
       },
     );
@@ -118,7 +121,10 @@ async function fetchEarlierEvents(): Promise<void> {
   if (earlier.length > 0) change({ events: withEarlier(live.events, earlier).slice(0, maxEvents) });
 }
 
-/** An EventSource reconnects automatically after a lost connection, but not after an error status such as a proxy may return. */
+/**
+ * The delay before the event stream is reopened. An EventSource reconnects automatically after a lost connection, but not after
+ * an error status, which a proxy may return.
+ */
 const reopenMs = 3000;
 
 /** Subscribes to the event stream until the returned function is called. */
@@ -143,15 +149,15 @@ function listen(onEvent: (event: MarathonEvent | undefined) => void, onOpen: (is
 }
 
 /**
- * A busy cluster sends hundreds of events per second. The delay between refetches is at least `coalesceMs`, and at least
- * `delayFactor` times the duration of the last refetch.
+ * Refetches are rate-limited, because a busy cluster sends hundreds of events per second. The delay between refetches is at least
+ * `coalesceMs`, and at least `delayFactor` times the duration of the last refetch.
  */
 const coalesceMs = 250;
 const delayFactor = 4;
 
 /**
- * Refetches all displayed data, but never before the previous refetch has completed. A refetch aborts requests in progress, so
- * under a steady stream of events no response would ever be shown.
+ * Refetches all displayed data, but never before the previous refetch has completed. A refetch aborts the requests in progress,
+ * so without this rule a steady stream of events would keep any response from being shown.
  */
 function coalesced(queries: QueryClient): { refetch: () => void; stop: () => void } {
   let timer: ReturnType<typeof setTimeout> | undefined;

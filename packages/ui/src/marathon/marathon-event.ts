@@ -38,7 +38,10 @@ export function eventOf(body: unknown, nowMs: number): MarathonEvent | undefined
   };
 }
 
-/** Merges the events from before the stream opened with those received since, without duplicates and newest first. */
+/**
+ * Merges the events from before the stream opened with those received afterwards. The result has no duplicates and is sorted
+ * newest first.
+ */
 export function withEarlier(since: readonly MarathonEvent[], earlier: readonly MarathonEvent[]): MarathonEvent[] {
   const key = ({ body }: MarathonEvent): string => JSON.stringify(body);
   const known = new Set(earlier.map(key));

@@ -5,7 +5,7 @@ import { causeText, masterProblemText } from "./diagnosis/text.ts";
 import { messages } from "./messages.ts";
 import { MissingVolumeLink } from "./volumes/missing-volume-link.tsx";
 
-/** Listing more agents would add no useful information. */
+/** The maximum number of agents to list. More would add no useful information. */
 const maxAgents = 24;
 
 /** Shows where new instances would run, based on the cluster's current free capacity, and which ones would have to wait. */

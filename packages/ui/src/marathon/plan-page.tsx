@@ -31,7 +31,7 @@ export function PlanPage(): ReactNode {
 
 function Prepared({ draft }: { draft: Draft }): ReactNode {
   const { data: plan, error, isFetching } = usePlan(draft.change);
-  // The plan is refetched continuously. This is the version that the user reviewed.
+  // The plan as the user reviewed it. It is kept separately because `plan` is refetched continuously.
   const [read, setRead] = useState<Plan>();
   if (!read && plan && !isFetching) setRead(plan);
   const queries = useQueryClient();

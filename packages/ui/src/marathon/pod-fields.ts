@@ -161,8 +161,8 @@ function mounts(container: string): FormField {
 }
 
 /**
- * Keeps a plain volume in the pod exactly as long as a container mounts it. Volumes with settings besides their name are always
- * kept.
+ * Adds a volume to the pod when a container mounts it, and removes the volume when no container does. Volumes that have settings
+ * other than a name are never removed.
  */
 function syncVolumes(pod: Draft): Draft {
   const named = containersOf(pod).flatMap((container) => listAt(container, "/volumeMounts"));

@@ -6,7 +6,7 @@ import { prefetch } from "../shared/prefetch.ts";
 import { startPage } from "../shared/start-page.ts";
 import { appsPath } from "./app.ts";
 
-/** If Marathon responds slowly, the rest of the page stops waiting for the first screen after this long. */
+/** How long to wait for the first screen before loading the rest of the page, in case Marathon responds slowly. */
 const firstScreenTimeoutMs = 1000;
 const reloadDelayMs = 3000;
 
@@ -25,7 +25,8 @@ async function start(container: HTMLElement): Promise<void> {
   }
   void prefetch(appsPath);
   const main = await import("./main.tsx").catch((error: unknown) => {
-    // Marathon has just stopped or was replaced by another version. Without a reload, the page would never update again.
+    // The script failed to load, because Marathon has just stopped or was replaced by another version. Without a reload, the page
+    // would never update again.
     setTimeout(() => location.reload(), reloadDelayMs);
     throw error;
   });

@@ -23,7 +23,10 @@ export interface Statistics {
 }
 
 const pollMs = 5000;
-/** Each agent takes a separate request. If an app runs on more agents, the usage on the remaining ones is not shown. */
+/**
+ * The maximum number of agents to query, because each needs a separate request. If an app runs on more agents, its usage on the
+ * remaining agents is not shown.
+ */
 const maxAgents = 8;
 
 /** Returns the usage of each instance by id, as measured by its agent. */

@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import type { Change } from "./change.ts";
 import { type Check, checkDefinition } from "./check-definition.ts";
 
-/** The typical pause in typing after a word. */
+/** The delay before validating, which matches a typical pause in typing after a word. */
 const debounceMs = 400;
 
 /** Validates a definition with Marathon while the user types. */

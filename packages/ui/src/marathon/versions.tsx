@@ -14,7 +14,7 @@ import { defaultVersion } from "./rollouts/default-version.ts";
 import { rolloutMessages } from "./rollouts/messages.ts";
 import { messages } from "./messages.ts";
 
-/** No event reports that the current version has become healthy. */
+/** The versions are polled, because no event reports that the current version has become healthy. */
 const pollMs = 5000;
 
 const tones: Readonly<Record<VersionHealth, Tone>> = { healthy: "ok", never: "bad", unknown: "idle" };

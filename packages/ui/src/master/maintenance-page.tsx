@@ -17,7 +17,10 @@ import { messages } from "./messages.ts";
 
 type Act = "takeDown" | "bringUp" | "remove";
 
-/** The schedule is replaced as a whole, so a user who cannot read it would erase the windows that others have scheduled. */
+/**
+ * The permissions needed to change the maintenance schedule. Read permission is included because the schedule is replaced as a
+ * whole: a user who cannot read it would erase the windows that others have scheduled.
+ */
 const replaces: readonly Permission[] = ["update_maintenance_schedules", "get_maintenance_schedules"];
 const permissions: Readonly<Record<Act, readonly Permission[]>> = {
   takeDown: ["start_maintenances"],
@@ -199,7 +202,10 @@ function scheduleOf(machines: readonly Machine[]): OperatorCall {
   return { type: "UPDATE_MAINTENANCE_SCHEDULE", update_maintenance_schedule: { schedule } };
 }
 
-/** The default lead time, which lets frameworks vacate a busy machine. */
+/**
+ * The default time until a new maintenance window starts, which is long enough for frameworks to move their tasks off a busy
+ * machine.
+ */
 const defaultLeadMs = 3_600_000;
 
 function PlanWindow({ machines, close }: { machines: readonly Machine[]; close: () => void }): ReactNode {

@@ -41,7 +41,7 @@ const maxShown = 12;
 
 function Shares({ shares }: { shares: readonly FrameworkShare[] }): ReactNode {
   const tones = frameworkTones(shares.map(({ framework }) => framework.id));
-  const isShared = shares.filter((share) => share.tasks > 0).length > 1; // If so, the topology colours tasks by framework, with the same colours.
+  const isShared = shares.filter((share) => share.tasks > 0).length > 1; // If several frameworks have tasks, the topology view colours tasks by framework, and this table uses the same colours.
   if (shares.length === 0) return <div className="card empty">{messages.noFramework}</div>;
   return (
     <div className="card">

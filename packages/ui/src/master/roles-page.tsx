@@ -53,7 +53,10 @@ export function RolesPage(): ReactNode {
   );
 }
 
-/** The master aggregates the roles on each request, so refetches after a cluster change are debounced by this delay. */
+/**
+ * The debounce delay for refetching the roles after a cluster change. It is needed because the master aggregates the roles on
+ * each request.
+ */
 const refetchDelayMs = 2_000;
 
 function useRoles() {

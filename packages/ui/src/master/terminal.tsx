@@ -64,7 +64,10 @@ function openScreen(element: HTMLElement): { readonly terminal: Screen; readonly
   return { terminal, fit };
 }
 
-/** Streams the shell's output until it exits, and sends it the user's input. A browser cannot do both on one connection. */
+/**
+ * Streams the shell's output until the shell exits, and sends it the user's input. Input uses separate requests, because a
+ * browser cannot stream in both directions on one connection.
+ */
 async function runSession(terminal: Screen, task: URLSearchParams, signal: AbortSignal): Promise<void> {
   const { cols, rows } = terminal;
   const query = new URLSearchParams([...task, ["columns", String(cols)], ["rows", String(rows)]]);

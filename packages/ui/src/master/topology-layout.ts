@@ -14,9 +14,9 @@ export interface Grid {
 }
 
 const named = { minWidth: 118, height: 80, gap: 8, maxAgents: 80 };
-/** Large clusters are fitted into this height, so that all agents are visible without scrolling. */
+/** The height that the grid of a large cluster is fitted into, so that all agents are visible without scrolling. */
 const sharedHeightPx = 520;
-/** Smaller tiles are too small to show individual tasks. */
+/** The minimum tile size at which individual tasks are shown. */
 const minTileForTasksPx = 11;
 
 /** Computes a grid that fits the given number of agents into the given width. */

@@ -12,7 +12,7 @@ const kindTexts = { cpus: messages.cpu, mem: messages.memory, disk: messages.dis
 type ShownKind = keyof typeof kindTexts;
 
 /**
- * The colours of the largest frameworks. All other frameworks share the last one. Tables get the same colours from
+ * The colours of the largest frameworks. All other frameworks share the last colour. Tables get the same colours from
  * `frameworkTones`.
  */
 const tones = ["accent", "busy", "wait", "idle"] as const;
@@ -21,7 +21,10 @@ export function frameworkTones(frameworkIds: readonly string[]): ReadonlyMap<str
   return new Map(frameworkIds.map((id, i) => [id, tones[Math.min(i, tones.length - 1)] ?? "idle"]));
 }
 
-/** Colours tasks by framework. If one framework owns all tasks, they are coloured by its largest apps instead. */
+/**
+ * Colours tasks by framework. If all tasks belong to one framework, they are coloured by app instead, with separate colours for
+ * the largest apps.
+ */
 function tonesOfTasks(cluster: Cluster): (row: number) => string {
   const { tasks } = cluster;
   const shares = frameworkShares(cluster, capacityOf(cluster).total);

@@ -20,8 +20,8 @@ export interface Sample {
 }
 
 /**
- * CPU usage is computed from the processor time since the previous sample, so a new container only counts from the next sample
- * on.
+ * CPU usage is computed from the processor time since the previous sample, so a new container is not included until its second
+ * sample.
  */
 export function sampleOf(before: readonly ContainerUsage[], now: readonly ContainerUsage[], at: number): Sample {
   const known = new Map(before.map((usage) => [keyOf(usage), usage.statistics]));

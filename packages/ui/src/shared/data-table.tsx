@@ -25,7 +25,7 @@ interface Props<Row> {
 
 const unsorted: Order = { key: "", descending: false };
 const maxKeyedRows = 5_000;
-/** Shorter tables do not need a search box. */
+/** The number of rows at which a table gets a search box. */
 const filterFromRows = 10;
 
 /** A table with sortable columns that scrolls with the page and renders only the visible rows. */
@@ -69,7 +69,8 @@ function Rows<Row>({ rows, index, columns, rowKey, label, isMain, order, setOrde
     initialOffset: () => window.scrollY,
     scrollMargin: topPx + rowHeightPx,
     scrollPaddingStart: rowHeightPx,
-    // The virtualizer computes the keys of all rows at once. For very large tables that is slower than re-rendering a few rows.
+    // Use indices as keys in very large tables. The virtualizer computes the keys of all rows at once, which is slower there than
+    // re-rendering a few rows.
     getItemKey: (at) => (index.length > maxKeyedRows ? at : rowKey(rows[index[at] ?? -1] as Row)),
   });
   const items = virtual.getVirtualItems();

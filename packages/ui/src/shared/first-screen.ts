@@ -1,5 +1,5 @@
 // The first screen is static HTML rendered from the page's own components (markup.ts). It is visible before React and the
-// libraries that depend on it have loaded. React then renders the same content in its place.
+// libraries that depend on it have loaded. React then replaces it with the same content.
 
 /**
  * The clicks and key presses on the first screen, with their targets. The static HTML cannot handle them, so they are replayed
@@ -32,7 +32,7 @@ export async function keepFirstScreen(): Promise<void> {
 
 function remember(event: MouseEvent | KeyboardEvent): void {
   const target = event.target as Element;
-  // Links work without a script, and typed text stays in its input until React takes over.
+  // Links and text inputs need no replay: links work without a script, and typed text stays in its input until React takes over.
   const on = event.type === "click" ? target.closest("button") : target.matches("input") ? null : document.body;
   if (on) pressed.push({ on, event });
 }
@@ -47,7 +47,7 @@ export function takeOver(root: HTMLElement, draw: () => void): void {
   const typed = root.querySelector("input")?.value ?? "";
   const focused = document.activeElement;
   draw();
-  // The user has followed a link, so the input no longer applies.
+  // The user has followed a link, so the recorded input no longer applies.
   if (location.href !== address) return;
   const box = root.querySelector("input");
   if (box && typed !== "") typeInto(box, typed);

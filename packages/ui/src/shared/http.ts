@@ -5,7 +5,7 @@ import { takePrefetched } from "./prefetch.ts";
 /** CSRF header: cross-origin pages cannot set it, even behind a proxy. */
 export const csrfHeader = { "X-Mesolite-Page": "1" };
 
-/** Long enough for a busy server. Leaving the page cancels a request earlier. */
+/** The request timeout, which is long enough for a busy server. Leaving the page cancels a request earlier. */
 const timeoutMs = 300_000;
 
 const transport: Transport = async (request) => {

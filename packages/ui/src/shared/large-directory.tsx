@@ -22,8 +22,8 @@ const rowHeightPx = 36;
 const rowsPerPage = 200;
 const pollMs = 3000;
 /**
- * Browsers limit an element's height to about 17 million pixels. Entries beyond this limit can be found by searching for their
- * name.
+ * The maximum number of rows, because browsers limit an element's height to about 17 million pixels. Further entries can be found
+ * by searching for their name.
  */
 const maxRows = 400_000;
 

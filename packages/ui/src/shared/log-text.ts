@@ -2,7 +2,7 @@ import { type TextStyle, type Piece, plain, terminalPieces } from "./terminal-te
 
 /** Lines are rendered in blocks of this size, so that only the last block changes when a log grows. */
 const blockLines = 200;
-/** Older lines are dropped from the view beyond this limit. The download has all of them. */
+/** The maximum number of blocks in the view. Older lines are dropped, but are still included in the download. */
 const maxBlocks = 100;
 
 export interface Block {
@@ -21,7 +21,10 @@ export interface LogText {
 
 export const noText: LogText = { blocks: [], rest: "", style: plain };
 
-/** Longer lines are truncated. Otherwise a file without line breaks would become one line of several megabytes. */
+/**
+ * The maximum line length. Longer lines are truncated, because a file without line breaks would otherwise become one line of
+ * several megabytes.
+ */
 const maxLineChars = 20_000;
 
 export function appendText(log: LogText, text: string): LogText {

@@ -1,6 +1,6 @@
 /**
- * Reads a user preference. Preferences are stored in cookies, which apply to all ports of a host, so that the master and Marathon
- * UIs agree. The cookie path is `/` for the same reason.
+ * Reads a user preference. Preferences are stored in cookies because cookies apply to all ports of a host, so the master and
+ * Marathon UIs share them. The cookie path is `/` for the same reason.
  */
 export function readPreference(name: string): string | undefined {
   if (typeof document === "undefined") return undefined;

@@ -1,4 +1,7 @@
-/** Requests that start before the main script has loaded. This file imports no client, so that the first screen does not wait for one. */
+/**
+ * Requests that start before the main script has loaded. This file does not import the API client, so that the first screen does
+ * not have to wait for that code to load.
+ */
 
 export interface Prefetched {
   readonly status: number;
@@ -15,7 +18,7 @@ export function prefetch(url: string): Promise<Prefetched> {
   return result;
 }
 
-/** Returns the prefetched response for a URL, once. */
+/** Returns and removes the prefetched response for a URL, so that each response is used only once. */
 export function takePrefetched(url: string): Promise<Prefetched> | undefined {
   const result = pending.get(url);
   pending.delete(url);

@@ -13,8 +13,8 @@ export interface Page {
 }
 
 /**
- * Reads one page from `offset`. The response is text and does not include its length in bytes. The request therefore never
- * extends past `size`, the known file size, so that the agent returns exactly the requested number of bytes.
+ * Reads one page starting at `offset`. The response is text and does not state its length in bytes. To know the length, the
+ * request never extends past `size`, the known file size, so that the agent returns exactly the requested number of bytes.
  */
 export async function readPage(
   files: SandboxFiles,
@@ -27,7 +27,7 @@ export async function readPage(
   const page = await files.read(path, offset, length, signal);
   if (page.offset > offset) return { text: "", offset: page.offset, next: page.offset };
   if (page.data === "") return { text: "", offset, next: offset };
-  // A character that the end of the page has cut in two is left for the next page.
+  // If the page ends in the middle of a character, leave that character for the next page.
   const whole = page.data.replace(/\uFFFD$/, "");
   const cutBytes = length - new TextEncoder().encode(whole).length;
   const isCut = whole !== "" && whole !== page.data && cutBytes > 0 && cutBytes < 4;

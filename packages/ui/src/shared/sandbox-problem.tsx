@@ -35,7 +35,8 @@ export function SandboxProblem({ error, isRoot, shownSinceMs, openRoot }: Props)
 }
 
 /**
- * Maps an error to a message. The agent returns 404 without a body, whereas the proxying daemon explains why it got no response.
+ * Maps an error to a message. A 404 from the agent has no body. If the agent does not respond, the master or Marathon that
+ * proxies the request explains why in its own response.
  */
 export function sandboxProblem(error: Error, isRoot: boolean): { readonly what: string; readonly text: string } {
   const status = statusOf(error);

@@ -6,10 +6,13 @@ export interface Run {
   readonly count: number;
 }
 
-/** More marks than this would be wider than a column. */
+/** The maximum number of marks. More would not fit into a table column. */
 const maxNeedles = 48;
 
-/** Assigns one mark per instance. Above `maxNeedles`, marks are shared proportionally, and every state keeps at least one. */
+/**
+ * Assigns one mark per instance. If there are more than `maxNeedles` instances, the marks are divided proportionally among the
+ * states, and every state keeps at least one mark.
+ */
 export function shareNeedles(runs: readonly Run[], max = maxNeedles): Run[] {
   const present = runs.filter(({ count }) => count > 0);
   const total = present.reduce((sum, { count }) => sum + count, 0);

@@ -4,7 +4,7 @@ import { SetLinks } from "../secrets/set-links.tsx";
 import { MissingVolumeLink } from "../volumes/missing-volume-link.tsx";
 import { causeText } from "./text.ts";
 
-/** A cause with the end of the task's stderr, and links to the pages on which it can be fixed. */
+/** Shows a cause, the last lines of the task's stderr, and links to the pages where the problem can be fixed. */
 export function CauseDetails({ appId, cause }: { appId: string; cause: Cause }): ReactNode {
   const lines = "stderr" in cause && cause.stderr && "lines" in cause.stderr ? cause.stderr.lines : [];
   return (

@@ -17,7 +17,10 @@ import { Funnel } from "../funnel-bars.tsx";
 import { messages } from "../messages.ts";
 import { useAction } from "../use-action.ts";
 
-/** Explains why the app is not in its desired state. Returns undefined if it is, and "pending" until the response arrives. */
+/**
+ * Explains why the app is not in its desired state. Returns undefined if the app is in that state, and "pending" until the
+ * response arrives.
+ */
 export function useWhy(app: App, queued: QueueItem | undefined): Explanation | "pending" | undefined {
   const isWanted = isUnfinished(app, queued);
   const { data, isPending } = useQuery(explanation(app.id, isWanted));
@@ -33,8 +36,8 @@ interface Props {
 }
 
 /**
- * The main panel for an app that is not running. It shows the placement rules, the rule that excludes the last agents, and the
- * smallest change that helps.
+ * The main panel for an app that is not running. It shows the placement rules, which of them excludes the last remaining agents,
+ * and the smallest change that would help.
  */
 export function WhyPanel({ app, why, queued }: Props): ReactNode {
   const missing = Math.max(0, app.instances - app.tasksRunning);
@@ -126,7 +129,7 @@ function changeText(change: AdvisedChange): string {
   }
 }
 
-/** Listing more agents would not help the user. */
+/** The maximum number of agents to list. More would not help the user. */
 const maxRows = 4;
 
 function Obstacles({ why }: { why: Explanation }): ReactNode {

@@ -8,7 +8,7 @@ export function causeText(cause: Cause): string {
   return sentence(translate(cause, withoutCommands(cause), zh.cause));
 }
 
-/** The server's text for these causes names CLI commands, for which the UI has buttons. */
+/** Rewords the causes whose server text mentions CLI commands, because the UI has buttons for those actions. */
 function withoutCommands(cause: Cause): string {
   if (cause.kind === "waitsForPromotion")
     return "The canaries are running. The other instances are replaced after you promote the update, or after pauseSeconds if that is set.";
@@ -27,7 +27,7 @@ export function warningTexts({ warnings = [], warningDetails }: AppPlan): string
   return warnings.map((text, i) => translate(warningDetails?.[i], text, zh.warning));
 }
 
-/** @param detail absent if an older leader responded */
+/** @param detail absent if the leader runs an older release */
 export function masterProblemText(english: string, detail: MasterProblem | undefined): string {
   return translate(detail, english, zh.masterProblem);
 }

@@ -1,7 +1,8 @@
 import type { StoredVersion } from "../api.ts";
 
 /**
- * The version that the versions tab preselects: the newest earlier one that was healthy, or else any other one.
+ * The version that the versions tab preselects: the newest earlier version that was healthy or, if there is none, any version
+ * other than the current one.
  * @param versions newest first; after a rollback, the versions that were rolled back are newer than `current`
  */
 export function defaultVersion(versions: readonly StoredVersion[], current: string): StoredVersion | undefined {

@@ -13,7 +13,10 @@ interface Props {
   readonly isSmall?: boolean;
 }
 
-/** Each request names its app. A request without one could promote the next step if the page is out of date. */
+/**
+ * A button that promotes canaries. Each request names its app, because if the page is out of date, a request without an app could
+ * promote the next deployment step.
+ */
 export function PromoteButton({ deploymentId, appIds, isSmall = false }: Props): ReactNode {
   const promotion = useAction(async () => {
     for (const appId of appIds) await promote(deploymentId, appId);

@@ -6,7 +6,10 @@ import { polledDeployments } from "../deployments.ts";
 import { messages } from "../messages.ts";
 import { PromoteButton } from "./promote-button.tsx";
 
-/** The buttons of an app or pod that has a deployment in progress. They affect no other app of that deployment. */
+/**
+ * The action buttons for an app or pod that has a deployment in progress. The actions do not affect other apps in that
+ * deployment.
+ */
 export function RolloutActions({ app, onRollBack }: { app: App; onRollBack: () => void }): ReactNode {
   const deployments = useQuery(polledDeployments).data ?? [];
   const paused = deployments.find(({ pausedApps }) => pausedApps?.includes(app.id));

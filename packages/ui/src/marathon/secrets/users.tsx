@@ -5,7 +5,7 @@ import { messages } from "./messages.ts";
 
 type Used = Pick<Secret, "apps" | "jobs">;
 
-/** A widely shared secret may be used by thousands of apps and jobs. */
+/** The maximum number of apps and jobs to list for a secret. A widely shared secret may be used by thousands. */
 const maxUsers = 4;
 
 /** Links to the apps and jobs that use a secret. */

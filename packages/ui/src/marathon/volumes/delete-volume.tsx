@@ -9,7 +9,10 @@ import { VolumeName } from "./volume-name.tsx";
 import { shortId } from "./volume.ts";
 import { deleteVolume, deletionDryRun } from "./volumes.ts";
 
-/** Asks for confirmation before it deletes a volume. A dry run reports a missing permission, or that the volume is in use again. */
+/**
+ * A dialog that asks for confirmation before deleting a volume. It runs a dry run first, to detect a missing permission or a
+ * volume that is in use again.
+ */
 export function DeleteVolume({ volume, close }: { volume: Volume; close: () => void }): ReactNode {
   const deletion = useAction(() => deleteVolume(volume.id), close);
   const { data: current, error } = useQuery({ ...deletionDryRun(volume.id), enabled: !deletion.isPending });

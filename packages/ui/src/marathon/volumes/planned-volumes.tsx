@@ -14,7 +14,10 @@ export function PlannedVolumes({ plan }: { plan: Plan }): ReactNode {
   });
 }
 
-/** A longer list would push the buttons of a dialog off the screen. The rest is shown on request. */
+/**
+ * The maximum number of volumes to show until the user expands the list. A longer list would push the dialog's buttons off the
+ * screen.
+ */
 const maxCollapsed = 5;
 
 function VolumeGroup({ action, volumes }: { action: VolumeAction; volumes: readonly Volume[] }): ReactNode {

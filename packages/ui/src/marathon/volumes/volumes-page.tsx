@@ -77,7 +77,10 @@ function VolumeList({ all, onDelete }: { all: readonly Volume[]; onDelete: (volu
   );
 }
 
-/** The selected state keeps its chip when its last volume is gone, so that the filter stays visible. */
+/**
+ * Returns the filter chips. The chip of the selected state stays even if no volume is in that state, so that the filter remains
+ * visible.
+ */
 function chipsOf(all: readonly Volume[], selected: VolumeState | undefined): Chip<VolumeState | "all">[] {
   const chips = volumeStates.map((value) => ({
     value,

@@ -3,7 +3,7 @@ import { queryOptions } from "@tanstack/react-query";
 import { marathon } from "../client.ts";
 import { isGone } from "../api.ts";
 
-/** Marathon sends no events for volumes. */
+/** Volumes are polled, because Marathon sends no events for them. */
 const pollMs = 5000;
 
 /** @param app limits the list to one app, pod or group */

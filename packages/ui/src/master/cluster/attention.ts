@@ -22,13 +22,22 @@ interface TasksOfName {
   readonly search: string;
 }
 
-/** An agent that became unreachable longer ago than this has been replaced, or the operator already knows about it. */
+/**
+ * How long an unreachable agent is reported as a problem. After that, it has probably been replaced or the operator already knows
+ * about it.
+ */
 const recentMs = 24 * 3_600_000;
-/** Frameworks normally respond to an offer within seconds. One that takes longer than this keeps other frameworks waiting. */
+/**
+ * How long a framework may hold an offer before that is reported as a problem, because it keeps other frameworks waiting.
+ * Frameworks normally respond within seconds.
+ */
 const longHeldMs = 60_000;
-/** Tasks that failed longer ago than this have been replaced, or the operator already knows about them. */
+/**
+ * How long a failed task is reported as a problem. After that, it has probably been replaced or the operator already knows about
+ * it.
+ */
 const failedMs = 10 * 60_000;
-/** An occasional failure is normal. This many failures of the same task name within `failedMs` indicate a problem. */
+/** The number of failures of the same task name within `failedMs` that indicates a problem. An occasional failure is normal. */
 const minFailures = 3;
 
 export function attention(cluster: Cluster, nowMs: number): readonly Attention[] {
@@ -62,7 +71,10 @@ export function attention(cluster: Cluster, nowMs: number): readonly Attention[]
   ];
 }
 
-/** Matches the ids that Marathon gives to pod tasks. Such a task is named only after its container. */
+/**
+ * Matches the IDs that Marathon gives to pod tasks. The ID is needed to identify the pod, because the task's name is only the
+ * container name.
+ */
 const podTask = /^(.+)\.instance-[0-9a-f-]{36}\.(?!_app)[^.]+(?:\.\d+)?$/;
 
 function count(sums: Map<string, TasksOfName>, { name: names, id }: Cluster["tasks"], row: number): void {

@@ -161,7 +161,7 @@ function applyTasks(cluster: Cluster, { tasks = [], taskStates = [] }: ClusterLi
     const known = cluster.tasks.find(frameworkId, id);
     const before = known === undefined ? undefined : cluster.tasks.state[known];
     const row = cluster.tasks.change(change);
-    // TASK_STARTING is displayed like TASK_STAGING, which already has an event.
+    // Skip TASK_STARTING: it is displayed with the same text as TASK_STAGING, so its event would look like a duplicate.
     if (row === undefined || before === state || state === "TASK_STARTING") continue;
     addEvent(cluster, { subject: "task", id, name: cluster.tasks.name[row] ?? id, state, message, frameworkId });
   }

@@ -16,20 +16,23 @@ export interface Follower {
   readonly connection: (connection: Connection) => void;
 }
 
-/** The master sends a heartbeat every 5 s. */
+/** How long the stream may be silent before it counts as broken. The master sends a heartbeat every 5 s. */
 const heartbeatTimeoutMs = 12_000;
-/** The page parses for this long at a time, then yields so that the browser can render. */
+/** How long to parse before yielding, so that the browser can render. */
 const sliceMs = 10;
 const initialBackoffMs = 500;
 const maxBackoffMs = 10_000;
 const minPollMs = 5_000;
-/** Large responses are polled less often, so that polling takes at most 5 % of the master's time. */
+/**
+ * The minimum poll interval, as a multiple of the last request's duration. Polling therefore takes at most 5 % of the master's
+ * time.
+ */
 const pollShare = 20;
 
 /**
- * Follows the master's `/cluster` until the signal is aborted. A broken stream is reopened and starts with a full snapshot, and
- * the previous state stays visible until that snapshot is complete. If streams are blocked but plain requests work, the function
- * polls for snapshots and retries the stream between polls.
+ * Follows the master's `/cluster` stream until the signal is aborted. A broken stream is reopened and starts with a full
+ * snapshot. The previous state stays visible until that snapshot is complete. If streams are blocked but plain requests work, the
+ * function polls for snapshots and retries the stream between polls.
  * @param known the state that is already displayed
  */
 export async function followCluster(url: string, follower: Follower, signal: AbortSignal, known?: Cluster): Promise<void> {
@@ -38,7 +41,8 @@ export async function followCluster(url: string, follower: Follower, signal: Abo
   let pollingSinceMs = 0;
   let backoffMs = initialBackoffMs;
   const show = (cluster: Cluster): void => {
-    // A partial first snapshot is better than nothing. After that, a complete old snapshot is better than a partial new one.
+    // Show the first snapshot while it is still loading. Once a complete snapshot is shown, keep it until the new one is complete
+    // too.
     if (cluster !== shown && shown?.isComplete && !cluster.isComplete) return;
     if (cluster !== shown && shown) keepEvents(shown, cluster);
     shown = cluster;
@@ -79,7 +83,7 @@ async function poll(url: string, changed: (cluster: Cluster) => void, signal: Ab
   }
 }
 
-/** Carries the previous events over to a new snapshot, which only has the time of each object's latest transition. */
+/** Carries the previous events over to a new snapshot, because a snapshot contains only the latest transition of each object. */
 function keepEvents(before: Cluster, now: Cluster): void {
   const lastMs = before.events.at(-1)?.atMs ?? 0;
   const newer = now.events.filter(({ atMs }) => atMs > lastMs);

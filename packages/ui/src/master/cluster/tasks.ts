@@ -12,8 +12,8 @@ export interface Amounts {
 }
 
 /**
- * The maximum number of terminal tasks to keep beyond those in the initial snapshot. It bounds the memory of a tab that stays
- * open for weeks.
+ * The maximum number of terminal tasks to keep in addition to those in the initial snapshot. It limits the memory use of a tab
+ * that stays open for weeks.
  */
 const maxNewTerminalTasks = 20_000;
 

@@ -3,15 +3,15 @@ import { type Cluster, newCluster } from "./cluster.ts";
 import { type Connection, followCluster } from "./follow-cluster.ts";
 
 /**
- * The tables of a large cluster take tens of milliseconds to sort, so they are re-rendered less often. The same applies while the
- * snapshot is loading.
+ * The delays between re-renders. `slowMs` applies while the snapshot is loading and to large clusters, whose tables take tens of
+ * milliseconds to sort.
  */
 const quickMs = 150;
 const slowMs = 1_000;
 const largeTasks = 20_000;
 /** A lost connection is reported only after this delay, so that a normal failover goes unnoticed. */
 const lostDelayMs = 2_000;
-/** Browsers allow six connections per server across all tabs, so a tab that has been hidden for this long closes its stream. */
+/** How long a tab may be hidden before it closes its stream. Browsers allow only six connections per server across all tabs. */
 const hiddenMs = 60_000;
 
 interface Shown {

@@ -2,7 +2,10 @@ import { language } from "../language.ts";
 
 type WithCode<Item, Key extends keyof Item, Code> = Item extends unknown ? (Code extends Item[Key] ? Item : never) : never;
 
-/** One entry for every value of the field `Key`. The compiler rejects a catalogue that lacks a code of the API. */
+/**
+ * A message catalogue with one entry for each value of the field `Key`. The compiler rejects a catalogue that is missing one of
+ * the API's codes.
+ */
 export type Catalogue<Item, Key extends keyof Item> = {
   readonly [Code in Item[Key] & string]: (item: WithCode<Item, Key, Code>) => string;
 };
