@@ -27,7 +27,9 @@ export interface AgentOptions {
   /** The parsed flags, for settings that need no conversion. Absent if a program builds the options directly. */
   readonly flags?: AgentServerFlags;
   readonly isolation: IsolationOptions;
-  /** The runtime directory of systemd. If undefined, tasks stay in the agent's unit and are killed when it stops. */
+  /**
+   * The runtime directory of systemd. If undefined, tasks stay in the agent's systemd unit and are killed when that unit stops.
+   */
   readonly systemdRuntimeDir?: string | undefined;
   readonly docker: DockerOptions;
   /** The interval between heartbeats on a container output stream. */

@@ -6,7 +6,9 @@ import { ignoredFlags } from "./ignored-flags.ts";
 
 const atLeastOneMs = inRange(1, Infinity, "1ms or more");
 
-/** With a shorter interval, the agent would do little but measure and log. */
+/**
+ * The valid range of a polling interval. With less than a second, the agent would spend most of its time measuring and logging.
+ */
 const watchInterval = inRange(1_000, Infinity, "1secs or more");
 
 const containerizerNames: FlagMeaning<readonly string[], readonly ("mesos" | "docker")[]> = {

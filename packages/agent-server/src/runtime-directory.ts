@@ -8,7 +8,7 @@ import { dirname, join, resolve } from "node:path";
  * @param defaultDir the flag's default value
  */
 export function runtimeDirectory(given: string | undefined, defaultDir: string, canWrite = isWritable): string {
-  if (given !== undefined) return resolve(given); // The launch helper has a different working directory.
+  if (given !== undefined) return resolve(given); // Make the path absolute, because the launch helper has a different working directory.
   return canWrite(defaultDir) ? defaultDir : join(tmpdir(), "mesos/runtime");
 }
 

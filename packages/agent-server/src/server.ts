@@ -85,7 +85,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   let runner: CoreRunner<AgentEvent> | undefined;
   const feed = (event: AgentEvent): void => runner?.dispatchFact(event);
   const disk = new DiskReporter(config.workDir, () => store.space.shortage(), feed);
-  /** Whether the core is blocked because its last step cannot be persisted, even in the reserved disk space. */
+  /** Whether the core is blocked because its last state change cannot be persisted, even after using the reserved disk space. */
   let isBlocked = false;
   const masters = options.zookeeper && watchMasters(options.zookeeper, (message) => log.warn(message));
   if (masters) server.onStop(() => masters.close());
@@ -108,12 +108,13 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     executors: { streams, dispatch: (event) => runner?.dispatch(event) ?? false, feed },
   });
   server.onStop(() => streams.closeAll());
-  // The message queue is bounded (see limits.md): if a message is dropped, its sender retries or reconciles. Facts occur only
-  // once, so they bypass the limit.
+  // The message queue is bounded (see limits.md): if a message is dropped, its sender retries or reconciles. Local events, such
+  // as a container exit, are never repeated, so they bypass the limit.
   const onMessage = (from: string, message: AgentInbound): void => {
     if (message.name === "mesos.internal.RunTaskMessage" || message.name === "mesos.internal.RunTaskGroupMessage")
       disk.reportChange();
-    // A pong acknowledges nothing, so it need not wait for the commit. Without it the master would mark all tasks unreachable.
+    // Reply to pings even while the core is blocked, or the master would mark all tasks unreachable. A pong acknowledges nothing,
+    // so it need not wait for the commit.
     if (isBlocked && message.name === "mesos.internal.PingSlaveMessage" && isAtMaster(core.state, from))
       node.send(processId, from, pong.name, encodeInternal(pong));
     runner?.dispatch({ kind: "messageReceived", from, message: secrets.encryptInbound(message) });
@@ -219,8 +220,8 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
 }
 
 /**
- * Prioritizes these events so that, in a burst of a thousand launches, the first task is reported as running before the last
- * launch is processed.
+ * Whether an event is processed ahead of others. In a burst of a thousand launches, this lets the first task be reported as
+ * running before the last launch is processed.
  */
 function isUrgent(event: AgentEvent): boolean {
   if (event.kind === "containerStarted") return true;

@@ -30,9 +30,9 @@ export const agentService = defineService({
       // A temporary cluster is not a system service.
       MESOS_SYSTEMD_ENABLE_SUPPORT: "false",
       MESOS_ENFORCE_CONTAINER_DISK_QUOTA: "true",
-      // There are too few agents to overload the master by registering at the same time.
+      // A short backoff is safe here: there are too few agents to overload the master by registering at the same time.
       MESOS_REGISTRATION_BACKOFF_FACTOR: "20ms",
-      // An agent's resources change with the number of agents and with the machine's memory.
+      // Allow any change, because each agent's resources depend on the number of agents and on the machine's memory.
       MESOS_RECONFIGURATION_POLICY: "any",
     }),
   },

@@ -258,8 +258,8 @@ function onMasterMessage(turn: Turn, message: MasterInbound): void {
 }
 
 /**
- * Acknowledgements that arrive during registration are stale, so they are ignored. The registration has told the master about
- * these updates, and the master still expects them.
+ * Acknowledgements that arrive during registration are stale, so they are ignored. The registration message has listed these
+ * updates as unacknowledged, so the master still expects to receive them.
  */
 function onAcknowledged(turn: Turn, frameworkId: string, taskId: string, uuid: Uint8Array): void {
   const isStale = turn.state.phase !== "running";
@@ -276,6 +276,7 @@ function recordDiskShortage(turn: Turn, shortage: string | undefined): void {
   const isFull = shortage !== undefined;
   if (wasFull || isFull) retryVolumeSteps(turn);
   state.diskShortage = shortage;
-  // Without this pong the master would learn of the change only after its next ping.
+  // Send an unsolicited pong. Otherwise the master would learn that the disk is full, or has space again, only after its next
+  // ping.
   if (wasFull !== isFull && state.phase === "running" && state.masterPid !== undefined) sendPong(turn, state.masterPid);
 }

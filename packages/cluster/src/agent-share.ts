@@ -6,8 +6,9 @@ interface PortRange {
 }
 
 /**
- * Returns one agent's share of a host that several agents use. Detected resources are split equally. Each agent gets the full
- * amount of a resource that --resources lists, except for ports, because no two tasks on the host can use the same port.
+ * Returns one agent's share of a host on which several agents run. Detected resources are split equally. Resources listed in
+ * --resources are not split, so each agent gets the full amount. Ports are always split, because no two tasks on the host can use
+ * the same port.
  * @param whole the resources that a single agent would offer
  * @param index the agent's index, from 0 to `agents` - 1
  * @param named the names of the resources in --resources

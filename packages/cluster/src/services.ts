@@ -1,4 +1,5 @@
-// Every kind of daemon. `mesolite up`, `certs` and `doctor` and the flag reference read this list. Importing it loads no server code.
+// Every kind of daemon. This list is used by `mesolite up`, `mesolite certs`, `mesolite doctor` and the flag reference. Importing
+// it loads no server code.
 import { agentService } from "@mesolite/agent-server/service";
 import { must } from "@mesolite/base";
 import { marathonService } from "@mesolite/marathon-server/service";

@@ -27,7 +27,7 @@ export type StoreFault =
   | "corrupt"
   /** The writer is no longer allowed to write, because it has lost leadership. */
   | "fenced"
-  /** The coordination service failed, possibly temporarily. A leader steps down and rejoins the election. */
+  /** The coordination service failed, possibly temporarily. A leader that gets this fault steps down and rejoins the election. */
   | "unavailable"
   | "io";
 

@@ -1,12 +1,12 @@
 /**
- * A slice is sent once it has this many characters, which is large enough for an efficient write and takes well under a
- * millisecond to produce.
+ * The minimum size of a slice in characters. It is large enough for an efficient write, and a slice of this size takes well under
+ * a millisecond to produce.
  */
 const sliceChars = 32 * 1024;
 
 /**
  * Lazily joins small strings into slices of at least 32 Ki characters (the last may be shorter). An empty string is passed
- * through so that the writer can yield.
+ * through, as a signal that the response writer may yield to the event loop.
  */
 export function* chunked(parts: Iterable<string>): Generator<string, void, undefined> {
   let pending = "";
@@ -20,7 +20,7 @@ export function* chunked(parts: Iterable<string>): Generator<string, void, undef
   if (pending !== "") yield pending;
 }
 
-/** A complete string is not chunked, so it is sent with a content length. */
+/** Splits an iterable into slices. A string is returned unchanged, so that it is sent with a Content-Length. */
 export function textBody(text: string | Iterable<string>): string | Iterable<string> {
   return typeof text === "string" ? text : chunked(text);
 }

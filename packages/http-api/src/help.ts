@@ -31,7 +31,7 @@ function byPath(a: EndpointHelp, b: EndpointHelp): number {
   return a.path < b.path ? -1 : 1;
 }
 
-/** `POST, PUT /weights` */
+/** Returns a usage line such as `POST, PUT /weights`. */
 function usage({ methods, path }: EndpointHelp): string {
   return [...(methods.length === 0 ? [] : [methods.join(", ")]), path].join(" ");
 }

@@ -1,12 +1,13 @@
-// The responses that the master's and agent's HTTP route tables return, including those that the shell completes.
+// The responses that the HTTP route tables of the master and the agent return. Some are instructions from which the server builds
+// the response.
 
 /**
- * Text is sent as UTF-8. An iterable is consumed one slice at a time. An empty slice writes nothing and only lets the writer
- * yield.
+ * A response body. Text is sent as UTF-8. An iterable is consumed one slice at a time. An empty slice writes nothing and only
+ * lets the writer yield to the event loop.
  */
 export type HttpBody = string | Uint8Array | Iterable<string> | Iterable<Uint8Array>;
 
-/** A response that is available immediately. The shell adds `content-length`, `date` and gzip. */
+/** A response that is available immediately. The server adds `content-length`, `date` and gzip compression. */
 export interface HttpReply {
   readonly kind: "reply";
   readonly status: number;
@@ -18,8 +19,8 @@ export interface HttpReply {
 export type ContentFormat = "json" | "protobuf";
 
 /**
- * A request that the shell completes, because only the shell can access files. The v0 endpoints respond according to `query`, and
- * the v1 calls respond in `format`.
+ * A file request that the server completes, because the core cannot access files. The v0 endpoints respond according to `query`,
+ * and the v1 calls respond in `format`.
  */
 export type FilesResult =
   | {
@@ -36,7 +37,7 @@ export type FilesResult =
       readonly format: ContentFormat;
     };
 
-/** Tells the shell to change the log verbosity temporarily, then respond with 200 and an empty body. */
+/** Instructs the server to change the log verbosity temporarily, then respond with 200 and an empty body. */
 export interface SetLoggingLevelResult {
   readonly kind: "setLoggingLevel";
   readonly level: number;
@@ -48,13 +49,21 @@ export const mediaTypes: Readonly<Record<ContentFormat, string>> = {
   protobuf: "application/x-protobuf",
 };
 
-/** A stream of RecordIO records. `Message-Content-Type` or `Message-Accept` gives the media type of each record. */
+/**
+ * The media type of a stream of RecordIO records. `Message-Content-Type` or `Message-Accept` gives the media type of each record.
+ */
 export const recordType = "application/recordio";
 
-/** A Mesolite extension to `/redirect`: the leading master's pid, for agents that are not allowed to call other endpoints. */
+/**
+ * A Mesolite-specific response header of `/redirect`. It holds the leading master's PID, for agents that are not allowed to call
+ * other endpoints.
+ */
 export const leaderPidHeader = "Mesolite-Leader";
 
-/** A Mesolite extension on lists that may be filtered: the permissions that the caller lacks for at least some of the entries. */
+/**
+ * A Mesolite-specific response header for lists that ACLs may filter. It names the permissions that the caller lacks for at least
+ * some of the entries.
+ */
 export const missingPermissionsHeader = "Mesolite-Lacked-Rights";
 
 const plainText = "text/plain; charset=utf-8";

@@ -53,7 +53,7 @@ export function parseJson(body: Uint8Array | string): Result<unknown> {
   try {
     return ok(JSON.parse(text));
   } catch (error) {
-    // The body may have a byte-order mark or be UTF-16. That is rare, so it is only checked after a failure, which keeps
+    // The body may have a byte-order mark or be UTF-16. That is rare, so check for it only after parsing has failed, which keeps
     // framework calls fast.
     const decoded = typeof body === "string" ? undefined : decodeText(body);
     if (decoded?.ok && decoded.value !== text) return parseJson(decoded.value);

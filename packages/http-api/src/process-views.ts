@@ -14,7 +14,7 @@ export interface BuildInfo {
   readonly gitTag?: string | undefined;
 }
 
-/** The machine's load, read by the shell. */
+/** The machine's load and memory, as measured by the server. */
 export interface SystemStats {
   /** The load averages over 1, 5 and 15 minutes. */
   readonly load: readonly [number, number, number];

@@ -6,8 +6,8 @@ export const prometheusType = "text/plain; version=0.0.4; charset=utf-8";
 type Metric = readonly [name: string, value: number];
 
 /**
- * Returns one line for each metric. In a name, every character other than a letter or digit becomes an underscore. Metrics that then have
- * the same name, such as those of the roles `a-b` and `a_b`, carry their original name in the label `metric`.
+ * Returns one line for each metric. In a name, every character other than a letter or digit becomes an underscore. If that makes
+ * names collide, as for the roles `a-b` and `a_b`, the colliding metrics carry their original name in the label `metric`.
  */
 export function prometheusText(metrics: Iterable<Metric>, type?: "gauge" | "counter"): string {
   const families = new Map<string, Metric[]>();

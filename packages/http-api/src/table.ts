@@ -21,8 +21,8 @@ export interface Route<Context, RouteResult> {
   /** Whether executor tokens are also accepted. The handler must then check what the executor may do. */
   readonly takesTokens?: boolean;
   /**
-   * Responds instead of the handlers while the daemon cannot serve the route, because it is not the leader or is still
-   * recovering.
+   * Returns a response in place of the handlers if the daemon cannot serve the route because it is not the leader or is still
+   * recovering. Returns undefined otherwise.
    */
   readonly gate?: (request: ApiRequest, context: Context) => HttpReply | undefined;
   readonly methods: Methods<Context, RouteResult>;
@@ -62,11 +62,11 @@ export type RouteTable<Context, RouteResult> = ReadonlyMap<string, Route<Context
 
 /**
  * Builds the table of all paths that a daemon serves, including `/help`.
- * @param id the daemon's libprocess ID; its own routes are served with and without this prefix, as in `/master/state` and
+ * @param id the daemon's libprocess ID. The routes in `own` are served with and without this prefix, as in `/master/state` and
  * `/state`
  * @param common the process-level routes
- * @param old own paths that are also served with a `.json` suffix, like `/files/…`, because tools still use it although Apache
- * Mesos dropped it in 1.8
+ * @param old the paths in `own` that are also served with a `.json` suffix, as the `/files/…` paths are. Apache Mesos dropped the
+ * suffix in 1.8, but tools still use it
  */
 export function routeTable<Context, RouteResult>(
   id: string,
@@ -95,7 +95,7 @@ export interface FoundRoute<Context, RouteResult> {
   readonly below: string;
 }
 
-/** Longer than any route. Longer path prefixes are not looked up. */
+/** An upper bound on the length of a route. Longer path prefixes cannot match, so they are not looked up. */
 const maxRouteChars = 100;
 
 /**

@@ -1,8 +1,9 @@
 import type { ApiRequestEvent } from "@mesolite/marathon";
 
 /**
- * Returns the error message for a change that is rejected because the disk is full, or undefined. The store's reserve is small, so it is kept
- * for the changes that stop tasks. The others must be rejected before the core sees them, because a step can't be undone.
+ * Returns an error message if the request must be rejected because the disk is full, or undefined otherwise. The store's reserved
+ * disk space is small, so it is kept for requests that stop tasks. Other changes must be rejected before the core sees them,
+ * because the core cannot undo a change that it has processed.
  */
 export function rejectionOnFullDisk(request: ApiRequestEvent, shortage: string | undefined): string | undefined {
   if (shortage === undefined || onlyRemoves(request)) return undefined;

@@ -95,7 +95,10 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
   return options;
 }
 
-/** Adds the ACLs, and the field of /v2/info from which `mesolite doctor` learns that master and agents need ACLs too. */
+/**
+ * Adds the ACLs to the config. If they limit principals to groups, also sets a field in /v2/info that tells `mesolite doctor`
+ * that the master and agents need ACLs too.
+ */
 function withAcls(config: MarathonConfig, acls: Acls | undefined): MarathonConfig {
   if (!acls || limitedGroups(acls).length === 0) return { ...config, acls };
   return { ...config, acls, info: { ...config.info, marathon: { ...config.info.marathon, acls_limit_groups: true } } };
@@ -107,8 +110,8 @@ function callbacksOf(flags: MarathonServerFlags): MarathonOptions["callbacks"] {
 }
 
 /**
- * Validates --master at startup. Otherwise the error would occur only once Marathon is listening and has been elected. ZooKeeper
- * addresses are validated separately.
+ * Validates --master at startup. Otherwise an invalid value would be reported only after Marathon has started listening and has
+ * been elected. ZooKeeper addresses are validated separately.
  */
 function checkMaster(master: string): void {
   if (master === "local") {
@@ -121,7 +124,8 @@ function checkMaster(master: string): void {
 }
 
 /**
- * Returns --zk or, if --master is a ZooKeeper URL, /marathon on the same ensemble. Returns undefined for a standalone Marathon.
+ * Returns Marathon's ZooKeeper address. This is --zk if it is set. Otherwise, if --master is a ZooKeeper URL, it is the path
+ * /marathon on the same ensemble. Returns undefined for a standalone Marathon.
  */
 function zookeeperOf(flags: MarathonServerFlags, master: string, log: Logger): string | undefined {
   if (flags.isSet("zk")) return coordinationAddress("marathon", "zk", flags.zk, invalidFlag);
@@ -131,7 +135,10 @@ function zookeeperOf(flags: MarathonServerFlags, master: string, log: Logger): s
   return derived;
 }
 
-/** The flags already include both of Apache Marathon's spellings of the environment variables. */
+/**
+ * Returns the HTTPS options. The flag parser has already read the environment variables, under both of the names that Apache
+ * Marathon accepts.
+ */
 function httpsOf(flags: MarathonServerFlags): MarathonOptions["https"] {
   const path = flags.ssl_keystore_path;
   const isOnly = flags.disable_http;
@@ -164,7 +171,7 @@ function credentialsOf(flags: MarathonServerFlags, log: Logger): MarathonOptions
   return { principals: new Map([...own, ...(listed ?? [])]), principalOf, realm: flags.http_realm };
 }
 
-/** @param dataDir set for a standalone Marathon, which generates a key there if none is given */
+/** @param dataDir set only for a standalone Marathon, which generates a key in that directory if --secret_key_file is not set */
 function secretsOf(flags: MarathonServerFlags, dataDir: string | undefined, log: Logger): SecretBox | undefined {
   const given = flags.secret_key_file;
   if (given === undefined && dataDir === undefined) return undefined;
@@ -177,8 +184,8 @@ function secretsOf(flags: MarathonServerFlags, dataDir: string | undefined, log:
 }
 
 /**
- * Returns Marathon's credential for the master. A secret alone enables authentication, because old versions have no
- * --mesos_authentication.
+ * Returns Marathon's credential for the master. Setting a secret is enough to enable authentication, because old versions of
+ * Marathon have no `--mesos_authentication` flag.
  */
 function masterCredentialOf(flags: MarathonServerFlags, log: Logger): MarathonOptions["masterCredential"] {
   const principal = flags.mesos_authentication_principal;
@@ -214,7 +221,10 @@ function backupLocationOf(flags: MarathonServerFlags): string | undefined {
   return path?.value;
 }
 
-/** Apache Marathon also supported HDFS. An old start script with such an address still works, but without uploads. */
+/**
+ * Returns the directory of the artifact store. Apache Marathon also supported HDFS addresses. Marathon still starts with such an
+ * address, but uploads are disabled.
+ */
 function artifactStoreOf(flags: MarathonServerFlags, log: Logger): string | undefined {
   const address = flags.artifact_store;
   if (address === undefined) return undefined;
@@ -285,7 +295,7 @@ function coreConfig(flags: MarathonServerFlags, master: string, url: string, zk:
   return { ...base, info: infoOf(flags, base.info, zk) };
 }
 
-/** Before Marathon 1.10, the flag listed the roles themselves: `*` and the value of --mesos_role. */
+/** Also accepts the flag from before Marathon 1.10, which listed the roles themselves: `*` and the value of --mesos_role. */
 function acceptedByDefault(flags: MarathonServerFlags): MarathonConfig["acceptedResourceRolesDefaultBehavior"] {
   const [name, former] = ["accepted_resource_roles_default_behavior", "default_accepted_resource_roles"] as const;
   const behaviour = flags[name];

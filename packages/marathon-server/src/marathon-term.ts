@@ -56,7 +56,9 @@ export interface MarathonTermParts extends TermStart {
   readonly onExit: (message: string, exitStatus: number) => void;
 }
 
-/** One leadership term: a core, its connection to the master, and its event subscribers. */
+/**
+ * Everything that exists only while this process is the leader: a core, its connection to the master, and its event subscribers.
+ */
 export class MarathonTerm implements Term {
   readonly #core = new Marathon();
   readonly #pending = new PendingReplies(asMarathonError);
@@ -164,7 +166,7 @@ export class MarathonTerm implements Term {
       isUrgent,
       executors: {
         reply: ({ requestId, ...reply }) => this.#pending.settle(requestId, reply),
-        // The client reconnects on its own, so later effects only update the subscription.
+        // The client reconnects by itself, so `subscribe` effects after the first one only update the subscription.
         subscribe: ({ frameworkInfo, suppressedRoles }) => {
           if (this.#isSubscribing) return client.updateSubscription({ frameworkInfo, suppressedRoles });
           this.#isSubscribing = true;
@@ -232,7 +234,7 @@ export class MarathonTerm implements Term {
       locator: locator.value,
       credential: options.masterCredential,
       ...(options.heartbeatsMissed === undefined ? {} : { heartbeatsMissed: options.heartbeatsMissed }),
-      // A single scheduler cannot overload the master, so it reconnects quickly to resume launches.
+      // Keep the backoff short, so that launches resume quickly. A single scheduler cannot overload the master.
       maxBackoffMs: 4_000,
       ...masterListener(master, this.#outage, (event) => this.#feed(event)),
     });
@@ -254,8 +256,8 @@ async function agentAddress(
 }
 
 /**
- * API requests skip ahead of a backlog of status updates from the master. The two are independent, so their order does not
- * matter.
+ * Whether an event is processed ahead of a backlog of status updates from the master. API requests are independent of status
+ * updates, so their relative order does not matter.
  */
 function isUrgent(event: MarathonEvent): boolean {
   return event.kind === "apiRequest" || (event.kind === "timer" && event.timer.kind === "changeContinued");

@@ -11,7 +11,10 @@ import type { MarathonOptions } from "./marathon-options.ts";
 import { MarathonTerm } from "./marathon-term.ts";
 import { errorResponse } from "./http/error-response.ts";
 
-/** Starts a Marathon, which runs its core while it leads, and otherwise forwards requests to the leader. @throws StartError */
+/**
+ * Starts Marathon. It runs its core while it is the leader, and otherwise forwards requests to the leader.
+ * @throws StartError
+ */
 export function startMarathon(options: MarathonOptions): Promise<Daemon> {
   const { log, auditLog } = options;
   const tls = { listens: false, isEnabled: options.core.master.startsWith("https://") };
@@ -58,7 +61,7 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
   const handleRequest: RequestListener = (request, response) => {
     const leading = own();
     if (leading) return leading(request, response);
-    // Authenticate here, because the leader would see all password guesses through this standby as coming from one address.
+    // Authenticate on the standby. To the leader, all forwarded password guesses would appear to come from the standby's address.
     const { refusal } = request.method === "OPTIONS" ? {} : authenticator.enter(request, wholeApi);
     if (refusal) writeResponse(request, response, refusal, plainOptions);
     else if (proxy) proxy.listener(request, response);

@@ -24,10 +24,10 @@ export const marathonService = defineService({
     defaultPort: 8080,
     portFlag: "http_port",
     portHelp: "port of Marathon",
-    // A Marathon that finds no master backs off before it retries.
+    // Start after the master. Otherwise Marathon would find no master and back off before retrying.
     afterMaster: { preload: load },
     env: ({ ip, port, dir, master }) => {
-      // The other variables in the environment are meant for other clusters.
+      // Pass on only the keystore variables. Other variables in the environment are meant for other clusters.
       const { MESOSPHERE_KEYSTORE_PATH, MESOSPHERE_KEYSTORE_PASS } = process.env;
       return {
         ...(MESOSPHERE_KEYSTORE_PATH && { MESOSPHERE_KEYSTORE_PATH }),
@@ -38,7 +38,8 @@ export const marathonService = defineService({
         MARATHON_HTTPS_ADDRESS: ip,
         MARATHON_HTTP_PORT: String(port),
         MARATHON_DATA_DIR: dir,
-        // The default interval protects a master that has many frameworks. Here it would only delay launches.
+        // The longer default interval protects a master that has many frameworks. In a local cluster it would only delay
+        // launches.
         MARATHON_MIN_REVIVE_OFFERS_INTERVAL: "100",
       };
     },

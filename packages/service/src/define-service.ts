@@ -1,5 +1,6 @@
-// Describes a daemon to the programs that launch it or report on it. `--help`, `--version`, `mesolite certs` and the supervisor of
-// `mesolite up` read these definitions, so a definition imports only its flags, and loads the server in `start`.
+// Describes a daemon to the programs that launch it or report on it. These definitions are read by `--help`, `--version`,
+// `mesolite certs` and the supervisor of `mesolite up`. To keep those lightweight, a definition imports only its flags, and loads
+// the server code in `start`.
 import {
   type Flags,
   type FlagsInput,
@@ -13,12 +14,15 @@ import {
 } from "@mesolite/runtime";
 import type { Daemon } from "./lifecycle/daemon.ts";
 
-/** What `--version` prints for the programs that replace those of Apache Mesos. */
+/** The output of `--version` for the programs that replace an Apache Mesos program. */
 export const mesosVersionText = `mesos ${mesosVersion}`;
 
 /** A program in `bin/` that runs until it is stopped. */
 export interface DaemonProgram<Table extends FlagTable = FlagTable> {
-  /** The command names, with the preferred one first. Log files, messages and the process use the name that was invoked. */
+  /**
+   * The command names, with the preferred one first. The name that the user invoked appears in log file names, in messages and as
+   * the process name.
+   */
   readonly programs: readonly [string, ...string[]];
   readonly flags: Table;
   /** Default: `mesos`, which means `--name=value`, `--no-name` and `MESOS_NAME`. */
@@ -33,13 +37,19 @@ export interface DaemonProgram<Table extends FlagTable = FlagTable> {
 
 /** Options that `mesolite up` sets and that have no flag. */
 export interface StartOverrides {
-  /** Rejects other `Host` and `Origin` headers, so that a web page cannot run commands on the developer's machine. */
+  /**
+   * The allowed hosts and ports. Requests with any other `Host` or `Origin` header are rejected, so that a web page cannot run
+   * commands on the developer's machine.
+   */
   readonly guardOrigin: { readonly hosts: readonly string[]; readonly ports: () => readonly number[] };
 }
 
 /** One kind of daemon in a cluster. */
 export interface Service<Name extends string = string, Table extends FlagTable = FlagTable> extends DaemonProgram<Table> {
-  /** One lowercase word. It names the certificate files, and `--NAME-port`, `--NAME.FLAG` and the state directory of `mesolite up`. */
+  /**
+   * One lowercase word. It is used to name the certificate files and, in `mesolite up`, the options `--NAME-port` and
+   * `--NAME.FLAG` and the state directory.
+   */
   readonly name: Name;
   /** The display name, such as `Mesos master`. */
   readonly title: string;
@@ -52,7 +62,7 @@ export interface Service<Name extends string = string, Table extends FlagTable =
 /** How `mesolite up` runs the service. */
 export interface UpSettings {
   readonly defaultPort: number;
-  /** The daemon's own flag that `--NAME-port` replaces. */
+  /** The daemon's port flag, which `mesolite up` sets from `--NAME-port`. */
   readonly portFlag: string;
   /** The help text of `--NAME-port`. */
   readonly portHelp: string;
@@ -73,7 +83,7 @@ export interface UpPlace {
 
 /** What `mesolite doctor` and `mesolite certs` need to know. */
 export interface SecuritySettings {
-  /** For each flag that requires authentication, what an unauthenticated client can do while the flag is off. */
+  /** Maps each flag that enables authentication to what an unauthenticated client can do while that flag is off. */
   readonly authenticationFlags: Readonly<Record<string, string>>;
   /** The setting that encrypts the traffic on all of the daemon's ports. */
   readonly tlsSetting: string;

@@ -1,5 +1,5 @@
-// The parts that every daemon needs. A daemon takes them from its `ServerContext`, which closes them in reverse order when the
-// daemon stops or a later step of its start fails.
+// The parts that every daemon needs. A daemon gets them from its `ServerContext`, which closes them in reverse order when the
+// daemon stops or its startup fails partway.
 import type { RequestListener } from "node:http";
 import { type Store, StoreError } from "@mesolite/coordination";
 import type { AuthConfig } from "@mesolite/http-api";
@@ -30,11 +30,11 @@ import type { DiskSpace } from "./storage/disk-space.ts";
 import { memoryStore, openWatchedStore } from "./storage/open-store.ts";
 
 export interface ServerOptions {
-  /** The prefix of start errors, and the `at` field of the audit log: `master`. */
+  /** The daemon's name, such as `master`. It is the prefix of startup errors and the `at` field of the audit log. */
   readonly name: string;
-  /** The subject of the message for a fatal error: `The master`. */
+  /** How a fatal error message refers to the daemon, such as `The master`. */
   readonly subject: string;
-  /** Each defaults to 1. */
+  /** The exit status for each kind of failure. Each defaults to 1. */
   readonly exitStatus?: {
     readonly invalidFlag?: number;
     readonly cannotBind?: number;
@@ -68,7 +68,7 @@ export interface LibprocessListenOptions {
 export interface LibprocessHandlers<Message> {
   /** Handles the HTTP requests on the same port. */
   readonly listener: RequestListener;
-  /** Whether a process with this ID receives the core's messages. */
+  /** Whether messages addressed to this libprocess ID are passed to the core. */
   readonly isProcess: (id: string) => boolean;
   /** The messages that the core handles. Others are logged and dropped. */
   readonly messageNames: ReadonlySet<string>;
@@ -79,10 +79,10 @@ export interface LibprocessHandlers<Message> {
 }
 
 export interface CoordinatorChoice {
-  /** Without it the daemon is the only candidate, and uses the embedded store. */
+  /** The coordination backend. If undefined, the daemon is the only candidate and uses the embedded store. */
   readonly backend: CoordinationOptions | undefined;
   readonly paths: CoordinationPaths;
-  /** The directory of the embedded store, and the flag that sets it. Without it the state is kept in memory. */
+  /** The directory of the embedded store, and the flag that sets it. If undefined, the state is kept in memory. */
   readonly embedded: { readonly dir: string; readonly flag: string } | undefined;
 }
 
@@ -108,7 +108,7 @@ export class ServerContext {
   /** The TLS configuration for connections within the cluster. */
   readonly tls: Tls;
   readonly audit: AuditLog | undefined;
-  /** For warnings that a peer can cause at any rate. */
+  /** A rate-limited log, for warnings that a peer can trigger arbitrarily often. */
   readonly peerLog: ThrottledLog;
   readonly failed: Promise<Failure>;
   readonly #options: ServerOptions;
@@ -138,7 +138,7 @@ export class ServerContext {
     this.#fail({ message: `${reason}. ${restartAdvice}`, reason, exitStatus: this.#options.exitStatus?.uncaught ?? 1 });
   };
 
-  /** @param locks the realms that require authentication, or undefined if none does */
+  /** @param auth the realms that require authentication, or undefined if none does */
   authenticator(auth: AuthConfig | undefined): HttpAuthenticator {
     return new HttpAuthenticator(auth, this.#options.log, this.audit);
   }
@@ -199,7 +199,7 @@ export class ServerContext {
       return coordinator;
     }
     if (!embedded) return standalone(memoryStore());
-    // Opened now and not after the election, so that an unusable directory fails the start.
+    // Open the store now and not after the election, so that an unusable directory is reported at startup.
     const store = await this.openStore(embedded.dir, embedded.flag);
     return { ...standalone(store), space: store.space };
   }

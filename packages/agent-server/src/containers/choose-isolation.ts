@@ -72,7 +72,7 @@ function ioLimitProblem({ hierarchy, root }: IsolationOptions, { names, cgroups 
     : "this kernel was built without disk I/O throttling (BLK_DEV_THROTTLING)";
 }
 
-/** @param defaults the default isolators, which would have enforced the limits */
+/** @param defaults the default isolators. The warning names the limits that they would have enforced */
 function noLimitsWarning(why: string, defaults: string): string {
   const what = requiredControllers(defaults).includes("pids") ? "CPU, memory and process" : "CPU and memory";
   return `Tasks run without ${what} limits: ${why}`;

@@ -20,8 +20,9 @@ const tokenVariable = "MESOS_EXECUTOR_AUTHENTICATION_TOKEN";
 
 /**
  * Performs the container effects of the agent core and feeds the results back as events.
- * @param runtimeShortage returns why the disk of the runtime directory counts as full, or undefined
- * @param tokens if absent, executors get no tokens. Tokens are added here because the core's state is persisted and exposed
+ * @param runtimeShortage returns the reason why the disk of the runtime directory counts as full, or undefined if it has space
+ * @param tokens issues executor tokens. If absent, executors get none. Tokens are added here and not in the core, because the
+ * core's state is persisted and exposed through the API
  */
 export function containerEffects(
   containerizer: Containerizer,
@@ -63,7 +64,7 @@ export function containerEffects(
     launchContainer: ({ spec: requested, attempt, isExecutor }) => {
       const spec = isExecutor && tokens ? withToken(requested, tokens.tokenOf(requested)) : requested;
       const { containerId, taskId, uris } = spec;
-      const fetched = uris.map(({ value }) => ` with ${value.replace(/\/\/[^/@]*@/, "//").slice(0, 200)}`).join(""); // Omits passwords.
+      const fetched = uris.map(({ value }) => ` with ${value.replace(/\/\/[^/@]*@/, "//").slice(0, 200)}`).join(""); // Removes passwords from the URIs.
       watch(`launching container ${containerId} for task ${taskId}${fetched}`, launch(spec, attempt), ({ message }) =>
         feed({ kind: "containerLaunchFailed", containerId, message }),
       );
@@ -82,12 +83,13 @@ export function containerEffects(
       try {
         containerizer.note(containerId, sandboxDir, line);
       } catch (error) {
-        if (!isOutOfSpace(error)) throw error; // Losing this sandbox message is no reason to stop the agent.
+        if (!isOutOfSpace(error)) throw error; // The disk is full. The message for the sandbox is lost, but that is no reason to stop the agent.
       }
     },
     runCheck: ({ checkId, containerId, probe, timeoutMs }) => {
       const finished = (result: CheckResult): void => {
-        // Running a command requires writing files in the runtime directory. If that disk is full, the task is not at fault.
+        // A command check has to write files in the runtime directory. If that disk is full, a failed check is not the task's
+        // fault.
         const shortage = result.kind === "failed" && probe.kind === "command" ? runtimeShortage() : undefined;
         const skipped = { kind: "failed", message: `the check could not be run: ${shortage}`, isInconclusive: true } as const;
         feed({ kind: "checkFinished", checkId, result: shortage === undefined ? result : skipped });

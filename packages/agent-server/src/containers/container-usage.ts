@@ -3,8 +3,8 @@ import type { ContainerUsage } from "@mesolite/base";
 import type { Containerizer } from "@mesolite/containers";
 
 /**
- * The number of containers that are measured concurrently. Each Docker container needs a connection to the engine, and each
- * cgroup blocks this thread for about 0.25 ms.
+ * The number of containers that are measured concurrently. It is small because measuring a Docker container takes a connection to
+ * the Docker Engine, and reading a cgroup blocks this thread for about 0.25 ms.
  */
 const batchSize = 8;
 

@@ -34,7 +34,8 @@ export interface OpenedContainerizer {
 }
 
 /**
- * Composes the containerizers that --containerizers lists. This starts the launch helper, so call it before the heap grows.
+ * Creates and combines the containerizers that --containerizers lists. This also starts the launch helper process, so call it
+ * early, while the agent's heap is still small.
  * @throws StartError if the Docker Engine is required but unreachable, or if --isolation requires unavailable cgroups
  */
 export async function openContainerizer(options: AgentOptions): Promise<OpenedContainerizer> {
@@ -60,7 +61,8 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
       const { cgroups } = chosen;
       const parts = { cgroups, enableCfs, pidsLimit, ioLimit, disk, shares, runner: launching.runner };
       const isolators = chooseIsolators(names, parts);
-      // With cgroup v2, a container's own cgroup is already outside the agent's unit, and a process can be in only one cgroup.
+      // With cgroup v2, containers join no extra cgroup to survive an agent restart: a container's own cgroup is already outside
+      // the agent's systemd unit, and a process can be in only one cgroup.
       const outliving = cgroups?.version === 2 ? [] : writerCgroups;
       backends.mesos = new ProcessContainerizer(
         { ...shared, cgroups, isolators, switchUser, outlivingCgroups: outliving },
@@ -137,7 +139,10 @@ function outlivingCgroups({ systemdRuntimeDir, isolation, log }: AgentOptions): 
   return [];
 }
 
-/** If `choose` throws, restores the network interface, unless running containers still share its bandwidth. */
+/**
+ * Calls `choose`. If that throws, restores the original settings of the network interface, unless running containers still share
+ * its bandwidth.
+ */
 async function restoreLinkOnError<T>(shares: LinkShares | undefined, choose: () => T): Promise<T> {
   try {
     return choose();

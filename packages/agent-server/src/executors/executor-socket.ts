@@ -7,11 +7,11 @@ const executorApi = /\/api\/v1\/executor\/?(\?|$)/;
 const bothApis = /\/api\/v1(\/executor)?\/?(\?|$)/;
 
 /**
- * Opens a Unix socket through which executors can reach the agent even from a network with no route to it. By default it serves
- * only the executor API.
- * @param isForAll tasks run as other users than the agent, so all users need access to the socket
- * @param hasOperatorApi also serve the operator API, which executors use for nested containers. Set only if that API requires
- * authentication
+ * Opens a Unix socket through which executors can reach the agent even if their network has no route to the agent. By default the
+ * socket serves only the executor API.
+ * @param isForAll whether all users need access to the socket, because tasks may run as users other than the agent's
+ * @param hasOperatorApi whether to also serve the operator API, which executors use for nested containers. Set this only if that
+ * API requires authentication
  */
 export async function openExecutorSocket(
   path: string,
@@ -23,7 +23,7 @@ export async function openExecutorSocket(
   const existing = lstatSync(path, { throwIfNoEntry: false });
   if (existing && !existing.isSocket())
     throw new StartError(`agent: --domain_socket_location=${path} already exists and is not a socket`);
-  rmSync(path, { force: true }); // Left behind by an agent that was killed.
+  rmSync(path, { force: true }); // An agent that was killed may have left its socket file behind.
   const executorListener: RequestListener = (request, response) => {
     if (served.test(request.url ?? "")) return listener(request, response);
     response

@@ -12,7 +12,10 @@ import type { Log } from "@mesolite/runtime";
 import { canOthersRead, worldReadableWarning, StartError } from "@mesolite/service";
 import type { AgentServerFlags } from "../flags.ts";
 
-/** Any token holder can brute-force a shorter key offline (RFC 7518, section 3.2). */
+/**
+ * The minimum length of the signing key. Anyone who holds a token could brute-force a shorter key offline (RFC 7518, section
+ * 3.2).
+ */
 const minKeyBytes = 32;
 
 /** Issues and verifies executor tokens, which are signed with `--jwt_secret_key`. */
@@ -24,7 +27,7 @@ export interface ExecutorTokens {
 
 /**
  * Returns undefined if no key is configured, in which case executors get no tokens.
- * @throws StartError, which never contains the key
+ * @throws StartError with a message that never contains the key
  */
 export function executorTokens(flags: AgentServerFlags, log: Log): ExecutorTokens | undefined {
   const flag = "jwt_secret_key";

@@ -134,7 +134,7 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
   return joinSlashes(app.listener);
 }
 
-/** The audit log names of the calls that change state, keyed by the kind of their result. */
+/** Maps the result kind of each state-changing call to the name under which the audit log records that call. */
 const containerChanges: Readonly<Partial<Record<ContainerCallResult["kind"], string>>> = {
   launchCalled: "LAUNCH_CONTAINER",
   openSession: "LAUNCH_NESTED_CONTAINER_SESSION",
@@ -166,7 +166,10 @@ function sandboxFiles({ options, core, nested }: AgentHttpParts): AttachedFiles 
   return files;
 }
 
-/** Every 30 minutes, as in Apache Mesos. An executor's connection can otherwise be idle for days. */
+/**
+ * The interval between heartbeats to an executor, as in Apache Mesos. Without heartbeats, an executor's connection could be idle
+ * for days.
+ */
 const heartbeatMs = 30 * 60_000;
 
 function subscribe(

@@ -108,8 +108,8 @@ class BodyReader {
   readonly #chunks: AsyncIterator<Buffer>;
   #isOver = false;
   /**
-   * Resolves the pending read. Racing each read against a promise that lives as long as the stream would leak memory for every
-   * chunk.
+   * Resolves the pending read when `end` is called. A `Promise.race` between each read and one long-lived promise would do the
+   * same, but would leak memory for every chunk.
    */
   #wake: (piece: "over") => void = () => {};
 

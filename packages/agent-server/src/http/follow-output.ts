@@ -8,9 +8,9 @@ const pollIntervalMs = 100;
 const maxTurnBytes = 16 * maxReadBytes;
 
 /**
- * Yields what a container writes to its log files from now on, across rotations. A slow reader does not slow the container down.
- * If the reader falls behind by more than the files keep, it gets a line on stderr about the bytes it missed.
- * @param ended aborted when the container has exited. Output written before that is still yielded
+ * Yields what a container writes to its log files from now on, across log rotations. A slow reader does not slow the container
+ * down. If output is rotated away before it is read, the reader gets a line on stderr that reports the missed bytes.
+ * @param ended a signal that is aborted when the container has exited. Output written before the exit is still yielded
  */
 export async function* followOutput(sandboxDir: string, ended: AbortSignal): AsyncGenerator<SessionOutput> {
   const files = attachedFiles();
@@ -21,8 +21,8 @@ export async function* followOutput(sandboxDir: string, ended: AbortSignal): Asy
     let hasMore = false;
     const opened: Partial<Record<LogStream, ContinuousFile | undefined>> = {};
     try {
-      // A file's size is captured when it is opened. Opening stderr first ensures that it never overtakes stdout that was written
-      // earlier.
+      // A file is read only up to the size that it had when it was opened. Open stderr first, so that stderr output is never sent
+      // ahead of stdout output that was written earlier.
       for (const stream of logStreams.toReversed()) opened[stream] = await files.openContinuous(`/${stream}`);
       for (const stream of logStreams) {
         let at = (offsets[stream] ??= opened[stream]?.size ?? 0);

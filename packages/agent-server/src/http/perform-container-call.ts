@@ -7,9 +7,9 @@ import { followOutput } from "./follow-output.ts";
 
 export interface ContainerCallParts {
   readonly nested: NestedContainers;
-  /** Whether the agent runs this container for a task. */
+  /** Whether the container is one that the agent runs for a task. */
   readonly isKnown: (containerId: string) => boolean;
-  /** `--http_heartbeat_interval` */
+  /** The value of `--http_heartbeat_interval`. */
   readonly heartbeatMs: number;
 }
 

@@ -4,7 +4,7 @@ import { fetchText, masterLocator } from "@mesolite/net";
 import { readTextFile } from "@mesolite/runtime";
 
 const timeoutMs = 2_000;
-/** Far larger than any real GET_MASTER response. */
+/** The size limit for the master's response. It is far larger than any real GET_MASTER response. */
 const maxResponseBytes = 1_000_000;
 
 interface MasterInfo {
@@ -25,8 +25,8 @@ export interface DetectedMaster {
 }
 
 /**
- * Returns the PID of the leading master for a --master value. The master itself is queried, because a master that listens on all
- * addresses advertises only one of them and uses that one in its messages.
+ * Returns the PID of the leading master for a --master value. The PID is requested from the master and not derived from the
+ * address, because a master that listens on all addresses advertises only one of them and puts that address in its messages.
  */
 export async function detectMaster(master: string): Promise<DetectedMaster> {
   const locator = masterLocator(master, { readFile: readTextFile });
@@ -52,8 +52,9 @@ async function fetchMasterInfo(url: string): Promise<MasterInfo & { readonly pid
 }
 
 /**
- * Uses /redirect, which needs no credentials, when the master's API requires authentication. Apache Mesos does not include its
- * PID in that response, so the PID is then derived from the address.
+ * Finds the leader through /redirect, which needs no credentials. This is the fallback for a master whose API requires
+ * authentication. Apache Mesos does not include its PID in the redirect, so for such a master the PID is derived from the
+ * address.
  */
 async function fetchLeaderViaRedirect(url: string): Promise<MasterInfo & { readonly pid: string }> {
   const { status, headers } = await fetchText(`${url}/redirect`, {

@@ -4,12 +4,13 @@ import type { MasterInfo } from "@mesolite/wire";
 import { type DetectedMaster, detectMaster } from "./detect-master.ts";
 
 /**
- * Called with the leading master's PID, or undefined if there is no leader, and again on every change.
- * @param isBack this is the master's first response since it was found unreachable
+ * Called with the leading master's PID, or with undefined if there is no leader. It is called once at the start and again on
+ * every change.
+ * @param isBack whether this is the master's first response since it was found unreachable
  */
 export type OnPid = (pid: string | undefined, isBack?: boolean) => void;
 
-/** Receives reports of why the master is unreachable and of the end of the outage. */
+/** Receives the reason why the master is unreachable, and is notified when the outage is over. */
 export type Outage = Pick<OutageLog, "report" | "clear">;
 
 /** Detects the leading master for an agent. */
@@ -23,14 +24,15 @@ export interface MasterFinder {
 }
 
 /**
- * The retry interval for a master that has not reported its PID. Allowing for the request and the registration, agents are back
- * within 5 s of the master's return. The jitter keeps thousands of agents that lost the master together from retrying together.
+ * The range of the retry delay for a master that has not reported its PID. Including the time for the request and the
+ * registration, agents reregister within 5 s after the master comes back. The delay is random, so that thousands of agents that
+ * lost the master together do not retry together.
  */
 const retryDelayMs = { min: 1_000, max: 2_000 };
 
 /**
- * Creates a finder for `host:port` or any other fixed master address. It retries until the master itself responds and reports
- * every change, because the agent drops all messages from an unknown PID.
+ * Creates a finder for `host:port` or any other fixed master address. The finder retries until the master itself responds. It
+ * reports every change of the master's PID, because the agent drops all messages from an unknown PID.
  */
 export function fixedMaster(master: string, outage: Outage, detect = detectMaster): MasterFinder {
   let notify: OnPid = () => {};

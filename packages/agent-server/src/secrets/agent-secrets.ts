@@ -6,8 +6,8 @@ import { type executor, type SecretChange, withExecutorSecrets, withTaskSecrets,
 import type { AgentOptions } from "../agent-options.ts";
 
 /**
- * Encrypts a task's secrets before the agent core sees the task, so they stay encrypted in everything that the agent stores,
- * exposes or sends to the master. They are decrypted only for the containers and executors that use them.
+ * Encrypts a task's secrets before the agent core sees the task, so that they stay encrypted in everything that the agent stores,
+ * exposes or sends to the master. The secrets are decrypted only for the containers and executors that use them.
  */
 export interface AgentSecrets {
   readonly encryptInbound: (message: AgentInbound) => AgentInbound;
@@ -16,7 +16,10 @@ export interface AgentSecrets {
   readonly containers: (backend: Containerizer) => Containerizer;
 }
 
-/** The key is in the runtime directory, so it lasts as long as tasks can: until the next reboot. */
+/**
+ * The encryption key is stored in the runtime directory, so it lasts until the next reboot, which is also the longest that a task
+ * can live.
+ */
 export function agentSecrets({ runtimeDir, core, log }: Pick<AgentOptions, "runtimeDir" | "core" | "log">): AgentSecrets {
   const basePath = `${runtimeDir}/secrets-${ownerTag(core.workDir)}`;
   mkdirSync(runtimeDir, { recursive: true });

@@ -6,8 +6,8 @@ import { restrictVolume } from "@mesolite/containers";
 type Steps = Extract<AgentEffect, { kind: "arrangeVolumes" }>["steps"];
 
 /**
- * Creates the directories of new volumes and moves those of destroyed volumes aside. This is synchronous, because the next effect
- * may launch a task on the volume. Steps are idempotent, so they can be repeated after a crash.
+ * Creates the directories of new volumes and moves the directories of destroyed volumes aside. This is synchronous, because the
+ * next effect may launch a task on a new volume. Each step is idempotent, so it can be repeated after a crash.
  * @returns the IDs of the completed steps, and an error message for each failed step
  */
 export function arrangeVolumes(

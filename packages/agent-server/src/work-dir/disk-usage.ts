@@ -2,8 +2,8 @@ import { statfsSync } from "node:fs";
 import type { AgentEvent } from "@mesolite/agent";
 
 /**
- * Reports the state of the work directory's disk to the agent core. A full disk is reported as 100% used, whichever resource has
- * run out.
+ * Reports the usage of the work directory's disk to the agent core. A disk that counts as full is reported as 100% used, even if
+ * it has run out of something other than blocks, such as inodes.
  */
 export class DiskReporter {
   readonly #workDir: string;
@@ -29,7 +29,10 @@ export class DiskReporter {
     this.#feed({ kind: "diskUsage", fraction: this.#wasFull ? 1 : diskUsage(this.#workDir), shortage });
   }
 
-  /** Reports only if the disk has become full or has free space again. It is synchronous, so the report precedes the caller's next event. */
+  /**
+   * Sends a report only if the disk has become full or has free space again. This is synchronous, so the core receives the report
+   * before the caller's next event.
+   */
   reportChange(): void {
     if ((this.#shortage() !== undefined) !== this.#wasFull) this.report();
   }

@@ -1,9 +1,10 @@
 import { mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, symlinkSync } from "node:fs";
 
 /**
- * Mesos stores an agent's identity behind the symlink `<work_dir>/meta/slaves/latest`. Operators and playbooks remove the symlink
- * to start as a new agent, for example after changing attributes. Mesolite keeps the identity in its store, but maintains the
- * symlink and a directory named after the agent ID in order to detect such a removal.
+ * Mesos stores an agent's identity in the directory that the symlink `<work_dir>/meta/slaves/latest` points to. Operators and
+ * playbooks remove the symlink so that the agent starts with a new ID, for example after changing attributes. Mesolite keeps the
+ * identity in its store, but also maintains the symlink and a directory named after the agent ID, in order to detect such a
+ * removal.
  */
 function parentOf(workDir: string): string {
   return `${workDir}/meta/slaves`;
@@ -30,8 +31,8 @@ export function writeIdentityLink(workDir: string, agentId: string): void {
 }
 
 /**
- * Mesolite's directories are empty. One created by an Apache Mesos agent holds checkpoints, which are kept so that it can be
- * started again.
+ * Removes a directory only if it is empty, as Mesolite's own directories are. A directory created by an Apache Mesos agent holds
+ * checkpoints, which are kept so that the operator can start that agent again.
  */
 function removeIfEmpty(directory: string): void {
   try {

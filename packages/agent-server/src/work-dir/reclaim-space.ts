@@ -1,7 +1,7 @@
 import { type Put, type Store, StoreError } from "@mesolite/coordination";
 import type { Logger } from "@mesolite/runtime";
 
-/** The maximum number of removals between two commit attempts, which are one second apart. */
+/** The maximum number of sandboxes that are removed between two commit attempts. The attempts are one second apart. */
 const removalsPerAttempt = 16;
 
 export interface ReclaimableSandboxes {
@@ -12,11 +12,15 @@ export interface ReclaimableSandboxes {
 }
 
 /**
- * Wraps the agent's store, which shares its disk with the sandboxes. While commits fail, the core and its GC are blocked, so this
- * wrapper removes old sandboxes itself. The core later finds them already gone.
+ * Wraps the agent's store, which shares its disk with the sandboxes. While commits fail on a full disk, the core is blocked and
+ * cannot run its garbage collection, so this wrapper removes old sandboxes itself. The core later finds that they are already
+ * gone.
  */
 export function withSpaceReclamation(store: Store, sandboxes: ReclaimableSandboxes, log: Logger): Store {
-  /** The paths tried since the disk became full. The core's list does not change while the core is blocked. */
+  /**
+   * The paths whose removal has been tried since the disk became full. They are tracked here because a blocked core does not
+   * update its list of sandboxes.
+   */
   const tried = new Set<string>();
 
   async function reclaimSpace(): Promise<void> {

@@ -6,8 +6,8 @@ import { promisify } from "node:util";
 
 /**
  * Removes either a sandbox (`…/frameworks/<id>/executors/<id>/runs/<id>`) and its empty parents below `frameworks`, or the whole
- * directory of a former agent. Mounts inside it are unmounted first, because removing through a mount would delete data outside
- * the sandbox.
+ * directory of a former agent. Mounts inside the directory are unmounted first, because the removal would otherwise descend into
+ * them and delete data outside the sandbox.
  * @returns an error message, or undefined on success. A failed removal can be retried
  */
 export async function removeSandbox(path: string): Promise<string | undefined> {
@@ -33,7 +33,10 @@ async function mountsBelow(path: string): Promise<readonly string[]> {
   return mounts.filter((mount) => mount.startsWith(`${path}/`) || mount === path).toReversed();
 }
 
-/** An executor that starts concurrently recreates the directories that it needs. */
+/**
+ * Removes the empty parent directories of a sandbox. This is safe while an executor is starting, because its launch recreates the
+ * directories that it needs.
+ */
 async function removeEmptyParents(path: string): Promise<void> {
   const runs = dirname(path);
   await removeDeadLink(join(runs, "latest"));

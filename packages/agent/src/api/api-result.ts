@@ -4,8 +4,8 @@ import type { AgentEvent, ExecutorSubscribed } from "../state/event.ts";
 import type { ContainerCallResult } from "./operator/containers/container-call-result.ts";
 
 /**
- * Asks the shell to measure these containers and pass the results to `finish`, which builds the response. Containers that are
- * gone may be missing from the results.
+ * Asks the agent server to measure these containers and pass the results to `finish`, which builds the response. Containers that
+ * are gone may be missing from the results.
  */
 export interface UsageResult {
   readonly kind: "usage";
@@ -16,13 +16,16 @@ export interface UsageResult {
 /** A valid call of a subscribed executor. The response is 202, or 503 if the core's queue is full. */
 export interface ExecutorCallResult {
   readonly kind: "executorCall";
-  /** The executor's event stream. */
+  /** The ID of the executor's event stream. */
   readonly streamId: string;
   /** Absent for a heartbeat. */
   readonly event?: Extract<AgentEvent, { kind: "executorUpdated" | "executorSpoke" }>;
 }
 
-/** The response is an event stream. The shell generates the stream ID and passes it to the core in `executorSubscribed`. */
+/**
+ * A result whose response is an event stream. The agent server generates the stream ID and passes it to the core in
+ * `executorSubscribed`.
+ */
 export interface SubscribeExecutorResult extends Omit<ExecutorSubscribed, "kind" | "connection"> {
   readonly kind: "subscribeExecutor";
   readonly format: ContentFormat;

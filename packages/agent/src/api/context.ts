@@ -10,7 +10,7 @@ export interface FetchStatistics {
   readonly cachedBytes: number;
 }
 
-/** The containers launched through the operator API. Only the shell tracks them. */
+/** The containers launched through the operator API. The agent server tracks them, and the core does not. */
 export interface CalledContainers {
   find(containerId: string): CalledContainer | undefined;
   running(): readonly CalledContainer[];
@@ -20,11 +20,11 @@ export interface CalledContainers {
   placeOf(containerId: string): Pick<CalledContainer, "parent" | "user"> | undefined;
 }
 
-/** The read-only context that a response depends on besides the request, as of the time of the request. */
+/** Everything besides the request that a response depends on. It is read-only and reflects the time of the request. */
 export interface ApiContext extends CommonContext {
   readonly state: AgentState;
   readonly nowMs: number;
-  /** The hostname of the leading master, if the shell knows more than its address. */
+  /** The hostname of the leading master. Undefined if the agent server knows only the master's address. */
   readonly masterHostname?: string | undefined;
   readonly fetches?: FetchStatistics;
   readonly called?: CalledContainers;

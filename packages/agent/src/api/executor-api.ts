@@ -15,7 +15,8 @@ import type { ApiResult } from "./api-result.ts";
 import type { ApiContext } from "./context.ts";
 
 /**
- * Handles POST /api/v1/executor. SUBSCRIBE opens an event stream. Other valid calls are accepted before the core processes them.
+ * Handles POST /api/v1/executor. SUBSCRIBE opens an event stream. Other valid calls get their response before the core processes
+ * them.
  */
 export function executorApi(request: ApiRequest, { state }: ApiContext): ApiResult {
   if (request.method !== "POST") return methodNotAllowed(["POST"], request.method);
@@ -98,8 +99,8 @@ function foreignToken({ executor_id, framework_id }: executor.Call): ExecutorCal
 }
 
 /**
- * A SUBSCRIBE call without a `subscribe` field is valid and means that nothing is unacknowledged, because clients omit empty
- * messages.
+ * Returns an error message if the call is invalid. Clients omit empty messages, so a SUBSCRIBE call without a `subscribe` field
+ * is valid and means that the executor has no unacknowledged tasks or updates.
  */
 function validationError({ type, update, message, executor_id, framework_id }: executor.Call): string | undefined {
   if (type === "UPDATE") {

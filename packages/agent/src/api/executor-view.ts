@@ -23,7 +23,10 @@ export interface HostSnapshot {
  */
 export type ShownExecutor = TaskRun | HostSnapshot;
 
-/** A common view of command tasks and hosting executors. Views are created one at a time during serialization. */
+/**
+ * A view that gives command tasks and executors with hosted tasks the same shape. Views are created one at a time during
+ * serialization.
+ */
 export interface ExecutorView {
   readonly executorId: string;
   readonly frameworkId: string;
@@ -33,7 +36,7 @@ export interface ExecutorView {
   readonly source: string;
   readonly directory: string;
   readonly labels: ExecutorInfo["labels"];
-  /** The executor's own resources. `held` lists those of its tasks. */
+  /** The executor's own resources. The resources of its tasks are in `held`. */
   readonly resources: readonly Resource[];
   readonly held: readonly Resource[];
   readonly queued: readonly TaskRecord[];

@@ -24,7 +24,7 @@ import { containersView, statisticsView } from "./views/usage-views.ts";
 
 type Rows = Readonly<Record<string, Route<ApiContext, ApiResult>>>;
 
-/** For routes that need to know all containers, and so must wait for recovery. */
+/** Route options that respond with 503 until recovery has finished. They are for routes that need to know all containers. */
 const recovered = {
   gate: (_request: unknown, { state }: ApiContext) =>
     state.phase === "recovering" ? textReply(503, "Agent has not finished recovery") : undefined,
@@ -41,7 +41,7 @@ const agentRows: Rows = {
     recovered,
   ),
   "/monitor/statistics": route("The resource usage of each running executor.", statisticsView, recovered),
-  // Mesolite does not track the steps of launches and removals, so this list is always empty.
+  // Mesolite does not track the progress of launches and removals, so this list is always empty.
   "/containerizer/debug": read("Pending container launches and removals.", () => '{"pending":[]}'),
   "/api/v1": route('The operator API: POST a call such as {"type":"GET_CONTAINERS"}.', operatorApi, {
     realm: "readwrite",

@@ -20,8 +20,8 @@ export function resourceStatistics(view: ExecutorView, usage: ContainerUsage | u
 }
 
 /**
- * Builds the statistics of any container. If a resource is 0 or `given` is undefined, the container has none of its own, and no
- * limit is reported.
+ * Builds the statistics of any container. If a resource is 0 or `given` is undefined, the container has no allocation of its own
+ * for that resource, and no limit is reported.
  */
 export function measuredStatistics(
   given: Pick<ContainerResources, "cpus" | "memMiB" | "memLimitMiB"> | undefined,
@@ -94,7 +94,10 @@ export function measurable({ state, viewer }: Pick<ApiContext, "state" | "viewer
   );
 }
 
-/** v0 responses sort fields by name, whereas the message's own JSON text uses schema order. */
+/**
+ * Serializes an object with its fields sorted by name, as v0 responses require. The protobuf message's own JSON serializer uses
+ * schema order.
+ */
 function sortedJson(json: unknown, doubles: ReadonlySet<string>): string {
   const object = json as Readonly<Record<string, unknown>>;
   const members = Object.keys(object)
@@ -119,7 +122,8 @@ export function statisticsJson(statistics: ResourceStatistics): string {
 }
 
 /**
- * Serializes the `status` field of `/containers`. It has no network information, like that of process containers in Apache Mesos.
+ * Serializes the `status` field of `/containers`. The status has no network information, as for process containers in Apache
+ * Mesos.
  */
 export function statusJson(view: ExecutorView): string {
   return ContainerStatus.toJsonText(statusOf(view));

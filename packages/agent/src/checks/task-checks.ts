@@ -12,7 +12,7 @@ import { killGraceMs } from "../tasks/kill-policy.ts";
 import { report, save } from "../updates/task-report.ts";
 import { replaceRun } from "../updates/task-updates.ts";
 
-/** Starts the checks of a running task. `resumed` means that a previous agent process had already started them. */
+/** Starts the checks of a running task. `resumed` is true if the checks were already running before the agent restarted. */
 export function startChecks(turn: Turn, run: TaskRun, resumed: boolean): TaskRun {
   const { health_check, check } = run.task.info;
   const startedAtMs = run.startedAtMs ?? turn.nowMs;

@@ -13,8 +13,8 @@ import type { TaskRun } from "../state/task-run.ts";
 import { commandVariables } from "./environment.ts";
 
 /**
- * Apache Mesos enters the container's network namespace and probes the loopback address. Here the containerizer translates that
- * to an address that is reachable from outside.
+ * The address that checks probe. Apache Mesos enters the container's network namespace and probes its loopback address. In
+ * Mesolite, the containerizer replaces the loopback address with one that is reachable from outside the container.
  */
 const loopback = "127.0.0.1";
 const loopbackV6 = "::1";
@@ -62,7 +62,10 @@ export function generalProbe(run: TaskRun, check: CheckInfo, workDir: string): C
   }
 }
 
-/** Returns the container's environment if a check or pre-kill command will need it. Other tasks do not keep it. */
+/**
+ * Returns the container's environment if a check or pre-kill command will need it. For other tasks it returns undefined, so that
+ * the environment is not stored.
+ */
 export function checkEnvironment(task: TaskInfo, spec: Pick<ContainerSpec, "environment">): Environment | undefined {
   return task.health_check?.command || task.check?.command || beforeKillOf(task) ? spec.environment : undefined;
 }

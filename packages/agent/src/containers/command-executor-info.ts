@@ -13,7 +13,7 @@ const executorOverhead: readonly Resource[] = [
   { name: "mem", type: "SCALAR", scalar: { value: executorOverheadMemMiB } },
 ];
 
-/** Longer commands are truncated to 12 characters in the executor's name. */
+/** The maximum length of a command in the executor's name. Longer commands are truncated to 12 characters. */
 const maxCommandLength = 15;
 const truncatedLength = 12;
 

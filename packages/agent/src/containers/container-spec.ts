@@ -21,7 +21,7 @@ import { secretProblem } from "./secrets.ts";
 import { taskVolumes } from "./task-volumes.ts";
 import { unsupportedSettings } from "./unsupported-settings.ts";
 
-/** Shared by the many tasks that have no volumes or URIs. */
+/** An empty array that is shared by the many tasks that have no volumes or URIs. */
 const none: readonly never[] = [];
 
 /** The inputs of a container spec other than the task or executor itself. */
@@ -36,8 +36,8 @@ export interface SpecContext extends ContainerContext {
 type LaunchRequest = Launchable & Pick<TaskInfo, "labels">;
 
 /**
- * Builds the container spec for a task or executor. An error is a message for the task's status update. The function is pure: the
- * same input always gives the same spec.
+ * Builds the container spec for a task or executor. On failure, returns a message for the task's status update. The function is
+ * pure: the same input always gives the same spec.
  */
 export function containerSpec(given: LaunchRequest, context: SpecContext): Result<ContainerSpec> {
   const before = beforeKillOf(given);
@@ -49,7 +49,8 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
   const task = asDockerContainer(given);
   const unsupported = unsupportedSettings(task, containerizer.value);
   if (unsupported !== undefined) return err(unsupported);
-  // With type MESOS, the command replaces the image's own command. With type DOCKER, it is passed as arguments.
+  // For a container of type MESOS, the task's command replaces the image's command. For type DOCKER, the task's command is passed
+  // to the image as arguments.
   const isOwn = task !== given && task.command?.value !== undefined;
   const command = containerCommand(task.command, isOwn ? "mesos" : containerizer.value);
   if (!command.ok) return command;
@@ -88,8 +89,9 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
 }
 
 /**
- * Returns the command's user, and never the framework's, because most images need their own user to start. For type DOCKER,
- * `root` also means the image's user, because frameworks such as Chronos set it for every task and Apache Mesos ignores it there.
+ * Returns the user of a Docker container. This is the command's user and never the framework's, because most images can start
+ * only as their own user. For type DOCKER, `root` is treated like no user, which selects the image's user: frameworks such as
+ * Chronos set `root` for every task, and Apache Mesos ignores it for such containers.
  */
 function dockerUser({ command, container }: Launchable, switchUser: boolean): string | undefined {
   const user = nonEmpty(command?.user);
@@ -138,8 +140,9 @@ export function containerCommand(command: CommandInfo | undefined, containerizer
 }
 
 /**
- * A command task's memory includes the overhead for the executor process of Apache Mesos, so that a task that fit there also fits
- * here. CPU has no overhead, because adding the same amount to every task would distort the shares.
+ * Returns the resources of a container. A command task gets extra memory equal to the executor overhead in Apache Mesos, so that
+ * a task that fits in its limit under Apache Mesos also fits under Mesolite. No CPU is added, because adding the same amount to
+ * every task would distort their relative CPU shares.
  */
 export function containerResources(
   task: Pick<TaskInfo, "resources" | "limits">,
@@ -168,7 +171,7 @@ export function sandboxDiskMiB(resources: readonly Resource[]): number | undefin
 function fetchUris(command: CommandInfo | undefined, frameworksHome: string): readonly FetchUri[] {
   if (!command?.uris) return none;
   return command.uris.map((uri) => ({
-    value: absoluteUri(uri.value.trim(), frameworksHome), // Stray whitespace comes from files and forms and is never part of a URI.
+    value: absoluteUri(uri.value.trim(), frameworksHome), // Trim whitespace, which comes from files and web forms and is never part of a URI.
     executable: uri.executable ?? false,
     extract: uri.extract ?? true,
     cache: uri.cache ?? false,

@@ -22,8 +22,8 @@ interface ParentContext {
 }
 
 /**
- * Builds the Docker part of a container spec, with the rules that Apache Mesos uses for `docker run`. An error is a message for
- * the task's status update.
+ * Builds the Docker part of a container spec, with the rules that Apache Mesos uses for `docker run`. On failure, returns a
+ * message for the task's status update.
  */
 export function dockerSpec(
   task: Launchable & Pick<TaskInfo, "labels">,
@@ -45,7 +45,7 @@ export function dockerSpec(
   if (!volumes.ok) return volumes;
   const linux = linuxParameters(container);
   if (!linux.ok) return linux;
-  const config = container.mesos?.image?.docker?.config; // The message has no other field for registry credentials.
+  const config = container.mesos?.image?.docker?.config; // Registry credentials are read from `mesos.image` even for a Docker container, because ContainerInfo has no other field for them.
   return ok({
     image: docker.image,
     network,

@@ -13,7 +13,7 @@ export interface ContainerContext {
   readonly parentId?: string;
   readonly config: AgentConfig;
   readonly agentId: string;
-  /** `slave(1)@ip:port`. */
+  /** The agent's libprocess PID: `slave(1)@ip:port`. */
   readonly agentPid: string;
   readonly framework: FrameworkInfo;
   readonly frameworkId: string;
@@ -33,14 +33,15 @@ export function containerEnvironment(
   if (containerizer === "mesos")
     return { ...(domainSocket !== undefined && { MESOS_DOMAIN_SOCKET: domainSocket }), ...processEnvironment(task, context) };
   if (context.kind !== "executor") return dockerEnvironment(task, context);
-  // An executor needs the agent's variables even in Docker. Its sandbox path is the one inside the container.
+  // An executor needs the variables that the agent sets, even when it runs in Docker. MESOS_SANDBOX must then be the path inside
+  // the container.
   const inside = context.config.sandboxDirectory;
   return { ...processEnvironment(task, { ...context, sandboxDir: inside }), ...dockerEnvironment(task, context) };
 }
 
 /**
- * Returns the environment of a process container. Later sources take precedence: variables set by the agent,
- * `--executor_environment_variables`, then the task's command. The environment of the agent process is not inherited.
+ * Returns the environment of a process container. The sources are, from lowest to highest precedence: the variables set by the
+ * agent, `--executor_environment_variables`, and the task's command. The environment of the agent process is not inherited.
  */
 function processEnvironment(task: Launchable, context: ContainerContext): Environment {
   return {
@@ -53,8 +54,8 @@ function processEnvironment(task: Launchable, context: ContainerContext): Enviro
 }
 
 /**
- * Returns the environment of a Docker container. It has only the variables that Apache Mesos sets, so that the agent's do not
- * interfere with the image.
+ * Returns the environment of a Docker container. It has only the variables that Apache Mesos sets for Docker containers, so that
+ * the agent's other variables do not interfere with the image.
  */
 function dockerEnvironment(task: Launchable, context: ContainerContext): Environment {
   return {
@@ -82,7 +83,8 @@ function agentVariables(task: Launchable, context: ContainerContext): Record<str
     MESOS_EXECUTOR_SHUTDOWN_GRACE_PERIOD: formatDurationMs(config.executorShutdownGracePeriodMs),
     ...allocationRole(task),
   };
-  // Only executors talk to the agent. A command task may be a framework of another cluster, which may not use TLS.
+  // Enable TLS only for executors, because only they connect to the agent. A command task could be a framework that connects to
+  // another cluster without TLS.
   if (context.kind === "executor" && config.wantsTls) variables.LIBPROCESS_SSL_ENABLED = "true";
   if (context.kind === "grouped") variables.MESOS_TASK_ID = context.taskId;
   if (framework.checkpoint) {

@@ -4,8 +4,8 @@ import type { CapabilityInfo, ContainerInfo, LinuxInfo, RLimitInfo } from "@meso
 type Parameter = { readonly key: string; readonly value: string };
 
 /**
- * Converts `linux_info` and `rlimit_info` for a process container. Returns undefined if they request nothing. An error is a
- * message for the task's status update.
+ * Converts `linux_info` and `rlimit_info` for a process container. The result is undefined if they request nothing. On failure,
+ * returns a message for the task's status update.
  */
 export function linuxSettings({ linux_info = {}, rlimit_info }: ContainerInfo): Result<LinuxSettings | undefined> {
   const capabilities = capabilitiesOf(linux_info);
@@ -34,7 +34,7 @@ export function linuxParameters(container: ContainerInfo): Result<readonly Param
   const found: Parameter[] = [];
   const add = (key: string, value: string): void => void found.push({ key, value });
   if (capabilities) {
-    // Docker has a single set for effective and bounding capabilities.
+    // Docker uses the same set for both the effective and the bounding capabilities.
     const { effective = capabilities.bounding, bounding } = capabilities;
     if (effective.length < bounding.length)
       return err(

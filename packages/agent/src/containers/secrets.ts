@@ -2,7 +2,10 @@ import { secretPrefix } from "@mesolite/base";
 import { encodeBase64, type Secret, withExecutorSecrets } from "@mesolite/wire";
 import type { Launchable } from "../state/task-run.ts";
 
-/** Encodes a secret for a container spec. The shell encrypted the value before it reached the core. */
+/**
+ * Encodes a secret for a container spec. The value is already encrypted: the agent server encrypts secrets before they reach the
+ * core.
+ */
 export function encryptedSecret(secret: Secret | undefined): string {
   return secretPrefix + encodeBase64(secret?.value?.data ?? new Uint8Array());
 }

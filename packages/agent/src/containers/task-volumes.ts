@@ -2,8 +2,8 @@ import { type ContainerVolume, err, ok, type Result } from "@mesolite/base";
 import { isPersistentVolume, isSameVolume, reservationRole, type Resource, type Resources } from "@mesolite/resources";
 
 /**
- * Converts the persistent volumes among the resources of a task or executor to container volumes. An error is a message for the
- * status update.
+ * Converts the persistent volumes among the resources of a task or executor to container volumes. On failure, returns a message
+ * for the status update.
  */
 export function taskVolumes(resources: Resources, kept: Resources, workDir: string): Result<readonly ContainerVolume[]> {
   const volumes: ContainerVolume[] = [];
@@ -29,8 +29,8 @@ function volumeProblem(volume: Resource, kept: Resources): string | undefined {
 }
 
 /**
- * Returns the host path of a persistent volume: `WORK_DIR/volumes/roles/ROLE/ID`, with slashes in the role replaced by spaces. A
- * disk with its own source uses its root instead of `WORK_DIR`.
+ * Returns the host path of a persistent volume: `WORK_DIR/volumes/roles/ROLE/ID`, with slashes in the role replaced by spaces.
+ * For a disk with a `source`, the root of that source replaces `WORK_DIR`.
  */
 export function volumePath(workDir: string, volume: Resource): string {
   if (isMount(volume)) return baseOf(workDir, volume);

@@ -32,7 +32,10 @@ const unsupportedForProcesses: readonly (readonly [ContainerPredicate, string])[
   ],
 ];
 
-/** The same for Docker containers. "Parameters" in these messages are options of `docker run`. */
+/**
+ * The settings that Docker containers do not support, each with its error message. "Parameters" in these messages are options of
+ * `docker run`.
+ */
 const unsupportedForDocker: readonly (readonly [ContainerPredicate, string])[] = [
   [
     ({ docker, network_infos = [] }) => docker?.network === "USER" && network_infos.length > 1,

@@ -1,9 +1,10 @@
 import { type ContainerSpec, type ContainerVolume, volumesOf } from "@mesolite/base";
 
 /**
- * Marks each persistent volume of a grouped container with whether containers of other users read or write it.
+ * For one container of a task group, records on each persistent volume whether it is also read or written by containers that run
+ * as a different user.
  * @param group all containers of the group
- * @param hasEarlierGroups the executor has run other groups, whose users are unknown here
+ * @param hasEarlierGroups whether the executor has run other groups before. The users of those groups are unknown here
  */
 export function withOtherUsers(spec: ContainerSpec, group: readonly ContainerSpec[], hasEarlierGroups: boolean): ContainerSpec {
   const otherUsersVolumes = group.filter((other) => identityOf(other) !== identityOf(spec)).flatMap(volumesOf);

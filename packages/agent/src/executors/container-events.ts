@@ -55,7 +55,10 @@ export function runExited(turn: Turn, run: TaskRun, exit: Exit, limitation: Limi
   endRun(turn, started, terminalStatusOf(started, exit, limitation));
 }
 
-/** Adopts a running container from a previous agent process and resumes where that left off, including any kill in progress. */
+/**
+ * Adopts a container that kept running across an agent restart, and continues where the previous agent process left off,
+ * including any kill in progress.
+ */
 export function adopt(turn: Turn, run: TaskRun, pid: number | undefined): void {
   const known: TaskRun = { ...run, spec: undefined, pid: pid ?? run.pid };
   const launched = known.phase === "launching";
@@ -70,7 +73,7 @@ export function adopt(turn: Turn, run: TaskRun, pid: number | undefined): void {
   armKillTimer(turn, running);
 }
 
-/** Terminates a task whose container disappeared while the agent was down. */
+/** Marks a task as terminated because its container disappeared while the agent was down. */
 export function endAsGone(turn: Turn, run: TaskRun): void {
   if (run.kill) return endRun(turn, run, terminalStatusOf(run, { kind: "unknown" }, undefined));
   const framework = must(turn.state.frameworks.get(run.frameworkId), "the framework of an executor");

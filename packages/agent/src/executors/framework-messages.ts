@@ -10,7 +10,10 @@ import { dropStream, resumeStreams, runOfTask } from "../updates/task-updates.ts
 import { sendToExecutor } from "./custom/send-to-executor.ts";
 import { shutDownExecutor } from "./table.ts";
 
-/** The scheduler failed over or changed its FrameworkInfo. A new scheduler has not seen the pending updates, so they are resent. */
+/**
+ * Handles a scheduler failover or a change of the FrameworkInfo. The pending updates are resent, because a new scheduler has not
+ * seen them.
+ */
 export function onUpdateFramework(turn: Turn, body: internal.UpdateFrameworkMessage): void {
   resumeStreams(turn, body.framework_id.value);
   const framework = turn.state.frameworks.get(body.framework_id.value);

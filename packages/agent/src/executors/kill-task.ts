@@ -18,7 +18,8 @@ export function onKillTask(turn: Turn, body: internal.KillTaskMessage): void {
   const taskId = body.task_id.value;
   const run = runOfTask(turn.state, frameworkId, taskId);
   if (run) return killRun(turn, run, body.kill_policy);
-  // The launch was ignored as well. No master accepts an update without an agent ID, so it would be retried forever.
+  // An unregistered agent also ignored the launch of this task. Send no update: masters reject updates without an agent ID, so it
+  // would be retried forever.
   if (agentIdOf(turn.state) === undefined)
     return log(turn, "warn", `Ignoring the kill request for task ${taskId}: this agent has not been registered yet`);
   const framework = turn.state.frameworks.get(frameworkId) ?? turn.state.completedFrameworks.get(frameworkId);
@@ -34,7 +35,7 @@ export function onKillTask(turn: Turn, body: internal.KillTaskMessage): void {
       `Ignoring the kill request for task ${taskId} of framework ${frameworkId}: the task has already terminated`,
     );
   }
-  // The kill may have arrived before the launch. A new resource version makes that launch fail.
+  // The kill may have overtaken the task's launch message. Renewing the resource version makes that launch fail when it arrives.
   renewResourceVersion(turn);
   sendResourceVersion(turn);
   enqueueUpdate(
@@ -49,8 +50,8 @@ export function onKillTask(turn: Turn, body: internal.KillTaskMessage): void {
 }
 
 /**
- * Whether a completed executor ran the task. A command executor has the same ID as its task, and other executors list their
- * tasks.
+ * Whether a completed executor ran the task. A command executor has the same ID as its task, while other executors keep a list of
+ * their tasks.
  */
 function ranTask(completed: SandboxOwner, taskId: string): boolean {
   if (!("agentId" in completed)) return completed.executorId === taskId;

@@ -28,8 +28,8 @@ interface Launch {
   readonly isGroup: boolean;
   readonly versions: readonly internal.ResourceVersionUUID[];
   /**
-   * True if the master recorded the executor as new, and false if it expects the executor to be running. Old masters do not set
-   * this.
+   * True if the master recorded the executor as new, and false if the master expects the executor to be running already. Old
+   * masters do not set this field.
    */
   readonly isNewExecutor: boolean | undefined;
 }
@@ -84,8 +84,8 @@ function nameOf({ tasks, isGroup }: Launch): string {
 }
 
 /**
- * A launch that is addressed to another agent or is a duplicate gets no update, because a failure update would terminate a task
- * that is running.
+ * Returns the reason to ignore a launch that is a duplicate or is addressed to another agent. Such a launch gets no status
+ * update, because reporting a failure would mark a running task as terminated.
  */
 function reasonToIgnore(turn: Turn, request: Launch): { readonly level: "warn" | "error"; readonly why: string } | undefined {
   const { state } = turn;
@@ -93,8 +93,8 @@ function reasonToIgnore(turn: Turn, request: Launch): { readonly level: "warn" |
   if (!isUsableId(frameworkId)) return { level: "error", why: `'${frameworkId}' is not a valid framework ID` };
   const agentId = agentIdOf(state);
   if (agentId === undefined) return { level: "error", why: "this agent has not been registered yet" };
-  // Two masters may each have assigned an ID to a new agent. The agent keeps one, and has no resources for tasks addressed to the
-  // other.
+  // Two masters may each have assigned an ID to a new agent. The agent keeps one ID, and has no resources for tasks addressed to
+  // the other ID.
   const foreign = tasks.find((task) => task.agent_id.value !== agentId);
   if (foreign) return { level: "warn", why: `it is addressed to agent ${foreign.agent_id.value}, but this is agent ${agentId}` };
   const existing = state.frameworks.get(frameworkId);
@@ -116,7 +116,7 @@ function launchProblem(turn: Turn, request: Launch): Refusal | undefined {
   }
   const resources = [...(executor?.resources ?? []), ...tasks.flatMap((task) => task.resources ?? [])];
   if (outdatedResources(turn, resources, versions)) {
-    sendResourceVersion(turn); // A delayed message may have left the master with an old version, which would make all its future launches fail.
+    sendResourceVersion(turn); // Resend the resource version. A delayed message may have left the master with an old version, which would make all its future launches fail.
     const state = isPartitionAware ? "TASK_DROPPED" : "TASK_LOST";
     return { state, reason: "REASON_INVALID_OFFERS", message: "Task assumes outdated resource state" };
   }
@@ -139,14 +139,14 @@ function launchProblem(turn: Turn, request: Launch): Refusal | undefined {
 function executorProblem({ state }: Turn, { frameworkId, isNewExecutor }: Launch, executorId: string): string | undefined {
   const existing = state.frameworks.get(frameworkId)?.executors.get(executorId);
   if (existing) return acceptsTasks(existing) ? undefined : `Executor ${executorId} is terminating and accepts no more tasks`;
-  // The executor's exit message is in flight. If a new executor were started, the master would apply the exit to it and reoffer
-  // its resources.
+  // The message that reports the executor's exit has not reached the master yet. If the agent started a new executor with the
+  // same ID, the master would treat that one as exited and offer its resources again.
   return isNewExecutor === false ? `Executor ${executorId}, which was to run the task, has terminated` : undefined;
 }
 
 /**
- * The master sends the resource versions that it knew when it made the offer. A mismatch means that the offer was based on a
- * different agent state.
+ * Whether the launch assumes outdated resources. The master sends the resource versions that it knew when it made the offer, so a
+ * mismatch means that the offer was based on a different agent state.
  */
 function outdatedResources(
   turn: Turn,
@@ -165,11 +165,12 @@ function launchFailed(message: string): Refusal {
   return { state: "TASK_FAILED", reason, message: `Failed to launch container: ${message}` };
 }
 
-/** An error is a message for the status updates of all the tasks. The state is unchanged in that case. */
+/** Starts the tasks. On failure, leaves the state unchanged and returns a message for the status updates of all the tasks. */
 function start(turn: Turn, request: Launch): Result<undefined> {
   const { executor, tasks, isGroup } = request;
   const { diskShortage } = turn.state;
-  // The checkpoint of a launch is large, and the store's reserve is needed to kill tasks.
+  // Reject launches while the disk is full. A launch writes a large checkpoint, and the store's reserved disk space must remain
+  // available for killing tasks.
   if (diskShortage !== undefined) return err(`the agent's disk is full: ${diskShortage}`);
   const context = launchContextOf(turn, request);
   if (executor?.type === "DEFAULT") return launchGroup(turn, context, executor, tasks);
@@ -204,8 +205,9 @@ function refuse(turn: Turn, { frameworkId, executor, tasks, isNewExecutor }: Lau
     log(turn, "warn", `Not launching task ${task_id.value} of framework ${frameworkId}: ${refusal.message}`);
     enqueueUpdate(turn, agentStatus(turn, frameworkId, task_id.value, { ...refusal, source: "SOURCE_AGENT" }));
   }
-  // The master has already recorded a new executor, so report an exit to remove it. If the executor is running, a launch that
-  // arrived earlier started it, and the master must keep it until it really exits.
+  // The master has already recorded a new executor for this launch. Report that executor as exited, so that the master removes
+  // it. The exception is an executor that is running because another launch arrived first: the master must keep that executor
+  // until it really exits.
   const runs = executor && isAlive(turn, frameworkId, executor.executor_id.value);
   if (executor && isNewExecutor && !runs)
     sendExecutorExited(turn, frameworkId, executor.executor_id.value, { kind: "exited", code: 1 });

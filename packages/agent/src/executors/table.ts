@@ -22,7 +22,10 @@ interface ContainerHandlers<Kind extends Owner> {
   readonly started: (turn: Turn, owner: Kind, event: ContainerStarted) => void;
   readonly launchFailed: (turn: Turn, owner: Kind, event: ContainerLaunchFailed) => void;
   readonly exited: (turn: Turn, owner: Kind, exit: Exit, limitation: Limitation | undefined) => void;
-  /** These three handle a container that, after an agent restart, is still running, has disappeared, or was never started. */
+  /**
+   * `found`, `gone` and `neverStarted` are called after an agent restart, for a container that is still running, has disappeared,
+   * or was never started, respectively.
+   */
   readonly found: (turn: Turn, owner: Kind, pid: number | undefined) => void;
   readonly gone: (turn: Turn, owner: Kind) => void;
   readonly neverStarted: (turn: Turn, owner: Kind) => void;
@@ -86,14 +89,15 @@ export function onContainerLaunchFailed(turn: Turn, event: ContainerLaunchFailed
 export function onContainerExited(turn: Turn, { containerId, exit, limitation }: Omit<ContainerExited, "kind">): void {
   const owner = turn.state.containers.get(containerId);
   if (owner) return handleExit(turn, owner, exit, limitation);
-  // The container was killed as unknown, or its framework is gone. Nothing else would clean it up.
+  // The container has no owner: either it was unknown to the agent and has been killed, or its framework is gone. Destroy it
+  // here, because nothing else would clean it up.
   turn.effects.push({ kind: "destroyContainer", containerId });
 }
 
 /** Handles a container exit and logs any limitation, so that the agent's log explains why the task was killed. */
 function handleExit(turn: Turn, owner: Owner, exit: Exit, limitation: Limitation | undefined): void {
   const name = "task" in owner ? `Task ${taskIdOf(owner)}` : `Executor ${owner.executorId}`;
-  // The lines after the first are statistics.
+  // Log only the first line of the message. The remaining lines are statistics.
   const [reason] = limitation?.message.split("\n", 1) ?? [];
   if (reason !== undefined) log(turn, "warn", `${name} of framework ${owner.frameworkId} was killed: ${reason}`);
   withHandlers(owner, (handlers, known) => handlers.exited(turn, known, exit, limitation));
@@ -136,7 +140,7 @@ export function shutDownExecutor(turn: Turn, owner: Owner, cause: KillIntent["ca
       return requestKill(turn, owner, cause, shutdownGraceMs(config, owner.task.info));
     }
     case "hosted":
-      return; // The task's executor decides its terminal state.
+      return; // The task's terminal state is reported by its executor.
     case "custom":
       return shutDownCustom(turn, owner, cause);
     case "default": {

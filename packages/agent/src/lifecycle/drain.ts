@@ -28,7 +28,8 @@ export function continueDrain(turn: Turn): void {
     for (const taskId of [...runs.keys()]) {
       const run = runs.get(taskId); // Killing one task may have terminated others.
       if (!run) continue;
-      // A task with a pre-kill command splits the time between that command and its normal grace period.
+      // For a task with a pre-kill command, the drain's maximum grace period is split between that command and the task's normal
+      // grace period.
       const policy = preKillCommand(run) ? undefined : policyOf(drain, run.task.info.kill_policy);
       killRun(turn, run, policy, maxGrace && maxGrace.nanoseconds / 1e6);
     }
@@ -37,8 +38,8 @@ export function continueDrain(turn: Turn): void {
 }
 
 /**
- * Caps a task's grace period at the drain's maximum. A task without a grace period gets that maximum. If neither is set, the
- * default applies.
+ * Caps a task's grace period at the drain's maximum grace period. A task without a grace period gets that maximum. If neither is
+ * set, the default grace period applies.
  */
 function policyOf({ config }: Drain, own: KillPolicy | undefined): KillPolicy | undefined {
   const maxGrace = config.max_grace_period;
@@ -46,7 +47,10 @@ function policyOf({ config }: Drain, own: KillPolicy | undefined): KillPolicy | 
   return maxGrace && (!wanted || maxGrace.nanoseconds < wanted.nanoseconds) ? { grace_period: maxGrace } : undefined;
 }
 
-/** Finishes the drain once the agent is empty. The agent then accepts tasks again, and the master decides whether to send any. */
+/**
+ * Finishes the drain once the agent has no tasks left. The agent then accepts tasks again, and the master decides whether to send
+ * any.
+ */
 export function endDrain(turn: Turn): void {
   const { state } = turn;
   if (!state.drain || state.frameworks.size > 0) return;

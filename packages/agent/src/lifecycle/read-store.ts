@@ -46,7 +46,8 @@ export function readStore(store: ReadonlyMap<string, Uint8Array>, config: AgentC
     pending: new Map(),
     completed: [],
   };
-  // In sorted order, frameworks come before tasks and "info" before "run", so each record is read after those that it refers to.
+  // In sorted order, framework keys come before task keys, and "info" keys before "run" keys. Each record is therefore read after
+  // the records that it refers to.
   for (const key of [...store.keys()].sort()) {
     try {
       readKey(reader, key, store.get(key) as Uint8Array);

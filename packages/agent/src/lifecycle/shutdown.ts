@@ -17,8 +17,8 @@ export function onShutdown(turn: Turn, message: string | undefined): void {
 }
 
 /**
- * Handles an operator's request to remove this agent from the cluster. The master, if known, is notified first so that it stops
- * offering the agent's resources.
+ * Handles an operator's request to remove this agent from the cluster. If a master is known, the agent notifies it first, so that
+ * the master stops offering the agent's resources.
  */
 export function onUnregisterRequested(turn: Turn): void {
   const { phase, masterPid } = turn.state;
@@ -44,8 +44,8 @@ function shutDown(turn: Turn): void {
 }
 
 /**
- * Returns the time of the last container's SIGKILL. A task's kill policy or an executor's own grace period can exceed the agent's
- * flag.
+ * Returns the time at which the last container will get SIGKILL. This can be later than --executor_shutdown_grace_period allows,
+ * because a task's kill policy or an executor's own grace period may be longer.
  */
 function lastDeadlineMs({ state, nowMs }: Turn): number {
   let lastMs = nowMs + state.config.executorShutdownGracePeriodMs;
@@ -76,8 +76,8 @@ export function exitWhenDone(turn: Turn): void {
 }
 
 /**
- * After a cleanup the agent restarts with a new ID, so no master would accept its pending updates. Sandboxes are kept until
- * normal GC.
+ * Deletes the agent ID and the pending updates. After a cleanup the agent restarts with a new ID, so no master would accept those
+ * updates. Sandboxes are kept until the normal garbage collection removes them.
  */
 function forgetIdentity(turn: Turn): void {
   put(turn, agentInfoKey, undefined);

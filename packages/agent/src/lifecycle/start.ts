@@ -39,7 +39,8 @@ export function initialize(event: AgentStarted, nowMs: number): StartResult {
     };
   }
   const rebooted = store.value.bootId !== undefined && store.value.bootId !== event.bootId;
-  // Only a reconnecting agent is checked for configuration changes. A cleanup is the way to make such a change.
+  // Check for configuration changes only with --recover=reconnect. Operators use --recover=cleanup precisely to make such a
+  // change.
   const isReconnecting = event.config.recover === "reconnect";
   const change =
     isReconnecting && store.value.info
@@ -95,7 +96,7 @@ function exit(message: string): AgentEffect {
   return { kind: "exit", code: 1, message };
 }
 
-/** @param wider the policies that would permit the change */
+/** @param wider the values of --reconfiguration_policy that would permit the change */
 function reconfigurationMessage(change: string, wider: readonly string[], { config }: AgentStarted): string {
   return (
     `The agent's configuration has changed since it registered: ${change}. --reconfiguration_policy=${config.reconfigurationPolicy} does not allow this change: ` +
@@ -184,7 +185,8 @@ export function onContainersRecovered(turn: Turn, event: ContainersRecovered): v
 }
 
 /**
- * Kills everything that is running, for the `cleanup` and `endTasks` recovery modes. The process exits after the last container.
+ * Kills everything that is running, for the `cleanup` and `endTasks` recovery modes. The agent exits after the last container has
+ * terminated.
  */
 function cleanUp(turn: Turn): void {
   turn.state.phase = "cleaning";

@@ -9,8 +9,8 @@ import { recordOperation, sendOnce } from "../updates/operation-updates.ts";
 import { uuidBytes } from "../updates/task-status.ts";
 
 /**
- * Applies an operation from the master to this agent's resources. The operation is applied, persisted and reported in one step,
- * and its status update is retried until it is acknowledged.
+ * Applies an operation from the master to this agent's resources. The operation is applied, persisted and reported while handling
+ * a single event. Its status update is retried until the update is acknowledged.
  */
 export function onApplyOperation(turn: Turn, body: internal.ApplyOperationMessage): void {
   const { state } = turn;
@@ -19,7 +19,8 @@ export function onApplyOperation(turn: Turn, body: internal.ApplyOperationMessag
   if (state.operations.has(key) || state.acknowledgedOperations.has(key)) return; // A duplicate.
   const name = `${info.type} of ${framework_id ? `framework ${framework_id.value}` : "an operator"}`;
   const agentId = agentIdOf(state);
-  // The master has received or will receive the current state, and then either drops or resends the operation.
+  // Ignore an operation with an outdated resource version. The master has received or will receive the agent's current state, and
+  // then either drops or resends the operation.
   if (agentId === undefined || !sameBytes(body.resource_version_uuid.uuid.value, uuidBytes(state.resourceVersion)))
     return log(turn, "warn", `Ignoring ${name}: it assumes outdated resource state`);
   const agent_id = { value: agentId };
@@ -37,13 +38,19 @@ export function onApplyOperation(turn: Turn, body: internal.ApplyOperationMessag
   recordOperation(turn, key, operation);
   if (outcome.state === "OPERATION_FINISHED") return log(turn, "info", `${name} applied`);
   log(turn, "error", `${name} not applied: ${outcome.message}`);
-  reregister(turn); // The master assumes that the operation was applied.
+  reregister(turn); // The master assumes that the operation was applied, so reregister to correct its view.
 }
 
-/** Twice the Mesolite master's limit of unacknowledged operations per agent. Apache Mesos masters have no limit. */
+/**
+ * The maximum number of unacknowledged operations. It is twice the per-agent limit of a Mesolite master. Apache Mesos masters
+ * have no such limit.
+ */
 const maxUnacknowledged = 2_000;
 
-/** An error that prints resources with many ranges could otherwise be megabytes long. */
+/**
+ * The maximum length of an error message. Without a limit, a message that lists resources with many ranges could be megabytes
+ * long.
+ */
 const maxMessageLength = 2_000;
 
 function apply(turn: Turn, info: Offer_Operation): Pick<OperationStatus, "state" | "message"> {

@@ -6,8 +6,9 @@ import { log, type Turn } from "../state/turn.ts";
 import { sendOnce } from "../updates/operation-updates.ts";
 
 /**
- * Handles operations that the master expected but did not find in this agent's report. Those that the agent knows were in flight.
- * The others are reported as dropped, and the agent then reregisters with its actual resources.
+ * Handles operations that the master expected but did not find in this agent's last report. If the agent knows such an operation,
+ * it was only in flight when the report was sent. Unknown operations are reported as dropped, and the agent then reregisters with
+ * its actual resources.
  */
 export function onReconcileOperations(turn: Turn, { operations = [], framework_id }: internal.ReconcileOperationsMessage): void {
   const { state } = turn;
@@ -21,7 +22,7 @@ export function onReconcileOperations(turn: Turn, { operations = [], framework_i
       const status = { state: "OPERATION_DROPPED", message: "The operation did not reach the agent", agent_id } as const;
       sendOnce(turn, { agent_id, status, operation_uuid });
     } else {
-      // A framework is reconciling an operation of a resource provider, and this agent has none.
+      // A framework is reconciling an operation of a resource provider, but this agent has no resource providers.
       const status = { operation_id, state: "OPERATION_UNKNOWN", agent_id, resource_provider_id } as const;
       sendOnce(turn, { framework_id, agent_id, status, operation_uuid });
     }

@@ -13,7 +13,8 @@ export function mustAuthenticate({ config, authentication }: AgentState): boolea
 
 /**
  * Starts an authentication attempt with the master.
- * @returns the delay until the next attempt. As in Apache Mesos, it is random, from a range that doubles with each attempt
+ * @returns the delay until the next attempt. As in Apache Mesos, the delay is chosen at random from a range that doubles with
+ * each attempt
  */
 export function authenticate(turn: Turn, master: string): number {
   const { state } = turn;

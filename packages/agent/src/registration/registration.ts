@@ -18,9 +18,9 @@ import { authenticate, resetAuthentication, mustAuthenticate } from "./authentic
 /** The Mesos version that the agent reports to the master. */
 export const agentVersion = "1.12.0";
 /**
- * Lists only the capabilities that are implemented. A master sends the messages for each advertised capability and assumes that
- * they took effect, so it could show a reservation that was never stored. For a missing capability, the master rejects such calls
- * itself.
+ * The capabilities that the agent advertises. List only those that are implemented: a master sends the messages for each
+ * advertised capability and assumes that they took effect, so it could, for example, show a reservation that was never stored. If
+ * a capability is not listed, the master itself rejects the calls that need it.
  */
 const capabilityNames: readonly AgentInfo_Capability_Type[] = [
   "MULTI_ROLE",
@@ -38,14 +38,15 @@ export const agentCapabilities: readonly { readonly type: AgentInfo_Capability_T
 
 /** The maximum delay between registration attempts (REGISTER_RETRY_INTERVAL_MAX in Apache Mesos). */
 const maxBackoffMs = 60_000;
-/** The interval at which an unresponsive master is logged and detection is repeated. */
+/** While the master does not respond, the agent logs that fact and repeats master detection at this interval. */
 const unresponsiveLogIntervalMs = 60_000;
-/** Used if the master specifies no timeout: five pings, 15 seconds apart. */
+/** The ping timeout to use if the master specifies none: five pings, 15 seconds apart. */
 export const defaultPingTimeoutMs = 75_000;
 
 /**
- * Handles a new leading master, or the absence of one, and discards all state about the previous master.
- * @param isBack the master is responding again after an outage, during which the backoff may have grown to a minute
+ * Handles a change of the leading master, including the loss of the leader, and discards all state about the previous master.
+ * @param isBack whether the master is responding again after an outage, during which the registration backoff may have grown to a
+ * minute
  */
 export function onMasterDetected(turn: Turn, pid: string | undefined, isBack = false): void {
   const { state } = turn;
@@ -79,7 +80,10 @@ export function beginRegistration(turn: Turn): void {
   scheduleRegistration(turn, turn.random.unit() * state.config.registrationBackoffFactorMs);
 }
 
-/** Reregisters because the master's view of this agent is out of date. A registration in progress will update it anyway. */
+/**
+ * Reregisters because the master's view of this agent is out of date. Does nothing if a registration is already in progress,
+ * because that registration will update the master's view.
+ */
 export function reregister(turn: Turn): void {
   if (turn.state.phase === "running") beginRegistration(turn);
 }
@@ -96,7 +100,7 @@ export function onRegistrationDue(turn: Turn, attempt: number): void {
     const attempts = attempt + state.authentication.attempts;
     if (state.authentication.lastLogged === undefined)
       log(turn, "warn", `Master ${state.masterPid} has not confirmed this agent after ${attempts} attempts: still trying`);
-    // The master may have come back with a different PID, whose messages would be dropped.
+    // Detect the master again. It may have restarted with a different PID, and the agent drops messages from unknown PIDs.
     state.isRedetecting = true;
     turn.effects.push({ kind: "detectMaster" });
   }
@@ -104,10 +108,11 @@ export function onRegistrationDue(turn: Turn, attempt: number): void {
     turn.effects.push({ kind: "link", to: state.masterPid });
     return scheduleRegistration(turn, authenticate(turn, state.masterPid));
   }
-  // A new master may not know that a previous one removed a framework, so it must get terminal updates for every task that is
-  // reported to it.
+  // Clear the `terminating` flag. A new master may not know that a previous master removed a framework, so the agent must send
+  // terminal updates for every task that it reports in the reregistration.
   if (agentIdOf(state) !== undefined) for (const framework of state.frameworks.values()) framework.terminating = false;
-  // Each attempt has a new version, because a launch that a previous master based on an earlier one may still be in flight.
+  // Each registration attempt gets a new resource version. This invalidates any launch from a previous master that is based on an
+  // earlier version and is still in flight.
   renewResourceVersion(turn);
   turn.effects.push({ kind: "link", to: state.masterPid });
   send(turn, state.masterPid, agentIdOf(state) === undefined ? registerMessage(state) : reregisterMessage(state));
@@ -117,13 +122,19 @@ export function onRegistrationDue(turn: Turn, attempt: number): void {
   scheduleRegistration(turn, ceilingMs * (0.5 + turn.random.unit() / 2));
 }
 
-/** As in Apache Mesos, resources are sent in the pre-refinement reservation format whenever that can express them. */
+/**
+ * Returns the agent info to send to the master. As in Apache Mesos, resources use the older (pre-refinement) reservation format
+ * whenever that format can express them.
+ */
 function wireInfo({ info }: AgentState): AgentInfo {
   const resources = info.resources ?? [];
   return { ...info, resources: toPreRefinement(resources) ?? resources };
 }
 
-/** Returns the dynamic reservations and volumes in the same format. The agent info lists only the underlying resources. */
+/**
+ * Returns the dynamic reservations and volumes, in the pre-refinement format if possible. They are sent separately because the
+ * agent info lists only the underlying resources.
+ */
 function checkpointed({ kept: { resources } }: AgentState): readonly Resource[] {
   return toPreRefinement(resources) ?? resources;
 }
@@ -140,11 +151,14 @@ function registerMessage(state: AgentState) {
   return { name: "mesos.internal.RegisterSlaveMessage", body } as const;
 }
 
-/** The message must be complete, because the master treats anything missing from it as lost. */
+/**
+ * Builds the reregistration message. It must be complete, because the master treats any task or executor that is missing from it
+ * as lost.
+ */
 function reregisterMessage(state: AgentState) {
   const active = [...state.frameworks.values()];
-  // Completed frameworks with unacknowledged updates are listed as active, so that the master reports which of them it has
-  // removed.
+  // Completed frameworks with unacknowledged updates are listed as active, so that the master tells the agent which of those
+  // frameworks have been removed.
   const awaited = new Set([...state.streams.values()].map((stream) => stream.frameworkId));
   const waiting = [...state.completedFrameworks.values()].filter(({ id }) => awaited.has(id));
   const body: internal.ReregisterSlaveMessage = {
@@ -178,8 +192,8 @@ function archive(framework: FrameworkRecord): internal.Archive_Framework {
 export function onRegistered(turn: Turn, body: internal.SlaveRegisteredMessage): void {
   const { state } = turn;
   const known = agentIdOf(state);
-  // An agent with an ID reregisters and gets a different response, so this is a late response to an attempt from before it had an
-  // ID.
+  // This is a late response to a registration attempt from before the agent had an ID. An agent that has an ID reregisters
+  // instead, and gets a different response message.
   if (known !== undefined && known !== body.agent_id.value) return rejectId(turn, known, body.agent_id.value);
   if (state.phase === "running") return sendResourceVersion(turn);
   if (state.phase !== "registering") return;
@@ -193,9 +207,10 @@ export function onRegistered(turn: Turn, body: internal.SlaveRegisteredMessage):
 }
 
 /**
- * Handles SlaveReregisteredMessage. A duplicate means that the master has processed a stale reregistration, so it may now list
- * executors that have exited and lack newer executors, reservations or volumes. In that case the agent reregisters. The master
- * reconciles tasks individually, so resending the resource version is enough if there are only command tasks.
+ * Handles SlaveReregisteredMessage. A duplicate of this message means that the master has processed a stale reregistration. The
+ * master may now list executors that have exited, and may be missing newer executors, reservations or volumes, so the agent
+ * reregisters. If the agent has only command tasks, resending the resource version is enough, because the master reconciles tasks
+ * individually.
  */
 export function onReregistered(turn: Turn, body: internal.SlaveReregisteredMessage): void {
   const { state } = turn;
@@ -209,10 +224,10 @@ export function onReregistered(turn: Turn, body: internal.SlaveReregisteredMessa
   if (state.phase !== "registering") return;
   const known = agentIdOf(state);
   if (known !== body.agent_id.value) return wrongId(turn, known, body.agent_id.value);
-  // This responds to a reregistration from before the connection broke. The agent may have missed launches since, so it must send
-  // a new one.
+  // Ignore the response to a reregistration that was sent before the connection broke. The agent may have missed launches since
+  // then, so it must send a new reregistration.
   if (state.registrationAttempt === 0) return;
-  // The connection broke after the reregistration, so the master may have missed executor exits.
+  // The connection broke after the reregistration was sent, so the master may have missed executor exits. Register again.
   if (state.isReportCut) return beginRegistration(turn);
   log(turn, "info", `Registered again with master ${state.masterPid} as agent ${known}`);
   for (const reconciliation of body.reconciliations ?? []) reconcile(turn, reconciliation);
@@ -225,7 +240,10 @@ function hasHadExecutors({ frameworks, completedFrameworks }: AgentState): boole
   );
 }
 
-/** The master may now associate this address with the other ID and ping it, so the agent reregisters under its own ID. */
+/**
+ * Rejects a second agent ID from the master. The master may now associate this agent's address with that ID and send pings for
+ * it, so the agent reregisters under its own ID.
+ */
 function rejectId(turn: Turn, ours: string, theirs: string): void {
   log(
     turn,
@@ -245,8 +263,8 @@ function confirmed(turn: Turn, connection: internal.MasterSlaveConnection | unde
   const { state } = turn;
   state.phase = "running";
   clearTimer(turn, "registration");
-  // The link may have broken after the master received the registration. Without a new link, the agent would not notice the next
-  // disconnect or the messages lost in it.
+  // Link to the master again, because the link may have broken after the master received the registration. Without a new link,
+  // the agent would not notice the next disconnect or the messages that it loses.
   if (state.masterPid !== undefined) turn.effects.push({ kind: "link", to: state.masterPid });
   const seconds = connection?.total_ping_timeout_seconds;
   state.pingTimeoutMs = seconds === undefined || seconds <= 0 ? defaultPingTimeoutMs : seconds * 1000;
@@ -257,8 +275,8 @@ function confirmed(turn: Turn, connection: internal.MasterSlaveConnection | unde
 }
 
 /**
- * Handles the tasks that the master expects on this agent. Unknown tasks get a terminal status, and known ones were already in
- * the reregistration. Call this before sending the resource version.
+ * Handles the tasks that the master expects on this agent. Unknown tasks get a terminal status. Known tasks need no update,
+ * because the reregistration already listed them. Call this before sending the resource version.
  */
 function reconcile(turn: Turn, reconciliation: internal.ReconcileTasksMessage): void {
   const frameworkId = reconciliation.framework_id.value;
@@ -273,7 +291,7 @@ function reconcile(turn: Turn, reconciliation: internal.ReconcileTasksMessage): 
   for (const status of statuses) {
     const taskId = status.task_id.value;
     if (framework?.runs.has(taskId) || turn.state.streams.has(streamKey(frameworkId, taskId))) continue;
-    renewResourceVersion(turn); // The task's launch may still be in flight, and the new version makes it fail.
+    renewResourceVersion(turn); // The task's launch message may still be in flight. Renewing the resource version makes that launch fail when it arrives.
     const state = info && hasCapability(info, "PARTITION_AWARE") ? "TASK_DROPPED" : "TASK_LOST";
     const message = "Reconciliation: the task is not known to the agent";
     enqueueUpdate(
@@ -283,7 +301,7 @@ function reconcile(turn: Turn, reconciliation: internal.ReconcileTasksMessage): 
   }
 }
 
-/** Handles a ping from the master's observer process for this agent, and replies to that process. */
+/** Handles a ping and replies to its sender, which is the libprocess process in the master that monitors this agent. */
 export function onPing(turn: Turn, from: string, connected: boolean): void {
   const { state } = turn;
   if (state.phase !== "running" && state.phase !== "registering") return;

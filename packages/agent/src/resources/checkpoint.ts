@@ -24,7 +24,7 @@ import { isUsableId, checkpointedResourcesKey } from "../store/store-keys.ts";
 export function totalOf({ info, kept }: Pick<AgentState, "info" | "kept">): Resources {
   const given = info.resources ?? [];
   const total = withCheckpointed(given, kept.resources);
-  return total.ok ? total.value : given; // The resources were validated when they were checkpointed and when the agent started.
+  return total.ok ? total.value : given; // The fallback is not expected to be needed: the resources were validated when they were checkpointed and when the agent started.
 }
 
 /**
@@ -57,7 +57,10 @@ export function checkpointResources(turn: Turn, resources: Resources): string | 
   return undefined;
 }
 
-/** Whether a task uses reservations or volumes that the master assumes this agent has, but that it never received. */
+/**
+ * Whether a task uses reservations or volumes that this agent never received, although the master assumes that the agent has
+ * them.
+ */
 export function usesUnknownResources({ kept }: AgentState, resources: Resources): boolean {
   return unallocate(checkpointedOf(toPostRefinement(resources))).some((used) => !containsResources(kept.resources, [used]));
 }
@@ -98,14 +101,17 @@ function saveCheckpointed(turn: Turn, kept: CheckpointedResources): void {
   put(turn, checkpointedResourcesKey, encodeCheckpointedResources(kept));
 }
 
-/** After a restart, repeats the volume steps that were persisted but may not have been performed. */
+/** After a restart, repeats the changes to volume directories that were persisted but may not have been performed. */
 export function resumeVolumes(turn: Turn): void {
   const { steps, removing } = turn.state.kept;
   if (steps.length > 0) turn.effects.push({ kind: "arrangeVolumes", steps });
   for (const path of removing) turn.effects.push({ kind: "removePath", path });
 }
 
-/** Retries the steps that may have failed on a full disk, except those that a later operation on the same directory has made stale. */
+/**
+ * Retries the changes to volume directories that may have failed on a full disk. A change is skipped if a later operation on the
+ * same directory has made it stale.
+ */
 export function retryVolumeSteps(turn: Turn): void {
   const { kept, config } = turn.state;
   const inUse = new Set(kept.resources.filter(isPersistentVolume).map((volume) => volumePath(config.workDir, volume)));
@@ -113,7 +119,10 @@ export function retryVolumeSteps(turn: Turn): void {
   if (steps.length > 0) turn.effects.push({ kind: "arrangeVolumes", steps });
 }
 
-/** @param done the IDs of the completed steps. Failed steps are retried at the next start, and no task gets such a volume */
+/**
+ * @param done the IDs of the completed directory changes. Failed changes are retried when the agent next starts, and until then
+ * no task can use the affected volume
+ */
 export function onVolumesArranged(turn: Turn, done: readonly string[], problems: readonly string[]): void {
   const { kept } = turn.state;
   for (const problem of problems) log(turn, "error", `Failed to create or remove a persistent volume: ${problem}`);

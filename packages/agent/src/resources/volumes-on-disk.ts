@@ -5,7 +5,7 @@ import type { AgentState } from "../state/agent-state.ts";
 
 export interface VolumeOnDisk {
   readonly path: string;
-  /** Whether a running container uses the volume and may have processes of users other than the directory's owner. */
+  /** Whether the volume is used by a running container whose processes may run as a user other than the directory's owner. */
   readonly hasOtherUsers: boolean;
 }
 

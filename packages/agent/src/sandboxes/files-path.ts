@@ -7,8 +7,8 @@ import { sandboxVolumes } from "./sandbox-volumes.ts";
 /** The resolved target of a path of the `/files` endpoints. */
 export type FilesTarget =
   /**
-   * A path inside one sandbox. The shell opens `relative` under `root` and does not follow symlinks out of it. `relative` has no
-   * leading slash and is empty for the sandbox itself.
+   * A path inside one sandbox. The agent server opens `relative` under `root` and does not follow symlinks that lead out of
+   * `root`. `relative` has no leading slash and is empty for the sandbox itself.
    */
   | {
       readonly kind: "sandbox";
@@ -29,8 +29,8 @@ export type FilesTarget =
   | { readonly kind: "log" };
 
 /**
- * Resolves `/slave/log`, `<sandbox path>[/…]` and `/frameworks/<id>/executors/<id>/runs/<container id or latest>[/…]`. Sandboxes
- * of standalone containers remain until they are explicitly removed, so the shell checks whether they exist.
+ * Resolves `/slave/log`, `<sandbox path>[/…]` and `/frameworks/<id>/executors/<id>/runs/<container id or latest>[/…]`. The
+ * sandbox of a standalone container remains until it is explicitly removed, so the agent server has to check whether it exists.
  * @returns undefined for any other path, including unknown executors, removed sandboxes and paths that contain `..`
  */
 export function resolveFilesPath(state: AgentState, path: string): FilesTarget | undefined {

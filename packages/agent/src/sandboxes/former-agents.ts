@@ -5,9 +5,9 @@ import { sandboxOf } from "../state/sandbox-path.ts";
 import { log, type Turn } from "../state/turn.ts";
 
 /**
- * Schedules GC for the directories of previous agents in this work directory: this agent under an earlier ID, or an Apache Mesos
- * agent that it replaced. Nothing else would remove them. They are kept as long as a sandbox would be, and at least as long as
- * any sandbox inside them.
+ * Schedules garbage collection for the directories that previous agents left in this work directory, because nothing else would
+ * remove them. A previous agent is either this agent under an earlier ID or an Apache Mesos agent that it replaced. Each
+ * directory is kept as long as a sandbox would be, and at least as long as any sandbox inside it.
  */
 export function onAgentDirectoriesFound(turn: Turn, directories: readonly AgentDirectory[]): void {
   const { state } = turn;
@@ -18,7 +18,7 @@ export function onAgentDirectoriesFound(turn: Turn, directories: readonly AgentD
   log(turn, "info", `Scheduled ${former.length} directories of previous agents for garbage collection`);
   const found: GcEntry[] = former.map(({ path, modifiedAtMs }) => ({ path, completedAtMs: modifiedAtMs, removing: false }));
   const all = [...state.gc.values(), ...found].sort((a, b) => a.completedAtMs - b.completedAtMs);
-  state.gc.clear(); // The map must stay in order of completion.
+  state.gc.clear(); // Rebuild the map, because its entries must stay sorted by completion time.
   for (const entry of all) state.gc.set(entry.path, entry);
 }
 

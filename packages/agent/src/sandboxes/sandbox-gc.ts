@@ -5,11 +5,11 @@ import { encodeRecord } from "../store/record-codec.ts";
 import { completedKey } from "../store/store-keys.ts";
 
 /**
- * The maximum number of retained sandboxes, regardless of age, so that hundreds of short tasks per second cannot exhaust the
- * agent.
+ * The maximum number of retained sandboxes, regardless of age. It keeps hundreds of short tasks per second from exhausting the
+ * agent's resources.
  */
 const maxSandboxes = 50_000;
-/** The maximum number of removals in progress. Each completion starts the next. */
+/** The maximum number of sandbox removals that run concurrently. When one finishes, the next one starts. */
 const maxConcurrentRemovals = 64;
 
 /**
@@ -22,8 +22,8 @@ export function maxAgeMs(gcDelayMs: number, headroom: number, usage: number): nu
 }
 
 /**
- * Returns the sandboxes that are expired at the given disk usage, oldest first. The shell uses this to free space while the store
- * cannot commit.
+ * Returns the sandboxes that are expired at the given disk usage, oldest first. The agent server uses this list to free disk
+ * space while the store cannot commit.
  */
 export function expiredSandboxes({ config, gc }: AgentState, usage: number, nowMs: number): readonly string[] {
   const oldestMs = nowMs - maxAgeMs(config.gcDelayMs, config.gcDiskHeadroom, usage);
@@ -54,7 +54,7 @@ export function onDiskUsage(turn: Turn, fraction: number): void {
 function removeOlderThan(turn: Turn, completedBeforeMs: number): void {
   let inProgress = 0;
   for (const entry of turn.state.gc.values()) {
-    // The map is in order of completion.
+    // The map is sorted by completion time, so all later entries are newer.
     if (entry.completedAtMs > completedBeforeMs || inProgress >= maxConcurrentRemovals) break;
     if (!entry.removing && !isDue(turn, entry)) continue;
     inProgress++;
@@ -108,7 +108,7 @@ export function onPathRemoved(turn: Turn, path: string, error: string | undefine
   removeOlderThan(turn, turn.nowMs - state.gcMaxAgeMs);
 }
 
-/** Schedules a retry for the next disk check, because nothing else would remove the sandbox. */
+/** Handles a failed sandbox removal by scheduling a retry for the next disk check. Nothing else would remove the sandbox. */
 function onRemovalFailed(turn: Turn, entry: GcEntry, error: string): void {
   const { state } = turn;
   state.counters.gcFailed++;

@@ -4,7 +4,9 @@ import type { AgentState } from "../state/agent-state.ts";
 import type { ExecutorRecord } from "../state/executor-record.ts";
 import type { SandboxOwner } from "../state/sandbox-path.ts";
 
-/** A persistent volume as seen from a sandbox, which contains only a symlink or an empty mount point for it. */
+/**
+ * A persistent volume as seen from a sandbox. The sandbox itself contains only a symlink to the volume or an empty mount point.
+ */
 export interface SandboxVolume {
   /** Relative to the sandbox, without a leading slash. */
   readonly path: string;

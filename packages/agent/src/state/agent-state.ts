@@ -26,14 +26,15 @@ export interface AgentState {
   /** The checkpointed reservations and volumes. `info.resources` lists only the underlying resources. */
   kept: CheckpointedResources;
   readonly pid: string;
-  /** The agent's own address. All containers without their own network report this same list. */
+  /** The network info that holds the agent's own address. All containers without their own network report this same list. */
   readonly hostNetworks: readonly NetworkInfo[];
   readonly bootId: string;
   /** Whether the host has rebooted since the containers in the store were started. */
   readonly rebooted: boolean;
   /**
-   * A UUID in text form that changes with every process start and registration attempt. A launch with another version was made
-   * before the master knew what is running here. It is dropped, because its resources may have been offered again since.
+   * A UUID in text form that changes with every process start and registration attempt. A launch that carries a different version
+   * was sent before the master knew which tasks are running on this agent. Such a launch is dropped, because its resources may
+   * have been offered again in the meantime.
    */
   resourceVersion: string;
   /** The drain in progress, if any. */
@@ -41,16 +42,16 @@ export interface AgentState {
   masterPid: string | undefined;
   /** The timeout that the master sent with its last registration confirmation. */
   pingTimeoutMs: number;
-  /** The number of the pending or most recent attempt. `registrationDue` timers for earlier attempts are stale. */
+  /** The number of the pending or most recent registration attempt. `registrationDue` timers for earlier attempts are stale. */
   registrationAttempt: number;
-  /** Whether the connection broke after the last registration attempt was sent, so that later messages may have been lost. */
+  /** Whether the connection broke after the last registration attempt was sent. If so, later messages may have been lost. */
   isReportCut: boolean;
   authentication: Authentication;
   /** When the agent last logged that the master is not responding. */
   silenceLoggedAtMs: number;
   /**
-   * Whether `detectMaster` was requested while a master was known. Its result then counts as a change only if it names a
-   * different master.
+   * Whether the agent requested `detectMaster` although it already knew a master. If so, the result counts as a change only if it
+   * names a different master.
    */
   isRedetecting: boolean;
   /** The frameworks that have executors, by ID. */
@@ -82,7 +83,7 @@ export function agentIdOf(state: AgentState): string | undefined {
   return state.info.id?.value;
 }
 
-/** An unacknowledged update. `sequence` orders it within its task and is part of its store key. */
+/** An unacknowledged update. `sequence` is its position among the task's updates and is part of its store key. */
 export interface PendingUpdate {
   readonly sequence: number;
   readonly update: internal.StatusUpdate;
@@ -96,7 +97,7 @@ export interface UpdateStream {
   readonly frameworkId: string;
   readonly taskId: string;
   readonly pending: readonly PendingUpdate[];
-  /** The retry delay after the next send. */
+  /** How long to wait for an acknowledgement after the next send before retrying. */
   readonly retryMs: number;
 }
 
@@ -104,7 +105,7 @@ export interface UpdateStream {
 export interface OperationRecord {
   /** The operation as it is reported. `latest_status` is always terminal, because operations are applied synchronously. */
   readonly operation: Operation;
-  /** The retry delay after the next send. */
+  /** How long to wait for an acknowledgement after the next send before retrying. */
   readonly retryMs: number;
 }
 
@@ -112,7 +113,10 @@ export interface OperationRecord {
 export interface GcEntry {
   readonly path: string;
   readonly completedAtMs: number;
-  /** The entry's store key. Directories that were discovered on disk have none, because the next start discovers them again. */
+  /**
+   * The entry's store key. Directories that were discovered on disk are not stored and have no key, because the agent discovers
+   * them again at its next start.
+   */
   readonly key?: string;
   /** Whether a removal is in progress. */
   readonly removing: boolean;
@@ -127,15 +131,17 @@ export interface Authentication {
   /** The number of attempts since registration started. */
   readonly attempts: number;
   readonly isDone: boolean;
-  /** The last logged reason why the master rejected this agent, so that it is not logged again. */
+  /**
+   * The most recently logged reason why the master rejected this agent. It is kept so that the same reason is not logged twice.
+   */
   readonly lastLogged?: string;
 }
 
 export const notAuthenticated: Authentication = { number: 0, attempts: 0, isDone: false };
 
 /**
- * A request from the master to empty this agent. It is persisted so that a restarted agent continues it, and is deleted once the
- * agent is empty.
+ * A request from the master to kill all tasks on this agent. It is persisted so that the drain continues after an agent restart,
+ * and is deleted once no tasks are left.
  */
 export interface Drain {
   readonly config: DrainConfig;

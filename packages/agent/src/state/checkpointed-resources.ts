@@ -3,7 +3,7 @@ import type { Resources } from "@mesolite/resources";
 /** A pending change to a volume's directory. Steps are idempotent. */
 export type VolumeStep =
   | { readonly kind: "make"; readonly id: string; readonly path: string }
-  /** Moves the directory to the new path `to`, which is instant. It is deleted from there afterwards. */
+  /** Moves the directory to the path `to`, from where it is deleted later. The move is instant. */
   | {
       readonly kind: "remove";
       readonly id: string;

@@ -1,6 +1,9 @@
 import type { ExecutorInfo } from "@mesolite/wire";
 
-/** The flags that affect the agent core. The names follow the flags and include units. The shell validates all values. */
+/**
+ * The flags that affect the agent core. The field names follow the flag names and include units. The agent server validates all
+ * values.
+ */
 export interface AgentConfig {
   /** Absolute path without a trailing slash. */
   readonly workDir: string;
@@ -12,20 +15,29 @@ export interface AgentConfig {
   readonly frameworksHome: string;
   /** The path at which the sandbox is mounted in a Docker container. */
   readonly sandboxDirectory: string;
-  /** Appears in the command of the generated command executor. Nothing is run from there. */
+  /**
+   * The directory shown in the command of the ExecutorInfo that is generated for a command task. Nothing is run from this
+   * directory.
+   */
   readonly launcherDir: string;
   readonly registrationBackoffFactorMs: number;
-  /** Absent if the agent has no credential. The credential itself stays in the shell and never reaches the core. */
+  /**
+   * The authentication settings, or undefined if the agent has no credential. The credential itself stays in the agent server and
+   * never reaches the core.
+   */
   readonly authentication?:
     | { readonly backoffFactorMs: number; readonly timeoutMinMs: number; readonly timeoutMaxMs: number }
     | undefined;
   readonly executorShutdownGracePeriodMs: number;
-  /** `--docker_stop_timeout`: the grace period of Docker tasks without a kill policy. 0 means the shutdown grace period. */
+  /**
+   * `--docker_stop_timeout`: the grace period of Docker tasks without a kill policy. If it is 0, the executor shutdown grace
+   * period applies.
+   */
   readonly dockerStopTimeoutMs: number;
   readonly recoveryTimeoutMs: number;
-  /** The time allowed from the start of an executor's container to its first subscription. */
+  /** How long an executor has to subscribe after its container has started. */
   readonly executorRegistrationTimeoutMs: number;
-  /** The time allowed from an agent restart until a recovered executor resubscribes. */
+  /** How long a recovered executor has to resubscribe after an agent restart. */
   readonly executorReregistrationTimeoutMs: number;
   readonly gcDelayMs: number;
   /** Fraction of the disk that GC tries to keep free. */
@@ -35,7 +47,9 @@ export interface AgentConfig {
   readonly reconfigurationPolicy: "equal" | "additive" | "any";
   /** "cleanup" kills all recovered containers, deletes the agent ID and exits. "endTasks" does the same but keeps the ID. */
   readonly recover: "reconnect" | "cleanup" | "endTasks";
-  /** `--executor_environment_variables`. These override the agent's variables and are overridden by the task's. */
+  /**
+   * `--executor_environment_variables`. These override the variables that the agent sets. The task's own variables override both.
+   */
   readonly executorEnvironment: Readonly<Record<string, string>>;
   /** The path of the Unix socket through which executors can reach the agent without a network. */
   readonly domainSocket?: string | undefined;
@@ -65,7 +79,7 @@ export const defaultAgentConfig: Omit<AgentConfig, "workDir"> = {
   executorEnvironment: {},
 };
 
-/** Returns the configuration for one executor, whose own shutdown grace period overrides the agent's flag. */
+/** Returns the agent's configuration, with the shutdown grace period replaced by the executor's own if the executor has one. */
 export function configOfExecutor(config: AgentConfig, info: ExecutorInfo | undefined): AgentConfig {
   const own = info?.shutdown_grace_period;
   return own ? { ...config, executorShutdownGracePeriodMs: Math.max(0, own.nanoseconds / 1e6) } : config;

@@ -8,7 +8,8 @@ import type { AgentOutbound } from "./message.ts";
 export type ContainerSize = Pick<ContainerResources, "cpus" | "memMiB" | "diskMiB" | "networkMbits">;
 
 /**
- * The side effects that the agent core requests. The driver commits `persist` before it performs any other effect of the batch.
+ * The side effects that the agent core requests. The `persist` effects of a batch are committed before any of its other effects
+ * are performed.
  */
 export type AgentEffect =
   | CommonEffect<AgentTimer>
@@ -17,34 +18,38 @@ export type AgentEffect =
   | { readonly kind: "unlink"; readonly to: string }
   /** Authenticate with the master. Results in one `authenticationEnded` event, unless another attempt is requested first. */
   | { readonly kind: "authenticate"; readonly master: string; readonly number: number }
-  /** Detect the leading master again and feed `masterDetected`. */
+  /** Detect the leading master again. Results in `masterDetected`. */
   | { readonly kind: "detectMaster" }
   /**
    * Fetch the URIs and start the container. Results in `containerStarted` or `containerLaunchFailed`, and later
    * `containerExited`. It is idempotent by container ID. `attempt` starts at 1 and increases when a restarted agent repeats a
    * launch.
    */
-  /** @param isExecutor the container calls the agent's API itself, so it gets an authentication token */
+  /** @param isExecutor whether the container calls the agent's API itself and therefore gets an authentication token */
   | { readonly kind: "launchContainer"; readonly spec: ContainerSpec; readonly attempt: number; readonly isExecutor?: boolean }
   /**
-   * Signal every process of the container. During a launch, SIGTERM cancels it, which results in `containerLaunchFailed` or
-   * `containerExited`. Unknown containers are ignored.
+   * Signal every process of the container. SIGTERM cancels a launch that is in progress, which results in `containerLaunchFailed`
+   * or `containerExited`. Unknown containers are ignored.
    */
   | { readonly kind: "killContainer"; readonly containerId: string; readonly signal: "SIGTERM" | "SIGKILL" }
   /** Update a container's shares and limits after its tasks have changed. Terminated containers are ignored. */
   | ({ readonly kind: "resizeContainer"; readonly containerId: string } & ContainerSize)
   /**
-   * Send an event to an executor that subscribed over HTTP. A closed stream is ignored, because `executorDisconnected` reports
-   * it.
+   * Send an event to an executor that subscribed over HTTP. If the stream is closed, the event is dropped. The core learns of the
+   * closed stream from `executorDisconnected`.
    */
   | { readonly kind: "sendToExecutor"; readonly streamId: string; readonly event: executor.Event }
   | { readonly kind: "closeExecutorStream"; readonly streamId: string }
   /** Release the cgroup, runtime directory and Docker container of an exited container. The sandbox is kept. */
   | { readonly kind: "destroyContainer"; readonly containerId: string }
-  /** Determine the state of these containers and kill this agent's unlisted ones. Results in one `containersRecovered` event. */
+  /**
+   * Determine the state of the listed containers, and kill any other containers of this agent. Results in one
+   * `containersRecovered` event.
+   */
   | { readonly kind: "recoverContainers"; readonly containers: readonly ContainerSpec[] }
   /**
-   * Results in `checkFinished` with the same ID within `timeoutMs` (0 means no timeout), unless the container terminates first.
+   * Run a check. Results in `checkFinished` with the same ID within `timeoutMs` (0 means no timeout), unless the container
+   * terminates first.
    */
   | {
       readonly kind: "runCheck";

@@ -16,7 +16,7 @@ export interface AgentStarted {
   /** The configured agent info. It has no ID, because the core reads that from its store. */
   readonly agentInfo: AgentInfo;
   readonly config: AgentConfig;
-  /** `slave(1)@ip:port`. */
+  /** The agent's libprocess PID: `slave(1)@ip:port`. */
   readonly pid: string;
   /** The host's boot ID. If it has changed, no container from the previous run has survived. */
   readonly bootId: string;
@@ -70,7 +70,7 @@ export interface ContainerHeldBack {
   readonly message: string;
 }
 
-/** The result of `authenticate`. If the master stops responding there is no such event, and the core times out the attempt. */
+/** The result of `authenticate`. If the master stops responding, this event never occurs, and the core times out the attempt. */
 export interface AuthenticationEnded {
   readonly kind: "authenticationEnded";
   readonly number: number;
@@ -89,12 +89,15 @@ export interface ExecutorSubscribed {
   readonly frameworkId: string;
   readonly executorId: string;
   readonly connection: ExecutorConnection;
-  /** The IDs of the tasks, and below the updates, that the executor knows but has had no acknowledgement for. */
+  /**
+   * The IDs of the tasks that the executor has received but for which no update has been acknowledged. The next field lists its
+   * unacknowledged updates.
+   */
   readonly unacknowledgedTasks: readonly string[];
   readonly unacknowledgedUpdates: readonly TaskStatus[];
 }
 
-/** The core's timers, which the driver feeds back as events. Stale timers are harmless. */
+/** The core's timers. When one expires, it is delivered to the core as an event. Stale timers are harmless. */
 export type AgentTimer =
   | { readonly kind: "registrationDue"; readonly attempt: number }
   | { readonly kind: "pingTimedOut" }
@@ -107,7 +110,7 @@ export type AgentTimer =
   | { readonly kind: "diskWatchDue" }
   | { readonly kind: "shutdownGraceExpired" };
 
-/** A directory that the shell found in `<work_dir>/slaves` at startup. */
+/** A directory that the agent server found in `<work_dir>/slaves` at startup. */
 export interface AgentDirectory {
   readonly path: string;
   readonly modifiedAtMs: number;
@@ -121,8 +124,8 @@ export type AgentEvent =
   | ContainerExited
   | ContainerHeldBack
   /**
-   * The leading master's PID, if one is known. Sent when the leader changes or responds again (`isBack`), and as the result of
-   * `detectMaster`.
+   * Carries the leading master's PID, if one is known. Sent when the leader changes, when the leader responds again after an
+   * outage (`isBack`), and as the result of `detectMaster`.
    */
   | { readonly kind: "masterDetected"; readonly pid?: string; readonly isBack?: boolean }
   | { readonly kind: "messageReceived"; readonly from: string; readonly message: AgentInbound }
@@ -137,8 +140,8 @@ export type AgentEvent =
   | { readonly kind: "executorDisconnected"; readonly streamId: string }
   | { readonly kind: "checkFinished"; readonly checkId: string; readonly result: CheckResult }
   /**
-   * The result of `measureDisk`: the used fraction of the work directory's file system, from 0 to 1. It is also sent when the
-   * disk becomes full or recovers. `shortage` says why the disk is full.
+   * The result of `measureDisk`: the used fraction of the work directory's file system, from 0 to 1. The event is also sent when
+   * the disk becomes full or has free space again. `shortage` says why the disk is full.
    */
   | { readonly kind: "diskUsage"; readonly fraction: number; readonly shortage?: string | undefined }
   /** The result of `removePath`. If `error` is set, the failure is counted and the removal is retried later. */

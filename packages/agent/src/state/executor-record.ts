@@ -4,7 +4,7 @@ import type { ContainerPhase, KillIntent, TaskRecord } from "./task-run.ts";
 
 /** The connection to an executor. */
 export type ExecutorConnection =
-  /** A v1 API subscription: an open streaming response, identified by an ID from the shell. */
+  /** A v1 API subscription: an open streaming response, identified by an ID that the agent server assigns. */
   | { readonly kind: "stream"; readonly streamId: string }
   /** A v0 driver, identified by its libprocess address. */
   | { readonly kind: "driver"; readonly pid: string };
@@ -33,7 +33,7 @@ export interface ExecutorRecord {
   readonly pid?: number;
   readonly network?: ContainerNetwork;
   readonly kill?: KillIntent;
-  /** For a custom executor. Absent before it subscribes and while it is disconnected. */
+  /** The connection to a custom executor. Absent before the executor subscribes and while it is disconnected. */
   readonly connection?: ExecutorConnection;
   /** Whether a custom executor has ever subscribed, including to a previous agent process. */
   readonly hasSubscribed: boolean;

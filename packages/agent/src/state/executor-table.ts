@@ -15,8 +15,8 @@ export function executorOfTask(state: AgentState, run: TaskRun): ExecutorRecord 
 }
 
 /**
- * Whether a grouped task's container has not been requested yet. A signal would then have no effect, and no exit would be
- * reported.
+ * Whether a grouped task is still waiting for its parent container, so that its own container has not been requested yet.
+ * Signaling such a task would have no effect, and no exit would be reported.
  */
 export function waitsForExecutor({ state }: Turn, run: TaskRun): boolean {
   return run.kind === "grouped" && findExecutor(state, run.frameworkId, run.executorId)?.phase === "launching";
@@ -29,7 +29,10 @@ export function tasksOf(framework: FrameworkRecord, executorId: string): readonl
   return runs.sort((a, b) => a.launchedAtMs - b.launchedAtMs);
 }
 
-/** A command task is its own executor, and its ID may equal that of another executor. */
+/**
+ * Whether the task runs under the executor `hostId`. A command task never does: it is its own executor, even if its ID equals the
+ * ID of another executor.
+ */
 export function isHostedBy({ kind, executorId }: TaskRun, hostId: string): boolean {
   return kind !== "command" && executorId === hostId;
 }

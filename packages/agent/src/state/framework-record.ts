@@ -3,8 +3,8 @@ import type { ExecutorRecord } from "./executor-record.ts";
 import type { TaskRun } from "./task-run.ts";
 
 /**
- * The agent's record of a framework that has or had executors here. The core owns the maps, and the records in them are
- * immutable.
+ * The agent's record of a framework that has or had executors on this agent. The core mutates the maps, but the records in them
+ * are immutable.
  */
 export interface FrameworkRecord {
   readonly id: string;

@@ -1,6 +1,9 @@
 import type { authentication, internal, NamedMessage } from "@mesolite/wire";
 
-/** The messages that the core accepts from the master or from a v0 executor driver. The shell drops and counts all others. */
+/**
+ * The messages that the core accepts from the master or from a v0 executor driver. The agent server counts and drops all other
+ * messages.
+ */
 export type AgentInbound =
   | NamedMessage<"SlaveRegisteredMessage", internal.SlaveRegisteredMessage>
   | NamedMessage<"SlaveReregisteredMessage", internal.SlaveReregisteredMessage>

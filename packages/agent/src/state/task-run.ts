@@ -10,11 +10,11 @@ export interface TaskRecord {
   /** The ID of the task's shared executor. Absent for a command task. */
   readonly executorId?: string;
   readonly state: TaskState;
-  /** The statuses in order, without `data`. Of consecutive statuses with the same state, only the last is kept. */
+  /** The statuses in order, without `data`. If consecutive statuses have the same state, only the last one is kept. */
   readonly statuses: readonly TaskStatus[];
   /**
-   * The state and UUID of the last forwarded update, which the framework may not have seen yet. If that update is still in
-   * `statuses`, this is the same object.
+   * The state and UUID of the last update that was forwarded to the master. The framework may not have seen that update yet. If
+   * its status is still in `statuses`, this field refers to the same object.
    */
   readonly forwarded?: Pick<TaskStatus, "state" | "uuid">;
 }
@@ -41,13 +41,13 @@ export interface KillIntent {
     | "neverSubscribed"
     | "stayedAway";
   readonly startedAtMs: number;
-  /** When SIGTERM escalates to SIGKILL. */
+  /** The time at which SIGKILL is sent. */
   readonly deadlineMs: number;
   /** A human-readable explanation, if the cause alone is not enough. */
   readonly reason?: string;
   /**
-   * The check ID under which the task's pre-kill command runs. SIGTERM is delayed until the command exits, but at most until
-   * `startedAtMs`.
+   * The check ID under which the task's pre-kill command runs. SIGTERM is sent when the command exits, or at `startedAtMs` at the
+   * latest.
    */
   readonly command?: string;
   /** The error message if the pre-kill command failed. */
@@ -56,10 +56,11 @@ export interface KillIntent {
 
 /**
  * How a task is run:
- * - command: the task has a command instead of an executor. Apache Mesos starts an executor process for it. Here the agent takes
- * that role, so no extra process is needed, and executor, container and task are one record.
- * - grouped: the task belongs to a task group. It has its own container, nested in that of the group's executor, whose role the
- * agent also takes.
+ * - command: the task has a command instead of an executor. Apache Mesos starts an executor process for such a task. In Mesolite
+ * the agent does the executor's work, so no extra process is needed, and one record describes the executor, the container and the
+ * task.
+ * - grouped: the task belongs to a task group. It has its own container, which is nested in the container of the group's
+ * executor. The agent does that executor's work too.
  * - hosted: a custom executor runs the task and reports its status. The task has no container of its own.
  */
 export type TaskRunKind = "command" | "grouped" | "hosted";
@@ -77,20 +78,21 @@ export interface TaskRun {
   readonly containerId: string;
   /** For a grouped task, the ID of its executor's container. */
   readonly parentId?: string;
-  /** Identifies the task's group by the ID of its first task. The tasks of a group are launched and killed together. */
+  /** The task's group, identified by the ID of the group's first task. The tasks of a group are launched and killed together. */
   readonly group?: string;
   /** Set only if the sandbox is not at its default path. Use `sandboxOf` instead of reading this. */
   readonly sandboxDir?: string;
   /**
-   * Kept in memory only until the container has started, because later needs can be derived from the TaskInfo. The store keeps it
-   * for recovery.
+   * The container spec. It is kept in memory only until the container has started, because everything that is needed later can be
+   * derived from the TaskInfo. The store keeps the spec for recovery.
    */
   readonly spec?: ContainerSpec;
   /** The container's environment. Set only if the task has command checks or a pre-kill command. */
   readonly checkEnvironment?: Environment;
   readonly attempt: number;
   /**
-   * A hosted task is launching until it is delivered to its executor, and running until the executor reports a terminal state.
+   * A hosted task is in the phase `launching` until it is delivered to its executor, and then `running` until the executor
+   * reports a terminal state.
    */
   readonly phase: ContainerPhase;
   readonly task: TaskRecord;

@@ -5,7 +5,7 @@ import type { AgentState } from "./agent-state.ts";
 
 export { clearTimer, finishTurn, log, put, setTimer } from "@mesolite/base";
 
-/** One step of the agent in progress. */
+/** The context for handling one event: the agent's state, the current time and the effects requested so far. */
 export interface Turn extends TurnOf<AgentState, AgentEffect> {
   readonly random: Random;
 }

@@ -1,8 +1,9 @@
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
 
 /**
- * Encodes a record for the agent's store as a 4-byte little-endian header length, a JSON header with Mesolite's fields, and one
- * Mesos protobuf message. Resource limits can be Infinity, which JSON lacks, so it is written as a string.
+ * Encodes a record for the agent's store. The record consists of a 4-byte little-endian header length, a JSON header with
+ * Mesolite's fields, and one Mesos protobuf message. Resource limits can be Infinity, which JSON cannot represent, so that value
+ * is written as a string.
  */
 export function encodeRecord(header: unknown, message: Uint8Array): Uint8Array {
   const text = encodeUtf8(jsonOf(header));
@@ -14,8 +15,9 @@ export function encodeRecord(header: unknown, message: Uint8Array): Uint8Array {
 }
 
 /**
- * A replacer function takes five times as long as all the rest, and Infinity is rare. Plain JSON turns Infinity into null, so the
- * replacer is needed only if the text contains null.
+ * Serializes a header and preserves Infinity. That needs a replacer function, which takes five times as long as the rest of the
+ * encoding. Infinity is rare, and plain `JSON.stringify` turns it into null, so the replacer is used only if the plain text
+ * contains null.
  */
 function jsonOf(header: unknown): string {
   const text = JSON.stringify(header);
@@ -36,5 +38,5 @@ function fromJson(text: string): unknown {
   return JSON.parse(text, (_key, value) => (value === infinityText ? Number.POSITIVE_INFINITY : value));
 }
 
-/** This contains a NUL, so no command, path or variable can equal it by accident. */
+/** The string that represents Infinity in JSON. It contains a NUL, so no command, path or variable can equal it by accident. */
 const infinityText = "\u0000Infinity";

@@ -7,7 +7,7 @@ import { decodeRecord, encodeRecord } from "./record-codec.ts";
 
 /** A task is stored as two records: an immutable one (`info`) and a small mutable one (`run`). */
 interface InfoHeader {
-  /** The full spec, except for completed executors, which are never launched or recovered again. */
+  /** The full spec. A completed executor keeps only a few fields, because it is never launched or recovered again. */
   readonly spec: ContainerSpec | CompletedSpec;
   /** Absent for a command task. */
   readonly kind?: TaskRunKind;
@@ -52,8 +52,8 @@ function statusesOnly(task: TaskRecord): Task {
 }
 
 /**
- * Decodes a task from its two records. Checks are not stored, and restart when the container is recovered as running. Throws on
- * malformed bytes.
+ * Decodes a task from its two records. Throws on malformed bytes. The state of checks is not stored: checks start over when
+ * recovery finds the container running.
  * @param workDir the current work directory
  */
 export function decodeTask(frameworkId: string, info: Uint8Array, runBytes: Uint8Array, workDir: string): TaskRun {
@@ -80,7 +80,10 @@ function recoveryFields(task: TaskInfo, spec: ContainerSpec): Pick<TaskRun, "spe
   return { spec, checkEnvironment: checkEnvironment(task, spec) };
 }
 
-/** Earlier releases stored the UUID of an executor's update unchanged, even if it was not valid. */
+/**
+ * Converts a stored UUID to a valid one. Earlier releases stored the UUID of an executor's update unchanged, even if it was not
+ * valid.
+ */
 export function withValidUuid<T extends { readonly uuid?: Uint8Array | undefined }>(stored: T): T {
   return stored.uuid ? { ...stored, uuid: toValidUuid(stored.uuid) } : stored;
 }
@@ -88,7 +91,8 @@ export function withValidUuid<T extends { readonly uuid?: Uint8Array | undefined
 function taskRecord(info: TaskInfo, frameworkId: string, executorId: string | undefined, task: Task): TaskRecord {
   const { state } = task;
   const statuses = (task.statuses ?? []).map(withValidUuid);
-  // The latest status has been acknowledged, unless there are pending updates, which are separate records.
+  // Assume that the latest status has been forwarded and acknowledged. Pending updates, if there are any, are read from separate
+  // records.
   const newest = statuses.at(-1);
   const forwarded = newest?.uuid && newest;
   return { info, frameworkId, executorId, state, statuses, forwarded };

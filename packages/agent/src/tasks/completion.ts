@@ -21,7 +21,8 @@ const maxCompletedFrameworks = 50;
 const maxCompletedTasks = 200;
 
 /**
- * Completes a task whose terminal update has been or never will be acknowledged. Only its history record and its sandbox remain.
+ * Completes a task whose terminal update has been acknowledged, or never will be. Only the task's history record and its sandbox
+ * remain.
  */
 export function completeRun(turn: Turn, frameworkId: string, taskId: string): void {
   const { state } = turn;
@@ -35,7 +36,7 @@ export function completeRun(turn: Turn, frameworkId: string, taskId: string): vo
   dropStream(turn, frameworkId, taskId);
   if (run.kind === "command") addCompleted(turn, framework, run);
   else leaveExecutor(turn, framework, run);
-  // The sandbox may be filling the disk, and the next disk check may be a minute away.
+  // Measure the disk now. The sandbox may be filling the disk, and the next periodic check may be a minute away.
   if (run.task.statuses.at(-1)?.reason === "REASON_CONTAINER_LIMITATION_DISK") turn.effects.push({ kind: "measureDisk" });
   retireWhenIdle(turn, framework);
 }
@@ -68,7 +69,7 @@ function addCompleted(turn: Turn, framework: FrameworkRecord, owner: SandboxOwne
   const details = "agentId" in owner ? encodeCompletedExecutor(owner, config.workDir) : encodeCompleted(owner, config);
   scheduleSandboxGc(turn, owner, turn.nowMs, details);
   evictOldest(turn);
-  if (turn.state.diskShortage !== undefined) turn.effects.push({ kind: "measureDisk" }); // This removes the sandbox immediately.
+  if (turn.state.diskShortage !== undefined) turn.effects.push({ kind: "measureDisk" }); // On a full disk, the measurement makes garbage collection remove the sandbox immediately.
   const all = [...framework.completedExecutors, owner];
   framework.completedExecutors = newestShown(all, config);
   for (const evicted of all.slice(0, all.length - framework.completedExecutors.length)) dropDetails(turn, evicted);
@@ -93,14 +94,18 @@ function joined(a: Uint8Array, b: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** Stores only the header of an executor that is no longer shown but whose sandbox still exists. */
+/**
+ * Drops the stored details of an executor that the API no longer shows. Only the header is kept, because the sandbox still
+ * exists.
+ */
 function dropDetails(turn: Turn, owner: SandboxOwner): void {
   const entry = turn.state.gc.get(sandboxOf(owner, turn.state.config.workDir));
   if (entry) scheduleSandboxGc(turn, owner, entry.completedAtMs, new Uint8Array(0));
 }
 
 /**
- * Moves a framework without executors to the completed frameworks. The newest of those are kept, as are any with pending updates.
+ * Moves a framework without executors to the completed frameworks. Only the newest completed frameworks are kept, plus any that
+ * have pending updates.
  */
 export function retireFramework(turn: Turn, framework: FrameworkRecord): void {
   const { state } = turn;
@@ -139,8 +144,9 @@ export function saveFramework(turn: Turn, framework: FrameworkRecord): void {
 }
 
 /**
- * Records a framework that has a pending update but nothing else on this agent. The record gets it listed in registrations, so
- * that a master that has removed it can say so. Otherwise its updates would be retried forever.
+ * Records a framework that has a pending update but nothing else on this agent. The agent then lists the framework in its
+ * registrations, so that a master that has removed the framework can tell the agent to drop it. Otherwise the framework's updates
+ * would be retried forever.
  */
 export function rememberFramework(turn: Turn, info: FrameworkInfo, frameworkId: string, pid: string | undefined): void {
   if (turn.state.frameworks.has(frameworkId) || turn.state.completedFrameworks.has(frameworkId)) return;

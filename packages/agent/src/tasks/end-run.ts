@@ -1,6 +1,6 @@
 /**
- * Task termination. A kill can terminate a task immediately, and a termination can kill the rest of its group, so both are in
- * this module.
+ * Killing and terminating tasks. Both are in this module because they call each other: a kill can terminate a task immediately,
+ * and a terminated task can cause the rest of its group to be killed.
  */
 import { type Exit, must } from "@mesolite/base";
 import type { TaskState } from "@mesolite/wire";
@@ -56,8 +56,8 @@ export function endRun(turn: Turn, run: TaskRun, ending: TerminalStatus): void {
 }
 
 /**
- * Kills a task with SIGTERM now and SIGKILL after the grace period. Repeated requests can only shorten the grace period. The kill
- * no longer waits for a running pre-kill command.
+ * Kills a task with SIGTERM now and SIGKILL after the grace period. Repeated requests can only shorten the grace period. If a
+ * pre-kill command is running, the kill stops waiting for it.
  */
 export function requestKill(turn: Turn, target: TaskRun, cause: KillIntent["cause"], graceMs: number, reason?: string): void {
   // Terminating one task may terminate others, so a caller that kills several tasks may pass a stale record.
@@ -80,7 +80,10 @@ export function requestKill(turn: Turn, target: TaskRun, cause: KillIntent["caus
   armKillTimer(turn, killed);
 }
 
-/** Kills the rest of the group unless the task finished successfully. The executor terminates with its last task. */
+/**
+ * Handles the termination of a grouped task. Unless the task finished successfully, the rest of its group is killed. The executor
+ * terminates when its last task does.
+ */
 function onGroupTaskTerminated(turn: Turn, ended: TaskRun, state: TaskState): void {
   const executor = findExecutor(turn.state, ended.frameworkId, ended.executorId);
   if (!executor || executor.phase === "ended") return;
@@ -91,7 +94,7 @@ function onGroupTaskTerminated(turn: Turn, ended: TaskRun, state: TaskState): vo
       requestKill(turn, run, "groupEnded", killGraceMs(turn.state.config, run.task.info, undefined), reason);
     }
   }
-  // Those kills may already have terminated the executor.
+  // Look up the executor again, because the kills above may already have terminated it.
   const now = findExecutor(turn.state, ended.frameworkId, ended.executorId);
   if (!now || now.phase === "ended") return;
   if (openMembers(turn, now).length === 0) endGroupExecutor(turn, now);
@@ -109,7 +112,7 @@ export function endGroupExecutor(
 ): void {
   const members = openMembers(turn, executor);
   const ended: ExecutorRecord = { ...executor, phase: "ended", spec: undefined };
-  saveExecutor(turn, ended); // Save this first, so that terminating the tasks does not trigger group kills.
+  saveExecutor(turn, ended); // Save the terminated executor first, so that terminating one task below does not trigger a kill of the rest of its group.
   for (const run of members) endRun(turn, run, ending);
   turn.effects.push({ kind: "destroyContainer", containerId: executor.containerId });
   turn.state.counters.executorsTerminated++;

@@ -10,7 +10,7 @@ interface GracefulKill {
   readonly cause: Extract<KillIntent["cause"], "requested" | "unhealthy">;
   readonly graceMs: number;
   readonly reason?: string;
-  /** The limit for the whole kill, including the pre-kill command. If absent, only the task's own timeouts apply. */
+  /** The time limit for the whole kill, including the pre-kill command. If absent, only the task's own timeouts apply. */
   readonly maxMs?: number | undefined;
 }
 

@@ -5,7 +5,10 @@ import type { KillIntent } from "../state/task-run.ts";
 
 /** The grace period of a process task without a kill policy, as in the Apache Mesos command executor. */
 const defaultGraceMs = 3_000;
-/** The part of the shutdown grace period that the Apache Mesos executor reserves: one second to reap and one to report. */
+/**
+ * The part of the shutdown grace period that is not given to the task. The Apache Mesos executor reserves one second to reap the
+ * process and one second to report its status.
+ */
 const shutdownMarginMs = 2_000;
 
 function policyGraceMs(policy: KillPolicy | undefined): number | undefined {
@@ -13,7 +16,10 @@ function policyGraceMs(policy: KillPolicy | undefined): number | undefined {
   return grace === undefined ? undefined : Math.max(0, grace.nanoseconds / 1e6);
 }
 
-/** Returns the time from SIGTERM to SIGKILL for a KILL call, from the call's policy, else the task's, else the default. */
+/**
+ * Returns the time from SIGTERM to SIGKILL for a KILL call. The call's kill policy takes precedence, then the task's kill policy,
+ * then the default.
+ */
 export function killGraceMs(config: AgentConfig, task: TaskInfo, override: KillPolicy | undefined): number {
   const fallbackMs = containerizerOf(task) === "docker" ? dockerGraceMs(config) : defaultGraceMs;
   return policyGraceMs(override) ?? policyGraceMs(task.kill_policy) ?? fallbackMs;
@@ -29,9 +35,9 @@ export function shutdownGraceMs(config: AgentConfig, task: TaskInfo): number {
 }
 
 /**
- * Merges another kill request into the intent. A request can only shorten the grace period. One that would repeat or extend it
- * returns undefined, so schedulers can safely retry. The first cause is kept, unless the new one is the removal of the framework
- * or agent.
+ * Merges a new kill request into the kill that is already in progress. A request can only shorten the grace period. If it would
+ * keep or extend the grace period, the function returns undefined, so schedulers can safely retry. The original cause is kept,
+ * unless the new cause is the removal of the framework or agent.
  */
 export function mergeKill(
   previous: KillIntent | undefined,
@@ -46,8 +52,8 @@ export function mergeKill(
 }
 
 /**
- * Whether the kill is due to the removal of the framework or this agent. No update will be acknowledged then, even after an agent
- * restart.
+ * Whether the kill is due to the removal of the framework or of this agent. In that case the task's updates will never be
+ * acknowledged, even after an agent restart.
  */
 export function isRemovalKill(cause: KillIntent["cause"] | undefined): boolean {
   return cause === "frameworkRemoved" || cause === "agentShutdown";

@@ -17,9 +17,9 @@ export function preKillCommand({ phase, kill, task }: TaskRun): BeforeKill | und
 }
 
 /**
- * Returns the latest times for SIGTERM and SIGKILL when a pre-kill command runs first for at most `limitMs`. A later request can
- * only move them earlier.
- * @param maxMs the limit for the whole kill, including the command
+ * Returns the deadlines for SIGTERM and SIGKILL when a pre-kill command runs first for at most `limitMs`. A repeated kill request
+ * can only move the deadlines earlier.
+ * @param maxMs the time limit for the whole kill, including the command
  */
 export function timesWithCommand(
   previous: KillIntent | undefined,
@@ -32,7 +32,7 @@ export function timesWithCommand(
   return { startedAtMs, deadlineMs: startedAtMs + grace };
 }
 
-/** Starts a task's pre-kill command. An agent restart kills the command, so it is then run again for the remaining time. */
+/** Starts a task's pre-kill command. If the agent restarts, the command is killed and then run again for the remaining time. */
 export function runPreKillCommand(turn: Turn, run: TaskRun, kill: KillIntent, { command }: BeforeKill): void {
   const { containerId } = run;
   const checkId = `${containerId}/kill/${turn.random.uuid()}`;
@@ -57,7 +57,10 @@ export function onPreKillCommandExited(turn: Turn, run: TaskRun, result: CheckRe
   save(turn, finishPreKillCommand(turn, run, problemOf(result)));
 }
 
-/** Times out the pre-kill command. The containerizer normally reports the timeout itself, so this matters only if it hangs. */
+/**
+ * Times out the pre-kill command. The containerizer normally reports the timeout itself, so this function matters only if the
+ * containerizer hangs.
+ */
 export function onPreKillCommandTimeout(turn: Turn, run: TaskRun): void {
   if (run.phase !== "running" || turn.nowMs < (run.kill?.startedAtMs ?? 0)) return;
   save(turn, finishPreKillCommand(turn, run, "it timed out"));

@@ -30,7 +30,7 @@ const parts = ["cpus", "memMiB", "diskMiB", "networkMbits"] as const;
  */
 export function containerSizeOf({ state }: Turn, { frameworkId, executorId, info }: ExecutorRecord): ContainerSize {
   let [cpusMillis, memMillis, diskMiB] = [0, 0, 0];
-  let networkMbits: number | undefined; // Without a bandwidth resource, the container's share is based on its CPUs.
+  let networkMbits: number | undefined; // Stays undefined if there is no bandwidth resource. The container's share of the bandwidth is then based on its CPUs.
   const add = (resources: readonly Resource[] = []): void => {
     cpusMillis += Math.round((scalarTotal(resources, "cpus") ?? 0) * 1000);
     memMillis += Math.round((scalarTotal(resources, "mem") ?? 0) * 1000);

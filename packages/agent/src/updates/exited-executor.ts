@@ -5,8 +5,8 @@ import { agentIdOf } from "../state/agent-state.ts";
 import { send, type Turn } from "../state/turn.ts";
 
 /**
- * Reports an executor's exit. The master counts the executor's resources until it receives this or a registration that omits the
- * executor.
+ * Reports an executor's exit to the master. The master counts the executor's resources as used until it receives either this
+ * message or a registration that omits the executor.
  */
 export function sendExecutorExited(turn: Turn, frameworkId: string, executorId: string, exit: Exit): void {
   const { masterPid } = turn.state;

@@ -55,7 +55,7 @@ export function onOperationAcknowledged(turn: Turn, body: internal.AcknowledgeOp
   const { acknowledgedOperations, operations } = turn.state;
   const key = hexText(body.operation_uuid.value);
   const uuid = operations.get(key)?.operation.latest_status.uuid;
-  if (!uuid || !sameBytes(uuid.value, body.status_uuid.value)) return; // A duplicate acknowledgement, because each retry may be acknowledged.
+  if (!uuid || !sameBytes(uuid.value, body.status_uuid.value)) return; // Ignore a duplicate acknowledgement. Duplicates occur because each retry of an update may be acknowledged.
   forget(turn, key);
   acknowledgedOperations.add(key);
   for (const oldest of acknowledgedOperations) {
@@ -70,7 +70,10 @@ function forget(turn: Turn, key: string): void {
   turn.state.operations.delete(key);
 }
 
-/** Deletes all operations when the agent gives up its ID, because no master would accept their updates from the next agent. */
+/**
+ * Deletes all operations when the agent's ID is deleted, because no master would accept their updates from an agent with a new
+ * ID.
+ */
 export function forgetOperations(turn: Turn): void {
   for (const key of [...turn.state.operations.keys()]) forget(turn, key);
 }

@@ -12,8 +12,8 @@ export function renewResourceVersion(turn: Turn): void {
 }
 
 /**
- * Sends the current resource version. This follows every registration response, because attempts can be reordered on a new
- * connection and a master with an older attempt's version would have all its launches rejected.
+ * Sends the current resource version. The agent does this after every registration response, because registration attempts can be
+ * reordered on a new connection. If the master kept the version of an older attempt, the agent would reject all its launches.
  */
 export function sendResourceVersion(turn: Turn): void {
   const { state } = turn;

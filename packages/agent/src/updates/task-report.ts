@@ -27,7 +27,9 @@ export function reportKilling(turn: Turn, run: TaskRun, message = run.kill?.reas
   return report(turn, run, { state: "TASK_KILLING", source: "SOURCE_EXECUTOR", message });
 }
 
-/** Saves a task in memory and in the store. Each call costs a write, so call it only once per turn and task where possible. */
+/**
+ * Saves a task in memory and in the store. Each call costs a write, so avoid saving the same task twice while handling one event.
+ */
 export function save(turn: Turn, run: TaskRun): void {
   replaceRun(turn.state, run);
   put(turn, taskRunKey(run.frameworkId, taskIdOf(run)), encodeTaskRun(run));

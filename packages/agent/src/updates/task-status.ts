@@ -76,8 +76,8 @@ function statusUpdate(
     uuid,
     container_status: containerStatus,
   };
-  // Set optional fields only if needed. Most tasks have two statuses without any of them, and undefined properties still use
-  // memory.
+  // Set optional fields only if they have a value, because undefined properties still use memory. Most tasks have two statuses,
+  // and neither has any of these fields.
   if (fields.message !== undefined) status.message = fields.message;
   if (reason !== undefined) status.reason = reason;
   if (fields.data !== undefined) status.data = fields.data;
@@ -125,8 +125,8 @@ interface DrainContext {
 }
 
 /**
- * Returns the state and reason for a task that a drain is killing. If the agent will be marked gone, a partition-aware framework
- * gets TASK_GONE_BY_OPERATOR instead of TASK_KILLED. Apache Mesos also replaces TASK_KILLING in this way.
+ * Returns the state and reason for a task that is being killed by a drain. If the agent will be marked gone, a partition-aware
+ * framework gets TASK_GONE_BY_OPERATOR instead of TASK_KILLED. Apache Mesos replaces TASK_KILLING with TASK_GONE_BY_OPERATOR too.
  */
 export function drainStatusOverride(
   { drain, frameworks }: DrainContext,
@@ -144,5 +144,5 @@ export function uuidBytes(text: string): Uint8Array {
   const hex = text.replaceAll("-", "");
   const bytes = new Uint8Array(16);
   for (let i = 0; i < 16; i++) bytes[i] = Number.parseInt(hex.slice(2 * i, 2 * i + 2), 16);
-  return keptBytes(bytes, 0, bytes.length); // Every status of a task retains one of these.
+  return keptBytes(bytes, 0, bytes.length); // Use a compact copy, because every status of a task keeps its UUID in memory.
 }

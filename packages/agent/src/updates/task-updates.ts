@@ -9,13 +9,13 @@ import { updateKey } from "../store/store-keys.ts";
 export const firstRetryMs = 10_000;
 export const maxRetryMs = 10 * 60_000;
 /**
- * Above this many pending updates, a new update replaces the latest one if it has the same state, so that a flapping health check
- * cannot fill the disk.
+ * If a task has more pending updates than this, a new update replaces the latest one when both have the same state. This keeps a
+ * flapping health check from filling the disk.
  */
 const collapseAbove = 64;
 /**
- * The limit on a task's status list in responses and registrations. It is normally never reached, because there are few states
- * and repeats replace each other.
+ * The maximum length of a task's status list in API responses and registrations. The limit is rarely reached, because there are
+ * few states and a repeated state replaces the previous status.
  */
 const maxStatuses = 16;
 
@@ -42,7 +42,7 @@ export function enqueueUpdate(turn: Turn, update: internal.StatusUpdate): void {
 /** Logs a task's terminal status, so that operators can also find it in the agent's log. */
 function logTerminalStatus(turn: Turn, { status: { task_id, state, message = "" }, framework_id }: internal.StatusUpdate): void {
   const isExpected = state === "TASK_FINISHED" || state === "TASK_KILLED";
-  // The lines after the first are statistics.
+  // Log only the first line of the message. The remaining lines are statistics.
   const [why = ""] = message.split("\n", 1);
   const text = `Task ${task_id.value} of framework ${framework_id.value} has terminated: ${state}${why === "" ? "" : `, ${why}`}`;
   log(turn, isExpected ? "info" : "warn", text);
@@ -125,7 +125,7 @@ function sendHead(turn: Turn, stream: UpdateStream): void {
   }
 }
 
-/** Returns the task's run, or undefined if it has completed. */
+/** Returns the agent's record of a task, or undefined if the task has completed. */
 export function runOfTask(state: AgentState, frameworkId: string, taskId: string): TaskRun | undefined {
   return state.frameworks.get(frameworkId)?.runs.get(taskId);
 }

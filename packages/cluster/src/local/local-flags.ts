@@ -5,7 +5,7 @@ import { agentFlags } from "@mesolite/agent-server/flags";
 import type { loggingFlags } from "@mesolite/service/common-flags";
 import { masterFlags } from "@mesolite/master-server/flags";
 
-/** The flags that `mesos-local` sets for its daemons, which the user cannot pass. */
+/** The flags that `mesos-local` sets for its daemons itself. The user cannot pass these flags. */
 const managedFlags: ReadonlySet<string> = new Set(["zk", "master", "runtime_dir", "fetcher_cache_dir", "advertise_port"]);
 
 export const ownLocalFlags = [
@@ -26,7 +26,10 @@ export type LocalFlags = Flags<typeof localFlags>;
 
 const own: ReadonlySet<string> = new Set(ownLocalFlags.map(({ name }) => name));
 
-/** Returns the flags that the user set and that the daemon's table has, as environment variables. */
+/**
+ * Converts the flags that the user set to environment variables for one daemon. Only flags in that daemon's flag table are
+ * included.
+ */
 export function environmentFrom(given: Flags, table: readonly FlagSpec[]): Record<string, string> {
   const texts = given.effective();
   const passed = table.filter(({ name }) => !own.has(name) && !managedFlags.has(name) && given.isSet(name));

@@ -8,7 +8,7 @@ import { Cleanup, type Daemon, StartError } from "@mesolite/service";
 import { agentShare } from "../agent-share.ts";
 import { environmentFrom, type LocalFlags } from "./local-flags.ts";
 
-/** The same limit as for `up`. Each agent needs a port and a launch helper process. */
+/** The maximum number of agents, the same as for `mesolite up`. Each agent needs a port and a launch helper process. */
 const maxAgents = 64;
 
 const maxPort = 65_535;
@@ -41,8 +41,8 @@ async function start(flags: LocalFlags, log: Logger, cleanup: Cleanup): Promise<
   const failures = [master.failed];
   for (let index = 0; index < count; index++) {
     const agentSettings = daemonFlags(flags, "agent", agentFlags, {
-      // A temporary cluster is not a system service, has too few agents to need a registration backoff, and its resources may
-      // change between runs.
+      // Defaults for a temporary cluster: it is not a system service, it has too few agents to need a long registration backoff,
+      // and its resources may change between runs.
       systemd_enable_support: "false",
       registration_backoff_factor: "20ms",
       reconfiguration_policy: "any",

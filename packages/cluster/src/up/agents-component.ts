@@ -26,7 +26,8 @@ export async function startAgents(start: ComponentStart): Promise<RunningCompone
   const agents: AgentDaemon[] = [];
   const notes: string[] = noDocker === undefined ? [] : [noDocker];
   const cleanup = new Cleanup();
-  // Start the agents sequentially. Each starts a launch helper, whose cost is proportional to the heap size.
+  // Start the agents one after another. Each agent spawns a launch helper process, and the cost of spawning is proportional to
+  // the heap size.
   for (let index = 0; index < options.agents; index++) {
     const flags = readAgentFlags(options, index, noDocker === undefined, start.flags);
     const log = openComponentLog(`mesos-agent-${index + 1}`, flags, start);
@@ -36,11 +37,13 @@ export async function startAgents(start: ComponentStart): Promise<RunningCompone
     agents.push(agent);
     if (index === 0) notes.push(...flags.warnings, ...(agent.limitsWarning === undefined ? [] : [agent.limitsWarning]));
   }
-  // Write this only after the agents have started, because a second cluster in the same directory has been rejected by then.
+  // Write the flags only after the agents have started. A second cluster in the same directory fails before this point, so it
+  // cannot overwrite the file.
   try {
     writeFileSync(flagsFile(options.dir), JSON.stringify(start.flags));
   } catch {
-    // A full disk must not prevent the agents from restarting. `down` then falls back to the default flags.
+    // Ignore the error, because a full disk must not prevent the agents from restarting. Without the file, `mesolite down` uses
+    // the default flags.
   }
   return {
     ready: { urls: agents.map((agent) => agent.url), notes },

@@ -4,13 +4,16 @@ import type { Service } from "@mesolite/service/define-service";
 import { mapServices, type ServiceName, services } from "../services.ts";
 import { portOptionOf, type ServiceFlags } from "./up-options.ts";
 
-/** Flags whose meaning differs between daemons, and the daemon that gets them by default. The agent expects a file here, Marathon `user:password`. */
+/**
+ * Flags whose meaning differs between daemons, each with the daemon that gets it by default. For --http_credentials, the agent
+ * expects a file and Marathon expects `user:password`.
+ */
 const defaultOwners: Readonly<Record<string, ServiceName>> = { http_credentials: "marathon" };
 
 const useDir = "use --dir, which contains all files of the cluster";
 const loopback = "all daemons listen on 127.0.0.1 and are connected automatically; remove the flag";
 
-/** The flags that `up` sets itself, apart from ports, and what the user should do instead. */
+/** The flags that `up` sets itself, other than the port flags. Each maps to advice on what the user should do instead. */
 const reserved: Readonly<Record<string, string>> = {
   work_dir: useDir,
   runtime_dir: useDir,
@@ -33,9 +36,9 @@ const reserved: Readonly<Record<string, string>> = {
 const flagPattern = new RegExp(`^--(?:(${services.map(({ name }) => name).join("|")})\\.)?([^=]+)(=.*)?$`, "s");
 
 /**
- * Passes each flag to every daemon that has it, or to the one daemon that a prefix names, as in `--agent.name`.
+ * Passes each flag to every daemon that accepts it. A flag with a prefix, such as `--agent.name`, goes only to that daemon.
  * @param args `--name=value`, `--name value`, `--name`, `--no-name` or `--disable_name`
- * @throws StartError for a flag that no daemon has, or that `up` sets itself
+ * @throws StartError for a flag that no daemon accepts, or that `up` sets itself
  */
 export function assignFlags(args: readonly string[]): ServiceFlags {
   const assigned = mapServices((): string[] => []);
@@ -72,7 +75,7 @@ function specOf({ flags, flagSyntax }: Service, typed: string): FlagSpec | undef
   return flags.find((spec) => names.some((name) => spec.name === name || spec.alias?.includes(name)));
 }
 
-/** Returns what to do instead of a flag that `up` sets itself, or undefined for any other flag. */
+/** For a flag that `up` sets itself, returns advice on what to use instead. Returns undefined for any other flag. */
 function alternativeTo(flag: string): string | undefined {
   const portOptions = services.filter(({ up }) => up.portFlag === flag).map(({ name }) => portOptionOf(name));
   return portOptions.length > 0 ? `use ${portOptions.join(" or ")}` : reserved[flag];

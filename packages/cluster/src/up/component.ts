@@ -11,7 +11,7 @@ export interface RunningComponent {
   readonly failed: Promise<Failure>;
   /** The number of tasks that keep running after `stop`. */
   runningTasks?(): number;
-  /** Called when the master has started, to cut short a backoff. */
+  /** Called when the master has started, so that the component can connect without waiting for its backoff to expire. */
   onMasterStarted?(): void;
   stop(): Promise<void>;
 }
@@ -28,7 +28,7 @@ export async function startComponent(start: ComponentStart): Promise<RunningComp
   const { options } = start;
   const service = serviceNamed(start.service);
   const flags = readFlags(service, service.up.env(placeOf(options, service.name)), start.flags);
-  // Every daemon's table has the logging flags.
+  // The cast is safe because every daemon's flag table includes the logging flags.
   const log = openComponentLog(service.programs[0], flags as Flags & LogFlags, start);
   reportCrashes(service.programs[0], log, start);
   const daemon = await service.start(flags, log, overridesOf(options));
@@ -41,14 +41,20 @@ export function placeOf(options: UpOptions, service: ServiceName, index = 0): Up
   return { ...addressOf(options, service, index), dir, master: `${master.ip}:${master.port}` };
 }
 
-/** Accepts changes only from this cluster's own web pages, and only under its own host names. */
+/**
+ * Returns the overrides that restrict a daemon to the cluster's own host names, and that allow browsers to make changes only from
+ * the cluster's own web UI.
+ */
 export function overridesOf(options: UpOptions): StartOverrides {
   const addresses = allAddresses(options);
   const ports = addresses.map(({ port }) => port);
   return { guardOrigin: { hosts: [...new Set([...addresses.map(({ ip }) => ip), "localhost"])], ports: () => ports } };
 }
 
-/** Parses a daemon's flags. The settings of `up` take the place of the environment, so the user's flags override them. @throws StartError */
+/**
+ * Parses a daemon's flags. The settings of `up` are passed as environment variables, so the user's flags override them.
+ * @throws StartError
+ */
 export function readFlags<Table extends FlagTable>(
   service: Service<string, Table>,
   env: Readonly<Record<string, string>>,

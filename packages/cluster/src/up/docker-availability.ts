@@ -3,9 +3,9 @@ import { request } from "node:http";
 const timeoutMs = 1_000;
 
 /**
- * Checks whether a Docker Engine responds on a socket. `up` enables Docker only if it does, because the user did not explicitly
- * request it.
- * @returns undefined if it does, otherwise a warning for the user
+ * Checks whether a Docker Engine responds on a socket. `up` enables Docker only if an engine responds, because the user did not
+ * explicitly request Docker.
+ * @returns undefined if the engine responds, otherwise a warning for the user
  */
 export async function whyNoDocker(socketPath: string): Promise<string | undefined> {
   return new Promise((resolve) => {

@@ -27,7 +27,10 @@ async function tryListening(ip: string, port: number): Promise<NodeJS.ErrnoExcep
   return undefined;
 }
 
-/** A daemon reports only its own port. This lists all ports in use, so that the user can fix them in one attempt. */
+/**
+ * Extends an "address in use" error to list all ports that are in use, so that the user can fix them in one attempt. A daemon's
+ * own error names only its own port.
+ */
 export function withAllPorts(inUse: readonly string[], error: unknown): unknown {
   const isAboutPort = error instanceof StartError && error.code === "addressInUse" && inUse.length > 0;
   return isAboutPort ? new StartError(inUse.join("\n"), error.exitStatus, error.code) : error;

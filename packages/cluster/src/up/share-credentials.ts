@@ -6,9 +6,10 @@ import type { ServiceFlags } from "./up-options.ts";
 
 /**
  * Applies the master's --credentials to the whole `up` cluster. Agents accept the same credentials, and so does Marathon if the
- * master requires HTTP authentication. Agents and Marathon authenticate as principals from that file. Explicit flags for them
- * take precedence.
- * @param dir the directory for the agents' credential file, which must contain only one credential
+ * master requires HTTP authentication. Agents and Marathon also authenticate to the master as principals from that file. Flags
+ * that the user sets explicitly for agents or Marathon take precedence.
+ * @param dir the directory in which to write the agents' credential file. They need their own file, because it must contain only
+ * one credential
  */
 export function shareCredentials(flags: ServiceFlags, dir: string): ServiceFlags {
   const given = flags.master.findLast((arg) => /^--credentials=/i.test(arg));
@@ -36,8 +37,8 @@ export function shareCredentials(flags: ServiceFlags, dir: string): ServiceFlags
 }
 
 /**
- * Returns the credential with that principal name, or else the first. Returns undefined for an invalid file, which the master
- * reports.
+ * Returns the credential of the principal `name`, or the first credential if there is no such principal. Returns undefined if the
+ * file is invalid; the master reports that error.
  */
 function credentialOf(name: string, path: string): Credential | undefined {
   try {

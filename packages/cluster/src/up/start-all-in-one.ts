@@ -71,8 +71,8 @@ async function start(given: UpOptions, notify: (line: string) => void, cleanup: 
 }
 
 /**
- * Returns the requested number of agents, or more if agents from a previous run still have running tasks, which would otherwise
- * be orphaned.
+ * Returns the number of agents to start. This is more than requested if additional agents from a previous run still have running
+ * tasks, because those tasks would otherwise be orphaned.
  */
 async function agentsNeeded({ dir, agents }: UpOptions): Promise<number> {
   const agentDir = (count: number): string => `${dir}/agent-${count}`;

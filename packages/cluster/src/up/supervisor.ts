@@ -55,8 +55,8 @@ const defaultTiming: SupervisionTiming = {
 };
 
 /**
- * Limits the young generation of each thread's heap, which is three times as large by default. Three components with 4 MB each
- * use 50 MB less than with 16 MB, at the cost of slightly more frequent collections.
+ * Limits the young generation of each thread's heap. The default size is three times this limit. With three components, 4 MB each
+ * uses 50 MB less memory than 16 MB each, at the cost of slightly more frequent garbage collections.
  */
 const resourceLimits = { maxYoungGenerationSizeMb: 4 };
 
@@ -87,7 +87,7 @@ export class Supervisor<Ready> {
     this.#backoffMs = this.#timing.initialBackoffMs;
     this.#firstStart = firstStart();
     this.started = this.#firstStart.settled;
-    this.started.catch(() => {}); // Avoids an unhandled rejection while the caller is awaiting another supervisor.
+    this.started.catch(() => {}); // Avoids an unhandled rejection if this start fails while the caller is still awaiting another supervisor.
     const worker = this.#run();
     void (options.after ?? Promise.resolve()).then(
       () => send(worker, { kind: "start", lastExit: undefined }),
@@ -122,8 +122,8 @@ export class Supervisor<Ready> {
     const worker = new Worker(new URL(this.#options.program), {
       workerData: this.#options.data,
       resourceLimits,
-      // Otherwise an exiting thread closes every descriptor number that it has ever opened. Sockets have already closed theirs,
-      // and those numbers may now belong to another thread.
+      // If this were true, an exiting thread would close every file descriptor number that it has ever opened. Sockets have
+      // already closed their descriptors, and those numbers may now belong to another thread.
       trackUnmanagedFds: false,
     });
     this.#worker = worker;

@@ -19,7 +19,7 @@ port.on("message", (message: ToComponent) => {
   else void running?.then(stop);
 });
 
-/** Each thread loads only its own server, because code is most of the memory of an idle cluster. */
+/** Each thread loads only the code of its own server, because loaded code accounts for most of an idle cluster's memory. */
 async function load(): Promise<typeof startComponent> {
   if (data.service === "agent") return (await import("./agents-component.ts")).startAgents;
   await serviceNamed(data.service).up.afterMaster?.preload();

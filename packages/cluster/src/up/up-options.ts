@@ -1,6 +1,9 @@
 import { type ServiceName, services } from "../services.ts";
 
-/** `masterPort` and so on. `agentPort` is the port of the first agent, and further agents use the following ports. */
+/**
+ * One port per service, such as `masterPort`. `agentPort` is the port of the first agent, and each further agent uses the next
+ * higher port number.
+ */
 export type UpPorts = Readonly<Record<`${ServiceName}Port`, number>>;
 
 /** The options of `mesolite up`. They are sent to other threads, so they must be plain data. */
@@ -22,7 +25,7 @@ export const defaultUpOptions: UpOptions = {
   flags: [],
 };
 
-/** Each agent needs a loopback address and a port. */
+/** The maximum number of agents. Each agent needs a loopback address and a port. */
 export const maxUpAgents = 64;
 
 /** Returns the option of `up` that sets a service's port. */
@@ -51,7 +54,10 @@ export function allAddresses(options: UpOptions): readonly (Address & { readonly
 /** The command-line arguments of each service. */
 export type ServiceFlags = Readonly<Record<ServiceName, readonly string[]>>;
 
-/** The input of a component, which is the thread that runs one service. All agents share a thread: 64 heaps would cost 1 GB. */
+/**
+ * The data that is passed to a component's thread. A component runs one service. All agents share one thread, because 64 separate
+ * heaps would use 1 GB.
+ */
 export interface ComponentData {
   readonly service: ServiceName;
   readonly options: UpOptions;

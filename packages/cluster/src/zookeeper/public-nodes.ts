@@ -6,7 +6,10 @@ import { isZooKeeperError, parseZooKeeperAddress, permission, ZooKeeper } from "
 
 /** The paths of the nodes that a ZooKeeper client can access without credentials. */
 export interface PublicNodes {
-  /** Lists only state nodes, because clients must be able to read the election nodes to find the leader. */
+  /**
+   * The publicly readable state nodes. Election nodes are not listed, because clients must be able to read them to find the
+   * leader.
+   */
   readonly readable: readonly string[];
   readonly writable: readonly string[];
 }
@@ -28,7 +31,8 @@ export async function findPublicNodes(
   const { servers, path: base } = parsed.value;
   const places = daemon === "master" ? masterPaths : marathonPaths;
   const election = places.group === "" ? [base] : [base, `${base}/${places.group}`];
-  // ACLs are not inherited, so sample the children: `writes` for Mesolite's nodes and `apps` for those of Marathon itself.
+  // ZooKeeper ACLs are not inherited, so also check a sample of the children: `writes` represents Mesolite's nodes, and `apps`
+  // represents the nodes of the original Marathon.
   const state = ["", "/writes", "/apps"].map((below) => `${base}/${places.state}${below}`);
   const client = new ZooKeeper({ servers, path: "/", credentials: undefined }, { ...security, requestTimeoutMs: timeoutMs });
   try {

@@ -6,7 +6,10 @@ import { isOutOfSpace } from "@mesolite/base";
 import { type DiskLock, errorCode, LockHeldError } from "./disk.ts";
 import { socketLockHolder, takeSocketLock } from "./socket-lock.ts";
 
-/** A takeover takes microseconds, so a takeover marker older than this was left by a process that crashed. */
+/**
+ * The age at which a takeover marker counts as stale. Taking over a lock takes microseconds, so an older marker was left by a
+ * process that crashed.
+ */
 const takeoverStaleMs = 10_000;
 
 export interface LockTiming {
@@ -20,8 +23,8 @@ export interface LockTiming {
 const defaultTiming: LockTiming = { touchMs: 2_000, silentMs: 10_000 };
 
 /**
- * Locks a directory with a file, or on a full disk with a socket. Either way the lock is taken first and the other kind is checked afterwards,
- * so that two processes can't both succeed.
+ * Locks a directory with a lock file or, if the disk is full, with a socket lock. In both cases the process first takes its own
+ * kind of lock and then checks the other kind, so two processes cannot both succeed.
  */
 export async function lockDirectory(dir: string, timing = defaultTiming): Promise<DiskLock> {
   let lock: DiskLock;
@@ -37,7 +40,10 @@ export async function lockDirectory(dir: string, timing = defaultTiming): Promis
   throw new LockHeldError(join(dir, "lock"), holder);
 }
 
-/** Adds the lock file as soon as it can be written: processes in other containers and of earlier releases see only that. */
+/**
+ * Takes the socket lock, and adds the lock file as soon as the disk has space for it. Processes in other containers, and earlier
+ * releases, can see only the lock file.
+ */
 async function lockOnFullDisk(dir: string, timing: LockTiming): Promise<DiskLock> {
   const socket = await takeSocketLock(dir);
   try {
@@ -60,10 +66,12 @@ async function lockOnFullDisk(dir: string, timing: LockTiming): Promise<DiskLock
 }
 
 /**
- * Creates a lock file that identifies its holder by pid and start time, so that a crash needs no manual cleanup: the lock is
- * taken over if the holder has exited or its pid has been reused. (Node has no flock. Without /proc, a reused pid cannot be
- * detected and the lock is assumed to be held.) The pid of a holder in another container is meaningless here, so in that case the
- * file is watched until it is touched or the timeout expires.
+ * Creates a lock file that identifies its holder by pid and start time, because Node has no flock. A crash needs no manual
+ * cleanup: the lock is taken over if the holder has exited or its pid has been reused. Without /proc, a reused pid cannot be
+ * detected, and the lock is assumed to be held.
+ *
+ * The pid of a holder in another container cannot be checked. In that case this process watches the file until the holder touches
+ * it or the timeout expires.
  */
 async function takeFileLock(dir: string, timing: LockTiming): Promise<DiskLock> {
   const path = join(dir, "lock");
@@ -176,7 +184,10 @@ async function readHolder(path: string): Promise<Holder | undefined> {
   return { text, pid: /^\d+$/.test(pid) ? Number(pid) : 0, startTime: started, namespace };
 }
 
-/** Whether the holder was started since the last boot in another container, which has its own pid namespace. */
+/**
+ * Whether the holder runs in another container, which has its own pid namespace. A holder from before the last reboot does not
+ * count.
+ */
 async function isElsewhere({ startTime: theirs, namespace = "?" }: Holder): Promise<boolean> {
   const ours = await pidNamespace();
   if (ours === undefined || namespace === "?" || namespace === ours) return false;
@@ -218,8 +229,8 @@ async function isAlive(holder: Holder, path: string): Promise<boolean> {
 }
 
 /**
- * Whether a thread of this process holds the lock. A holder keeps the file open, and Node closes a thread's files whenever the
- * thread exits. Returns true without /proc.
+ * Whether a thread of this process holds the lock. This checks for an open descriptor, because a holder keeps the lock file open
+ * and Node closes a thread's files when the thread exits. Returns true if /proc is unavailable.
  */
 async function isOpenHere(path: string): Promise<boolean> {
   const lock = await stat(path).catch(() => undefined);

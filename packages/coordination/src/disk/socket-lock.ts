@@ -1,6 +1,7 @@
 /**
- * A directory lock that needs no disk space: a listening socket in Linux's abstract namespace, which the kernel releases when its process
- * exits. It only excludes processes in the same network namespace, so it stands in for the lock file only while that can't be written.
+ * A directory lock that needs no disk space. It is a listening socket in Linux's abstract namespace, which the kernel releases
+ * when the process exits. The lock excludes only processes in the same network namespace, so it is used only while the lock file
+ * cannot be written.
  */
 import { createHash } from "node:crypto";
 import { once } from "node:events";
@@ -8,7 +9,7 @@ import { realpath, stat } from "node:fs/promises";
 import { connect, createServer } from "node:net";
 import { type DiskLock, errorCode, LockHeldError } from "./disk.ts";
 
-/** How long the holder has to send its pid. A stopped process never does, and still holds the lock. */
+/** How long to wait for the holder to send its pid. A suspended process never sends it, but still holds the lock. */
 const pidTimeoutMs = 1_000;
 
 /** @throws LockHeldError */

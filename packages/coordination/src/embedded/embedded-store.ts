@@ -10,7 +10,10 @@ export interface EmbeddedStoreOptions {
   readonly disk: Disk;
   /** A directory that only this store uses. It is created if necessary. */
   readonly dir: string;
-  /** The log is compacted when it reaches both this size and twice the size of the data at the last compaction. Default 4 MiB. */
+  /**
+   * The minimum log size for a compaction. The log must also be at least twice as large as the data was at the last compaction.
+   * Default 4 MiB.
+   */
   readonly compactAtBytes?: number;
   /** The size of each of the two reserve files. Default 2 MiB. */
   readonly reserveFileBytes?: number;
@@ -23,13 +26,14 @@ export interface ReservingStore extends Store {
   readonly reserve: Readonly<Pick<Reserve, "fileBytes" | "isComplete" | "refill">>;
 }
 
-/** Commits that queue up during a sync are written as one frame of at most this size (group commit). */
+/** The maximum size of a group commit. Commits that queue up during a sync are written together as one frame. */
 const maxGroupBytes = 16 * 2 ** 20;
 
 /**
  * Opens a store on the local disk: an append-only log with one checksummed frame per sync, plus periodic snapshots. A commit
- * resolves when fdatasync has returned. On opening, a torn last frame is dropped, and corruption before it is an error. The store
- * keeps no data in memory after `load`, because the daemon has its own copy; compaction rereads the files.
+ * resolves when fdatasync has returned. When the store is opened, a partly written (torn) last frame is dropped, but corruption
+ * in an earlier frame is an error. The store keeps no data in memory after `load`, because the daemon has its own copy.
+ * Compaction rereads the files instead.
  * @throws StoreError "locked" (with path and pid), "corrupt" (with file and offset), "full" or "io"
  */
 export async function openEmbeddedStore(options: EmbeddedStoreOptions): Promise<ReservingStore> {
@@ -54,7 +58,10 @@ export async function openEmbeddedStore(options: EmbeddedStoreOptions): Promise<
   }
 }
 
-/** A log that came from the reserve keeps its unused space across a restart, because the disk may still be full. */
+/**
+ * Returns the preallocated size of a log that was created from a reserve file, or 0 for an ordinary log. Such a log keeps its
+ * unused space across a restart, because the disk may still be full.
+ */
 function allocatedBytesOf({ logBytes, logFileBytes }: Recovered, { fileBytes }: Reserve): number {
   return logBytes <= fileBytes && logFileBytes >= fileBytes ? fileBytes : 0;
 }
@@ -86,7 +93,10 @@ class EmbeddedStore implements ReservingStore {
   #postponedUntilBytes = 0;
   /** Set after a failed write: the file may have bytes beyond #logBytes, which must be removed before the next write. */
   #tailIsDirty: boolean;
-  /** The file size if the log came from the reserve, otherwise 0. This range is overwritten in place and never truncated. */
+  /**
+   * The file size if the log was created from a reserve file, otherwise 0. These preallocated bytes are overwritten in place and
+   * never truncated.
+   */
   #allocatedBytes: number;
   /** Whether the log's directory entry still needs to be synced. */
   #directoryIsDirty = false;
@@ -191,7 +201,7 @@ class EmbeddedStore implements ReservingStore {
     this.#tailIsDirty = false;
   }
 
-  /** A log that is followed by another one must end with its last frame. */
+  /** Truncates the log after its last frame and syncs it. Only the newest log may have extra bytes after its last frame. */
   async #sealLog(): Promise<void> {
     this.#allocatedBytes = 0;
     await this.#log.truncate(this.#logBytes);
@@ -201,7 +211,7 @@ class EmbeddedStore implements ReservingStore {
   /** @returns false when the reserve has no room for the frame */
   async #switchToReserve(frameBytes: number): Promise<boolean> {
     if (frameBytes > this.reserve.fileBytes || this.#directoryIsDirty) return false;
-    await this.#compacting; // Compaction removes files that a rewrite reads.
+    await this.#compacting; // Wait for compaction, because it removes files that the reserve reads when it rewrites the log.
     const isReserveLog = this.#allocatedBytes > 0;
     await this.#dropTail();
     const taken = await this.reserve.takeLog(
@@ -220,8 +230,8 @@ class EmbeddedStore implements ReservingStore {
   }
 
   /**
-   * Also rejects the commits queued behind the failed one, which may depend on it, so that commits are never applied out of
-   * order.
+   * Rejects the failed commits and all commits queued behind them. The queued commits may depend on the failed ones, and commits
+   * must never be applied out of order.
    */
   #rejectAll(group: readonly Pending[], cause: unknown): void {
     const error = toStoreError(cause, this.#dir);
@@ -275,7 +285,7 @@ class EmbeddedStore implements ReservingStore {
       const { fault, message } = toStoreError(error, this.#dir);
       if (fault === "corrupt")
         this.#warn(`${message}; new commits are still durable, but the store will fail to open after a restart`);
-      // The logs still have all the data. Retry when the new log has grown to this size.
+      // The snapshot failed, but the logs still have all the data. Retry when the new log has grown to this size.
       this.#postponedUntilBytes = 2 * Math.max(this.#compactAtBytes, this.#dataBytes);
     }
     this.#compacting = undefined;

@@ -14,7 +14,7 @@ export const frameHeaderBytes = 16;
 const magic = 0x4c534d01; // "\x01MSL"
 const deleted = 0xffffffff;
 
-/** Larger frames are never written, so a larger length indicates corruption. */
+/** The maximum payload size of a frame. Larger frames are never written, so a larger length indicates corruption. */
 export const maxPayloadBytes = 0x7fff_0000;
 
 const encoder = new TextEncoder();

@@ -19,7 +19,10 @@ export interface Recovered {
   readonly leftovers: readonly string[];
 }
 
-/** Reading yields to the event loop after this many bytes (a few milliseconds of work), so that the daemon stays responsive. */
+/**
+ * The number of bytes to read before yielding to the event loop, so that the daemon stays responsive. It amounts to a few
+ * milliseconds of work.
+ */
 const sliceBytes = 256 * 1024;
 
 /**
@@ -46,7 +49,8 @@ export async function readGenerations(disk: Disk, dir: string, before = Infinity
     const bytes = (await disk.readFile(`${dir}/${logName(generation)}`)) ?? new Uint8Array();
     // An empty log comes from a failed rotation or has no commits yet, so the last write is in an earlier log.
     if (bytes.length === 0) continue;
-    // A later log is only written after the previous one is fully synced, so this cannot be a torn tail.
+    // The previous log has a damaged tail. That cannot be a torn write, because a new log is written only after the previous one
+    // is fully synced.
     if (tail.logBytes < tail.fileBytes) throw damaged(`${dir}/${logName(tail.generation)}`, tail.logBytes);
     tail = await replayLog(`${dir}/${logName(generation)}`, generation, bytes, tail.nextSequence, contents);
   }

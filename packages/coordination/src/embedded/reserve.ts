@@ -1,10 +1,11 @@
 /**
- * Disk space that the embedded store sets aside so that it can still commit when the disk is full: two files of a fixed size. The space is
- * never released in order to be used, because another process could take it first. Instead, a reserve file is renamed to become the log and
- * is overwritten in place. Readers, also those of earlier releases, ignore the zeros after a log's last frame.
+ * Disk space that the embedded store sets aside so that it can still commit when the disk is full. The reserve consists of two
+ * files of a fixed size. The store never frees this space in order to use it, because another process could take the space first.
+ * Instead, a reserve file is renamed to become the log and is overwritten in place. Readers ignore the zeros after a log's last
+ * frame, and so do earlier releases.
  *
- * When that log is full too, its net changes are written to the second file, and the two files swap names. The store can therefore commit
- * indefinitely, as long as the data that changed since the disk became full fits into one file.
+ * When that log is full too, the latest value of each key in it is written to the second file, and the two files swap names. The
+ * store can therefore commit indefinitely, as long as the data that has changed since the disk became full fits into one file.
  */
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import type { Put } from "../interfaces.ts";
@@ -13,7 +14,10 @@ import { logName, readFrames, readGenerations, snapshotName } from "./read-gener
 
 const names = ["reserve.0", "reserve.1"];
 
-/** A rewritten log must leave this share of its file free. Otherwise it would be rewritten after every few commits. */
+/**
+ * The fraction of a reserve file that must be free after the log has been rewritten into it. With less free space, the log would
+ * be rewritten after every few commits.
+ */
 const minFreeShare = 0.25;
 
 /** A reserve file that has become the store's log. Its new name is durable only after the next `syncDir`. */
@@ -91,7 +95,8 @@ export class Reserve {
     const logPath = `${this.#dir}/${logName(generation)}`;
     const net = await this.#netChanges(logPath, generation);
     if (!net || net.frame.length + frameBytes > (1 - minFreeShare) * this.fileBytes) return undefined;
-    // A second name keeps the old log's blocks allocated. It is never opened: until the rename is durable, it is the log.
+    // Hard-link the old log, so that its blocks stay allocated when the rename replaces it. Do not open that link: until the
+    // rename is durable, the file is still the log.
     const recycled = `${this.#dir}/recycled.draft`;
     await this.#disk.remove(recycled);
     await this.#disk.link(logPath, recycled).catch(() => {});
@@ -100,14 +105,15 @@ export class Reserve {
       await this.#disk.syncDir(this.#dir);
       await this.#disk.rename(recycled, path);
     } catch {
-      // The new log is in place either way. The reserve lacks a file until it is refilled.
+      // Ignore the error, because the new log is already in place. The reserve is one file short until it is refilled.
     }
     return { file, generation, logBytes: net.frame.length, nextSequence: net.sequence + 1 };
   }
 
-  /** One frame with the last write of each key in the log, without deletions of keys that no older file has. */
+  /** Builds one frame that holds the last write of each key in the log. A deletion is omitted if no older file has that key. */
   async #netChanges(logPath: string, generation: number): Promise<{ frame: Uint8Array; sequence: number } | undefined> {
-    // A log that has a snapshot of its own generation is an ordinary log, and the older files have been removed.
+    // If a snapshot of the log's generation exists, this is an ordinary log and not one from the reserve, and the older files
+    // have been removed.
     if ((await this.#disk.list(this.#dir)).includes(snapshotName(generation))) return undefined;
     const older = (await readGenerations(this.#disk, this.#dir, generation)).contents;
     const bytes = (await this.#disk.readFile(logPath)) ?? new Uint8Array();
@@ -120,7 +126,7 @@ export class Reserve {
         else changes.delete(put.key);
       }
     });
-    // Anything after the last frame is damage, which a rewrite would hide.
+    // Nonzero bytes after the last frame mean that the log is damaged. Do not rewrite it, because that would hide the damage.
     if (bytes.subarray(endOffset).some((byte) => byte !== 0)) return undefined;
     return { frame: encodeFrame(first.sequence, [...changes.values()]), sequence: first.sequence };
   }
@@ -136,7 +142,10 @@ export class Reserve {
     }
   }
 
-  /** Writes `content`, then zeros up to the fixed size. A recycled file still holds its old frames. */
+  /**
+   * Writes `content` and pads it with zeros up to the fixed size. The zeros erase the old frames that a recycled file still
+   * holds.
+   */
   async #overwrite(path: string, content: Uint8Array): Promise<DiskFile> {
     const padded = new Uint8Array(this.fileBytes);
     padded.set(content);
@@ -158,7 +167,7 @@ export class Reserve {
     return names.filter((name) => found.includes(name));
   }
 
-  /** A refill must not replace a file that is about to become the log. */
+  /** Runs one operation at a time, so that a refill cannot replace a file that is about to become the log. */
   #exclusively<T>(operation: () => Promise<T>): Promise<T> {
     const result = this.#queue.then(operation);
     this.#queue = result.catch(() => {});

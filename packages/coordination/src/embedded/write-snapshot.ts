@@ -3,11 +3,12 @@ import type { Put } from "../interfaces.ts";
 import { encodeFrame } from "./frame.ts";
 import { snapshotName } from "./read-generations.ts";
 
-/** The number of bytes to write between turns of the event loop. */
+/** The number of bytes to write before yielding to the event loop. */
 const sliceBytes = 256 * 1024;
 
 /**
- * Writes the snapshot that precedes log `generation`, then removes the files it replaces. Commits to that log continue meanwhile.
+ * Writes the snapshot that precedes log `generation`, then removes the files that the snapshot replaces. Commits to that log
+ * continue in the meantime.
  */
 export async function writeSnapshot(
   disk: Disk,

@@ -11,8 +11,8 @@ const rejectedRetryMs = 10_000;
 const transientRetryMs = 1_000;
 
 /**
- * One attempt to become the leader. It continues across session expirations until it wins, and is finished once it loses
- * leadership.
+ * One attempt to become the leader. The attempt continues across session expirations until it wins the election, and ends when
+ * leadership is lost.
  */
 export class Candidacy {
   readonly #options: RegistrationOptions;
@@ -69,7 +69,7 @@ export class Candidacy {
     if (this.#client) await withdraw(this.#options, this.#client);
   }
 
-  /** Runs one round per session until the candidate steps down. */
+  /** Registers and competes once per ZooKeeper session, until the candidate steps down. */
   async #run(onRegistered: () => void, refused: (error: Error) => boolean): Promise<void> {
     const { sessions, group } = this.#options;
     while (!this.#isStopped && !sessions.closed) {
@@ -97,8 +97,8 @@ export class Candidacy {
   }
 
   /**
-   * Resolves when the candidacy stops, or when the node disappears before it has led, in which case the caller creates a new one.
-   * Rejects when the session ends.
+   * Competes for leadership with one node. Resolves when the candidacy stops. Also resolves if the node disappears before the
+   * candidate has become the leader, in which case the caller creates a new node. Rejects when the session ends.
    */
   async #compete(registration: Registration): Promise<void> {
     const { client, name } = registration;
@@ -107,7 +107,8 @@ export class Candidacy {
     if (this.#isStopped) return;
     this.#registration = registration;
     const stopRisk = client.onSessionAtRisk(() => this.#leading && this.#stepDown());
-    // A candidate that is first in line cannot lead while its session is at risk, so check again after reconnecting.
+    // The first candidate in line must not lead while it is disconnected, because its session may expire. Check again after
+    // reconnecting.
     const stopState = client.onState((state) => state.kind === "connected" && watch.refresh());
     try {
       await watch.run(async (candidates) => {

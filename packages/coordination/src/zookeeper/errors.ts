@@ -1,6 +1,6 @@
 import { isZooKeeperError, type ZooKeeperErrorCode } from "@mesolite/zookeeper";
 
-/** The request was not applied, or was only a read, so a retry is safe and may succeed. */
+/** The errors after which a retry is safe and may succeed, because the request was not applied or was only a read. */
 const retryable: readonly ZooKeeperErrorCode[] = [
   "ConnectionLoss",
   "NotSent",
@@ -31,7 +31,7 @@ export function isSessionEnd(error: unknown): boolean {
   return isZooKeeperError(error, ...sessionEnded);
 }
 
-/** Whether the error can go away without an operator, unlike a rejection by an ACL, a quota or a size limit. */
+/** Whether the error can go away without operator action. A rejection because of an ACL, a quota or a size limit cannot. */
 export function isTransient(error: unknown): boolean {
   return isZooKeeperError(error, ...retryable, ...serverFailed, "OutcomeUnknown", "SessionExpired", "UnknownSession", "Closed");
 }

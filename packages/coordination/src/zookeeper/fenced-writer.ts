@@ -13,17 +13,20 @@ export interface FencedWriterOptions {
   readonly root: string;
   /** Path of the leader's node. */
   readonly node: string;
-  /** Returns the node that this process currently leads with. It differs from `node`, or is undefined, once this term is over. */
+  /**
+   * Returns the path of this process's election node while it is the leader. Once the leadership that `node` belongs to is lost,
+   * the result is undefined or a different path.
+   */
   readonly fence: () => string | undefined;
 }
 
 const retryDelayMs = 50;
 
 /**
- * Writes each multi exactly once, and only while this process is the leader. Every multi checks that the leader's node exists, so
- * a process that does not yet know it was deposed cannot change anything. Every multi also updates `<root>/writes` conditionally
- * on its version, so a multi that is resent after an unknown outcome is applied at most once, whenever it arrives. Writes must
- * not overlap.
+ * Applies each multi (ZooKeeper transaction) exactly once, and only while this process is the leader. Every multi checks that the
+ * leader's node exists, so a process that has lost leadership without noticing cannot change anything. Every multi also updates
+ * `<root>/writes`, on the condition that its version is unchanged. A multi that is resent after an unknown outcome is therefore
+ * applied at most once, no matter when it arrives. Callers must not start a write while another is in progress.
  */
 export class FencedWriter {
   readonly #options: FencedWriterOptions;
@@ -37,7 +40,7 @@ export class FencedWriter {
     this.#writes = writesPath(options.root);
   }
 
-  /** Reads the version that the previous writer left. Call it after a sync. */
+  /** Reads the version of the `writes` node, as left by the previous leader. Call this after a ZooKeeper sync. */
   async start(): Promise<void> {
     const { client, sessions } = this.#options;
     const { data, stat } = await this.retry(() => client.getData(this.#writes));
@@ -50,7 +53,10 @@ export class FencedWriter {
     return this.#isPrivate;
   }
 
-  /** If a quota is exceeded, the next write records the flag instead, because a leader must be able to start and delete data. */
+  /**
+   * Records in the `writes` node whether all nodes are private. A quota error is ignored, because a leader must be able to start
+   * and delete data even over quota. The next write then records the flag.
+   */
   async recordPrivate(isPrivate: boolean): Promise<void> {
     this.#isPrivate = isPrivate;
     await this.write([]).catch((error: unknown) => {
@@ -69,7 +75,7 @@ export class FencedWriter {
           { kind: "check", path: node },
           { kind: "setData", path: this.#writes, data: mark, version: this.#version },
         ];
-        // Use half the session timeout, so that a deposed leader finds out in time.
+        // Time out after half the session timeout, so that this process notices in time if it has lost leadership.
         const [, written] = await client.multi([...guard, ...changes], { timeoutMs: sessions.sessionTimeoutMs / 2 });
         if (written?.kind === "setData") this.#version = written.stat.version;
         return;

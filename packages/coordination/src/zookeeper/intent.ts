@@ -8,8 +8,9 @@ const inflate = promisify(inflateRaw);
 const deleted = 0xffff_ffff;
 
 /**
- * Encodes a commit as the parts of an intent. Each put is the key length (u32, big-endian), the key, the value length (u32; all
- * ones for a deletion) and the value. The result is deflated.
+ * Encodes a commit as the parts of an intent, which is a stored copy of a commit that is too large for one multi. Each put
+ * consists of the key length (u32, big-endian), the key, the value length (u32; 0xffffffff for a deletion) and the value. The
+ * result is compressed with deflate.
  */
 export async function encodeIntent(puts: readonly Put[]): Promise<Uint8Array[]> {
   const pieces = puts.flatMap(({ key, value }) => {

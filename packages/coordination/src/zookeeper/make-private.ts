@@ -4,10 +4,10 @@ import { pooled } from "./pooled.ts";
 import { writesPath, zkStoreNames } from "./store-layout.ts";
 
 /**
- * Removes `world:anyone` from the ACLs of a store's nodes, which earlier releases and leaders without a password created.
- * ZooKeeper's ACLs are not inherited, so every node is visited, unless the last writer recorded that all of them are private.
- * The original Marathon may have its nodes below the same root. Those nodes, and in that case the root, are left unchanged so
- * that it can run again.
+ * Removes `world:anyone` from the ACLs of a store's nodes. Earlier releases, and leaders without a password, created nodes with
+ * that entry. ZooKeeper ACLs are not inherited, so every node is visited, unless the last writer recorded that all nodes are
+ * private. If the original Marathon has nodes below the same root, those nodes and the root are left unchanged, so that the
+ * original Marathon can still be started.
  * @returns the nodes that stay public because this user lacks the admin permission on them
  */
 export async function makePrivate(writer: FencedWriter, client: ZooKeeper, root: string): Promise<readonly string[]> {
@@ -28,7 +28,8 @@ export async function makePrivate(writer: FencedWriter, client: ZooKeeper, root:
 
   const names = await writer.retry(() => client.getChildren(root));
   if (names.every((name) => zkStoreNames.has(name))) await restrict(root);
-  // A public `writes` node contradicts the record in it. Revoke the record first, in case this pass is interrupted.
+  // If the `writes` node is itself public, its flag that all nodes are private is wrong. Clear the flag first, in case this pass
+  // is interrupted.
   if (writer.isPrivate) {
     const { acl } = await writer.retry(() => client.getAcl(writesPath(root)));
     if (!acl.some(isPublic)) return denied;
@@ -50,7 +51,10 @@ function isPublic({ scheme }: Acl): boolean {
   return scheme === "world";
 }
 
-/** Keeps the entries for named users. If this user may have relied on the public entry, adds one for this user. */
+/**
+ * Removes the public entry from an ACL and keeps the entries for named users. Adds an entry for this daemon's user if its access
+ * may have depended on the public entry.
+ */
 function withoutPublic(acl: readonly Acl[]): readonly Acl[] {
   const named = acl.filter((entry) => !isPublic(entry));
   const wasOnlyReadable = acl.filter(isPublic).every(({ permissions }) => permissions === permission.read);

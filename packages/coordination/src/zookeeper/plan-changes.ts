@@ -20,7 +20,7 @@ export interface PlanOptions {
 
 export interface Plan {
   readonly changes: readonly ChangeRequest[];
-  /** The updates to the known nodes once the changes are applied. Undefined means that the key is deleted. */
+  /** The updates to make to `KnownNodes` after the changes have been applied. Undefined means that the key is deleted. */
   readonly after: ReadonlyMap<string, number | undefined>;
 }
 

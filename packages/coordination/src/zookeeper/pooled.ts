@@ -1,12 +1,15 @@
 import type { ZooKeeper } from "@mesolite/zookeeper";
 
-/** Enough to hide the round trip, and few enough to hold large values in memory. */
+/**
+ * The maximum number of concurrent requests. It is high enough to hide the round-trip time, and low enough that the responses fit
+ * in memory even if the values are large.
+ */
 const maxWidth = 500;
 
 /**
- * Runs `work` on all items, as many at a time as the client can send without queueing them: on a slow server, queued requests would miss
- * their deadlines and delay the session's other requests. Returns the results in the order of the items.
- * Rejects with the first failure, and starts no more work after it.
+ * Runs `work` on all items concurrently and returns the results in the order of the items. Concurrency is limited to what the
+ * client can send without queueing, because on a slow server queued requests would miss their deadlines and delay the session's
+ * other requests. Rejects with the first failure, and starts no more work after that.
  */
 export function pooled<T, R>(
   items: readonly T[],

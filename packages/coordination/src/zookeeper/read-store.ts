@@ -8,10 +8,10 @@ import { decodeValue } from "./stored-value.ts";
 import type { KnownNodes } from "./plan-changes.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
 
-/** Small enough that a ping does not wait long behind one multi on a busy server. */
+/** The number of nodes per multi. It is small, so that a ping does not wait long behind a multi on a busy server. */
 const nodesPerMulti = 32;
 
-/** Creates the nodes that every store has. They hold no state, so the write needs no fence. */
+/** Creates the nodes that every store has. They hold no state, so the write needs no leadership check. */
 export async function createLayout(writer: FencedWriter, client: ZooKeeper, root: string, sessions: ZkSessions): Promise<void> {
   const acl = sessions.storeAcl;
   await writer.retry(() => client.ensurePath(posix.dirname(root), { acl: sessions.acl }));

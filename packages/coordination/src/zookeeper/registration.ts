@@ -38,8 +38,8 @@ export async function register(options: RegistrationOptions, client: ZooKeeper, 
 }
 
 /**
- * Deletes all of this session's nodes in the group. Never rejects. Resolves once the nodes are known to be gone, at the latest
- * when the session ends, so it waits as long as no server is reachable.
+ * Deletes all of this session's nodes in the group. Never rejects. Resolves once the nodes are known to be gone, which is at the
+ * latest when the session ends. While no server is reachable, the promise stays pending.
  */
 export async function withdraw(options: RegistrationOptions, client: ZooKeeper): Promise<void> {
   try {

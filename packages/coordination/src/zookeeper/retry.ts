@@ -8,7 +8,7 @@ const retryDelayMs = 50;
 /**
  * Retries after connection loss and similar errors, until there is a response or an error that is not retryable (including the
  * end of the session).
- * @param timeoutMs no attempt starts later than this; the last error is thrown instead
+ * @param timeoutMs after this time, the last error is thrown instead of starting another attempt
  */
 export async function withRetry<T>(request: () => Promise<T>, timeoutMs = Infinity): Promise<T> {
   const deadlineMs = performance.now() + timeoutMs;

@@ -11,12 +11,15 @@ export const bucketNames: readonly string[] = Array.from({ length: 256 }, (_, i)
 export const zkStoreNames: ReadonlySet<string> = new Set(["writes", "intent", ...bucketNames]);
 
 /**
- * The suffix of the data in `writes` while the store has no public nodes. A writer that creates public nodes overwrites the data
- * without it.
+ * The suffix that is added to the data of the `writes` node while the store has no public nodes. A writer that creates public
+ * nodes omits the suffix.
  */
 export const privateMark = " private";
 
-/** The size limit for one request. A server accepts 1,048,575 bytes by default, and adds some overhead when it writes its log. */
+/**
+ * The size limit for one request. It leaves a margin below the 1,048,575 bytes that a server accepts by default, because the
+ * server adds overhead when it writes the request to its log.
+ */
 export const maxMultiBytes = 900_000;
 export const maxMultiChanges = 1000;
 /** The maximum data size of one node. */

@@ -6,9 +6,9 @@ import { maxPartBytes } from "./store-layout.ts";
 const deflate = promisify(deflateRaw);
 const inflate = promisify(inflateRaw);
 
-/** Smaller values are not compressed, because inflating them would slow down loading for little gain. */
+/** The size from which values are compressed. For smaller values, decompression would slow down loading for little gain. */
 const deflateFromBytes = 64 * 1024;
-/** The store is not meant for large files. */
+/** The maximum size of a value. The store is not meant for large files. */
 const maxValueBytes = 64 * 2 ** 20;
 
 /** The first byte of a node's data identifies the encoding of the rest. */

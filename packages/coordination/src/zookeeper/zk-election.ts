@@ -14,7 +14,7 @@ export interface ZkElectionOptions {
 }
 
 /**
- * `contend` and `resign` wait this long for ZooKeeper and then continue in the background, so that a daemon can start and stop
+ * How long `contend` and `resign` wait for ZooKeeper before they continue in the background. This lets a daemon start and stop
  * while ZooKeeper is down.
  */
 const waitTimeoutMs = 2_000;
@@ -23,7 +23,10 @@ const waitTimeoutMs = 2_000;
 export class ZkElection implements Election {
   readonly #options: { readonly sessions: ZkSessions; readonly group: string; readonly label: string };
   #candidacy: Candidacy | undefined;
-  /** Resolves when the previous candidacy's node is deleted. The next candidacy waits for that before it creates its own. */
+  /**
+   * Resolves when the previous candidacy's node is deleted. The next candidacy waits for this promise before it creates its own
+   * node.
+   */
   #leaving: Promise<void> = Promise.resolve();
 
   /** @throws StoreError "io" if the group would be ZooKeeper's root, which means that the address needs a path */
@@ -57,15 +60,16 @@ export class ZkElection implements Election {
   }
 
   /**
-   * Returns the path of this process's node while it is the leader. Writes use the node as a fence by checking that it exists.
+   * Returns the path of this process's election node while the process is the leader. Every store write checks that this node
+   * exists, which fences off former leaders.
    */
   electionNode(): string | undefined {
     return this.#candidacy?.leadingNode();
   }
 
   /**
-   * Resolves when the candidate's node is deleted, or after 2 s if ZooKeeper is unreachable, in which case it is deleted as soon
-   * as possible.
+   * Resolves when the candidate's node is deleted. If ZooKeeper is unreachable, resolves after 2 s, and the node is deleted
+   * later, as soon as possible.
    */
   async resign(): Promise<void> {
     const gone = this.#candidacy;

@@ -32,18 +32,18 @@ const maxRecentMessages = 100;
 const authRetryMs = 5_000;
 
 /**
- * Maintains a daemon's session with an ensemble, and starts a new one whenever it ends. The clients are not chrooted to the path
- * of the address: see {@link path}.
+ * Maintains a daemon's session with a ZooKeeper ensemble, and starts a new session whenever the current one ends. The clients are
+ * not chrooted to the path in the zk:// address: see {@link path}.
  */
 export class ZkSessions {
-  /** The path of the address, or "/" if it has none. */
+  /** The path in the zk:// address, or "/" if the address has none. */
   readonly path: string;
   /**
-   * The ACL for election nodes. With credentials, any client may read them and only this user may change them. Otherwise they are
-   * open.
+   * The ACL for election nodes. With credentials, any client may read the nodes and only this user may change them. Without
+   * credentials, any client has full access.
    */
   readonly acl: readonly Acl[];
-  /** The ACL for store nodes. With credentials, only this user has access. Otherwise they are open. */
+  /** The ACL for store nodes. With credentials, only this user has access. Without credentials, any client has full access. */
   readonly storeAcl: readonly Acl[];
   /** The daemon's ZooKeeper user, or undefined if it does not authenticate. */
   readonly user: string | undefined;
@@ -134,7 +134,7 @@ export class ZkSessions {
       this.#log("the ZooKeeper session has expired; starting a new session");
       this.#renewTimer = setTimeout(() => this.#renew(), 0);
     }
-    // One of the client's users closed it.
+    // Other code that shares this client has closed it, so start a new session.
     if (state.kind === "closed") this.#renewTimer = setTimeout(() => this.#renew(), 0);
     if (state.kind === "authFailed") {
       this.logThrottled(`ZooKeeper ${state.why} (user "${this.user ?? ""}"); retrying every 5 s`);

@@ -25,12 +25,13 @@ export interface ZkStoreOptions {
   readonly fence: () => string | undefined;
 }
 
-/** The stores that are open in this process. The fence excludes other processes. */
+/** The roots of the stores that are open in this process. Other processes are kept out by the leadership check on each write. */
 const openRoots = new WeakMap<ZkSessions, Set<string>>();
 
 /**
- * Opens the leader's store for one term. A commit that fits into one multi (1000 changes, 900 KB) is atomic by itself. A larger
- * commit is first written in full as an intent and then applied, so that the next load can complete it after a crash.
+ * Opens the store for as long as this process remains the leader. A commit that fits into one multi (1000 changes, 900 KB) is
+ * atomic by itself. A larger commit is first stored in full as an "intent" and then applied, so that the next load can complete
+ * the commit after a crash.
  * @throws StoreError "fenced" if `fence` reports that this process is not the leader, "locked" if this process already has the
  * store open
  */
@@ -63,7 +64,9 @@ interface StoreDeps {
   readonly onClosed: () => void;
 }
 
-/** How often a write is retried when our nodes were changed externally, for example by hand. */
+/**
+ * The maximum number of retries for a write that conflicts with an external change to the store's nodes, such as a manual edit.
+ */
 const maxConflicts = 3;
 
 class ZkStore implements Store {
@@ -127,7 +130,7 @@ class ZkStore implements Store {
   }
 
   async #flushAll(): Promise<void> {
-    // Commits made in the same turn share a multi.
+    // Yield once, so that commits made in the same tick share a multi.
     await Promise.resolve();
     while (this.#queue.length > 0) {
       const batch: Pending[] = [];
@@ -187,7 +190,10 @@ class ZkStore implements Store {
     return planChanges(puts, { root: this.#deps.root, acl: this.#deps.sessions.storeAcl, known: this.#known });
   }
 
-  /** Applies the puts in one multi if they fit. Otherwise it uses several, and the caller must have written an intent. */
+  /**
+   * Applies the puts in one multi if they fit. Otherwise uses several multis, in which case the caller must have written an
+   * intent first.
+   */
   async #apply(puts: readonly EncodedPut[]): Promise<void> {
     for (let conflicts = 0; ; conflicts++) {
       const { changes, after } = this.#plan(puts);
@@ -217,7 +223,7 @@ class ZkStore implements Store {
     });
   }
 
-  // Writes the commit as an intent. The last write, of the part count, marks the intent as complete.
+  // Writes the commit as an intent. The part count is written last and marks the intent as complete.
 
   async #writeIntent(puts: readonly Put[]): Promise<void> {
     const { sessions, writer } = this.#deps;
@@ -248,8 +254,9 @@ class ZkStore implements Store {
   }
 
   /**
-   * Applies a complete intent that may have been only partly applied. This must happen before anything is read, because a partial
-   * commit may be unreadable. An incomplete intent was never acknowledged, so it is deleted.
+   * Finishes applying an intent that was fully written but may have been only partly applied. This must happen before anything is
+   * read, because a partly applied commit may be unreadable. An intent that was not fully written is deleted, because its commit
+   * was never acknowledged.
    */
   async #recoverIntent(): Promise<void> {
     const { client, writer } = this.#deps;

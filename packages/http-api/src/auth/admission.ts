@@ -68,7 +68,10 @@ export function admit(config: AuthConfig, realm: Realm, authorization: string | 
   return readOperator === undefined ? rejected : admitPrincipal(readOperator(token));
 }
 
-/** In a realm that accepts both kinds of token, the unverified claims decide which kind to check for. */
+/**
+ * Whether a token claims to be an executor token. The claims are not verified yet: they only select how to verify the token in a
+ * realm that accepts both executor and operator tokens.
+ */
 function isExecutorToken(token: string): boolean {
   const parsed = parseToken(token);
   return parsed.ok && areExecutorClaims(parsed.value.claims);
@@ -94,7 +97,7 @@ function logIn({ secrets, principalOf }: AuthConfig, authorization: string | und
   if (login === undefined) return rejected;
   const { principal, secret } = login;
   const expected = secrets.get(principal);
-  // An unknown principal takes as long as a wrong password, so that timing does not reveal which names exist.
+  // Compare against a dummy secret if the principal is unknown, so that the response time does not reveal which principals exist.
   const matches = constantTimeEqual(secret, expected ?? dummySecret);
   if (matches && expected !== undefined) return { kind: "admitted", principal, by: "password" };
   const token = principalOf && decodeUtf8(secret);
@@ -135,8 +138,8 @@ function tokenChallenge(realm: string, message: string, problem: string | undefi
 }
 
 /**
- * Builds a 401 response that makes browsers prompt for a name and password, including after a token sent as the password was
- * rejected.
+ * Builds a 401 response that makes browsers prompt for a user name and password. Browsers also get the prompt if they sent an
+ * invalid token as the password.
  * @param realm shown to the user in the login prompt
  */
 export function challenge(realm: string, message: string, { named, problem }: Partial<Refused> = {}): HttpReply {

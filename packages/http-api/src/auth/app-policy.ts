@@ -13,8 +13,8 @@ export function appPolicyOf(
 }
 
 /**
- * The ids and patterns that no policy covers, although a principal that is limited to some ids may deploy there. Such a principal can reach
- * the data of other groups through the agents.
+ * Returns the IDs and patterns where a group-limited principal may deploy but that no app policy covers. From there, the
+ * principal can reach the data of other groups through the agents.
  */
 export function groupsWithoutPolicy(acls: Acls): readonly string[] {
   const found = cache.get(acls) ?? limitedGroups(acls).filter((pattern) => !appPolicyOf(acls, pattern));
@@ -22,17 +22,23 @@ export function groupsWithoutPolicy(acls: Acls): readonly string[] {
   return found;
 }
 
-/** The search is quadratic in the number of teams, and clients poll `/v2/info`. Marathon fills the cache when it starts. */
+/**
+ * Caches the result of `groupsWithoutPolicy`, because computing it is quadratic in the number of teams and clients poll
+ * `/v2/info`. Marathon fills the cache when it starts.
+ */
 const cache = new WeakMap<Acls, readonly string[]>();
 
-/** Returns the IDs and patterns that are open to a principal that is not allowed to deploy everywhere. */
+/**
+ * Returns the IDs and patterns where group-limited principals may deploy. A principal is group-limited if it is not allowed to
+ * deploy everywhere.
+ */
 export function limitedGroups(acls: Acls): readonly string[] {
   const { create_apps = [], update_apps = [] } = acls.rules;
   const rules = [...create_apps, ...update_apps];
   const namesIn = (member: "principals" | "objects"): string[] =>
     rules.flatMap(({ [member]: entity }) => (typeof entity === "string" ? [] : entity));
-  // "/%" represents all IDs that no rule names, and undefined (below) all such principals. The root group has no definition of
-  // its own.
+  // "/%" stands for all IDs that no rule names. In the loop below, undefined stands for all principals that no rule names. The
+  // root group "/" is skipped because it has no definition of its own.
   const patterns = [...new Set([...namesIn("objects"), "/%"])].filter((pattern) => pattern !== "/");
   const found = new Set<string>();
   for (const principal of new Set([...namesIn("principals"), undefined])) {

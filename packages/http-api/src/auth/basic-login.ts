@@ -4,7 +4,10 @@ import type { Credential } from "./credentials.ts";
 /** The name and password of HTTP basic authentication. */
 export interface BasicLogin {
   readonly principal: string;
-  /** Kept as bytes, because the UTF-8 decoder may cache the strings that it decodes. */
+  /**
+   * The secret is kept as bytes, because the UTF-8 decoder may cache the strings that it decodes, which would keep the secret in
+   * memory.
+   */
   readonly secret: Uint8Array;
 }
 

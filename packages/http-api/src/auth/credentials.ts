@@ -19,7 +19,7 @@ export function parseCredentials(text: string): Result<Credentials> {
   if (entries.value.length === 0) return err("no credentials found");
   const secrets = new Map<string, string>();
   for (const { principal, secret } of entries.value) {
-    // Different programs could disagree on which duplicate applies.
+    // Reject duplicates, because different programs could disagree on which entry applies.
     if (secrets.has(principal)) return err(`duplicate principal "${principal}"`);
     secrets.set(principal, secret);
   }

@@ -8,7 +8,7 @@ export interface AclRule {
   readonly objects: AclEntity;
 }
 
-/** The parsed ACL file. It is plain data, because a master's recording stores it with the flags. */
+/** The parsed ACL file. It must be plain data, because it is stored with the flags when a master's events are recorded. */
 export interface Acls {
   /** Whether to allow an action that no rule matches. */
   readonly permissive: boolean;
@@ -19,8 +19,8 @@ export interface Acls {
 }
 
 /**
- * What the definitions with certain IDs may use. The field names are those of the ACL file, and are described in
- * docs/operations/authorization.md.
+ * Restricts what the apps, pods and jobs whose IDs match `apps` may use. The field names are those of the ACL file, and are
+ * described in docs/operations/authorization.md.
  */
 export interface AppPolicy {
   readonly apps: readonly string[];
@@ -51,7 +51,10 @@ export interface AclDecision {
   readonly rule?: number;
 }
 
-/** The first rule that matches both the principal and the object decides. NONE matches everything and denies it. */
+/**
+ * Decides a request by the first rule that matches both the principal and the object. A rule with NONE matches everything and
+ * denies the request.
+ */
 export function decide({ rules, permissive }: Acls, { principal, action, object }: AclRequest): AclDecision {
   const { kind } = aclActions[action];
   const named = kind === "whole" ? undefined : object;
@@ -62,8 +65,8 @@ export function decide({ rules, permissive }: Acls, { principal, action, object 
 }
 
 /**
- * Whether an action is allowed on every object, for cases where the object is unknown. It is conservative: it may return false if
- * a later rule only denies what an earlier rule has already allowed.
+ * Whether an action is allowed on every object. Use this when the object is unknown. The result is conservative: it may be false
+ * if a later rule denies an object, even though an earlier rule has already allowed that object.
  */
 export function allowsAll({ rules, permissive }: Acls, principal: string | undefined, action: AclAction): boolean {
   for (const { principals, objects } of rules[action] ?? []) {

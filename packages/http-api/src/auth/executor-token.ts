@@ -11,10 +11,13 @@ export interface ExecutorIdentity {
   readonly containerId: string;
 }
 
-/** HMAC-SHA256 with a key that only the shell knows. */
+/** Computes HMAC-SHA256 with a key that the agent server holds and the core never sees. */
 export type Sign = (text: string) => Uint8Array;
 
-/** The token has no expiration time. It becomes useless when its container is destroyed. */
+/**
+ * Creates an executor's token. The token has no expiration time, but it becomes useless when the executor's container is
+ * destroyed.
+ */
 export function executorToken({ frameworkId, executorId, containerId }: ExecutorIdentity, sign: Sign): string {
   return tokenOf("HS256", { fid: frameworkId, eid: executorId, cid: containerId }, sign);
 }
@@ -25,7 +28,7 @@ export function readExecutorToken(token: string, sign: Sign, nowSec: number): Re
   if (!parsed.ok) return parsed;
   const { algorithm, signed, signature, claims } = parsed.value;
   if (algorithm !== "HS256") return err("is not signed with HS256");
-  // Compare the encoded signatures, because several encodings decode to the same bytes.
+  // Compare the signatures in encoded form, because several base64 strings can decode to the same bytes.
   if (!constantTimeEqual(encodeUtf8(signature), encodeUtf8(base64Url(sign(signed))))) return err("has an invalid signature");
   if (!claims) return err("has no claims");
   const problem = timeProblem(claims, nowSec);
@@ -37,8 +40,9 @@ export function readExecutorToken(token: string, sign: Sign, nowSec: number): Re
 }
 
 /**
- * Whether the claims identify an executor. Such a token is never accepted as an operator's, whichever key signed it. All three claims are
- * required, because identity providers use single ones for other purposes: Okta's `cid` is the client ID.
+ * Whether the claims identify an executor. Such a token is never accepted as an operator token, regardless of which key signed
+ * it. All three claims must be present, because identity providers use some of these names for other purposes. For example,
+ * Okta's `cid` is the client ID.
  */
 export function areExecutorClaims(claims: Claims | undefined): boolean {
   return claims !== undefined && ["fid", "eid", "cid"].every((name) => Object.hasOwn(claims, name));

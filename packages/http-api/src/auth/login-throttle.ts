@@ -1,4 +1,4 @@
-/** The number of consecutive failures at which the first lockout starts. Fewer are tolerated as typos. */
+/** The number of consecutive failed logins that starts the first lockout. Fewer failures are tolerated as typos. */
 const lockoutThreshold = 10;
 /** The length of the first lockout. Each further failure doubles it. */
 const firstLockoutMs = 1_000;
@@ -6,11 +6,14 @@ const maxLockoutMs = 30_000;
 /** The failure count resets after this long without a failure or lockout. */
 const resetAfterMs = 10 * 60_000;
 /**
- * The maximum number of address and name pairs, which take a few MB. Evicting an entry costs an attacker this many failed
- * attempts.
+ * The maximum number of tracked (address, user name) pairs, which take a few MB. An attacker needs this many failed logins to
+ * evict an entry.
  */
 const maxEntries = 10_000;
-/** Longer names share one entry per address, which limits memory use. */
+/**
+ * The maximum length of a user name that is tracked separately. Longer names share one entry per address, which limits memory
+ * use.
+ */
 const maxNameLength = 100;
 
 interface Failures {
@@ -19,8 +22,8 @@ interface Failures {
 }
 
 /**
- * Throttles password guessing per address and name, so that other clients can still log in, including those at the same address
- * with a different name.
+ * Throttles password guessing per client address and user name. Other clients can still log in, even from the same address if
+ * they use a different name.
  */
 export class LoginThrottle {
   private readonly rows = new Map<string, Failures>();

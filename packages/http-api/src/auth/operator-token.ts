@@ -17,7 +17,7 @@ export interface TokenSigner {
   readonly sign: (text: string) => Uint8Array;
 }
 
-/** Verifies signatures against the trusted keys, which stay in the shell. */
+/** Verifies signatures against the trusted keys. The keys stay in the server code and never reach a core. */
 export interface KnownSigners {
   readonly algorithms: readonly string[];
   readonly verify: (token: UncheckedToken) => boolean;

@@ -2,8 +2,8 @@
 const defaultUser = "root";
 
 /**
- * Returns the user that ACLs are checked against: the first non-empty name. Pass the names in order, from the task or container
- * to its framework.
+ * Returns the user that ACLs are checked against, which is the first non-empty name. Pass the most specific name first: the user
+ * of the task or container, and finally the user of its framework.
  */
 export function userOf(...names: readonly (string | undefined)[]): string {
   return names.find((name) => name !== undefined && name !== "") ?? defaultUser;

@@ -5,8 +5,8 @@ import { type Acls, allowsAll, allowsSome, decide, denialMessage, refusalText } 
 const maxCached = 10_000;
 
 /**
- * What one principal may see and do. A view checks each of its items, and there can be 200,000 items with only a few users and
- * roles, so decisions are cached by name.
+ * What one principal may see and do. Decisions are cached by action and object name, because an API response checks each of its
+ * items, and 200,000 items may share only a few users and roles.
  */
 export class Viewer {
   /** True if there are no ACLs, so views can skip filtering. */

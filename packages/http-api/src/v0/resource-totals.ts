@@ -19,7 +19,10 @@ export interface ResourceTotals {
   readonly sets: Map<string, Set<string>>;
 }
 
-/** These four are always shown, even if zero, in the order in which Apache Mesos happens to print them. */
+/**
+ * The resources that are always shown, even if they are zero. They are listed in the order in which Apache Mesos happens to print
+ * them.
+ */
 const always = ["disk", "mem", "gpus", "cpus"] as const;
 
 export function newTotals(): ResourceTotals {

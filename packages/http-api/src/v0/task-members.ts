@@ -37,14 +37,14 @@ function statusJson(status: TaskStatus): string {
   if (status.labels !== undefined) json += `,"labels":${labelsJson(status.labels)}`;
   if (status.container_status !== undefined) json += `,"container_status":${containerStatusJson(status.container_status)}`;
   if (status.healthy !== undefined) json += `,"healthy":${status.healthy}`;
-  // Apache Mesos omits all status messages. The web UI needs this one to show which limit the task exceeded. The lines after the
-  // first are statistics.
+  // Apache Mesos omits all status messages. Mesolite includes a limitation message, because the web UI needs it to show which
+  // limit the task exceeded. Only the first line is included, because the rest are statistics.
   if (status.reason?.startsWith("REASON_CONTAINER_LIMITATION") && status.message !== undefined)
     json += `,"message":${quote(status.message.split("\n", 1)[0] ?? "")}`;
   return `${json}}`;
 }
 
-/** Writes a subset of the message's fields, without pids. */
+/** Serializes a ContainerStatus. Only some of its fields are included, and PIDs are omitted. */
 function containerStatusJson(status: ContainerStatus): string {
   const fields: string[] = [];
   if (status.container_id !== undefined) fields.push(`"container_id":${ContainerID.toJsonText(status.container_id)}`);

@@ -9,7 +9,7 @@ const root = "/v2/artifacts";
 /** Limits concurrent uploads, because they all write to the same disk. */
 const maxUploads = 10;
 
-/** The size allowed for a multipart form in addition to its file. */
+/** The number of bytes that a multipart form may have in addition to the uploaded file. */
 const maxFormBytes = 2 ** 20;
 
 interface ArtifactParts {

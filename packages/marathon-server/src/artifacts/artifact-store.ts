@@ -7,7 +7,7 @@ import { constants } from "node:fs";
 import { type FileHandle, lstat, mkdir, open, readdir, realpath, rename, rm, rmdir, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 
-/** Larger files belong on a file server. */
+/** The maximum size of an artifact. Larger files belong on a file server. */
 export const maxArtifactBytes = 2 ** 30;
 /** Disk space that uploads must leave free, because Marathon may keep its state on the same disk. */
 const reserveBytes = 2 ** 30;
@@ -17,7 +17,10 @@ const spaceCheckBytes = 2 ** 26;
 /** An unfinished upload is considered abandoned after this time. */
 const abandonedMs = 3_600_000;
 
-/** Prefix of uploads in progress. No artifact name can start with a dot. */
+/**
+ * The file name prefix of uploads in progress. It cannot collide with an artifact, because artifact names cannot start with a
+ * dot.
+ */
 const uploadPrefix = ".upload-";
 
 export class ArtifactProblem extends Error {
@@ -105,7 +108,10 @@ export class ArtifactStore {
     return true;
   }
 
-  /** Removes unfinished uploads that an exited Marathon left behind. Recent ones may belong to another instance. */
+  /**
+   * Removes unfinished uploads that an earlier Marathon process left behind. Recent uploads are kept, because they may belong to
+   * another running instance.
+   */
   async #clear(): Promise<void> {
     for (const name of await readdir(this.#directory)) {
       const path = join(this.#directory, name);
@@ -115,7 +121,7 @@ export class ArtifactStore {
     }
   }
 
-  /** Returns the absolute path if it is a regular file and no symlink leads to it. */
+  /** Returns the absolute path of an artifact if it is a regular file and its path contains no symlink. */
   async #find(path: string): Promise<string | undefined> {
     const root = await realpath(this.#directory).catch(() => undefined);
     if (root === undefined) return undefined;

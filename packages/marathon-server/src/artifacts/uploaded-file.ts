@@ -37,7 +37,10 @@ function parameterOf(disposition: string, name: string): string | undefined {
 
 class MarkReader {
   readonly #source: AsyncIterator<Buffer>;
-  /** Starts with a line break, because a boundary at the start of the body has none before it. */
+  /**
+   * The unread data. It initially holds a line break, because the boundary is searched for with its preceding line break, and the
+   * first boundary of a body has none.
+   */
   #buffer: Buffer = lineEnd;
 
   constructor(source: AsyncIterable<Buffer>) {

@@ -14,9 +14,9 @@ export interface PrepareStoreOptions {
 }
 
 /**
- * Loads the state for a new leader. First performs the backup or restore that was requested from the previous leader with DELETE
- * /v2/leader. Before a new build's first term, also copies the state to --backup_location. A failed backup or restore is logged
- * and leaves the state unchanged.
+ * Loads the state for a new leader. If DELETE /v2/leader asked the previous leader for a backup or restore, that is performed
+ * first. The first time that a new build of Marathon becomes the leader, the state is also copied to --backup_location. A failed
+ * backup or restore is logged and leaves the state unchanged.
  */
 export async function prepareStore(store: Store, { location, build, log }: PrepareStoreOptions): Promise<Contents> {
   const found = await store.load();
@@ -41,7 +41,7 @@ export async function prepareStore(store: Store, { location, build, log }: Prepa
   if (puts.length === 0) return found;
   if (await commitIfSpace(store, puts, log)) return applied(found, puts);
   if (!pending) return found;
-  // A restore that stayed pending would surprise the operator at a later start.
+  // Cancel the request. If it stayed pending, a later start would restore the backup when the operator no longer expects it.
   const cancelled = [{ key: storeKeys.pendingBackup, value: undefined }];
   await store.commit(cancelled);
   return applied(found, cancelled);

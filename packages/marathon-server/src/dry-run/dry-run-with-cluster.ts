@@ -12,9 +12,9 @@ interface Page extends Omit<AvailableCapacity, "role" | "agents"> {
 }
 
 const timeoutMs = 5_000;
-/** A page has 500 agents. */
+/** The maximum number of pages to fetch. Each page lists 500 agents. */
 const maxPages = 40;
-/** A group tree may use thousands of roles. */
+/** The maximum number of roles to query. A limit is needed because a group tree may use thousands of roles. */
 const maxRoles = 10;
 
 /**

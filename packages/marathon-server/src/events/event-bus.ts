@@ -3,7 +3,7 @@ import { type EventStream, type HttpRequest, openEventStream, sseFrame, sseHeart
 import { type RecentEvent, RecentEvents } from "./recent-events.ts";
 
 export interface EventBusOptions {
-  /** The prefix of event IDs. It is different for each leadership term. */
+  /** The prefix of event IDs. It changes each time that this process becomes the leader. */
   readonly term: string;
   /** Maximum number of events buffered for a slow subscriber. The stream is closed beyond that. */
   readonly maxWaitingFrames: number;
@@ -49,7 +49,7 @@ export class EventBus {
     const subscriber: Subscriber = { stream, types: new Set(request.query.getAll("event_type")), sees };
     this.#subscribers.add(subscriber);
     const missed = this.#missedBy(subscriber, request.headers["last-event-id"]?.toString());
-    if (missed !== "") stream.send(missed); // Sent as one frame, because separate ones could exceed the buffer limit.
+    if (missed !== "") stream.send(missed); // Send the missed events as one frame, because separate frames could exceed the buffer limit.
     onAttached(request.remoteAddress);
   }
 

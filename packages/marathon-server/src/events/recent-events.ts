@@ -1,6 +1,6 @@
 import { eventJson, type PublishedEvent, type CanView } from "@mesolite/marathon";
 
-/** Enough for one night of a quiet cluster, or the last minutes of a busy one. */
+/** The maximum number of buffered events. That covers one night in a quiet cluster, or the last few minutes in a busy one. */
 const maxEvents = 1000;
 /** Limits the total size, because many events contain a large app definition or deployment plan. */
 const maxChars = 2 ** 21;
@@ -17,7 +17,7 @@ export class RecentEvents {
   #count = 0;
   #chars = 0;
 
-  /** @param term unique for each leadership term */
+  /** @param term the prefix of event IDs, which must be unique for each period of leadership */
   constructor(term: string) {
     this.#term = term;
   }
@@ -36,8 +36,8 @@ export class RecentEvents {
   }
 
   /**
-   * Returns the events after an ID. Returns undefined if the ID is from another term, or if later events have already been
-   * evicted.
+   * Returns the events that follow an event ID. Returns undefined if the ID is from another period of leadership, or if some of
+   * the following events have already been evicted.
    */
   after(id: string): readonly RecentEvent[] | undefined {
     const number = Number(/-(\d+)$/.exec(id)?.[1]);

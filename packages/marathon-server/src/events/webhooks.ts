@@ -37,7 +37,7 @@ export class Webhooks {
 
   /** @param registered the URLs that were registered through the API */
   publish(event: PublishedEvent, registered: ReadonlySet<string>): void {
-    if (jobEventTypes.some((type) => type === event.eventType)) return; // Existing callback clients do not know job events.
+    if (jobEventTypes.some((type) => type === event.eventType)) return; // Job events are not sent, because existing webhook receivers do not recognize them.
     const urls = new Set([...this.#options.urls, ...registered]);
     for (const url of this.#targets.keys()) if (!urls.has(url)) this.#remove(url);
     if (urls.size === 0) return;
@@ -65,7 +65,7 @@ export class Webhooks {
       const problem = await this.#problemWith(url, json);
       if (problem !== undefined) return this.#retryLater(url, target, problem);
       target.failures = 0;
-      if (target.waiting[0] === json) dequeue(target); // Otherwise the event was dropped from a full queue in the meantime.
+      if (target.waiting[0] === json) dequeue(target); // If the first event is a different one, the delivered event was already dropped from a full queue.
     }
     target.isBusy = false;
   }

@@ -72,7 +72,10 @@ async function fetchAgentStatus(
   }
 }
 
-/** `releasedText` identifies the state in the response of an older master, which sends no error code. */
+/**
+ * The states of an agent that the master has lost. An older master sends no error code, so the state is then recognized by
+ * `releasedText` in its error message.
+ */
 const lostAgentStates = [
   { kind: "unreachable", code: "agentUnreachable", releasedText: "is unreachable" },
   { kind: "recovered", code: "agentRecovered", releasedText: "has not come back" },

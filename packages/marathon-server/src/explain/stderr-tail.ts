@@ -5,9 +5,11 @@ import { fetchText, clusterUrl } from "@mesolite/net";
 
 const maxLines = 5;
 const maxLineChars = 300;
-/** Enough for `maxLines` typical lines. */
+/** The number of bytes to read from the end of stderr, which is enough for `maxLines` typical lines. */
 const maxBytes = 4_096;
-/** A byte may take six characters in JSON. */
+/**
+ * The size limit for the agent's response. It is much larger than `maxBytes`, because JSON may escape one byte as six characters.
+ */
 const maxResponseBytes = 64 * 1024;
 const timeoutMs = 3_000;
 const escape = "\u001b";
@@ -45,7 +47,7 @@ export async function readStderrTail(
   }
 }
 
-/** Drops the first line, because the page started in the middle of it. */
+/** Drops the first line, which is incomplete because the read started in the middle of it. */
 function afterFirstBreak(text: string): string {
   const at = text.indexOf("\n");
   return at < 0 || at === text.length - 1 ? text : text.slice(at + 1);

@@ -2,12 +2,15 @@ import { setMaxListeners } from "node:events";
 import { getErrorText, httpGet, probeTcp, within } from "@mesolite/containers";
 import type { ProbeEffect, ProbeResult } from "@mesolite/marathon";
 
-/** Maximum size kept of a requested body. Apache Marathon has the same limit for readiness check responses. */
+/**
+ * The maximum number of bytes that are kept of a check's response body. Apache Marathon has the same limit for readiness check
+ * responses.
+ */
 const bodyBytes = 64 * 1024;
 
 /**
- * Runs Marathon's own health and readiness checks. As in Apache Marathon, only the status counts, even if the body never
- * completes.
+ * Runs Marathon's own health and readiness checks. As in Apache Marathon, only the HTTP status decides the result, even if the
+ * response body never completes.
  */
 export class Probes {
   readonly #closing = new AbortController();
@@ -45,7 +48,7 @@ async function get(
         kind: "http",
         status,
         ...(contentType === undefined ? {} : { contentType }),
-        // Streaming mode drops a character that the size limit has split.
+        // In streaming mode, the decoder drops a multi-byte character that the size limit has cut in half.
         ...(wantBody && { body: new TextDecoder().decode(body, { stream: body.length >= bodyBytes }) }),
       };
     } catch (error) {

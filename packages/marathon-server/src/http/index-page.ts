@@ -11,7 +11,7 @@ export interface IndexPageParts {
   readonly directory: string;
   /** Serves the static page, in which the browser renders the app list. */
   readonly plain: Handler;
-  /** Returns Marathon's response to this caller for an API path. */
+  /** Calls Marathon's API with a GET request for `path`, on behalf of the client that sent `request`. */
   readonly getApi: (request: HttpRequest, path: string) => Promise<HttpResponse>;
   readonly log: Pick<Log, "warn">;
 }
@@ -22,7 +22,10 @@ interface Renderer {
   withFirstScreen(html: string, responses: readonly string[], scheme: "light" | "dark"): string;
 }
 
-/** About 4,000 apps. Rendering more would block other requests for longer than the browser needs to do it. */
+/**
+ * The maximum size of an app list that is rendered on the server, which is about 4,000 apps. Rendering a longer list would block
+ * other requests for more time than the browser needs to render it.
+ */
 const maxChars = 2 ** 20;
 const sliceMs = 5;
 

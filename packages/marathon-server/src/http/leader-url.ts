@@ -1,7 +1,7 @@
 /**
  * Finds the URL to which a standby forwards a request. As in Apache Marathon, the leader publishes a single `host:port` without a
- * scheme, which is its HTTP port if it has one. A request that arrived over HTTPS must not go there, so the standby queries the
- * leader for its HTTPS port.
+ * scheme. That port is the leader's HTTP port, if HTTP is enabled. A request that arrived over HTTPS must not be forwarded over
+ * plain HTTP, so the standby asks the leader for its HTTPS port.
  */
 import type { RequestListener } from "node:http";
 import { fetchText, TlsProblem } from "@mesolite/net";
@@ -9,7 +9,10 @@ import { fetchText, TlsProblem } from "@mesolite/net";
 const queryPath = "/ping?https_port";
 const portHeader = "mesolite-https-port";
 const queryTimeoutMs = 5_000;
-/** A leader that restarts with another HTTPS port is found again after this time. */
+/**
+ * How long the leader's HTTPS URL is cached. If the leader restarts with another HTTPS port, the standby finds the new port after
+ * this time.
+ */
 const cacheMs = 5_000;
 
 /** Responds to a standby's query for the HTTPS port, and passes all other requests on. The query needs no credentials. */
@@ -44,7 +47,8 @@ export function leaderUrls({ httpPort, https }: OwnPorts): (leader: string, isEn
 }
 
 /**
- * The response is not authenticated, so only a port is taken from it. The leader's certificate is still verified.
+ * Asks the leader for its HTTPS port and returns the URL. The response to this query is not authenticated, so only the port
+ * number is taken from it. The leader's certificate is still verified when a request is forwarded.
  * @param assumedPort used if the leader does not support the query (an earlier release, or Apache Marathon); defaults to the
  * published port
  */

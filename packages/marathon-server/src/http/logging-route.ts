@@ -6,12 +6,12 @@ import { errorResponse } from "./error-response.ts";
 
 const levels: Readonly<Record<string, LogLevel>> = { trace: "debug", debug: "debug", info: "info", warn: "warn", error: "error" };
 
-/** A timer with a longer delay fires immediately. */
+/** The maximum delay of a Node timer. A timer with a longer delay fires immediately. */
 const maxTimerMs = 2 ** 31 - 1;
 
 /**
- * Handles `/logging`, which sets the log level until Marathon exits or for a given time. Unlike Apache Marathon, there is only
- * one logger.
+ * Handles `/logging`, which sets the log level, either for a given time or until Marathon exits. Unlike Apache Marathon, Mesolite
+ * has only one logger.
  */
 export class LoggingRoute {
   readonly #log: Pick<Logger, "level">;

@@ -1,6 +1,9 @@
 import { type HttpResponse, Slices, type StreamedBody } from "@mesolite/net";
 
-/** The lists that clients poll. Other responses can change with time alone. */
+/**
+ * The cacheable paths: the lists that clients poll. Other responses are not cached, because they can change as time passes even
+ * if the state does not.
+ */
 const paths = new Set(["/v2/apps", "/v2/groups", "/v2/tasks"]);
 /** Total size of the cache: enough for the lists of tens of thousands of apps. */
 const maxBytes = 32 * 2 ** 20;
@@ -13,8 +16,8 @@ export interface CacheableRequest {
 }
 
 /**
- * Caches response bodies until Marathon's next step. Dashboards and load balancers request the same list every second, and
- * serializing it takes far longer than sending it.
+ * Caches response bodies until Marathon's core handles its next event. Dashboards and load balancers request the same list every
+ * second, and serializing the list takes far longer than sending it.
  */
 export class ResponseCache {
   readonly #steps: () => number;
@@ -22,14 +25,14 @@ export class ResponseCache {
   #cachedAtStep = -1;
   #bytes = 0;
 
-  /** @param steps returns the number of steps that the core has taken */
+  /** @param steps returns the step count, which is the number of events that the core has handled */
   constructor(steps: () => number) {
     this.#steps = steps;
   }
 
   /**
    * Returns the response, with a cached body if there is one.
-   * @param steps the step count when the response was created, since the state may change before it is written
+   * @param steps the step count at the time the response was created. The state may change before the body is written
    */
   of({ method, path, query, principal = "" }: CacheableRequest, response: HttpResponse, steps = this.#steps()): HttpResponse {
     const { body } = response;
@@ -41,7 +44,10 @@ export class ResponseCache {
     return { ...response, body: this.#bodies.get(key) ?? this.#writeAndCache(key, body, steps) };
   }
 
-  /** Yields the body in larger chunks, and caches it if it is written completely and the step count is still `steps`. */
+  /**
+   * Yields the body in larger chunks. The body is cached if it is written completely and the core has handled no event since the
+   * response was created.
+   */
   *#writeAndCache(key: string, body: StreamedBody, steps: number): Generator<Uint8Array> {
     const slices = new Slices(body);
     const parts: Uint8Array[] = [];

@@ -9,8 +9,9 @@ export function isMetronomePath(path: string): boolean {
 }
 
 /**
- * Returns a response that is sent as Metronome sends it: uncompressed, with a Content-Length. Some Metronome clients read no body without
- * that header, and Go's HTTP client removes it from a compressed response. Other work runs between the slices of a long body.
+ * Returns a response that is sent as Metronome sends it: uncompressed and with a Content-Length. Some Metronome clients do not
+ * read the body unless that header is present, and Go's HTTP client removes the header from compressed responses. A long body is
+ * buffered in slices, so that other work can run in between.
  */
 export async function withContentLength(response: HttpResponse, maxBytes = maxBufferedBytes): Promise<HttpResponse> {
   const { body } = response;

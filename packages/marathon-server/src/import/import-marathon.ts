@@ -29,14 +29,14 @@ export interface Found {
 const program = "mesolite import marathon";
 const connectWithinMs = 15_000;
 /**
- * The maximum that ZooKeeper servers grant by default. A large state takes long to write, and no other candidate is waiting for
- * leadership.
+ * The session timeout, set to the maximum that ZooKeeper servers grant by default. Writing a large state takes a long time, and a
+ * long timeout does no harm because no other candidate is waiting for leadership.
  */
 const sessionTimeoutMs = 40_000;
 
 /**
- * Converts the state of Apache Marathon to Mesolite's format. The old nodes are only read. Each phase opens its own session,
- * because converting a large state blocks heartbeats for longer than a session lasts.
+ * Converts the state of Apache Marathon to Mesolite's format. The old nodes are never modified. Each phase opens its own
+ * ZooKeeper session, because converting a large state blocks heartbeats for longer than the session timeout.
  * @param decide returns whether to write the result
  * @throws StartError, in which case nothing was written
  */

@@ -7,10 +7,13 @@ export function readOldMarathon(sessions: ZkSessions): Promise<OldNodes> {
   return readZkTree(sessions, `${sessions.path}/${marathonPaths.state}`, zkStoreNames);
 }
 
-/** Apache Marathon 1.4 and later use the first election node. Older versions and Mesolite use the second. */
+/** The election nodes. Apache Marathon 1.4 and later use `leader-curator`. Older versions and Mesolite use the other node. */
 const elections = ["leader-curator", marathonPaths.group];
 
-/** Returns the addresses of all Marathons in an election at this path. Their nodes are ephemeral. */
+/**
+ * Returns the addresses of all Marathon instances that take part in an election at this path. Their nodes are ephemeral, so only
+ * running instances are listed.
+ */
 export async function marathonsAt(sessions: ZkSessions): Promise<readonly string[]> {
   const groups = await Promise.all(elections.map((group) => readZkTree(sessions, `${sessions.path}/${group}`)));
   const candidates = groups.flatMap((group) => [...group.values()]);

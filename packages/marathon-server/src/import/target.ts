@@ -11,7 +11,7 @@ export interface Target {
   keys(): Promise<readonly string[]>;
   /**
    * Atomically replaces the whole contents.
-   * @param check called once no other process can write; if it throws, nothing is changed
+   * @param check called after this process has gained exclusive write access. If it throws, nothing is changed
    */
   write(puts: readonly Put[], check: (keys: readonly string[]) => Promise<void>): Promise<void>;
 }
@@ -36,7 +36,7 @@ export function directoryTarget(program: string, dir: string, log: Log): Target 
   };
 }
 
-/** An election without other candidates finishes immediately. */
+/** How long to wait to become the leader. Without other candidates, the election finishes immediately. */
 const leadWithinMs = 15_000;
 
 /** The store of --zk, which only a leader can write. */

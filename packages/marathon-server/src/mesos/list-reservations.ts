@@ -17,7 +17,8 @@ interface ListedAgent {
 const timeoutMs = 10_000;
 
 /**
- * Requests the reservations that Marathons have made on all agents. Apache Mesos ignores `view=reservations` and returns more fields.
+ * Requests the reservations that Marathon instances have made on all agents. An Apache Mesos master ignores `view=reservations`
+ * and returns additional fields.
  * @throws Error if the master does not return the list
  */
 export async function listReservations(

@@ -4,10 +4,16 @@ import { AppendedFile, type Log } from "@mesolite/runtime";
 import type { Cleanup } from "../lifecycle/cleanup.ts";
 import { StartError } from "../lifecycle/daemon.ts";
 
-/** The action is truncated to this length, because a denied client can send any path and a framework any name. */
+/**
+ * The maximum length of the action in a log entry. It is truncated because a denied client can send an arbitrary path, and a
+ * framework can use an arbitrary name.
+ */
 const maxActionLength = 500;
 
-/** Matches the POST for each keystroke in a web UI terminal. Only the opening of the terminal is logged. */
+/**
+ * Matches the POST request that a web UI terminal sends for each keystroke. These requests are not logged; only opening the
+ * terminal is.
+ */
 const terminalInput = /^\/terminals\/./;
 
 /** @param path the value of --audit_log, or undefined to disable the audit log */
@@ -24,8 +30,9 @@ interface Entry {
 }
 
 /**
- * Implements `--audit_log`, which records each HTTP change and each denied request as one line of JSON. Queries, headers and
- * bodies are omitted because they may contain secrets. v1 API calls are logged by name, and read-only calls are not logged.
+ * Implements `--audit_log`, which records each state-changing HTTP request and each denied request as one line of JSON. Queries,
+ * headers and bodies are omitted because they may contain secrets. v1 API calls are logged by name, and read-only calls are not
+ * logged.
  */
 export class AuditLog {
   readonly #program: string;
@@ -63,7 +70,7 @@ export class AuditLog {
     this.#entryOf(request).by = principal;
   }
 
-  /** Records the name of a change that the request's path does not identify. */
+  /** Records the name of the action, for requests whose path does not identify it, such as v1 API calls. */
   recordAction(request: IncomingMessage, call: string): void {
     this.#entryOf(request).did = call;
   }

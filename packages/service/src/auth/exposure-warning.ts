@@ -31,7 +31,7 @@ export function exposureWarning(
   return `Any client that can reach ${where} ${risk[program]}: ${reasons.join(", and ")}`;
 }
 
-/** Returns those of the named flags that are disabled. */
+/** Returns the flags among `names` that are disabled. */
 export function disabledAuthFlags<Name extends string>(
   flags: Readonly<Record<NoInfer<Name>, boolean>>,
   names: readonly Name[],

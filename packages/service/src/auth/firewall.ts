@@ -41,8 +41,8 @@ export function guards(...all: readonly (Guard | undefined)[]): Guard {
 }
 
 /**
- * Rejects requests for disabled endpoints under all their aliases. Apache Mesos matches paths literally, so it still serves a
- * disabled endpoint with `.json` or extra segments appended.
+ * Rejects requests for disabled endpoints under all their aliases. Apache Mesos, in contrast, matches paths literally, so it
+ * still serves a disabled endpoint if `.json` or extra segments are appended.
  */
 export function firewall(paths: readonly string[], routes: RouteTable<never, unknown>): Guard {
   const endpointAt = (path: string): unknown => nearestRoute(routes, path)?.route ?? path;

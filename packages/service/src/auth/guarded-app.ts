@@ -33,7 +33,7 @@ export interface GuardedApp {
   /** Routes that belong to one realm. */
   readonly within: (realm: Realm) => Pick<HttpApp, "route">;
   /**
-   * Handles all paths without a route of their own by looking them up in a routing table, whose entries each have a realm.
+   * Handles all remaining paths by looking them up in a routing table. Each entry in the table has its own realm.
    * @param pages serves the paths that are not in the table, which are public files
    */
   readonly rows: <Found extends Row>(

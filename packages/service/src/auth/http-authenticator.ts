@@ -29,7 +29,7 @@ export class HttpAuthenticator {
   readonly #audit: AuditLog | undefined;
   readonly #nowMs: () => number;
 
-  /** @param locks the authentication settings. If absent, no realm requires authentication */
+  /** @param auth the authentication settings. If absent, no realm requires authentication */
   constructor(auth: AuthConfig | undefined, log: Log, audit?: AuditLog, nowMs = () => performance.now()) {
     this.#auth = auth;
     this.#audit = audit;
@@ -55,7 +55,7 @@ export class HttpAuthenticator {
     const { principal, by } = admission;
     if (by === "token" || this.#guesses.isQuiet) return { principal }; // The common case.
     const address = clientAddress(request);
-    // The delay also applies to the right password, because otherwise it would not slow down guessing.
+    // The lockout also applies to the correct password, because otherwise it would not slow down guessing.
     const pauseMs = this.#guesses.pauseMs(address, principal, this.#nowMs());
     if (pauseMs > 0) return { refusal: tooMany(pauseMs) };
     this.#guesses.recordSuccess(address, principal);

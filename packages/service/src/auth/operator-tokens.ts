@@ -12,7 +12,7 @@ const flag = "http_token_keys";
 /**
  * Returns a function that maps a token to its principal. It verifies tokens with the keys in `--http_token_keys`, which may
  * change at runtime.
- * @throws StartError, which never contains a key
+ * @throws StartError with a message that never contains a key
  */
 export function operatorTokens(
   program: "master" | "agent" | "marathon",
@@ -29,7 +29,10 @@ export function operatorTokens(
   return withTokenCache((token) => readOperatorToken(token, keys.current, audience, Date.now() / 1000));
 }
 
-/** Verifying a signature costs as much as a small response, and the web UI and scripts send the same token repeatedly. */
+/**
+ * How long a verified token is cached. Verifying a signature costs as much as serving a small response, and the web UI and
+ * scripts send the same token repeatedly.
+ */
 const cacheTtlMs = 1_000;
 /** Limits the cache to a few MB. The cache is cleared when it is full. */
 const maxCachedTokens = 1_000;

@@ -13,7 +13,8 @@ export interface DaemonTlsOptions {
 }
 
 /**
- * Sets up TLS for a daemon's connections within the cluster. Certificates are read now, so that a mistake fails the start.
+ * Sets up TLS for a daemon's connections within the cluster. Certificates are read immediately, so that a misconfiguration is
+ * reported at startup.
  * @throws StartError that names the variable or file
  */
 export async function openTls({ program, log, exitStatus, ...options }: DaemonTlsOptions): Promise<Tls> {

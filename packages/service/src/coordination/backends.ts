@@ -14,7 +14,10 @@ export function isCoordinationUrl(address: string): boolean {
   return backendByScheme(address) !== undefined;
 }
 
-/** An address without a known scheme goes to ZooKeeper, whose parser accepts or rejects it. */
+/**
+ * Returns the backend for an address. An address without a known scheme goes to the ZooKeeper backend, whose parser then accepts
+ * or rejects it.
+ */
 export function backendFor(address: string): CoordinationBackend {
   return backendByScheme(address) ?? zookeeperBackend;
 }
@@ -26,7 +29,10 @@ export function coordinationAddress(program: string, flag: string, address: stri
   return address;
 }
 
-/** Returns the host of the first server. A daemon with several addresses advertises the one that routes to this host. */
+/**
+ * Returns the host of the first server in an address. A daemon with several IP addresses advertises the one through which it
+ * reaches this host.
+ */
 export function firstServer(address: string): string | undefined {
   const parsed = backendFor(address).parseAddress(address);
   return parsed.ok ? parsed.value.firstHost : undefined;

@@ -6,9 +6,9 @@ import type { LeaderWatch } from "@mesolite/net";
 export interface Coordinator {
   readonly election: Election;
   readonly membership: Membership;
-  /** Called once per term, after the election has been won. */
+  /** Opens the store. Called each time that this process has won the election. */
   openStore(): Promise<Store>;
-  /** With ZooKeeper: reads other programs' nodes, in the session of the election. */
+  /** Reads other programs' nodes, using the same session as the election. Available only with ZooKeeper. */
   readonly readNodes?: ReadNodes;
   close(): Promise<void>;
 }
@@ -25,9 +25,9 @@ export interface CoordinationOptions {
   readonly security: ZkSecurity;
 }
 
-/** Where one kind of daemon keeps its data, relative to the path of the address. */
+/** Where one kind of daemon keeps its data. All paths are relative to the path in the backend's URL. */
 export interface CoordinationPaths {
-  /** The parent of the candidates' nodes. "" is the path of the address itself. */
+  /** The parent of the candidates' nodes. "" means the path in the URL itself. */
   readonly group: string;
   /** The name of a candidate's node, before its sequence number. */
   readonly label: string;
@@ -41,11 +41,11 @@ export interface CoordinationBackend {
   readonly scheme: string;
   /**
    * Validates an address.
-   * @returns the host of the first server, or an error without credentials. The error is appended to the flag's name, so it
-   * starts with `:` or `=`
+   * @returns the host of the first server, or an error message that contains no credentials. The message is appended to the
+   * flag's name, so it starts with `:` or `=`
    */
   parseAddress(address: string): Result<{ readonly firstHost: string | undefined }>;
-  /** The store must reject writes of a daemon that is not the leader. */
+  /** Opens the election and the store. The store must reject writes from a daemon that is not the leader. */
   openCoordinator(options: CoordinationOptions, paths: CoordinationPaths, warn: (message: string) => void): Coordinator;
   /** Follows the leading master without being a candidate. */
   watchMasters(options: CoordinationOptions, warn: (message: string) => void): MasterWatch;
@@ -55,7 +55,10 @@ export interface MasterWatch extends LeaderWatch {
   close(): Promise<void>;
 }
 
-/** The coordinator of a single daemon, which leads as soon as it contends. All terms share `store`, and the caller closes it. */
+/**
+ * The coordinator for a single daemon, which becomes the leader as soon as it joins the election. The same `store` is used for
+ * every period of leadership, and the caller must close it.
+ */
 export function standalone(store: Store): Coordinator {
   const group = new EmbeddedGroup();
   const shared: Store = { load: () => store.load(), commit: (puts) => store.commit(puts), close: async () => {} };

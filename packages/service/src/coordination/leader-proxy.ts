@@ -55,7 +55,10 @@ export function isFromOwnPage({ headers }: IncomingMessage): boolean {
  */
 export class LeaderProxy {
   readonly #parts: LeaderProxyParts;
-  /** One for requests that arrived over TLS (`true`) and one for the others. Created on first use: most daemons never forward a request. */
+  /**
+   * The connection pools: one for requests that arrived over TLS (key `true`) and one for the others. They are created on first
+   * use, because most daemons never forward a request.
+   */
   readonly #agents = new Map<boolean, Promise<Agent>>();
   /** This daemon's entry in the X-Marathon-Via header. */
   readonly #hop: string;
@@ -106,7 +109,7 @@ export class LeaderProxy {
     const origin = await urlOf(leader, isEncrypted);
     const url = incoming.url ?? "/";
     const isEvents = url === "/v2/events" || url.startsWith("/v2/events?");
-    const isStream = isEvents || url.startsWith("/terminals?"); // Both can be idle indefinitely.
+    const isStream = isEvents || url.startsWith("/terminals?"); // Event streams and terminals can be idle indefinitely.
     if (isEvents && !isFromOwnPage(incoming)) {
       return void response.writeHead(302, { Location: `${origin}${url}` }).end();
     }
@@ -128,8 +131,8 @@ export class LeaderProxy {
   }
 
   /**
-   * Waits for a leader. If this daemon becomes the leader, returns its own handler. A leader record that names this daemon while
-   * it does not lead is stale, and is ignored.
+   * Waits for a leader and returns its address. If this daemon becomes the leader, returns the daemon's own handler instead. If
+   * the election names this daemon although it is not the leader, that record is stale and is ignored.
    */
   async #findLeader(): Promise<string | RequestListener | undefined> {
     const { self, leader, own } = this.#parts;
@@ -148,7 +151,8 @@ export class LeaderProxy {
     );
     return {
       ...(Object.fromEntries(kept) as Record<string, string | string[]>),
-      // Lowercase like the incoming names, so that these replace the incoming headers instead of duplicating them.
+      // Use lowercase names like the incoming headers do, so that these headers replace the incoming ones instead of duplicating
+      // them.
       host: leader,
       "x-marathon-via": via === "" ? this.#hop : `${via}, ${this.#hop}`,
       "x-forwarded-for": [incoming.headers["x-forwarded-for"], clientAddress(incoming)]

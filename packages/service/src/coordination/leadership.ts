@@ -2,7 +2,7 @@ import { type Store, StoreError } from "@mesolite/coordination";
 import type { Log } from "@mesolite/runtime";
 import type { Coordinator } from "./coordinator.ts";
 
-/** The work that a leader does until it is deposed. */
+/** One period of leadership, called a term: the work that a leader does until it loses leadership. */
 export interface Term {
   end(): Promise<void>;
 }
@@ -15,11 +15,11 @@ export interface Candidacy<T extends Term> {
 }
 
 export interface TermStart {
-  /** Closed by `Leadership` after the term has ended. */
+  /** The leader's store. `Leadership` closes it after this process has stopped leading. */
   readonly store: Store;
-  /** Returns false once this process is deposed. The term's core must then have no further external effects. */
+  /** Returns false once this process has lost leadership. From then on, the core must have no further external effects. */
   readonly mayAct: () => boolean;
-  /** Called when the term's core or store cannot continue. */
+  /** Called when the leader's core or store cannot continue. */
   readonly onBroken: (error: Error) => void;
 }
 
@@ -38,11 +38,11 @@ const whatNext = "The process discards its in-memory state and rejoins the elect
 const retryMs = 1_000;
 
 /**
- * Contends for leadership as long as the daemon runs. When elected, it begins a term. When deposed, it ends the term and contends
- * again in the same process, so no supervisor has to restart the daemon.
+ * Takes part in leader election for as long as the daemon runs. When elected, it begins a term (a period of leadership). When it
+ * loses leadership, it ends the term and rejoins the election in the same process, so no supervisor has to restart the daemon.
  *
- * A transient coordination error, or any error while a term is ending, ends only the term and never the process. Errors are fatal
- * only if the next term would hit them again: a corrupt store, a rejection by an ACL, or a bug in the core.
+ * A transient coordination error, or any error while a term is ending, ends only the term and never the process. An error is
+ * fatal only if it would recur after the next election: a corrupt store, a rejection by an ACL, or a bug in the core.
  */
 export class Leadership<T extends Term> {
   readonly #parts: LeadershipParts<T>;
@@ -105,7 +105,8 @@ export class Leadership<T extends Term> {
     const attempt = this.#attempt;
     let store: Store | undefined;
     let isReleased = false;
-    // Checking the election is not enough, because after a re-election it would also allow a previous term that failed to stop.
+    // Checking the election alone is not enough. If this process were elected again, a core from its earlier leadership that
+    // failed to stop would pass that check too.
     const mayAct = (): boolean => !isReleased && coordinator.election.mayAct();
     const release = async (): Promise<void> => {
       isReleased = true;
@@ -113,7 +114,8 @@ export class Leadership<T extends Term> {
     };
     const onBroken = (error: Error): void =>
       this.#enqueue(async () => {
-        // A term that the election has already ended may report the same demotion from its store.
+        // Ignore stale errors. After the election has reported the loss of leadership, the old store may report the same loss
+        // again.
         if (attempt === this.#attempt) await this.#broken(error);
       });
     try {
@@ -133,8 +135,8 @@ export class Leadership<T extends Term> {
   }
 
   /**
-   * @param led whether this process was or was about to be the leader. Nothing is logged for a mere candidate
-   * @param delayMs how long to wait before contending again
+   * @param led whether this process was the leader or was about to become it. If it was only a candidate, nothing is logged
+   * @param delayMs how long to wait before rejoining the election
    */
   async #deposed(why: string, led = this.#current !== undefined, delayMs = 0): Promise<void> {
     if (this.#stopped) return;
@@ -143,7 +145,7 @@ export class Leadership<T extends Term> {
     await this.#endTerm();
     if (!(await this.#resign())) this.#contendLater(retryMs);
     else if (delayMs > 0) this.#contendLater(delayMs);
-    // Not awaited, because the next term is queued behind this step.
+    // Do not await this: the start of the next term is queued behind the current operation.
     else void this.#contendAgain();
   }
 
@@ -152,7 +154,7 @@ export class Leadership<T extends Term> {
     if (!(await this.#tolerate("contend for leadership", () => this.#contend()))) this.#contendLater(retryMs);
   }
 
-  /** Resigns again first, in case the previous candidacy is still registered. */
+  /** Rejoins the election after a delay. It resigns again first, in case the previous candidacy is still registered. */
   #contendLater(delayMs: number): void {
     if (this.#stopped) return;
     clearTimeout(this.#retry);

@@ -29,7 +29,7 @@ export function aclsFlag(program: Program, flags: AclFlags, log: Log, exitStatus
   return acls.value;
 }
 
-/** Returns a warning for each kind of client that need not authenticate even though the ACLs name principals. */
+/** Returns a warning for each kind of client that is not required to authenticate, although the ACLs name specific principals. */
 function unauthenticatedWarnings(program: Program, flags: AclFlags): readonly string[] {
   const frameworks = program === "master" ? missing(flags, ["authenticate_frameworks", "authenticate_http_frameworks"]) : "";
   const operators = missingOperatorAuth(program, flags);

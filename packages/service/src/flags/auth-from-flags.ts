@@ -7,7 +7,7 @@ interface HttpAuthFlags {
   readonly authenticate_http_readonly: boolean;
   readonly authenticate_http_readwrite: boolean;
   readonly http_authenticators: readonly string[];
-  // Only the master has these two.
+  // Only the master has this flag and the next one.
   readonly authenticate_http_frameworks?: boolean;
   readonly http_framework_authenticators?: readonly string[];
 }

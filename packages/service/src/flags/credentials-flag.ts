@@ -7,7 +7,7 @@ import { readSecretFile } from "../secrets/read-secret-file.ts";
 
 /**
  * Reads the credentials file that a flag specifies, or returns undefined if the flag is not set.
- * @throws StartError, which never contains a secret
+ * @throws StartError with a message that never contains a secret
  */
 export function credentialsFlag<Name extends string>(
   program: string,

@@ -1,8 +1,8 @@
 import type { Flags } from "@mesolite/runtime";
 
 /**
- * Returns the flag values for `/flags` and `/state`, whose readers must not see passwords. Credentials are removed from URLs such
- * as `zk://NAME:PASSWORD@HOST`, and inline Docker configuration is hidden.
+ * Returns the flag values to show in `/flags` and `/state`, without passwords. Credentials are removed from URLs such as
+ * `zk://NAME:PASSWORD@HOST`, and inline Docker configuration is hidden.
  */
 export function flagTexts(flags: Pick<Flags, "effective">): ReadonlyMap<string, string> {
   return new Map(

@@ -28,7 +28,8 @@ interface AddressFlags {
  */
 export async function hostAddress(flags: AddressFlags, program: string, masterHost?: string): Promise<HostAddress> {
   const ip = flags.ip ?? "0.0.0.0";
-  // An empty value may come from an empty file or variable, and the operator may not intend to listen on all interfaces.
+  // Reject an empty value. It may come from an empty file or variable, and the operator may not intend to listen on all
+  // interfaces.
   if (ip === "") throw new StartError(`${program}: --ip is empty: specify an address, or 0.0.0.0 for all interfaces`);
   const advertisePort = flags.advertise_port;
   let advertiseIp: string;

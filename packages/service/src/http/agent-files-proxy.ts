@@ -39,9 +39,11 @@ const defaultTimeouts: AgentTimeouts = { headersMs: 10_000, bodyMs: 60_000 };
 
 /**
  * Proxies `/agents/:agentId/files/:operation` and `/agents/:agentId/monitor/:operation` to the agent, so that a browser needs no
- * route to the agents. Responses are streamed with backpressure, because a file may be larger than this daemon's memory. A client
- * disconnect cancels the request to the agent. Only these reads are allowed, and the agent authorizes them: it receives the
- * client's credentials, and its authentication challenge reaches the browser.
+ * route to the agents. Only these read-only endpoints are allowed. The agent does the authorization: the proxy forwards the
+ * client's credentials to the agent, and the agent's authentication challenge to the browser.
+ *
+ * Responses are streamed with backpressure, because a file may be larger than this daemon's memory. A client disconnect cancels
+ * the request to the agent.
  * @param addressOf returns the `host:port` of an agent, or undefined for an unknown ID
  * @param own the credentials to send instead of the client's, for a daemon whose users differ from the agents' principals
  */
@@ -77,8 +79,8 @@ export function agentFilesProxy(
 }
 
 /**
- * Avoids undici's global dispatcher. Once `fetch` has been called, that is Node's built-in one, which may treat a truncated
- * response as complete.
+ * A private dispatcher, used instead of undici's global one. Once `fetch` has been called, the global dispatcher is Node's
+ * built-in one, which may treat a truncated response as complete.
  */
 let dispatcher: Dispatcher | undefined;
 
@@ -89,7 +91,7 @@ async function requestFromAgent(
   { headersMs, bodyMs }: AgentTimeouts,
   signal: AbortSignal,
 ): Promise<Dispatcher.ResponseData> {
-  const { Agent, request } = await import("undici"); // Loaded lazily, because it is half of a master's code and many masters never need it.
+  const { Agent, request } = await import("undici"); // Loaded lazily, because undici makes up half of a master's code and many masters never need it.
   return request(url, {
     dispatcher: (dispatcher ??= new Agent({ connect: undiciConnection(connectTimeoutMs) })),
     method: method === "HEAD" ? "HEAD" : "GET",
@@ -97,7 +99,7 @@ async function requestFromAgent(
     headersTimeout: headersMs,
     bodyTimeout: bodyMs,
     signal,
-    reset: true, // Use one connection per request, so that extra data from an agent cannot become the next response.
+    reset: true, // Use one connection per request, so that extra data from an agent cannot be mistaken for the next response.
   });
 }
 

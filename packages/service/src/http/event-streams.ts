@@ -21,7 +21,10 @@ export class EventStreams<Event> {
     this.#streams.set(streamId, { stream, format, callConnections: new KeptConnections() });
   }
 
-  /** Keeps the connection of a call open for as long as the caller's stream is open. An unknown stream ID is ignored. */
+  /**
+   * Keeps the connection on which a client sends its calls open for as long as that client's event stream is open. An unknown
+   * stream ID is ignored.
+   */
   keepOpen(streamId: string, socket: Socket): void {
     this.#streams.get(streamId)?.callConnections.add(socket);
   }

@@ -9,7 +9,10 @@ export interface CoreReply {
   readonly body?: string | Uint8Array | Iterable<string> | undefined;
 }
 
-/** The limit on pending requests. While a disk is full, scheduler calls wait, and clients keep retrying on new connections. */
+/**
+ * The maximum number of pending requests. A limit is needed because scheduler calls stay pending while the disk is full, and
+ * clients keep retrying on new connections.
+ */
 const defaultMaxPending = 10_000;
 
 interface Waiting {
@@ -38,8 +41,8 @@ export class PendingReplies {
   /**
    * Dispatches an event and waits for the reply with its ID. Returns 503 if too many requests are pending or the core's queue is
    * full.
-   * @param waitsForDisk keep waiting while the disk is full. This is for scheduler calls, which would be lost, whereas a user can
-   * retry
+   * @param waitsForDisk whether to keep waiting while the disk is full. This is for scheduler calls, which would be lost if they
+   * were rejected. A user can simply retry a rejected request
    */
   request(requestId: string, response: ServerResponse, dispatch: () => boolean, waitsForDisk = false): Promise<CoreReply> {
     return new Promise((resolve) => {
@@ -61,8 +64,9 @@ export class PendingReplies {
   }
 
   /**
-   * Reports why the disk is full, or `undefined` when it has space again. Pending and new requests fail with that reason. Events
-   * that the core has already received are still applied once there is space, unless the daemon exits first.
+   * Sets the reason why the disk is full, or `undefined` when the disk has space again. While it is full, pending and new
+   * requests fail with that reason. Events that the core has already received are still applied once there is space, unless the
+   * daemon exits first.
    */
   full(why: string | undefined): void {
     this.#full = why === undefined ? undefined : `No space to save state: ${why}`;

@@ -3,8 +3,8 @@ import { availableParallelism, freemem, loadavg, totalmem } from "node:os";
 const cpus = availableParallelism();
 
 /**
- * The host's load and memory, for /system/stats.json and the system/ metrics. The values are read lazily, because every API call
- * receives this object but few use it. Reading /proc eagerly cost a tenth of the master's time during launches.
+ * The host's load and memory, for /system/stats.json and the `system/*` metrics. The values are read lazily, because every API
+ * call receives this object but few use it. Reading /proc on every call took a tenth of the master's time during launches.
  */
 export const systemStats: {
   readonly load: readonly [number, number, number];

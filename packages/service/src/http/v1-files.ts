@@ -69,7 +69,8 @@ function varint(value: number): Uint8Array {
 
 /**
  * Returns the result of READ_FILE: the file's size and up to 64 KiB of data, or undefined if the file does not exist.
- * @throws HttpError 416 for bytes that log rotation has deleted, because the response has no field for another offset
+ * @throws HttpError 416 if log rotation has deleted the requested bytes. Returning later bytes is not possible, because a
+ * READ_FILE response has no field for their offset
  */
 export async function readFile(
   files: AttachedFiles,

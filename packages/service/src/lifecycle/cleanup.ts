@@ -1,4 +1,4 @@
-/** Closes a daemon's resources in reverse order, when the daemon stops or a later step of its start fails. */
+/** Closes a daemon's resources in reverse order of opening, either when the daemon stops or when its startup fails partway. */
 export class Cleanup {
   readonly #steps: (() => Promise<void> | void)[] = [];
 

@@ -2,13 +2,15 @@ import type { RequestListener, ServerResponse } from "node:http";
 import { clientAddress } from "@mesolite/net";
 
 /**
- * The externally triggered work in progress on this thread, oldest first, for the fatal error message. An exception from a socket
- * or timer callback does not identify its operation. AsyncLocalStorage would, but it slows down every promise. Descriptions are
- * built only on demand.
+ * The externally triggered operations that are in progress on this thread, oldest first. The fatal error message lists them,
+ * because an exception from a socket or timer callback does not say which operation it belongs to. AsyncLocalStorage could track
+ * that, but it slows down every promise. Descriptions are built only on demand.
  */
 const operations = new Set<ServerResponse | (() => string)>();
 
-/** The number of operations that the fatal error message names. The newest are the most likely cause. */
+/**
+ * The maximum number of operations that the fatal error message names. It names the newest ones, which are the most likely cause.
+ */
 const maxNamed = 3;
 
 /**

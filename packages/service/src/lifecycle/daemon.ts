@@ -20,8 +20,8 @@ export interface Failure {
 }
 
 /**
- * A shutdown that takes longer is blocked on a disk or a peer. Exiting is safe, because everything that was acknowledged is
- * already on disk.
+ * The time limit for a shutdown. A shutdown that takes longer is blocked on a disk or a peer. Exiting anyway is safe, because
+ * everything that was acknowledged is already on disk.
  */
 const stopTimeoutMs = 10_000;
 

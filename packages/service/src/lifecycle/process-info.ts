@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 
-/** Enough of a command line to recognize it. */
+/** The maximum length of a command line in a message, which is enough to recognize the process. */
 const maxCommandLength = 100;
 
 /**
@@ -14,8 +14,8 @@ export function processText(pid: number): string {
 }
 
 /**
- * Describes the process that listens on a local TCP port, for an error message. Returns "" if it is unknown, because only root
- * can see the sockets of other users.
+ * Describes the process that listens on a local TCP port, for an error message. Returns "" if the process cannot be found, which
+ * happens because only root can see the sockets of other users.
  */
 export function portHolderText(port: number): string {
   const sockets = new Set(["/proc/net/tcp", "/proc/net/tcp6"].flatMap((table) => listeningSockets(textOf(table), port)));

@@ -1,6 +1,9 @@
 import type { Logger, LogLevel } from "@mesolite/runtime";
 
-/** A timer with a longer delay fires immediately, so durations are capped at about 25 days. */
+/**
+ * The maximum delay of a Node timer, about 25 days. Durations are capped at this value, because a timer with a longer delay fires
+ * immediately.
+ */
 const maxTimerMs = 2 ** 31 - 1;
 
 /**

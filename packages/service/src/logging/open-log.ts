@@ -1,7 +1,7 @@
 import { createLogger, type Logger, type LogLevel } from "@mesolite/runtime";
 import { StartError } from "../lifecycle/daemon.ts";
 
-/** Marathon has only `--logging_level`. */
+/** The logging flags. Marathon has only `--logging_level`. */
 export interface LogFlags {
   readonly logging_level: string | undefined;
   readonly log_dir?: string | undefined;

@@ -1,11 +1,14 @@
 export interface OutageLogOptions {
-  /** Shorter outages, such as a leader lookup or election, are not logged. Defaults to 5 s. */
+  /**
+   * How long an outage must last before it is logged. Shorter ones, such as a leader lookup or election, are not logged. Defaults
+   * to 5 s.
+   */
   readonly initialDelayMs?: number;
   /** The interval between log lines during an outage. Defaults to one minute. */
   readonly intervalMs?: number;
 }
 
-/** Logs one line per minute during an outage, however often it is reported, and nothing for a short outage. */
+/** Logs one line per minute during an outage, no matter how often the outage is reported. Short outages are not logged. */
 export class OutageLog {
   readonly #print: (message: string) => void;
   readonly #initialDelayMs: number;
@@ -28,7 +31,9 @@ export class OutageLog {
     this.#wait(this.#initialDelayMs);
   }
 
-  /** Ends the outage, because it is over or no longer matters. The next report starts a new one. */
+  /**
+   * Marks the outage as over, either because it has ended or because it no longer matters. The next report starts a new outage.
+   */
   clear(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;

@@ -1,4 +1,4 @@
-/** The number of lines per peer that are printed immediately, which is enough to see what it is doing. */
+/** The number of lines per peer that are printed before throttling starts. That is enough to see what the peer is doing. */
 const linesPerPeer = 5;
 
 /** The number of peers that are tracked separately. Further peers share one counter. */
@@ -49,7 +49,7 @@ export class ThrottledLog {
   #summarize(name: string, entry: Peer): void {
     if (entry.unprinted === 0) return void this.#peers.delete(name);
     this.#print(`Suppressed ${entry.unprinted} more messages about ${name} in the last minute. The last one was: ${entry.last}`);
-    entry.unprinted = 0; // `lines` is not reset, so the peer gets only one summary per minute while it continues.
+    entry.unprinted = 0; // `lines` is not reset, so a peer that keeps triggering messages gets only one summary per minute.
     this.#later(() => this.#summarize(name, entry));
   }
 }

@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
 /**
- * Returns the path of a file or directory in `dist/`, the build output. Bundled programs are in that directory too, but this
- * source module is not.
+ * Returns the path of a file or directory in `dist/`, the build output. Works both in a bundled program, which is itself in
+ * `dist/`, and when this module runs from source.
  */
 export function releasedFile(name: string): string {
   const beside = fileURLToPath(new URL(name, import.meta.url));

@@ -7,8 +7,8 @@ const nonceBytes = 12;
 const tagBytes = 16;
 
 /**
- * Encrypts secrets before they reach a core and decrypts them on the way out, so that nothing that cores store, expose, exchange
- * or record contains plaintext. An encrypted secret consists of a nonce, a tag and the ciphertext.
+ * Encrypts secrets before they reach a core and decrypts them when they leave it. As a result, plaintext never appears in
+ * anything that a core stores, exposes, sends or records. An encrypted secret consists of a nonce, a tag and the ciphertext.
  */
 export class SecretBox {
   readonly #key: KeyObject;

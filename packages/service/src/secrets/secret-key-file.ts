@@ -17,7 +17,7 @@ export function readSecretKey(path: string, log: Log): SecretBox {
   return new SecretBox(key);
 }
 
-/** Reads the key file, or creates it atomically and readable only by the current user. */
+/** Reads the key file. If it does not exist, creates it atomically and makes it readable only by the current user. */
 export function loadOrCreateSecretKey(path: string, log: Log): SecretBox {
   if (existsSync(path)) return readSecretKey(path, log);
   const key = randomBytes(secretKeyBytes);
@@ -41,8 +41,8 @@ function writeKey(path: string, key: Uint8Array, publish: (draft: string, path: 
 }
 
 /**
- * Used for a first start on a full disk. The key is saved before it encrypts its first secret. While the disk is full, new
- * secrets and tasks are rejected.
+ * A SecretBox whose key could not be saved yet, because the disk was full at the first start. The key is saved before it is used
+ * to encrypt a secret. While the disk is full, new secrets and tasks are rejected.
  */
 class BoxWithUnsavedKey extends SecretBox {
   readonly #path: string;
@@ -58,7 +58,8 @@ class BoxWithUnsavedKey extends SecretBox {
 
   override encrypt(value: Uint8Array, associatedData?: string): Uint8Array {
     try {
-      // This process holds the directory's lock by now, so a key that another process left there has never been used.
+      // Overwriting an existing key file is safe. This process now holds the directory's lock, so a key that another process left
+      // there has never been used.
       if (this.#unsaved) writeKey(this.#path, this.#unsaved, renameSync);
       this.#unsaved = undefined;
     } catch (error) {

@@ -3,7 +3,7 @@ import { isOutOfSpace } from "@mesolite/base";
 import type { ReservingStore } from "@mesolite/coordination";
 import type { Log } from "@mesolite/runtime";
 
-/** A disk with less free space counts as full, because it cannot hold a new task's sandbox and first output. */
+/** The minimum free space. A disk with less counts as full, because it cannot hold a new task's sandbox and first output. */
 const minFreeBytes = 2 ** 20;
 const minFreeInodes = 16;
 
@@ -24,7 +24,10 @@ export function diskShortage(dir: string, extraBytes = 0): string | undefined {
   }
 }
 
-/** Watches the disk of a daemon's store: logs when it is full, and allocates the store's reserve whenever there is space for it. */
+/**
+ * Monitors the disk of a daemon's store. Logs when the disk is full, and allocates the store's reserve files whenever there is
+ * space for them.
+ */
 export class DiskSpace {
   /** Called when the disk becomes full, and when it has free space again. */
   onChange: () => void = () => {};
@@ -32,7 +35,10 @@ export class DiskSpace {
   readonly #dir: string;
   readonly #log: Log;
   readonly #timer = setInterval(() => void this.#poll(), pollIntervalMs).unref();
-  /** An exhausted quota shows up only here, because statfs does not report it. */
+  /**
+   * Why the reserve files could not be allocated. This is the only way to detect an exhausted quota, because statfs does not
+   * report quotas.
+   */
   #refillProblem: string | undefined;
   #isRefilling = false;
   #isFull = false;
@@ -68,7 +74,7 @@ export class DiskSpace {
     if (!reserve.isComplete && !this.#isRefilling) {
       this.#isRefilling = true;
       try {
-        // The reserve itself must not fill the disk.
+        // Allocate the reserve only if the disk will still not count as full afterwards.
         if (diskShortage(this.#dir, 2 * reserve.fileBytes) === undefined) await reserve.refill();
         this.#refillProblem = undefined;
       } catch (error) {

@@ -20,7 +20,10 @@ export class InUseError extends StartError {
   }
 }
 
-/** A process that has just been killed still holds its lock, and on a busy host it can take a while to exit. */
+/**
+ * How long to wait for a store's lock. A process that has just been killed holds the lock until it exits, which can take a while
+ * on a busy host.
+ */
 const lockTimeoutMs = 1_000;
 const retryMs = 50;
 
@@ -40,7 +43,7 @@ export async function openStore(daemon: string, dir: string, flag: string, log: 
   }
 }
 
-/** Opens the store of a daemon that keeps running, and keeps its reserve allocated until the store is closed. */
+/** Opens the store of a long-running daemon, and keeps the store's reserve files allocated until it is closed. */
 export async function openWatchedStore(
   daemon: string,
   dir: string,

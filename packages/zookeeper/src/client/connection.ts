@@ -73,7 +73,8 @@ export class Connection {
 /** Describes a socket error. For a TLS error it uses only `reason`, because `message` adds OpenSSL's source location. */
 function faultOf(error: Error & { readonly code?: string; readonly reason?: string }): string {
   const { code = "", reason = error.message } = error;
-  // Node reports an alert with an OpenSSL code when it reads one, and as EPROTO with only OpenSSL's text when a write fails.
+  // Node reports a TLS alert in two ways: with an OpenSSL error code if it was reading, or as EPROTO with only OpenSSL's text if
+  // it was writing.
   const isAlert = code.includes("_ALERT_") || (code === "EPROTO" && reason.includes("SSL alert number"));
   return isAlert ? `the server aborted the TLS handshake and may require a different client certificate: ${reason}` : reason;
 }

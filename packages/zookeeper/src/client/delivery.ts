@@ -1,7 +1,8 @@
 /**
- * Delivers responses and watch events to the caller in wire order. A response settles a promise, whose continuation runs some
- * microtasks later, while a watch event calls a function directly. Without this queue they could overtake each other, and the
- * caller could see new data before the watch event for the change, which ZooKeeper guarantees never happens.
+ * Delivers responses and watch events to the caller in the order in which they arrived. A response settles a promise, whose
+ * continuation runs a few microtasks later, while a watch event calls a function directly. Without this queue, one could overtake
+ * the other. The caller could then see new data before the watch event for that change, which would violate ZooKeeper's ordering
+ * guarantee.
  */
 export class Delivery {
   #queue: { readonly kind: "answer" | "event"; readonly run: () => void }[] = [];

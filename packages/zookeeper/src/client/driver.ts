@@ -83,7 +83,7 @@ export class Driver {
         return this.#delivery.event(() => {
           for (const id of effect.ids) this.#listener.watchFired(id, effect.event);
         });
-      // These two are time-critical, so they are not queued behind responses.
+      // State changes and risk reports are time-critical, so they are not queued behind responses.
       case "changeState":
         return this.#listener.stateChanged(effect.state);
       case "reportRisk":
@@ -101,7 +101,10 @@ export class Driver {
     });
   }
 
-  /** Only resets the timer if it would fire too late. Every request postpones the deadlines, and an early wakeup is harmless. */
+  /**
+   * Sets the timer for the session's next deadline. An existing timer is reset only if it would fire too late, because every
+   * request postpones the deadlines and an early wakeup is harmless.
+   */
   #arm(): void {
     const wakeAtMs = this.#session.wakeAtMs();
     if (wakeAtMs === Infinity) {

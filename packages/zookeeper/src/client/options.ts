@@ -16,14 +16,18 @@ export interface ZooKeeperOptions {
   readonly maxRequests?: number;
   /** Default 64 MiB. */
   readonly maxQueuedBytes?: number;
-  /** Maximum requests in flight; a slow server gets fewer. Default 1000, where a server begins to throttle (globalOutstandingLimit). */
+  /**
+   * The maximum number of requests in flight. Fewer are sent to a slow server. Default 1000, which is the point at which a server
+   * begins to throttle clients (globalOutstandingLimit).
+   */
   readonly maxInFlight?: number;
   /** Default 100,000. */
   readonly maxWatches?: number;
   /** Set this to the servers' jute.maxbuffer if that differs from the default of 1,048,575. */
   readonly maxRequestBytes?: number;
   /**
-   * A larger response fails its request with "FrameTooLarge". Default 4 MiB, because a child list can exceed the request limit.
+   * The maximum size of a response. A larger one fails its request with "FrameTooLarge". Default 4 MiB, because a child list can
+   * be larger than the size limit for requests.
    */
   readonly maxReplyBytes?: number;
   /** Authenticates with SASL DIGEST-MD5, as `sasl:USER` in ACLs. The servers need a DigestLoginModule in their jaas.conf. */
@@ -49,8 +53,9 @@ export interface RequestOptions {
    */
   readonly timeoutMs?: number;
   /**
-   * With "wait" (the default), the request waits for a connection. With "fail", it fails with "NotSent" if there is no connection
-   * or the connection is lost before it is sent, which guarantees that it is never applied after an earlier request was lost.
+   * With "wait" (the default), the request waits for a connection. With "fail", it fails with "NotSent" if there is no
+   * connection, or if the connection is lost before the request is sent. "fail" guarantees that the request is never applied
+   * after an earlier request was lost.
    */
   readonly onConnectionLoss?: "wait" | "fail";
 }

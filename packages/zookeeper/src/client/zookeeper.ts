@@ -98,7 +98,7 @@ export class ZooKeeper {
 
   /**
    * Calls `listener` when the session may have expired, before any other client can observe the expiry. A leader must then step
-   * down immediately. It is called again if the session recovers and is later at risk again.
+   * down immediately. If the session recovers, `listener` is called again the next time that the session is at risk.
    * @returns a function that unsubscribes
    */
   onSessionAtRisk(listener: () => void): () => void {

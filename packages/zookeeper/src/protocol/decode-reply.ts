@@ -19,7 +19,7 @@ export function readReplyHeader(reader: JuteReader): ReplyHeader {
 }
 
 const noNode = -101;
-/** The error reported for the changes of a multi that only failed because another change did. */
+/** The error number that a failed multi reports for changes that were not applied only because another change failed. */
 const runtimeInconsistency = -2;
 
 /**

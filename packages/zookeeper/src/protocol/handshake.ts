@@ -12,7 +12,10 @@ export interface SessionKey {
 export const noSession: SessionKey = { id: 0n, password: new Uint8Array(16) };
 
 export interface ConnectRequest {
-  /** A server that has not yet seen this transaction rejects the connection, so that a client never sees older state. */
+  /**
+   * The last transaction that the client has seen. A server that has not yet seen it rejects the connection, so that the client
+   * never sees older state.
+   */
   readonly lastZxid: bigint;
   readonly timeoutMs: number;
   readonly session: SessionKey;

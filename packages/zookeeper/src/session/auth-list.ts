@@ -6,7 +6,7 @@ interface Credential {
   accepted: boolean;
 }
 
-/** More would slow down every reconnect. A client needs one or two. */
+/** The maximum number of credentials per session. More would slow down every reconnect, and a client needs only one or two. */
 export const maxCredentials = 64;
 
 /** The session's credentials. ZooKeeper ties them to a connection, so they are resent on every new one. */
@@ -37,8 +37,8 @@ export class AuthList {
   }
 
   /**
-   * Records that the server accepted the next credential in sending order.
-   * @returns its ID, but only on its first acceptance
+   * Records that the server accepted the next credential, in the order in which they were sent.
+   * @returns the credential's ID, or undefined if it was already accepted on an earlier connection
    */
   accepted(): number | undefined {
     const credential = this.#all[this.#answered];
@@ -48,7 +48,7 @@ export class AuthList {
     return credential.id;
   }
 
-  /** Returns the IDs whose callers are still waiting. */
+  /** Returns the IDs of the credentials that no server has accepted yet. Their callers are still waiting. */
   open(): number[] {
     return this.#all.filter((credential) => !credential.accepted).map((credential) => credential.id);
   }

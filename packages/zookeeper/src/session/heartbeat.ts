@@ -35,7 +35,7 @@ export class Heartbeat {
   get pingDueMs(): number {
     if (this.#pingSentAtMs !== undefined) return Infinity;
     const { sentAtMs, answeredAtMs } = this.#lastPing;
-    // Wait long enough that the response to this ping confirms the previous one (see lease.ts).
+    // Delay the next ping long enough that its response confirms the previous ping (see lease.ts).
     return Math.max(sentAtMs + pingAfterMs(this.#timeoutMs), answeredAtMs + propagationMs(this.#timeoutMs));
   }
 
@@ -65,7 +65,7 @@ export class Heartbeat {
     this.#lastPing = { sentAtMs, answeredAtMs: nowMs };
   }
 
-  /** Extends the lease, given that the leader heard from the session at `sentAtMs` or later. */
+  /** Extends the lease. The ensemble's leader is known to have received traffic from this session at `sentAtMs` or later. */
   #prove(sentAtMs: number): void {
     this.#safeUntilMs = Math.max(this.#safeUntilMs ?? 0, sentAtMs + leaseMs(this.#timeoutMs));
   }

@@ -1,10 +1,14 @@
 /**
- * The lease tells a client, by its own monotonic clock, when it must stop relying on its session, especially for leadership.
- * The ensemble's leader keeps a session for its timeout T after it last heard from it. A handshake always reaches the leader. A
- * ping only does when the follower that received it responds to the leader's own ping, which is up to half a tick later, or never
- * if the follower dies first. An answered ping therefore proves nothing by itself. It does confirm the previous ping if that was
- * answered at least half a tick earlier, because the follower then lived long enough to report it. By default the shortest
- * session is two ticks, so half a tick is at most T/4, which this function returns.
+ * Returns the maximum time until a ping that a follower has answered reaches the ensemble's leader.
+ *
+ * This matters for the lease, which tells a client by its own monotonic clock when it must stop relying on its session,
+ * especially for leadership. The ensemble's leader keeps a session alive for the session timeout T after the last sign of life. A
+ * handshake always reaches the leader. A ping reaches the leader only when the follower that received it next responds to the
+ * leader's own ping. That happens up to half a tick later, or never if the follower dies first.
+ *
+ * An answered ping therefore proves nothing by itself. But if the previous ping was answered at least half a tick earlier, the
+ * follower has lived long enough to report that previous ping to the leader. By default the shortest session timeout is two
+ * ticks, so half a tick is at most T/4.
  */
 export function propagationMs(sessionTimeoutMs: number): number {
   return sessionTimeoutMs / 4;
@@ -15,7 +19,8 @@ const marginShare = 1 / 20;
 const minMarginMs = 100;
 
 /**
- * How long the session is guaranteed to be alive after sending a handshake or a ping that is known to have reached the leader.
+ * How long the session is guaranteed to be alive, counted from the time of sending a handshake or ping that is known to have
+ * reached the ensemble's leader.
  */
 export function leaseMs(sessionTimeoutMs: number): number {
   return Math.max(0, sessionTimeoutMs - Math.max(sessionTimeoutMs * marginShare, minMarginMs));

@@ -11,7 +11,10 @@ import type { ServerAddress } from "./server-list.ts";
 export type SessionState =
   /** No server has established the session yet. */
   | { readonly kind: "connecting" }
-  /** Reported a second time if a session at risk is only confirmed alive after the connection was established. */
+  /**
+   * A server is connected. If the session was still at risk when the connection was established, this state is reported again
+   * once the session is confirmed to be alive.
+   */
   | { readonly kind: "connected"; readonly session: SessionKey; readonly timeoutMs: number; readonly server: ServerAddress }
   /**
    * No server is connected. The session and its ephemeral nodes are guaranteed to exist until `safeUntilMs`. After that
@@ -25,7 +28,7 @@ export type SessionState =
   | { readonly kind: "closed" };
 
 export interface Request {
-  /** The ID that the shell assigned to the request. */
+  /** The ID that the client assigned to the request. */
   readonly id: number;
   readonly operation: Operation;
   /** The watch to set when the read succeeds. */

@@ -71,8 +71,8 @@ export class RequestQueue {
   }
 
   /**
-   * Removes the oldest in-flight request. Call it only after decoding the response, because otherwise the request must fail with
-   * the connection.
+   * Removes the oldest in-flight request. Call this only after its response has been decoded. If decoding fails, the request must
+   * still be in the queue, so that it fails together with the connection.
    */
   answered(): void {
     this.#bytes -= this.#inFlight.shift()?.frame.length ?? 0;
@@ -86,7 +86,10 @@ export class RequestQueue {
     return [...lost.map((entry) => lostInFlight(entry, cause)), ...bound.map((entry) => notSent(entry, cause))];
   }
 
-  /** Fails all requests: those in flight as lost, and waiting ones with the error from `make`. */
+  /**
+   * Fails all requests. In-flight requests fail as if the connection were lost, and waiting requests fail with the error that
+   * `make` returns.
+   */
   failAll(cause: string, make: (entry: Entry) => ZooKeeperError): Failure[] {
     const lost = this.#inFlight.takeAll().filter((entry) => !entry.abandoned);
     return [...lost.map((entry) => lostInFlight(entry, cause)), ...this.failWaiting(make)];

@@ -1,14 +1,15 @@
 import { Fifo } from "./fifo.ts";
 
-/** Requests that may be in flight while nothing is known about the server's speed. */
+/** The number of requests that may be in flight while nothing is known about the server's speed. */
 const minInFlight = 2;
 
 /**
- * Limits the requests in flight so that pings are not starved. A server responds in order, so a ping waits behind every request sent before
- * it, and the lease lapses when pings take more than 0.15 of the session timeout (see `Heartbeat`).
+ * Limits the number of requests in flight, so that pings are not delayed for too long. A server responds in order, so a ping
+ * waits behind every request sent before it. The lease expires if pings take more than 15% of the session timeout (see
+ * `Heartbeat`).
  *
- * The window is the number of responses received in the last twentieth of the session timeout, which is therefore about how long a ping
- * waits. On a fast server the window doubles with each round trip. On an idle connection it shrinks back to the minimum.
+ * The limit (the window) equals the number of responses received in the last 5% of the session timeout, so a ping waits about
+ * that long. On a fast server the window doubles with each round trip. On an idle connection it shrinks back to the minimum.
  */
 export class RequestWindow {
   readonly #maxInFlight: number;

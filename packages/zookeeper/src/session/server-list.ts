@@ -10,13 +10,15 @@ const firstWaitMs = 100;
 const maxWaitMs = 1000;
 
 /**
- * Attempt timeouts may grow to this even for short sessions, because a handshake is a write and can be slow on a loaded ensemble.
+ * The timeout of a connection attempt may grow to this value even if the session timeout is short, because a handshake is a write
+ * and can be slow on a loaded ensemble.
  */
 const slowAttemptMs = 5000;
 
 /**
- * Decides which server to try next, and when. The list is shuffled once, so that clients spread over the ensemble, and then used
- * round robin. There is no delay within a round, and a growing backoff (with jitter between half and all of it) between rounds.
+ * Decides which server to try next, and when. The list is shuffled once, so that clients spread over the ensemble, and is then
+ * used round robin. There is no delay within a round. Between rounds there is a growing backoff, randomized to between 50% and
+ * 100% of its value.
  */
 export class ServerList {
   readonly #servers: readonly ServerAddress[];
@@ -56,10 +58,11 @@ export class ServerList {
   }
 
   /**
-   * The timeout for one attempt, covering connection and handshake. In the first round, all servers fit into a third of the
-   * session timeout, which is what remains after a silent connection is dropped. Each round of timeouts allows more time, for
-   * servers that are slow rather than dead. Refused connections do not extend it: a restarting server may accept the next one and
-   * never respond, and the session must not expire during that attempt.
+   * Returns the timeout for one attempt, covering both connection and handshake. In the first round, the attempts for all servers
+   * together take at most a third of the session timeout, which is the time that remains after a silent connection is dropped.
+   * After each round of timeouts the limit grows, in case the servers are slow rather than dead. Refused connections do not raise
+   * the limit: a restarting server may accept the next connection and never respond, and the session must not expire during that
+   * attempt.
    */
   attemptTimeoutMs(sessionTimeoutMs: number): number {
     const share = (sessionTimeoutMs * (Math.floor(this.#timeouts / this.#servers.length) + 1)) / (3 * this.#servers.length);

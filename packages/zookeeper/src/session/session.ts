@@ -57,7 +57,10 @@ export class Session {
   #key: SessionKey;
   readonly #heartbeat: Heartbeat;
   #lastZxid = 0n;
-  /** See {@link Session.#onHandshakeDropped}. */
+  /**
+   * Whether the next handshake must check that the server has the client's last transaction. See {@link
+   * Session.#onHandshakeDropped}.
+   */
   #doubtsHistory = false;
   #atRisk = false;
   #closing = false;
@@ -92,10 +95,11 @@ export class Session {
     this.#effects = [];
     if (this.#link.kind === "ended") this.#rejectAfterEnd(event);
     else {
-      // Check the lease first, so that after a process pause, buffered responses cannot hide that it has expired.
+      // Check the lease before handling the event. After a process pause, buffered responses could otherwise hide that the lease
+      // has expired.
       const link = this.#link;
       this.#watchLease(nowMs);
-      // If that check dropped the connection, discard its event rather than apply it to the next connection.
+      // If the lease check dropped the connection, discard an event about that connection instead of applying it to the next one.
       if (this.#link === link || !aboutConnection.has(event.kind)) this.#handle(event, nowMs);
     }
     return this.#effects;
@@ -165,9 +169,10 @@ export class Session {
   }
 
   /**
-   * A server closes the connection without a response if it has not seen our last transaction, but also if it is not serving yet.
-   * An ensemble restored from an old backup would reject us forever. So once the session is at risk, we connect without naming
-   * that transaction and check the server's history with a ping. This way a client that was merely partitioned keeps its session.
+   * Handles a server that closed the connection without responding to the handshake. A server does that if it has not seen the
+   * client's last transaction, but also if it is not serving yet. An ensemble restored from an old backup would reject the client
+   * forever. So once the session is at risk, the client connects without naming its last transaction, and then checks the
+   * server's history with a ping. This way, a client that was merely partitioned keeps its session.
    */
   #onHandshakeDropped(): void {
     const isUnanswered = this.#link.kind === "dialing" && this.#link.greeting !== undefined;
@@ -300,8 +305,8 @@ export class Session {
         return this.#notify(reader);
       case specialXid.ping:
         this.#heartbeat.pingAnswered(nowMs);
-        // Report "connected" again, because listeners that wait for a safe session got the first report while it was still at
-        // risk.
+        // Report "connected" again. The first report came while the session was still at risk, so listeners that need a safe
+        // session are still waiting.
         if (this.#recovers(nowMs) && this.#link.kind === "online") this.#reportConnected(this.#link.server);
         return;
       case specialXid.auth:

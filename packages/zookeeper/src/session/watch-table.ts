@@ -4,7 +4,7 @@ import type { NodeEventKind } from "../protocol/watch-event.ts";
 
 type Table = "data" | "exist" | "child";
 
-/** The tables whose watches on a path each kind of event fires. */
+/** For each kind of event, the watch tables whose watches it triggers. */
 const firedBy: Record<NodeEventKind, readonly Table[]> = {
   created: ["data", "exist"],
   dataChanged: ["data", "exist"],
@@ -13,7 +13,8 @@ const firedBy: Record<NodeEventKind, readonly Table[]> = {
 };
 
 /**
- * Keeps each setWatches request far below the frame limit. A path is estimated at 3 bytes per character plus its length prefix.
+ * The size limit for one setWatches request, far below the frame limit. The size of a path is estimated at 3 bytes per character
+ * plus its length prefix.
  */
 const setWatchesBytes = 128 * 1024;
 

@@ -17,7 +17,7 @@ interface Peer {
 const authFailed = -115;
 const systemError = -1;
 
-/** A fault to inject into one request. The request only takes effect with "responseLost". */
+/** A fault to inject into one request. With "responseLost" the request is applied; with the other faults it is not. */
 export type RequestFault = "requestLost" | "responseLost" | "sessionExpired" | "serverError";
 
 /**
@@ -28,7 +28,10 @@ export class FakeZooKeeper {
   readonly tree = new FakeTree();
   /** Called for each request other than a ping, a login or a handshake. Returns the fault to inject, if any. */
   onRequest: ((operation: Operation) => RequestFault | undefined) | undefined;
-  /** The time that each frame of a connection takes, pings included. Later frames wait, as on an overloaded server. */
+  /**
+   * The time that the server takes to process each frame of a connection, including pings. Later frames wait, as on an overloaded
+   * server.
+   */
   frameDelayMs = 0;
   /** The largest number of frames that have waited on one connection. */
   maxBacklog = 0;

@@ -100,7 +100,10 @@ export function* listingJson(type: ListingCall, snapshot: AgentSnapshot): Genera
   yield "}";
 }
 
-/** Builds the same response as one protobuf message. That is affordable because an agent has at most a few thousand records. */
+/**
+ * Builds the same response as `listingJson`, but as a single protobuf message. Building it all at once is affordable because an
+ * agent has at most a few thousand records.
+ */
 export function listingMessage(type: ListingCall, snapshot: AgentSnapshot): agent.Response {
   const tasks = (lists: Lists<TaskRecord>) => Object.fromEntries(lists.map(([name, items]) => [name, items.map(taskMessage)]));
   const executors = (lists: Lists<ShownExecutor>) =>

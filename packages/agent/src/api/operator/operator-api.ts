@@ -33,8 +33,8 @@ import { streamFormat } from "./containers/stream-format.ts";
 import { listingJson, listingMessage } from "./listings.ts";
 
 /**
- * Handles POST /api/v1. It checks the method, content type, body, call and Accept header in that order, and responds with the
- * first failure.
+ * Handles POST /api/v1. Validates the method, content type, body, call and Accept header in that order, and responds with the
+ * first error.
  */
 export function operatorApi(request: ApiRequest, context: ApiContext): ApiResult {
   if (context.state.phase === "recovering") return textReply(503, "Agent has not finished recovery");
@@ -208,7 +208,9 @@ function containers(call: agent.Call, context: ApiContext, format: ContentFormat
 
 type ContainerCall = Extract<CallType, `${"LAUNCH" | "WAIT" | "KILL" | "REMOVE"}_${"NESTED_" | ""}CONTAINER`>;
 
-/** The deprecated `NESTED` calls have the same meaning and payload as their replacements. */
+/**
+ * Handles a container call. The deprecated `*_NESTED_*` calls have the same meaning and payload as the calls that replaced them.
+ */
 function containerCall(type: ContainerCall, call: agent.Call, format: ContentFormat, context: ApiContext): ApiResult {
   const launch = type === "LAUNCH_CONTAINER" ? call.launch_container : call.launch_nested_container;
   const wait = type === "WAIT_CONTAINER" ? call.wait_container : call.wait_nested_container;

@@ -89,7 +89,10 @@ export function attachRefusal(context: AuthorizationContext, containerId: string
 
 type AuthorizationContext = Pick<ApiContext, "state" | "called" | "viewer">;
 
-/** Launching a nested container requires permissions for both the parent container's user and the requested user. */
+/**
+ * Authorizes the launch of a nested container. The caller needs one permission for the parent container's user and another for
+ * the requested user.
+ */
 function launchRefusal(
   context: AuthorizationContext,
   { container_id, command }: CallPayload,
@@ -99,7 +102,7 @@ function launchRefusal(
   const parent = container_id?.parent;
   if (!parent) return viewer.refusal("launch_standalone_containers");
   const parentUser = userOfContainer(context, parent.value);
-  if (parentUser === undefined) return undefined; // The call handler reports that the parent does not exist.
+  if (parentUser === undefined) return undefined; // There is nothing to authorize: the call handler will report that the parent does not exist.
   return viewer.refusal(underParent, parentUser) ?? viewer.refusal(asUser, userOf(command?.user, parentUser));
 }
 

@@ -22,7 +22,8 @@ export function userOfExecutor(state: AgentState, owner: TaskRun | ExecutorRecor
 }
 
 /**
- * Returns the users whose files are at a path in a sandbox. The sandbox of a task group holds the files of all its tasks.
+ * Returns the users whose files can be found at a path in a sandbox. There may be several, because the sandbox of a task group
+ * holds the files of all its tasks.
  * @param nested the nested container whose sandbox contains the path
  * @returns an empty list if the users are unknown
  */
@@ -39,8 +40,9 @@ export function usersOfSandbox(
 }
 
 /**
- * The parent container of a task group gives access to all its tasks, so it counts as running as the agent's user if any task has
- * a different user.
+ * Returns the user that ACLs are checked against for a container. The parent container of a task group gives access to all tasks
+ * in the group. If any task runs as a different user than the executor, the parent therefore counts as running as the agent's
+ * user.
  */
 function userOfOwner(state: AgentState, owner: TaskRun | ExecutorRecord): string {
   const user = userOfExecutor(state, owner);

@@ -67,7 +67,10 @@ function hostOf({ masterPid }: AgentState): string | undefined {
   return masterPid?.slice(masterPid.indexOf("@") + 1, masterPid.lastIndexOf(":"));
 }
 
-/** Returns the resources allocated to tasks and executors, including the nominal executors of command tasks. */
+/**
+ * Returns the resources allocated to tasks and executors. This includes the executor overhead that is reported for each command
+ * task.
+ */
 export function allocated(state: AgentState): readonly Resource[] {
   return snapshotAgent(state, seesEverything).frameworks.flatMap(({ executors }) => executors.flatMap(heldBy));
 }

@@ -25,7 +25,8 @@ export function customStarted(turn: Turn, executor: ExecutorRecord, { pid, netwo
   const started: ExecutorRecord = { ...executor, phase: "running", pid, network };
   saveExecutor(turn, started);
   fitExecutor(turn, started);
-  // The timeout starts now instead of at the launch, because fetching can take a long time.
+  // The registration timeout starts when the container is running and not at the launch request, because fetching URIs can take a
+  // long time.
   if (!started.connection) awaitExecutor(turn, started, turn.state.config.executorRegistrationTimeoutMs);
 }
 
@@ -38,7 +39,7 @@ export function customLaunchFailed(turn: Turn, executor: ExecutorRecord, event: 
   endExecutor(turn, executor, { kind: "exited", code: 1 }, ending);
 }
 
-/** Terminates an executor that was killed before it started and will never start. */
+/** Marks an executor as terminated because it was killed before it started and will never start. */
 export function endUnstarted(turn: Turn, executor: ExecutorRecord): void {
   const message = `Executor ${executor.executorId} was killed before it started`;
   endExecutor(turn, executor, { kind: "unknown" }, { reason: "REASON_EXECUTOR_TERMINATED", message });
@@ -70,7 +71,7 @@ function terminationReason(turn: Turn, { kill, executorId }: ExecutorRecord, exi
   }
 }
 
-/** Terminates an executor whose container has exited, together with the tasks that it hosted. */
+/** Marks an executor and its tasks as terminated after the executor's container has exited. */
 export function endExecutor(turn: Turn, executor: ExecutorRecord, exit: Exit, why: TerminationReason): void {
   const framework = turn.state.frameworks.get(executor.frameworkId);
   if (!framework) return;
@@ -108,7 +109,7 @@ export function adoptCustom(turn: Turn, executor: ExecutorRecord, pid: number | 
   if (known.driverPid !== undefined) requestReconnect(turn, known.driverPid);
 }
 
-/** Terminates an executor whose container disappeared while the agent was down. */
+/** Marks an executor as terminated because its container disappeared while the agent was down. */
 export function customGone(turn: Turn, executor: ExecutorRecord): void {
   const framework = turn.state.frameworks.get(executor.frameworkId);
   if (!turn.state.rebooted || !framework) return customExited(turn, executor, { kind: "unknown" }, undefined);

@@ -12,7 +12,7 @@ export function deliverTasks(turn: Turn, executor: ExecutorRecord): void {
   if (!framework || !executor.connection || executor.kill) return;
   const waiting = tasksOf(framework, executor.executorId).filter(({ phase }) => phase === "launching");
   if (waiting.length === 0) return;
-  resizeExecutor(turn, executor); // Grow the container before the tasks need the resources.
+  resizeExecutor(turn, executor); // Raise the container's limits first, so that the resources are available when the tasks start.
   for (const run of waiting) {
     if (run.group === undefined) sendToExecutor(turn, executor, { type: "LAUNCH", launch: { task: run.task.info } });
     else if (run.group === taskIdOf(run)) sendGroup(turn, executor, run.group, waiting);

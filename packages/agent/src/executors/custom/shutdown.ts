@@ -35,8 +35,8 @@ export function terminateCustom(turn: Turn, executor: ExecutorRecord, cause: Kil
 }
 
 /**
- * During a drain, shuts down an executor that has no tasks left, because it would block the drain. Apache Mesos waits for such an
- * executor indefinitely.
+ * During a drain, shuts down an executor that has no tasks left, because the idle executor would block the drain. Apache Mesos
+ * waits for such an executor indefinitely.
  */
 export function shutDownIfIdle(turn: Turn, { frameworkId, executorId }: ExecutorRecord): void {
   const framework = turn.state.frameworks.get(frameworkId);
@@ -50,7 +50,7 @@ export function killHosted(turn: Turn, run: TaskRun, policy: KillPolicy | undefi
   const executor = executorOfTask(turn.state, run);
   if (run.phase === "ended") return;
   if (run.phase === "launching") return killQueued(turn, executor, run);
-  // Persist the kill so that it can be resent if the executor is disconnected now.
+  // Persist the kill request, so that it can be resent if the executor is currently disconnected.
   const kill: KillIntent = run.kill ?? { cause: "requested", startedAtMs: turn.nowMs, deadlineMs: turn.nowMs };
   save(turn, { ...run, kill });
   sendToExecutor(turn, executor, { type: "KILL", kill: { task_id: run.task.info.task_id, kill_policy: policy } });

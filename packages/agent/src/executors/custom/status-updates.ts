@@ -12,8 +12,8 @@ import { shutDownIfIdle, shutDownCustom } from "./shutdown.ts";
 import { sendToExecutor } from "./send-to-executor.ts";
 
 /**
- * The limit on a task's unacknowledged updates. Only a flooding executor reaches it, and further non-terminal updates are
- * dropped.
+ * The maximum number of unacknowledged updates per task. Further non-terminal updates are dropped. Only an executor that floods
+ * the agent with updates reaches this limit.
  */
 const maxPendingUpdates = 500;
 
@@ -25,7 +25,8 @@ export function onExecutorUpdate(turn: Turn, executor: ExecutorRecord, status: T
   const { uuid } = status;
   if (uuid?.length !== 16) return reject(turn, executor, status, "the update has no valid 16-byte uuid");
   if (status.state === "TASK_STAGING") {
-    // The v1 API rejects this call with 400. A v0 driver gets no response, so Mesos shuts the executor down.
+    // The v1 API rejects such an update with 400. A v0 driver cannot receive an error response, so its executor is shut down, as
+    // in Apache Mesos.
     reject(turn, executor, status, "executors must not send this state. Shutting down the executor");
     return shutDownCustom(turn, executor, "requested");
   }
@@ -51,7 +52,7 @@ function applyUpdate(turn: Turn, executor: ExecutorRecord, status: TaskStatus, u
   const isKnown =
     run.task.statuses.some((one) => one.uuid && sameBytes(one.uuid, uuid)) ||
     waiting.some(({ update }) => update.uuid && sameBytes(update.uuid, uuid));
-  if (isKnown) return undefined; // A retry after a lost acknowledgement.
+  if (isKnown) return undefined; // The executor has resent the update because the acknowledgement was lost.
   if (run.phase === "ended") return `the task is already in the terminal state ${run.task.state}`;
   const isTerminalUpdate = isTerminal(status.state);
   if (!isTerminalUpdate && waiting.length >= maxPendingUpdates)

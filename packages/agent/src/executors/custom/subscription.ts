@@ -30,11 +30,11 @@ export function onExecutorSubscribed(turn: Turn, event: ExecutorSubscribed): voi
   for (const status of event.unacknowledgedUpdates) onExecutorUpdate(turn, subscribed, status);
   if (executor.hasSubscribed) dropUnknown(turn, subscribed, new Set(event.unacknowledgedTasks));
   if (subscribed.kill) return void sendToExecutor(turn, subscribed, { type: "SHUTDOWN" });
-  if (findExecutor(turn.state, frameworkId, executorId)?.kill) return; // One of its updates was TASK_STAGING.
+  if (findExecutor(turn.state, frameworkId, executorId)?.kill) return; // The executor is being shut down because one of its updates had the forbidden state TASK_STAGING.
   repeatKills(turn, subscribed);
-  // The agent rejects updates during recovery, so it delivers no tasks until then.
+  // The agent rejects status updates during recovery, so it delivers no tasks until recovery has finished.
   if (turn.state.phase !== "recovering") deliverTasks(turn, subscribed);
-  // All the tasks that the executor was started for have been killed in the meantime.
+  // Shut down a new executor if all the tasks that it was started for were killed before it subscribed.
   if (!executor.hasSubscribed && !runsOf(turn, subscribed).some(isOpen)) shutDownCustom(turn, subscribed, "requested");
 }
 
@@ -103,14 +103,17 @@ export function onExecutorDisconnected(turn: Turn, isLost: (connection: Executor
       if (!executor.connection || !isLost(executor.connection)) continue;
       const disconnected: ExecutorRecord = { ...executor, connection: undefined };
       replaceExecutor(turn.state, disconnected);
-      // The executor itself waits for the same timeout before it exits.
+      // Wait for the recovery timeout. The executor keeps trying to reconnect for the same time before it exits.
       awaitExecutor(turn, disconnected, turn.state.config.recoveryTimeoutMs);
       if (executor.connection.kind === "driver") requestReconnect(turn, executor.connection.pid);
     }
   }
 }
 
-/** Asks a driver to reconnect, which it never does by itself. If its process has exited, the message is lost. */
+/**
+ * Asks a v0 executor driver to reconnect, because drivers never reconnect by themselves. If the executor has exited, the message
+ * is lost.
+ */
 export function requestReconnect(turn: Turn, driverPid: string): void {
   turn.effects.push({ kind: "link", to: driverPid });
   const agent_id = turn.state.info.id ?? { value: "" };

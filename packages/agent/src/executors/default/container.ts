@@ -51,7 +51,7 @@ export function groupGone(turn: Turn, executor: ExecutorRecord): void {
   endGroupExecutor(turn, executor, { kind: "unknown" }, goneByReboot(framework));
 }
 
-/** Launches the containers of the group's tasks, each once, when the parent container is running. */
+/** Launches the container of each task in the group exactly once. Does nothing until the parent container is running. */
 export function launchMembers(turn: Turn, executor: ExecutorRecord): void {
   if (executor.phase !== "running") return;
   for (const { phase, spec, attempt } of openMembers(turn, executor)) {

@@ -13,7 +13,8 @@ import { launchMembers } from "./container.ts";
 
 /**
  * Launches the tasks of a group in containers nested in their executor's container. Apache Mesos runs a `mesos-default-executor`
- * process for each executor. Here the agent takes that role, so a group costs no more than its commands.
+ * process for each executor. In Mesolite the agent does that work itself, so a group uses no more resources than its tasks'
+ * commands.
  */
 export function launchGroup(
   turn: Turn,
@@ -67,7 +68,8 @@ function parentSpec(turn: Turn, context: LaunchContext, info: ExecutorInfo, task
   if (!spec.ok) return spec;
   if (spec.value.linux)
     return err("Linux settings are not supported on the executor of a task group: set them on the container of each task");
-  // The sandbox holds the files of all tasks. It belongs to the agent unless all of them run as the framework's user.
+  // The parent's sandbox holds the files of all tasks. It is therefore owned by the agent's user, unless all tasks run as the
+  // framework's user.
   const hasOtherUsers = hasImages || tasks.some(({ command }) => command?.user && command.user !== spec.value.user);
   return ok({ ...spec.value, command: { kind: "none" }, user: hasOtherUsers ? undefined : spec.value.user });
 }

@@ -4,8 +4,8 @@ export interface CheckNotes {
   readonly lastLogged?: string;
   readonly failuresInARow: number;
   /**
-   * A rate limiter. Each line advances this time by a minute, with a burst of ten lines, so a flapping check logs one line per
-   * minute.
+   * The state of the log rate limiter. Each logged line advances this time by a minute. After a burst of ten lines, a flapping
+   * check logs only one line per minute.
    */
   readonly paidUntilMs: number;
 }

@@ -3,8 +3,8 @@ import { type CheckNotes, noNotes } from "./check-notes.ts";
 
 /**
  * The health check of one task as a pure state machine (see src/checks/health_checker.cpp in Apache Mesos). Checks run one at a
- * time, each one interval after the previous result. Failures in the grace period count only if the task has already been
- * healthy.
+ * time, and the next check starts one interval after the previous result. Failures in the grace period count only if the task has
+ * already been healthy.
  */
 export interface HealthCheckState {
   readonly delayMs: number;
@@ -22,8 +22,8 @@ export interface HealthCheckState {
 }
 
 /**
- * If `report` is set, send TASK_RUNNING with that `healthy` value. It is undefined if nothing changed or the failure does not
- * count. If `kill` is set, also kill the task.
+ * What to do after a health check result. If `report` is defined, send TASK_RUNNING with that value as `healthy`. `report` is
+ * undefined if nothing changed or the failure does not count. If `kill` is true, also kill the task.
  */
 export interface HealthOutcome {
   readonly next: HealthCheckState;

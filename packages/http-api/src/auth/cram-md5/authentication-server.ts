@@ -45,7 +45,10 @@ interface Exchange {
   readonly session: AuthenticatorSession;
 }
 
-/** Runs the server side of the exchanges that the caller starts, keyed by number. The caller limits their count and duration. */
+/**
+ * Runs the server side of CRAM-MD5 exchanges, each identified by a number. The caller starts the exchanges and is responsible for
+ * limiting their count and duration.
+ */
 export class AuthenticationServer {
   readonly #options: AuthenticationServerOptions;
   readonly #open = new Map<number, Exchange>();

@@ -65,7 +65,10 @@ function challenge(bytes: Uint8Array, mechanism: string): AuthenticatorStep {
   };
 }
 
-/** Longer than any principal plus its digest. Larger responses are rejected without being parsed. */
+/**
+ * The size limit for the client's response to a challenge. It is larger than any principal plus its digest. Larger responses are
+ * rejected without being parsed.
+ */
 const maxResponseBytes = 4_096;
 
 /** The response has the form `PRINCIPAL DIGEST`. The principal may contain spaces. */

@@ -35,7 +35,10 @@ export const zookeeperBackend: CoordinationBackend = {
   },
 };
 
-/** An address without `zk://` is probably that of a master, which /etc/mesos/zk contains on some agents. */
+/**
+ * Returns the error text for an address without a path. An address without `zk://` is probably a master's address, because
+ * /etc/mesos/zk holds one on some agents.
+ */
 function missingPathText(address: string): string {
   const example = "zk://host1:2181,host2:2181/mesos";
   if (address.startsWith("zk://")) return `${withoutCredentials(address)}: expected a path after the servers, as in ${example}`;

@@ -9,8 +9,8 @@ import { StartError } from "../../lifecycle/daemon.ts";
 const files = { ca: "zk_ssl_ca_file", cert: "zk_ssl_cert_file", key: "zk_ssl_key_file" } as const;
 
 /**
- * For programs without ZooKeeper flags. Reads the environment variables of the daemons' flags instead, such as
- * MESOS_ZK_SSL_CA_FILE.
+ * Returns the ZooKeeper security settings for tools that have no ZooKeeper flags. They are read from the environment variables
+ * that correspond to the daemons' flags, such as MESOS_ZK_SSL_CA_FILE.
  * @throws StartError
  */
 export function zookeeperSecurityOfTools(program: string, log: Pick<Log, "warn">): ZkSecurity {

@@ -8,7 +8,7 @@ export interface ContainerEnd {
   readonly limitation?: Limitation | undefined;
 }
 
-/** A container action for the shell to perform, because the core cannot do I/O. */
+/** A container action for the agent server to perform, because the core cannot do I/O. */
 export type ContainerCallResult =
   /** The response is 200, or 202 if a container with this ID already exists. */
   | { readonly kind: "launchCalled"; readonly spec: ContainerSpec }

@@ -1,4 +1,7 @@
-/** The operator calls that target a single container: a task's, an executor's, or one launched through this API. */
+/**
+ * The operator calls that target a single container. The container may belong to a task or an executor, or may have been launched
+ * through this API.
+ */
 import { isRunnable } from "@mesolite/base";
 import { badRequest, type ContentFormat, type HttpReply, mediaTypes, textReply } from "@mesolite/http-api";
 import { agent, type ContainerID } from "@mesolite/wire";

@@ -14,11 +14,11 @@ export type InputStep =
 
 export interface InputSteps {
   readonly steps: readonly InputStep[];
-  /** Set if the data after the steps is invalid. The caller must stop reading. */
+  /** Set if invalid data follows the parsed `steps`. The caller must then stop reading. */
   readonly problem?: HttpReply | undefined;
 }
 
-/** The size limit of one record. Clients send keystrokes, or a file in chunks of a few KB. */
+/** The size limit of one record. It is generous, because clients send either keystrokes or a file in chunks of a few KB. */
 export const maxRecordBytes = 4 * 1024 * 1024;
 
 export class ContainerInput {

@@ -40,7 +40,10 @@ interface LaunchTarget extends Pick<ParentContainer, "sandboxDir" | "frameworkId
   readonly parentId: string | undefined;
 }
 
-/** The container gets only its command's variables and MESOS_SANDBOX, because the caller knows what it needs. */
+/**
+ * Builds the launch of a container. Its environment has only the command's variables and MESOS_SANDBOX, because the API client
+ * can add any other variable that it needs.
+ */
 function launchIn(
   target: LaunchTarget,
   { container_id, ...fields }: Launch,
@@ -66,7 +69,10 @@ function launchIn(
 
 const none: readonly never[] = [];
 
-/** Containers launched through the API are stored as specified, without encryption. */
+/**
+ * The error message for a launch with secrets. They are rejected because containers launched through the API are stored without
+ * encryption.
+ */
 export const noSecrets = "Containers launched through the agent API cannot use secrets: only tasks and executors can";
 
 function launchProblem({ command, container, resources = [], limits = {} }: Omit<Launch, "container_id">): string | undefined {

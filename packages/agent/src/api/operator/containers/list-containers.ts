@@ -72,7 +72,10 @@ function innerContainers({ state, called }: ApiContext): readonly Inner[] {
   ];
 }
 
-/** As in Apache Mesos, the message has no framework or executor ID. Those are on the outermost container. */
+/**
+ * As in Apache Mesos, the entry of a nested container has no framework or executor ID. Only the entry of the outermost container
+ * has those IDs.
+ */
 function innerMessage(
   { containerId, parent, pid, resources }: Inner,
   all: readonly Inner[],

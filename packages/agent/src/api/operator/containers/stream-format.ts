@@ -16,7 +16,10 @@ export interface StreamFormat {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** Negotiates in the same order as Apache Mesos: a client that accepts anything gets RecordIO labeled as `application/json`. */
+/**
+ * Negotiates the response format in the same order as Apache Mesos. A client that accepts any media type gets RecordIO with the
+ * content type `application/json`.
+ */
 export function streamFormat(request: ApiRequest): Result<StreamFormat, HttpReply> {
   const accept = header(request, "accept");
   const messageAccept = header(request, "message-accept");
