@@ -54,9 +54,9 @@ function isDirectoryPath(path: string): boolean {
 
 async function definitionsIn(file: string): Promise<readonly Definition[]> {
   const text = textOf(file);
+  if (text.trim() === "") throw new CommandError(`${file} is empty`);
   // Treat the text as JSON if it starts with a bracket or a brace. All JSON that Marathon accepts starts that way, and YAML
   // rarely does.
-  if (text.trim() === "") throw new CommandError(`${file} is empty`);
   if (/^\s*[[{]/.test(text)) {
     const value = parsed(text);
     if (value !== undefined) checkJson(file, text);
