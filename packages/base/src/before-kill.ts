@@ -18,9 +18,9 @@ export const beforeKillLabel = "MESOLITE_BEFORE_KILL";
 export const maxBeforeKillSeconds = 86_400;
 
 /**
- * Marker texts in task status messages. The message of TASK_KILLING starts with `beforeKillRuns` while the command runs, and the
- * message of TASK_KILLED contains `beforeKillFailed` if the command failed. The texts are part of the protocol and must not
- * change, because released agents send them and released Marathon versions look for them.
+ * Marker texts in task status messages. While the before-kill command runs, the TASK_KILLING message starts with
+ * `beforeKillRuns`. If the command failed, the TASK_KILLED message contains `beforeKillFailed`. These texts are part of the
+ * protocol and must not change: released agents send them, and released Marathon versions look for them.
  */
 export const beforeKillRuns = "Its command before the kill runs";
 export const beforeKillFailed = "Its command before the kill failed";

@@ -19,8 +19,8 @@ export interface WithSecrets {
 }
 
 /**
- * The default PATH, for a command whose environment does not set one. It replaces the built-in default of `execvpe`. Without it,
- * even `sleep` would not be found.
+ * The PATH for a command whose environment does not set one. It takes the place of the built-in default of `execvpe`. Without a
+ * default PATH, even `sleep` would not be found.
  */
 export const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -90,20 +90,23 @@ export interface ContainerVolume {
   readonly hostPath?: string;
   /** The host path is a directory that several containers share. The first container creates it. */
   readonly isShared?: boolean;
-  /** The host path holds data that outlives tasks. If the path is missing, the container must not start. */
+  /** Whether the host path holds data that outlives tasks. If such a path is missing, the container must not start. */
   readonly isPersistent?: boolean;
   /** For a pod's container: the root of the pod's persistent volume, which contains the host path. */
   readonly persistentRoot?: string;
   /**
-   * Whether other containers, which may run as different users, read or write the same persistent volume. Absent if there are no
-   * such containers.
+   * The access that other containers have to the same persistent volume. Those containers may run as different users. Absent if
+   * no other container uses the volume.
    */
   readonly otherUsers?: "read" | "write" | undefined;
   /** The size limit of a persistent volume. */
   readonly sizeMiB?: number | undefined;
   readonly containerPath: string;
   readonly readOnly: boolean;
-  /** An alternative to a host path: a file that contains this secret. The value is encrypted, as in an environment. */
+  /**
+   * A secret to provide to the container as a file, instead of mounting a host path. The value is encrypted, like the secrets in
+   * an environment.
+   */
   readonly secret?: string;
   /** An alternative to a host path: a Docker volume driver and a volume name. */
   readonly driver?: string;
@@ -132,8 +135,8 @@ export interface DockerSpec {
 }
 
 /**
- * The resources that a container may use. A nested container with 0 `cpus` or 0 `memMiB` uses its parent's share of that
- * resource.
+ * The resources that a container may use. If `cpus` or `memMiB` is 0 for a nested container, the container shares that resource
+ * with its parent.
  */
 export interface ContainerResources {
   /** Guaranteed share: CPUs (may be fractional) and memory. */
@@ -318,7 +321,10 @@ export interface ContainerUsage {
   readonly netTxBytes?: number;
   readonly netTxPackets?: number;
   readonly netTxDropped?: number;
-  /** In bytes per second: the egress rate that is guaranteed under contention, and the maximum egress rate. */
+  /**
+   * `netTxRateLimit` is the egress rate that is guaranteed when containers compete for the link, and `netTxBurstRateLimit` is the
+   * maximum egress rate. Both are in bytes per second.
+   */
   readonly netTxRateLimit?: number;
   readonly netTxBurstRateLimit?: number;
   /** The rate in bytes per second to which ingress is currently throttled. Absent if it is not throttled. */

@@ -32,8 +32,8 @@ export function decodeText(bytes: Uint8Array, charset?: string, { isSecret = fal
 type Utf16 = "utf-16le" | "utf-16be";
 
 /**
- * Detects UTF-16 by its byte-order mark or by a zero among the first two bytes. The zero is reliable because all expected input
- * starts with an ASCII character.
+ * Detects UTF-16 by its byte-order mark, or by a zero among the first two bytes. All expected input starts with an ASCII
+ * character, and UTF-16 encodes such a character as two bytes of which one is zero.
  */
 function markedEncoding(bytes: Uint8Array): Utf16 | undefined {
   const [first, second] = bytes;

@@ -1,10 +1,9 @@
 /**
- * The index of a rotated task log, shared by the log writer and the readers. It is stored in the sandbox next to the log, and
- * records the offset in the whole stream at which each file starts. Files are identified by inode, because rotation changes their
- * names.
- *
- * The writer replaces the index before it renames any file. If a reader opens a file first and reads the index afterwards, the
- * index therefore always lists that file. A log without an index has never been rotated and starts at offset 0.
+ * The index of a rotated task log, shared by the log writer and the readers. The index is stored in the sandbox next to the log.
+ * For each log file, it records where that file starts within the task's whole output. Files are identified by inode, because
+ * rotation changes their names.
+ *  The writer updates the index before it renames any file. A reader that opens a file first and reads the index afterwards will
+ * therefore always find that file in the index. A log without an index has never been rotated and starts at offset 0.
  */
 export const logStreams = ["stdout", "stderr"] as const;
 export type LogStream = (typeof logStreams)[number];

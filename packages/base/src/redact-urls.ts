@@ -12,8 +12,9 @@ export function redactUrls(text: string): string {
 }
 
 /**
- * Like `redactUrls`, for a text that mentions one known URL. Knowing the URL, it can also mask a password that contains an
- * unescaped `/` or space, even if only the end of that password appears in a file name derived from the URL.
+ * Like `redactUrls`, for a text that mentions the given `url`. Because the URL is known, this function can also mask a password
+ * that contains an unescaped `/` or space. It also masks the part of the password after the last `/`, which can appear in a file
+ * name that was derived from the URL.
  */
 export function redactUrlIn(text: string, url: string): string {
   const known = loginOf(url);

@@ -1,5 +1,5 @@
-// The responses that the HTTP route tables of the master and the agent return. Some are instructions from which the server builds
-// the response.
+// The responses that the route handlers of the master and the agent return. Some are not complete responses, but instructions
+// that tell the HTTP server how to build one.
 
 /**
  * A response body. Text is sent as UTF-8. An iterable is consumed one slice at a time. An empty slice writes nothing and only

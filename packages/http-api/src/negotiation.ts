@@ -53,8 +53,8 @@ export function parseJson(body: Uint8Array | string): Result<unknown> {
   try {
     return ok(JSON.parse(text));
   } catch (error) {
-    // The body may have a byte-order mark or be UTF-16. That is rare, so check for it only after parsing has failed, which keeps
-    // framework calls fast.
+    // Parsing may have failed because the body has a byte-order mark or is UTF-16. Both are rare, and checking for them only
+    // after a failure keeps ordinary framework calls fast.
     const decoded = typeof body === "string" ? undefined : decodeText(body);
     if (decoded?.ok && decoded.value !== text) return parseJson(decoded.value);
     return err(describeJsonError(text, (error as Error).message));

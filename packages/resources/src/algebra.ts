@@ -22,8 +22,8 @@ export function addResources(left: Resources, right: Resources): Resources {
 }
 
 /**
- * The maximum length of a list that is added without an index. Longer lists, as on agents with many reservations or volumes, use
- * an index to avoid comparing every pair of entries.
+ * The maximum list length for which resources are added by comparing every pair of entries. Longer lists, as on agents with many
+ * reservations or volumes, are added with the help of an index.
  */
 const maxUnindexedLength = 16;
 

@@ -43,7 +43,7 @@ export function operationConversion(operation: Offer_Operation): Result<Conversi
 }
 
 /**
- * RESERVE: the last reservation of each entry is the new one.
+ * Returns the conversion for a RESERVE operation. In each entry of `resources`, the last reservation is the one to add.
  * @param source the resources to consume. They may have any reservations, but must have the same quantity as `resources`. The
  * default is `resources` without their last reservation.
  */
@@ -131,8 +131,8 @@ export function checkpointedOf(resources: Resources): Resources {
 }
 
 /**
- * Returns an agent's total resources. These are the resources from its flags, in which each checkpointed reservation or volume
- * replaces the resource that it was created from.
+ * Returns an agent's total resources, by applying its checkpointed reservations and volumes to the resources from its flags. Each
+ * reservation or volume replaces the resource that it was created from.
  */
 export function withCheckpointed(total: Resources, checkpointed: Resources): Result<Resources> {
   let result = total;

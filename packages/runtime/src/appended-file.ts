@@ -55,7 +55,8 @@ export class AppendedFile {
     try {
       this.#rotateIfNeeded(file);
     } catch {
-      // The directory is read-only or gone. Keep writing to the open file, so that nothing is lost, and retry in a second.
+      // Rotation failed because the directory is read-only or gone. Keep writing to the open file, so that nothing is lost, and
+      // retry in a second.
       this.#bytes = 0;
     }
     const bytes = Buffer.from(text);

@@ -57,7 +57,10 @@ function writeMap(field, held, imports) {
   ];
 }
 
-/** `into` holds the result of an earlier occurrence of the same message field. Protobuf requires the occurrences to be merged. */
+/**
+ * Emits the binary decoder of one message type. If a message field occurs more than once, protobuf requires the values to be
+ * merged. The decoder's `into` parameter holds the earlier value for that purpose.
+ */
 export function emitRead(type, imports) {
   const required = type.fields.filter((field) => field.label === "required").map((field) => `m.${field.name} === undefined`);
   return [

@@ -36,8 +36,8 @@ const shownDefault = (field) => field.label === "optional" && field.default !== 
 const alwaysShown = (field) => field.label === "required" || field.shownEmpty || shownDefault(field);
 
 /**
- * `separator` is known statically once a field that is always present has been written. Before that, it is determined at run
- * time.
+ * Emits the code that writes one field. `separator` is the text that precedes the field ("{" or ","). It is undefined if all
+ * earlier fields may be absent, in which case the generated code chooses the separator at run time.
  */
 function textField(field, separator, imports) {
   const held = `m.${field.name}`;

@@ -41,8 +41,8 @@ export async function lockDirectory(dir: string, timing = defaultTiming): Promis
 }
 
 /**
- * Takes the socket lock, and adds the lock file as soon as the disk has space for it. Processes in other containers, and earlier
- * releases, can see only the lock file.
+ * Takes the socket lock, and also creates the lock file as soon as the disk has space for it. The lock file is still needed
+ * because earlier releases and processes in other containers cannot see the socket lock.
  */
 async function lockOnFullDisk(dir: string, timing: LockTiming): Promise<DiskLock> {
   const socket = await takeSocketLock(dir);
@@ -144,8 +144,8 @@ async function releaseLock(path: string, mine: string): Promise<void> {
 }
 
 /**
- * Only one process at a time may remove a stale lock, and it rereads the lock first. Otherwise one process could remove the lock
- * that another has just acquired.
+ * Removes a stale lock. Only one process at a time may do this, and that process rereads the lock first. Otherwise it could
+ * remove a lock that another process has just acquired.
  */
 async function removeStale(dir: string, path: string, dead: Holder): Promise<void> {
   const marker = join(dir, "lock.takeover");
@@ -229,8 +229,8 @@ async function isAlive(holder: Holder, path: string): Promise<boolean> {
 }
 
 /**
- * Whether a thread of this process holds the lock. This checks for an open descriptor, because a holder keeps the lock file open
- * and Node closes a thread's files when the thread exits. Returns true if /proc is unavailable.
+ * Whether a thread of this process holds the lock. A holder keeps the lock file open, and Node closes a thread's files when the
+ * thread exits, so this function looks for an open file descriptor. Returns true if /proc is unavailable.
  */
 async function isOpenHere(path: string): Promise<boolean> {
   const lock = await stat(path).catch(() => undefined);

@@ -59,8 +59,8 @@ export async function openEmbeddedStore(options: EmbeddedStoreOptions): Promise<
 }
 
 /**
- * Returns the preallocated size of a log that was created from a reserve file, or 0 for an ordinary log. Such a log keeps its
- * unused space across a restart, because the disk may still be full.
+ * Returns the preallocated size of a log that was created from a reserve file, or 0 for an ordinary log. A preallocated log keeps
+ * its unused space across a restart, because the disk may still be full.
  */
 function allocatedBytesOf({ logBytes, logFileBytes }: Recovered, { fileBytes }: Reserve): number {
   return logBytes <= fileBytes && logFileBytes >= fileBytes ? fileBytes : 0;

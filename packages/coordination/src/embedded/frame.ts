@@ -5,10 +5,9 @@ import type { Put } from "../interfaces.ts";
  * The size of a frame header. A frame in a log or snapshot file holds the data of one sync under one checksum:
  *
  *   magic u32 | sequence u32 | payload length u32 | crc32 u32 of sequence, length and payload | payload
- *
- * Integers are little-endian. The payload is a list of puts: key length u32, value length u32 (0xffffffff deletes), key in UTF-8,
- * value. A torn write can only damage the last frame. The sequence number distinguishes a valid frame after a corrupt one from
- * stale bytes.
+ *  Integers are little-endian. The payload is a list of puts: key length u32, value length u32 (0xffffffff deletes), key in
+ * UTF-8, value. A torn write can only damage the last frame. If an intact frame follows a damaged one, its sequence number shows
+ * whether it is really a later frame or only leftover old data.
  */
 export const frameHeaderBytes = 16;
 const magic = 0x4c534d01; // "\x01MSL"

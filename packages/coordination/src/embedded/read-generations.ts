@@ -47,10 +47,10 @@ export async function readGenerations(disk: Disk, dir: string, before = Infinity
   let tail: LogTail = { generation: base, logBytes: 0, fileBytes: 0, nextSequence: undefined };
   for (const generation of live) {
     const bytes = (await disk.readFile(`${dir}/${logName(generation)}`)) ?? new Uint8Array();
-    // An empty log comes from a failed rotation or has no commits yet, so the last write is in an earlier log.
+    // Skip an empty log. It was left by a failed rotation or has no commits yet, so the last write is in an earlier log.
     if (bytes.length === 0) continue;
-    // The previous log has a damaged tail. That cannot be a torn write, because a new log is written only after the previous one
-    // is fully synced.
+    // If the previous log has a damaged tail, the store is corrupt. The damage cannot be a torn write, because a new log is
+    // written only after the previous one is fully synced.
     if (tail.logBytes < tail.fileBytes) throw damaged(`${dir}/${logName(tail.generation)}`, tail.logBytes);
     tail = await replayLog(`${dir}/${logName(generation)}`, generation, bytes, tail.nextSequence, contents);
   }
@@ -127,7 +127,8 @@ async function replayLog(
   contents: Map<string, Uint8Array>,
 ): Promise<LogTail> {
   const { endOffset: offset, nextSequence } = await readFrames(bytes, firstSequence, (puts) => apply(puts, contents));
-  // A frame is only written after the previous one is synced, so a later frame rules out a torn tail.
+  // If an intact frame follows the damaged one, the log is corrupt. The damage cannot be a torn write, because a frame is written
+  // only after the previous one is synced.
   if (offset < bytes.length && findLaterFrame(bytes, offset, nextSequence ?? 0) !== undefined) throw damaged(path, offset);
   return { generation, logBytes: offset, fileBytes: bytes.length, nextSequence };
 }

@@ -95,8 +95,8 @@ export class Reserve {
     const logPath = `${this.#dir}/${logName(generation)}`;
     const net = await this.#netChanges(logPath, generation);
     if (!net || net.frame.length + frameBytes > (1 - minFreeShare) * this.fileBytes) return undefined;
-    // Hard-link the old log, so that its blocks stay allocated when the rename replaces it. Do not open that link: until the
-    // rename is durable, the file is still the log.
+    // Create a hard link to the old log, so that its disk blocks stay allocated when the new log replaces it. Do not open the
+    // link: it refers to the current log until the replacement is durable.
     const recycled = `${this.#dir}/recycled.draft`;
     await this.#disk.remove(recycled);
     await this.#disk.link(logPath, recycled).catch(() => {});
@@ -112,8 +112,8 @@ export class Reserve {
 
   /** Builds one frame that holds the last write of each key in the log. A deletion is omitted if no older file has that key. */
   async #netChanges(logPath: string, generation: number): Promise<{ frame: Uint8Array; sequence: number } | undefined> {
-    // If a snapshot of the log's generation exists, this is an ordinary log and not one from the reserve, and the older files
-    // have been removed.
+    // Do not rewrite the log if its generation has a snapshot. Such a log is an ordinary log rather than a reserve file, and the
+    // older files that are read below have already been removed.
     if ((await this.#disk.list(this.#dir)).includes(snapshotName(generation))) return undefined;
     const older = (await readGenerations(this.#disk, this.#dir, generation)).contents;
     const bytes = (await this.#disk.readFile(logPath)) ?? new Uint8Array();

@@ -107,8 +107,8 @@ export class Candidacy {
     if (this.#isStopped) return;
     this.#registration = registration;
     const stopRisk = client.onSessionAtRisk(() => this.#leading && this.#stepDown());
-    // The first candidate in line must not lead while it is disconnected, because its session may expire. Check again after
-    // reconnecting.
+    // Check the candidates again after reconnecting. A candidate that became first in line while it was disconnected may not have
+    // taken over yet, because its session could have expired.
     const stopState = client.onState((state) => state.kind === "connected" && watch.refresh());
     try {
       await watch.run(async (candidates) => {
@@ -133,8 +133,8 @@ export class Candidacy {
   }
 
   /**
-   * Deletes the leading node if it is a duplicate from our own session. It would otherwise block the election for the rest of the
-   * session.
+   * Deletes the first node in the election if it is a duplicate that this client's own session created. The duplicate would
+   * otherwise block the election until the session ends.
    */
   async #deleteDuplicate(client: ZooKeeper, leader: string | undefined): Promise<void> {
     if (leader === undefined || !leader.startsWith(this.#options.label)) return;

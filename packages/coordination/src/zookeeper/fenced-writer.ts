@@ -25,8 +25,9 @@ const retryDelayMs = 50;
 /**
  * Applies each multi (ZooKeeper transaction) exactly once, and only while this process is the leader. Every multi checks that the
  * leader's node exists, so a process that has lost leadership without noticing cannot change anything. Every multi also updates
- * `<root>/writes`, on the condition that its version is unchanged. A multi that is resent after an unknown outcome is therefore
- * applied at most once, no matter when it arrives. Callers must not start a write while another is in progress.
+ * the node `<root>/writes`, and fails if that node does not have the expected version. A multi that is resent after an unknown
+ * outcome is therefore applied at most once, no matter when it arrives. Callers must not start a write while another is in
+ * progress.
  */
 export class FencedWriter {
   readonly #options: FencedWriterOptions;
@@ -55,7 +56,7 @@ export class FencedWriter {
 
   /**
    * Records in the `writes` node whether all nodes are private. A quota error is ignored, because a leader must be able to start
-   * and delete data even over quota. The next write then records the flag.
+   * and to delete data even when the store exceeds its quota. In that case the flag is recorded by the next write.
    */
   async recordPrivate(isPrivate: boolean): Promise<void> {
     this.#isPrivate = isPrivate;

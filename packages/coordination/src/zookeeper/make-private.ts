@@ -28,8 +28,8 @@ export async function makePrivate(writer: FencedWriter, client: ZooKeeper, root:
 
   const names = await writer.retry(() => client.getChildren(root));
   if (names.every((name) => zkStoreNames.has(name))) await restrict(root);
-  // If the `writes` node is itself public, its flag that all nodes are private is wrong. Clear the flag first, in case this pass
-  // is interrupted.
+  // The `writes` node claims that all nodes are private. If that node is itself public, the claim is wrong. In that case clear
+  // the flag before changing any other ACL, so that the next leader repeats the work if it is interrupted.
   if (writer.isPrivate) {
     const { acl } = await writer.retry(() => client.getAcl(writesPath(root)));
     if (!acl.some(isPublic)) return denied;
@@ -52,8 +52,8 @@ function isPublic({ scheme }: Acl): boolean {
 }
 
 /**
- * Removes the public entry from an ACL and keeps the entries for named users. Adds an entry for this daemon's user if its access
- * may have depended on the public entry.
+ * Removes the public entry from an ACL and keeps the entries for named users. If this daemon might lose access without the public
+ * entry, an entry for its own user is added.
  */
 function withoutPublic(acl: readonly Acl[]): readonly Acl[] {
   const named = acl.filter((entry) => !isPublic(entry));

@@ -37,7 +37,8 @@ export function planChanges(puts: readonly EncodedPut[], { root, acl, known }: P
     const oldParts = after.has(key) ? after.get(key) : known.get(key);
     if (value === undefined && oldParts === undefined) continue;
     const newParts = value?.parts.length ?? 0;
-    // Delete from last to first, so that the remaining parts are numbered from 0 even if only some of the changes are applied.
+    // Delete the parts from last to first. If only some of the deletions are applied, the remaining parts are then still numbered
+    // from 0 without gaps.
     for (let i = (oldParts ?? 0) - 1; i >= newParts; i--) changes.push({ kind: "delete", path: `${path}/${i}` });
     if (value === undefined) changes.push({ kind: "delete", path });
     else if (oldParts === undefined) changes.push({ kind: "create", path, data: value.head, acl });

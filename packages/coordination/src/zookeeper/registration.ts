@@ -55,8 +55,8 @@ export async function withdraw(options: RegistrationOptions, client: ZooKeeper):
 }
 
 /**
- * Returns the names of the candidates with this label that this client's session owns. Ownership does not depend on the node
- * data.
+ * Returns the names of the candidate nodes that have the given label and belong to this client's session. Ownership is determined
+ * by the session ID, not by the node's data.
  */
 async function ownCandidates({ group, label }: RegistrationOptions, client: ZooKeeper): Promise<string[]> {
   // The sync makes writes sent through another server visible on this one.

@@ -31,8 +31,8 @@ export const writesPath = (root: string): string => `${root}/writes`;
 export const intentPath = (root: string): string => `${root}/intent`;
 
 /**
- * Encodes a key as a node name. ZooKeeper only forbids "/", NUL and the names ".", ".." and "", but URL encoding escapes other
- * characters too.
+ * Encodes a key as a node name by URL-encoding it. This escapes more characters than necessary: ZooKeeper forbids only "/", NUL
+ * and the names ".", ".." and "".
  */
 export function nodeNameOf(key: string): string {
   if (key === "") return "%";

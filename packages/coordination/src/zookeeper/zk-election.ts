@@ -38,10 +38,10 @@ export class ZkElection implements Election {
   }
 
   /**
-   * Resolves when the candidate's node exists, or after 2 s if ZooKeeper is unreachable, in which case retries continue in the
-   * background. Rejects with a {@link StoreError} if ZooKeeper rejects the candidate (ACL, credentials); the caller may then call
-   * `contend` again. A later rejection is logged once a minute and retried every 10 s. `onChange(false)` is final: call `resign`
-   * and `contend` to rejoin.
+   * Joins the election. Resolves when the candidate's node exists. If ZooKeeper is unreachable, resolves after 2 s and keeps
+   * retrying in the background. If ZooKeeper denies the request (because of an ACL or the credentials), the promise rejects with
+   * a {@link StoreError}, and the caller may call `contend` again. If the request is denied after the promise has resolved, it is
+   * retried every 10 s and the error is logged once a minute. `onChange(false)` is final: call `resign` and `contend` to rejoin.
    */
   async contend(data: Uint8Array, onChange: (leading: boolean) => void): Promise<void> {
     if (this.#candidacy) throw new Error("already a candidate in this election: resign first");

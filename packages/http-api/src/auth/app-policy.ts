@@ -13,8 +13,8 @@ export function appPolicyOf(
 }
 
 /**
- * Returns the IDs and patterns where a group-limited principal may deploy but that no app policy covers. From there, the
- * principal can reach the data of other groups through the agents.
+ * Returns the app IDs and patterns that have no app policy although a group-limited principal (see `limitedGroups`) may deploy
+ * there. Such a principal could deploy an app that accesses other groups' data on the agents.
  */
 export function groupsWithoutPolicy(acls: Acls): readonly string[] {
   const found = cache.get(acls) ?? limitedGroups(acls).filter((pattern) => !appPolicyOf(acls, pattern));
@@ -23,8 +23,8 @@ export function groupsWithoutPolicy(acls: Acls): readonly string[] {
 }
 
 /**
- * Caches the result of `groupsWithoutPolicy`, because computing it is quadratic in the number of teams and clients poll
- * `/v2/info`. Marathon fills the cache when it starts.
+ * Caches the result of `groupsWithoutPolicy`. Clients poll `/v2/info`, which needs the result, and the time to compute it is
+ * quadratic in the number of teams. Marathon fills the cache when it starts.
  */
 const cache = new WeakMap<Acls, readonly string[]>();
 

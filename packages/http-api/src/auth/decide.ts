@@ -52,8 +52,8 @@ export interface AclDecision {
 }
 
 /**
- * Decides a request by the first rule that matches both the principal and the object. A rule with NONE matches everything and
- * denies the request.
+ * Decides a request by the first rule that matches both the principal and the object. In a rule, NONE matches every principal or
+ * object, and a matching rule that contains NONE denies the request.
  */
 export function decide({ rules, permissive }: Acls, { principal, action, object }: AclRequest): AclDecision {
   const { kind } = aclActions[action];
@@ -65,8 +65,8 @@ export function decide({ rules, permissive }: Acls, { principal, action, object 
 }
 
 /**
- * Whether an action is allowed on every object. Use this when the object is unknown. The result is conservative: it may be false
- * if a later rule denies an object, even though an earlier rule has already allowed that object.
+ * Whether an action is allowed on every object. Use this when the object is unknown. The result is conservative: if one rule
+ * allows an object and a later rule denies it, the result may be false even though the first rule takes precedence.
  */
 export function allowsAll({ rules, permissive }: Acls, principal: string | undefined, action: AclAction): boolean {
   for (const { principals, objects } of rules[action] ?? []) {

@@ -18,8 +18,8 @@ export interface UncheckedToken {
 }
 
 /**
- * The maximum length of a token. It leaves room for IDs of up to 255 characters, where each character takes at most eight
- * characters after JSON and base64 encoding. It is also below Node's header limit of 16 KiB.
+ * The maximum length of a token. It leaves room for IDs of up to 255 characters, each of which can grow to eight characters
+ * through JSON escaping and base64 encoding. The limit is also below Node's header limit of 16 KiB.
  */
 const maxTokenChars = 8_192;
 /** The tolerated clock skew. */

@@ -6,8 +6,8 @@ const maxLockoutMs = 30_000;
 /** The failure count resets after this long without a failure or lockout. */
 const resetAfterMs = 10 * 60_000;
 /**
- * The maximum number of tracked (address, user name) pairs, which take a few MB. An attacker needs this many failed logins to
- * evict an entry.
+ * The maximum number of tracked (address, user name) pairs. A full table takes a few MB. To push an entry out of the table, an
+ * attacker would have to make this many failed logins.
  */
 const maxEntries = 10_000;
 /**

@@ -37,8 +37,8 @@ function statusJson(status: TaskStatus): string {
   if (status.labels !== undefined) json += `,"labels":${labelsJson(status.labels)}`;
   if (status.container_status !== undefined) json += `,"container_status":${containerStatusJson(status.container_status)}`;
   if (status.healthy !== undefined) json += `,"healthy":${status.healthy}`;
-  // Apache Mesos omits all status messages. Mesolite includes a limitation message, because the web UI needs it to show which
-  // limit the task exceeded. Only the first line is included, because the rest are statistics.
+  // Apache Mesos omits all status messages. Mesolite includes the message if the task exceeded a resource limit, so that the web
+  // UI can show which limit it was. Only the first line is included, because the other lines are statistics.
   if (status.reason?.startsWith("REASON_CONTAINER_LIMITATION") && status.message !== undefined)
     json += `,"message":${quote(status.message.split("\n", 1)[0] ?? "")}`;
   return `${json}}`;

@@ -32,7 +32,10 @@ export interface AttachedFiles {
 export interface FileLocation {
   readonly root: string;
   readonly rest: string;
-  /** Other real paths that symbolic links may point into. Listings show such links as their targets. */
+  /**
+   * Real paths outside `root` that symbolic links are also allowed to point into. For such a link, a listing shows the attributes
+   * of the target.
+   */
   readonly linked?: readonly string[] | undefined;
   /**
    * Returns whether a file is hidden, in which case it is treated as missing. `relative` is the path below `root`, with all links

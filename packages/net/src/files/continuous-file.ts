@@ -89,8 +89,8 @@ export class ContinuousFile {
   }
 
   /**
-   * Returns the bytes that `chunks` yields, as a single chunk. If rotation has deleted the bytes at `offset`, the chunk starts at
-   * a later offset.
+   * Like `chunks`, but returns all the bytes as a single chunk. If rotation has deleted the bytes at `offset`, the chunk starts
+   * at a later offset.
    */
   async read(offset: number, length: number): Promise<FileChunk> {
     const chunks: FileChunk[] = [];
@@ -124,7 +124,8 @@ class RotatedFiles {
     for (let attempt = 0; attempt < maxAttempts; attempt++) {
       const file = await this.#open(this.#stream);
       const index = await this.#readIndex();
-      // If the index has not changed and does not list the file, the task created the file itself. Read it as an ordinary file.
+      // If the index does not list the file and has not changed since the last attempt, the file was created by the task and not
+      // by the log writer. Read it as an ordinary file.
       const isStable = index.length === 0 || isSame(index[0], previous);
       const segment = file && (segmentOf(file, index) ?? (isStable ? { file, start: 0, end: file.size } : undefined));
       if (segment || isStable) return segment;
@@ -149,8 +150,8 @@ class RotatedFiles {
       if (isStable) return undefined;
       index = latest;
     }
-    // Rotation deletes files faster than this loop can open them. If the bytes at `offset` are already gone, the reader continues
-    // with the current file.
+    // Every attempt failed, so rotation is deleting files faster than they can be opened. If the bytes at `offset` are already
+    // gone, return undefined, which makes the reader continue with the current file.
     if (offset < (index.at(-1)?.offset ?? 0)) return undefined;
     throw rotatesTooFast();
   }

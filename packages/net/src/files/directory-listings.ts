@@ -36,15 +36,18 @@ export interface DirectoryListing {
 }
 
 export interface ListingLimits {
-  /** The maximum number of names read from a directory (about 60 MB). Further names are neither listed nor counted. */
+  /**
+   * The maximum number of names to read from a directory. That many names take about 60 MB of memory. Further names are neither
+   * listed nor counted.
+   */
   readonly names: number;
   /** The maximum number of entries in an unpaged listing. Further entries are only available through pages. */
   readonly whole: number;
   /** The maximum page size. Larger requests are clamped to it. */
   readonly page: number;
   /**
-   * The maximum number of entries in all unpaged listings that are currently being sent (about 150 MB). Further large listings
-   * are rejected with 503.
+   * The maximum total number of entries in all unpaged listings that are being sent at one time. That many entries take about 150
+   * MB of memory. Further large listings are rejected with 503.
    */
   readonly sent: number;
 }
@@ -82,9 +85,9 @@ export class DirectoryListings {
   }
 
   /**
-   * Lists one page of a directory, sorted bytewise by name. A symbolic link is shown as its target. If the target is missing or
-   * outside the attached tree, the link itself is shown. Without `page`, the whole directory is listed, and such links are
-   * omitted.
+   * Lists one page of a directory, sorted bytewise by name. For a symbolic link, the entry describes the link's target. If the
+   * target is missing or outside the attached tree, the entry describes the link itself. Without `page`, the whole directory is
+   * listed, and links with a missing or outside target are omitted.
    * @param signal aborted when the response has been sent or the client has disconnected
    */
   async list(directory: OpenedFile, page: Page | undefined, signal: AbortSignal): Promise<DirectoryListing> {
@@ -186,8 +189,9 @@ async function statusOf(path: string, roots: readonly string[], withLinks: boole
 }
 
 /**
- * Reopens the directory, because shared work can outlive the request that started it. On Linux, `use` gets a /proc/self/fd path,
- * which stays valid even if a task replaces the directory. Elsewhere it gets the ordinary path.
+ * Opens the directory again and calls `use` with its path. The request's own handle cannot be used, because work that several
+ * requests share can outlive the request that started it. On Linux, the path is below /proc/self/fd and stays valid even if a
+ * task replaces the directory. On other systems it is the ordinary path.
  */
 async function withDirectory<T>({ root, realPath }: OpenedFile, use: (path: string) => Promise<T>): Promise<T> {
   const directory = await openInside(root, realPath.slice(root.length).replace(/^\/+/, ""));

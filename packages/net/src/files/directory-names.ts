@@ -18,8 +18,8 @@ export async function directoryNames(path: string, maxNames: number, signal: Abo
     runs = await readRuns(path, maxNames, signal);
   } catch {
     signal.throwIfAborted();
-    // Fall back to readdir. If the file system does not report entry types, opendir makes Node call stat on each entry, which
-    // fails for names that are not valid UTF-8.
+    // Fall back to `readdir`, because `opendir` can fail on a file system that does not report entry types. There, Node calls
+    // stat on each entry, and that call fails for names that are not valid UTF-8.
     runs = [(await readdir(path, "latin1")).slice(0, maxNames).sort()];
   }
   return merged(runs, signal);

@@ -42,7 +42,7 @@ function collect(request: IncomingMessage, maxBytes: number): Promise<Buffer> {
     const chunks: Buffer[] = [];
     let bytes = 0;
     let refused = false;
-    let ended = false; // "close" also fires after a normal "end". This flag avoids creating an Error in that case, which would cost more than handling a small request.
+    let ended = false; // "close" also fires after a normal "end". This flag avoids creating an Error in that case, because creating one takes longer than handling a small request.
     const broken = (): void => {
       if (!ended && !refused) reject(new HttpError(400, "The connection closed before the body was complete"));
     };
@@ -69,8 +69,9 @@ function collect(request: IncomingMessage, maxBytes: number): Promise<Buffer> {
 const drainTimeoutMs = 2_000;
 
 /**
- * Drains a rejected body before the response is sent. Closing the connection while the client is still sending would reset it,
- * and the client would see the reset instead of the response. That still happens if the client sends for longer than the timeout.
+ * Reads and discards the body of a rejected request before the response is sent. If the server closed the connection while the
+ * client was still sending, the client would see a connection reset instead of the response. A client that keeps sending beyond
+ * the drain timeout still sees the reset.
  */
 export function drainBody(request: IncomingMessage): Promise<void> {
   return new Promise((resolve) => {

@@ -4,17 +4,20 @@ import { type HttpResponse, textResponse } from "./http-response.ts";
 export interface OriginGuardOptions {
   /** The names and addresses of this machine's servers, such as `127.0.0.1` and `localhost`. */
   readonly hosts: readonly string[];
-  /** The ports of related servers, whose pages may call each other. The error message suggests the first one. */
+  /**
+   * Returns the ports of related servers. Web pages from any of these servers may send requests to the others. The guard's error
+   * message suggests the first port.
+   */
   readonly ports: () => readonly number[];
 }
 
 /**
  * Protects an unauthenticated server on a developer's machine from malicious web pages. The guard responds with 403 if the Host
- * header is unknown (DNS rebinding), or if a browser marks the request as cross-site.
- *
- * Clients other than browsers do not send the cross-site headers. A request without a Host header is allowed, because
- * browsers always send one, whereas HTTP/1.0 health checks from load balancers do not. The port in the Host header is ignored,
- * because a local tunnel or proxy has its own port, and a web page cannot choose that port.
+ * header is unknown (DNS rebinding), or if a browser marks the request as cross-site. Clients other than browsers never mark a
+ * request that way.
+ *  A request without a Host header is allowed: it cannot come from a browser, and HTTP/1.0 health checks from load balancers omit
+ * the header. The port in the Host header is ignored, because a local tunnel or proxy has its own port, and a web page cannot
+ * choose that port.
  */
 export function originGuard({ hosts, ports }: OriginGuardOptions): (request: IncomingMessage) => HttpResponse | undefined {
   const isOurHost = (authority: string): boolean => hosts.includes(split(authority).host);

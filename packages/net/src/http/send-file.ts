@@ -26,8 +26,8 @@ export async function sendFile(
     response.end();
     return taken;
   }
-  // `end` is inclusive. If the file has shrunk, the response is incomplete, because the Content-Length header has already been
-  // sent.
+  // The `end` option below is inclusive. If the file has shrunk since it was opened, the body is shorter than the Content-Length
+  // that was already sent, and the client sees an incomplete response.
   closeWhenStalled(response);
   const stream = handle.createReadStream({ start: 0, end: size - 1 });
   pipeline(stream, response, (error) => {

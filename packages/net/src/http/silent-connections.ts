@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
 
 /**
- * The default limit on silent connections: twice the number that 10,000 agents open when they all connect to a new master and
- * have not registered yet.
+ * The default limit on connections that have not sent any data. After a master failover, 10,000 agents may each have such a
+ * connection open until they register. The limit is twice that number.
  */
 const defaultLimit = 20_000;
 

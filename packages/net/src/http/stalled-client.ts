@@ -1,8 +1,9 @@
 import type { ServerResponse } from "node:http";
 
 /**
- * How long a client may read nothing before its connection is closed. Without this timeout, a client whose kernel still answers
- * TCP window probes could hold the connection forever, along with the state snapshot that its response is generated from.
+ * How long a client may read nothing before its connection is closed. TCP alone does not close the connection as long as the
+ * client's kernel answers window probes. Without this timeout, such a client could stay connected forever, and the state snapshot
+ * for its response would never be freed.
  */
 export const stalledAfterMs = 60_000;
 

@@ -29,8 +29,8 @@ export class Inbound {
 
   constructor(options: LibprocessNodeOptions) {
     this.#options = options;
-    // Third-party HTTP libraries may mix libprocess messages and ordinary requests on one connection, so check for messages here
-    // too.
+    // Check for libprocess messages on HTTP connections too, because third-party HTTP libraries may mix messages and ordinary
+    // requests on one connection.
     this.#http = createKeepAliveServer((request, response) => {
       toOriginForm(request);
       if (isMessage(request)) void this.#handleMessage(request, response);

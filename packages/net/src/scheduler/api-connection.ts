@@ -37,9 +37,9 @@ export interface StreamApi<Call> {
   /** The maximum number of redirects to follow. The request, including credentials, is sent to each target. */
   readonly maxRedirects: number;
   /**
-   * Returns whether a call is idempotent. Idempotent calls are pipelined, so that each of a thousand acknowledgements does not
-   * have to wait for the previous response. They are resent if the connection breaks, and are batched into one request if the
-   * server supports batches.
+   * Returns whether a call is idempotent. Idempotent calls are pipelined: a thousand acknowledgements, for example, are sent
+   * without waiting for each response. Such calls are also resent if the connection breaks, and are combined into one request if
+   * the server supports batches.
    */
   readonly isRepeatable?: (call: Call) => boolean;
   /** Headers for every call. Use a function if they can change. */

@@ -30,7 +30,7 @@ const defaultPort = 5050;
  * one of these. The error lists the accepted forms.
  */
 export function masterLocator(text: string, options: LocatorOptions): Result<MasterLocator> {
-  const tls = tlsSettings(process.env); // The TLS settings determine the scheme of an address that has none, including one that ZooKeeper provides later.
+  const tls = tlsSettings(process.env); // Validate the TLS settings now. They determine the scheme of any address that has none, including addresses that are read from ZooKeeper later.
   if (!tls.ok) return tls;
   if (text.startsWith("file://")) {
     const path = text.slice("file://".length);

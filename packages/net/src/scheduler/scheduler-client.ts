@@ -59,9 +59,9 @@ const schedulerApi: StreamApi<scheduler.Call> = {
   isRepeatable: ({ type }) => type === "ACKNOWLEDGE", // The master ignores duplicate acknowledgements.
 };
 /**
- * The maximum number of calls that await a response. A scheduler that is this far behind cannot catch up anyway. Acknowledgements
- * have a separate limit, so that they never cause a launch to be rejected: starting 50,000 tasks at once produces 50,000
- * acknowledgements.
+ * The maximum number of calls that may be waiting for a response. A scheduler with more pending calls could not catch up anyway.
+ * Starting 50,000 tasks at once produces 50,000 acknowledgements, so acknowledgements have their own limit and can never cause a
+ * launch to be rejected.
  */
 const maxPending = { acknowledgements: 200_000, others: 10_000 };
 /** The heartbeat interval to assume until the SUBSCRIBED event provides the real one. */

@@ -127,8 +127,8 @@ function make(
 }
 
 /**
- * Chooses the signature algorithm by the signer's key type. A CA that an earlier release created has an EC key, and uses it to
- * sign RSA certificates too.
+ * Chooses the signature algorithm by the type of the signer's key, which may differ from the type of the certified key. For
+ * example, CAs from earlier releases have an EC key, but also sign RSA certificates.
  */
 function signatureAlgorithmOf({ asymmetricKeyType }: KeyObject): AlgorithmIdentifier {
   return new AlgorithmIdentifier(

@@ -54,9 +54,9 @@ const versionFlags: readonly (readonly [name: string, version: TlsVersion, isUsu
 ];
 
 /**
- * Reads the `LIBPROCESS_SSL_…` variables. The older `SSL_…` names apply only if `LIBPROCESS_SSL_ENABLED` or `SSL_ENABLED` is set,
- * because other programs such as OpenSSL use those names too. If neither is set, the process is assumed to be a client tool and
- * verifies every certificate, as a browser does.
+ * Reads the `LIBPROCESS_SSL_…` variables. The older `SSL_…` names are also used by other programs such as OpenSSL, so they apply
+ * only if TLS is enabled with `LIBPROCESS_SSL_ENABLED` or `SSL_ENABLED`. If TLS is not enabled, the process is assumed to be a
+ * client tool and verifies every server certificate, as a browser does.
  */
 export function tlsSettings(env: Environment): Result<TlsSettings> {
   const errors: string[] = [];

@@ -1,4 +1,4 @@
-/** The certificate authorities that this machine trusts. Node 20 only knows the ones that it was built with. */
+/** Loads the certificate authorities that this machine trusts. By itself, Node 20 trusts only the ones that it was built with. */
 import { readFileSync } from "node:fs";
 import { createSecureContext, rootCertificates, type SecureContext } from "node:tls";
 

@@ -13,7 +13,8 @@ export function parseTokenSigner(file: Uint8Array): Result<TokenSigner> {
   if (/-----BEGIN [A-Z ]*PRIVATE KEY/.test(text)) return signerOfPrivate(text);
   const known = parseTokenKeys(file);
   if (!known.ok) return known;
-  // A key set is only for verification, because it would be unclear which of its secrets to sign with.
+  // Reject public keys, and also JSON key sets: a set may contain several secrets, and it would be unclear which one to sign
+  // with.
   if (known.value.algorithms.join() !== "HS256" || /^\s*[{[]\s*["{]/.test(text))
     return err("the file contains verification keys. Expected a signing key: a secret, or a private key in PEM format");
   const secret = createSecretKey(file);

@@ -43,7 +43,10 @@ interface RowOptions {
    * and in `--help`.
    */
   readonly instead?: string;
-  /** Lists the flag as rejected in the reference. The program that reads the flag must refuse to start if it is used. */
+  /**
+   * Whether the flag reference lists this flag as rejected. This affects only the documentation: the program itself must refuse
+   * to start if the flag is used.
+   */
   readonly rejected?: boolean;
   /** Apache Mesos has the flag only in special builds, so `/flags` shows it only when it is set. */
   readonly optionalBuild?: boolean;
@@ -82,7 +85,10 @@ export interface IgnoredFlag<Name extends string> extends FlagSpec {
   readonly effect: "none yet";
 }
 
-/** Adds undefined if the flag can be unset. An unset switch reads as false, and an unset list as empty. */
+/**
+ * Adds `undefined` to the value type of a flag that can be unset. Switches and lists are never undefined: an unset switch is
+ * false, and an unset list is empty.
+ */
 type OrUnset<Value, Type, Default, Required> = Type extends "bool" | "toggle" | "list"
   ? Value
   : [Default, Required] extends [string, unknown] | [unknown, true]

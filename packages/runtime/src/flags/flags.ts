@@ -23,11 +23,10 @@ export type FlagsOutcome<Table extends FlagTable = FlagTable> =
   | { readonly kind: "refused"; readonly message: string; readonly exitCode: number };
 
 /**
- * One property for each flag in the table, except for ignored flags.
- *
- * A flag's `meaning` validates and converts the value when the property is read, and throws a StartError if the value is invalid.
- * By then the daemon's log is open, so the error is logged there. The flags of a disabled feature are never read and therefore
- * cannot prevent a start.
+ * The flag values: one property for each flag in the table, except for ignored flags.
+ *  A value is validated and converted (see `meaning`) only when its property is read, and an invalid value throws a StartError at
+ * that point. This has two benefits. The daemon's log is already open, so the error is logged there. And the flags of a disabled
+ * feature are never read, so they cannot prevent a start.
  */
 export type FlagValues<Table extends FlagTable> = {
   readonly [Row in Extract<Table[number], { effect: "yes" }> as Row["name"]]: Row extends Flag<string, infer Value>

@@ -115,8 +115,8 @@ export class RecordingWriter {
   flushSync(): void {
     if (!this.#isOpen) return;
     try {
-      // Include the lines that are being compressed in the background, because the background write discards them once the writer
-      // is closed.
+      // Also write the lines that are still being compressed in the background. The background task discards its lines when it
+      // finds the writer closed.
       const lines = [...this.#packing, ...this.#waiting];
       if (lines.length > 0) writeSync(this.#file, packFrameSync(lines));
       this.#end();

@@ -23,8 +23,8 @@ export interface Replay<C> {
   readonly events: number;
   readonly replayed: number;
   /**
-   * `firstMs` is the time of the core's first event, and `lastMs` is the time of its last event. `fromMs` is the time of the
-   * first replayed event, or of the last event before the snapshot.
+   * `firstMs` is the time of the core's first event, and `lastMs` is the time of its last event. `fromMs` is where the replay
+   * started: the time of the last event before the snapshot, or `firstMs` if no snapshot was used.
    */
   readonly firstMs: number;
   readonly fromMs: number;

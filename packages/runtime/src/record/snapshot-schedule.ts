@@ -4,8 +4,8 @@ import type { Log } from "../log.ts";
 import { snapshotName } from "./recording-files.ts";
 
 /**
- * Starts writing the snapshot that precedes a segment. The work is done by `writeSnapshot`, which blocks its event loop for a
- * whole replay.
+ * Starts writing a snapshot of the state before a segment. An implementation calls `writeSnapshot`, which blocks the event loop
+ * for a whole replay, so the master runs it in a child process.
  * @param signal aborted when the recording has stopped and the snapshot is no longer needed
  */
 export type TakeSnapshot = (directory: string, segment: number, signal: AbortSignal) => Promise<void>;
@@ -18,7 +18,8 @@ export interface SnapshotScheduleOptions {
 }
 
 /**
- * How much is recorded between two snapshots, as a fraction of the size limit. This is also the amount that is deleted at a time.
+ * The amount of data between two snapshots, as a fraction of the recording's size limit. Old data is deleted in portions of the
+ * same size.
  */
 const partOfTotal = 1 / 8;
 
@@ -43,7 +44,8 @@ export class SnapshotSchedule {
   /** @param bytes the size of the previous segment, which is now complete */
   segmentBegins(segment: number, bytes: number): void {
     this.#bytes += bytes;
-    // If snapshots are large, wait until the data recorded since the last snapshot is at least as large as that snapshot.
+    // Take the next snapshot only when enough new data has been recorded: a fixed fraction of the size limit, or the size of the
+    // last snapshot if that is larger.
     const enough = Math.max(this.#options.totalBytes * partOfTotal, this.#snapshotBytes);
     if (this.#taking || this.#end.signal.aborted || this.#bytes < enough) return;
     this.#bytes = 0;

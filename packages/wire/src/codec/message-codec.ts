@@ -91,7 +91,8 @@ function decode<M extends object>(schema: MessageSchema, read: (reader: Reader) 
   }
   if (reader.incomplete) {
     const missing = missingFields(schema, message);
-    // The list can be empty, because a later occurrence of a message field may have supplied the missing fields.
+    // The list can be empty even though `incomplete` is set. A message field may occur twice, and the second occurrence may
+    // supply the fields that the first one lacked.
     if (missing.length > 0) {
       throw new WireError(`Missing required fields: ${missing.join(", ")}`, { message: schema.name, offset: bytes.length });
     }

@@ -29,7 +29,10 @@ export interface ParserLimits {
  */
 export const defaultParserLimits: ParserLimits = { maxHeadBytes: 64 * 1024, maxBodyBytes: 64 * 1024 * 1024 };
 
-/** The size of the head cache. There are about thirty message names, and few sender IDs per connection. */
+/**
+ * The maximum number of parsed HTTP request heads in the cache. This is enough because there are about thirty message names, and
+ * each connection has few sender IDs.
+ */
 const maxKnownHeads = 64;
 
 /** The result of one push. After an error, the caller must close the connection, and the parser returns nothing more. */
@@ -183,7 +186,8 @@ export class MessageParser {
     if (chunk[size] !== 13 || chunk[size + 1] !== 10) throw malformed("a chunk is longer than its declared size");
     append(body, chunk, size);
     body.left = undefined;
-    // Reset the count, so that the size lines of a long body do not add up to the head limit. Each line is still limited.
+    // Chunk-size lines count against the size limit for the request head. Reset the count after each chunk, so that the limit
+    // applies to each line and not to the sum of all lines of a long body.
     this.headBytes = 0;
     return true;
   }

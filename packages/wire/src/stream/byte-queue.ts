@@ -19,8 +19,8 @@ function lineText(bytes: Uint8Array, start: number, end: number): string {
 }
 
 /**
- * Buffers the bytes of a stream that have been received but not consumed. Larger chunks are kept as they arrived, and joined only
- * when taken.
+ * Buffers the bytes of a stream that have been received but not consumed. Small chunks are merged on arrival. Larger chunks are
+ * kept separate until their bytes are taken from the queue.
  */
 export class ByteQueue {
   private chunks: Uint8Array[] = [];

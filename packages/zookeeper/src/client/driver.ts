@@ -102,8 +102,8 @@ export class Driver {
   }
 
   /**
-   * Sets the timer for the session's next deadline. An existing timer is reset only if it would fire too late, because every
-   * request postpones the deadlines and an early wakeup is harmless.
+   * Sets the timer for the session's next deadline. Every request postpones the deadlines, and waking up early is harmless. An
+   * existing timer is therefore reset only if it would fire too late.
    */
   #arm(): void {
     const wakeAtMs = this.#session.wakeAtMs();

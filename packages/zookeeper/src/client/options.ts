@@ -53,9 +53,9 @@ export interface RequestOptions {
    */
   readonly timeoutMs?: number;
   /**
-   * With "wait" (the default), the request waits for a connection. With "fail", it fails with "NotSent" if there is no
-   * connection, or if the connection is lost before the request is sent. "fail" guarantees that the request is never applied
-   * after an earlier request was lost.
+   * What happens to a request while there is no connection. With "wait" (the default), the request waits for a connection. With
+   * "fail", the request fails with "NotSent", also if the connection is lost before the request is sent. Use "fail" to guarantee
+   * that the request is never applied after an earlier request was lost.
    */
   readonly onConnectionLoss?: "wait" | "fail";
 }

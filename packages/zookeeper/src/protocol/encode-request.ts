@@ -91,7 +91,10 @@ export function encodeAuth(scheme: string, auth: Uint8Array): Buffer {
   });
 }
 
-/** Encodes one step of a SASL login. The login precedes all requests, so its xid cannot collide with theirs. */
+/**
+ * Encodes one step of a SASL login, with xid 0. The login finishes before any request is sent, so this xid cannot collide with
+ * the xid of a request.
+ */
 export function encodeSasl(token: Uint8Array): Buffer {
   return frame(0, opCode.sasl, 64 + token.length, (writer) => writer.buffer(token));
 }

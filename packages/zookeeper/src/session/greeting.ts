@@ -18,10 +18,10 @@ export type Greeted =
   | { readonly kind: "none" };
 
 /**
- * The exchange on a new connection before the session can use it. First, the server responds to the connect request, which has
- * already been sent. With SASL, the server then sends a challenge and proves that it knows the client's password. Finally, if the
- * client suspects that the server has lost transactions, the server must show that it has every transaction that the client has
- * seen.
+ * The exchange that must complete on a new connection before the session can use it. First, the server responds to the connect
+ * request, which has already been sent. With SASL, the server then sends a challenge and proves that it knows the client's
+ * password. Finally, if the client suspects that the server has lost transactions, the client checks that the server's history
+ * includes the last transaction that the client saw.
  */
 export class Greeting {
   readonly #sasl: SessionConfig["sasl"];

@@ -1,8 +1,8 @@
 import { leaseMs, pingAfterMs, readTimeoutMs, propagationMs } from "./lease.ts";
 
 /**
- * Tracks a session's timing: when the server last responded, which pings it answered, and until when the session is guaranteed to
- * be alive.
+ * Tracks a session's timing: the time of the server's last response, the pings that the server has answered, and the time until
+ * which the session is guaranteed to be alive.
  */
 export class Heartbeat {
   #timeoutMs: number;

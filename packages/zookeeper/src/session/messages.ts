@@ -12,8 +12,8 @@ export type SessionState =
   /** No server has established the session yet. */
   | { readonly kind: "connecting" }
   /**
-   * A server is connected. If the session was still at risk when the connection was established, this state is reported again
-   * once the session is confirmed to be alive.
+   * The client is connected to a server. If the session might have expired by the time of connecting (see `atRisk`), this state
+   * is reported a second time when the session is confirmed to be alive.
    */
   | { readonly kind: "connected"; readonly session: SessionKey; readonly timeoutMs: number; readonly server: ServerAddress }
   /**

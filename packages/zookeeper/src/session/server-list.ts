@@ -58,11 +58,11 @@ export class ServerList {
   }
 
   /**
-   * Returns the timeout for one attempt, covering both connection and handshake. In the first round, the attempts for all servers
-   * together take at most a third of the session timeout, which is the time that remains after a silent connection is dropped.
-   * After each round of timeouts the limit grows, in case the servers are slow rather than dead. Refused connections do not raise
-   * the limit: a restarting server may accept the next connection and never respond, and the session must not expire during that
-   * attempt.
+   * Returns the timeout for one attempt, covering both connection and handshake. When a silent connection is dropped, a third of
+   * the session timeout remains, so the first round of attempts divides that time among all servers. After each round in which
+   * the attempts time out, the timeout grows, in case the servers are slow rather than dead.
+   *  Refused connections do not increase the timeout. A restarting server may first refuse connections, and then accept one and
+   * never respond. With a longer timeout, the session could expire during that attempt.
    */
   attemptTimeoutMs(sessionTimeoutMs: number): number {
     const share = (sessionTimeoutMs * (Math.floor(this.#timeouts / this.#servers.length) + 1)) / (3 * this.#servers.length);
