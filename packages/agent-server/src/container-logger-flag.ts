@@ -33,8 +33,8 @@ export function containerLoggerFlag(flags: AgentServerFlags, log: Logger): Logge
   const modules = (["modules", "modules_dir"] as const).flatMap((flag) => {
     const found = modulesOf(flag, flags);
     if (found.ok) return found.value;
-    // Unless --container_logger names the logrotate module, --modules or --modules_dir is probably meant for native modules.
-    // Those are ignored, so an error in the flag is only a warning.
+    // If --container_logger names the logrotate module, an error in --modules or --modules_dir is fatal. Otherwise these flags
+    // probably describe native modules, which Mesolite ignores, so the error is only a warning.
     if (flags.container_logger === logrotateModule) throw new StartError(`agent: ${found.error}`);
     log.warn(`${found.error}; ignoring the flag`);
     return [];

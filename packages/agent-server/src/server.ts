@@ -85,7 +85,10 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   let runner: CoreRunner<AgentEvent> | undefined;
   const feed = (event: AgentEvent): void => runner?.dispatchFact(event);
   const disk = new DiskReporter(config.workDir, () => store.space.shortage(), feed);
-  /** Whether the core is blocked because its last state change cannot be persisted, even after using the reserved disk space. */
+  /**
+   * Whether the core is blocked because the disk is too full to persist its last state change, even with the store's reserved
+   * space.
+   */
   let isBlocked = false;
   const masters = options.zookeeper && watchMasters(options.zookeeper, (message) => log.warn(message));
   if (masters) server.onStop(() => masters.close());

@@ -258,8 +258,8 @@ function onMasterMessage(turn: Turn, message: MasterInbound): void {
 }
 
 /**
- * Acknowledgements that arrive during registration are stale, so they are ignored. The registration message has listed these
- * updates as unacknowledged, so the master still expects to receive them.
+ * Handles the acknowledgement of a status update. It is ignored while the agent is registering: the registration message has
+ * already listed the update as unacknowledged, so the master expects the agent to send the update again.
  */
 function onAcknowledged(turn: Turn, frameworkId: string, taskId: string, uuid: Uint8Array): void {
   const isStale = turn.state.phase !== "running";

@@ -96,8 +96,8 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
 }
 
 /**
- * Adds the ACLs to the config. If they limit principals to groups, also sets a field in /v2/info that tells `mesolite doctor`
- * that the master and agents need ACLs too.
+ * Adds the ACLs to the config. If the ACLs restrict principals to certain app groups, this also sets `acls_limit_groups` in
+ * /v2/info. That field tells `mesolite doctor` that the master and agents need ACLs too.
  */
 function withAcls(config: MarathonConfig, acls: Acls | undefined): MarathonConfig {
   if (!acls || limitedGroups(acls).length === 0) return { ...config, acls };
@@ -295,7 +295,10 @@ function coreConfig(flags: MarathonServerFlags, master: string, url: string, zk:
   return { ...base, info: infoOf(flags, base.info, zk) };
 }
 
-/** Also accepts the flag from before Marathon 1.10, which listed the roles themselves: `*` and the value of --mesos_role. */
+/**
+ * Returns the kinds of resources that apps accept by default. The flag from before Marathon 1.10,
+ * --default_accepted_resource_roles, is also supported. It lists role names, which must be `*` or the value of --mesos_role.
+ */
 function acceptedByDefault(flags: MarathonServerFlags): MarathonConfig["acceptedResourceRolesDefaultBehavior"] {
   const [name, former] = ["accepted_resource_roles_default_behavior", "default_accepted_resource_roles"] as const;
   const behaviour = flags[name];

@@ -39,7 +39,10 @@ import { masterListener } from "./mesos/master-listener.ts";
 import { Probes } from "./health/probe.ts";
 import { listReservations } from "./mesos/list-reservations.ts";
 
-/** Interval for detecting changes of the system clock. Job schedules have a resolution of one minute. */
+/**
+ * The interval at which Marathon checks whether the system clock has been changed. That is frequent enough, because job schedules
+ * have a resolution of one minute.
+ */
 const clockWatchMs = 10_000;
 const clockToleranceMs = 1_000;
 

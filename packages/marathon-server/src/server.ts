@@ -61,7 +61,8 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
   const handleRequest: RequestListener = (request, response) => {
     const leading = own();
     if (leading) return leading(request, response);
-    // Authenticate on the standby. To the leader, all forwarded password guesses would appear to come from the standby's address.
+    // Authenticate on the standby before forwarding. The leader cannot throttle password guessing per client, because all
+    // forwarded requests come from the standby's address.
     const { refusal } = request.method === "OPTIONS" ? {} : authenticator.enter(request, wholeApi);
     if (refusal) writeResponse(request, response, refusal, plainOptions);
     else if (proxy) proxy.listener(request, response);

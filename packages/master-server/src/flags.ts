@@ -5,8 +5,8 @@ import { auditLogFlag, loggingFlags, tokenFlags, zookeeperFlags } from "@mesolit
 import { ignoredFlags } from "./ignored-flags.ts";
 
 /**
- * The minimum size limit for a recording. The limit is divided among sixteen segments, and each segment must hold the largest
- * single write.
+ * The smallest allowed size limit for a recording of the master's events. A recording is split into sixteen segments, and each
+ * segment must be large enough for the largest single write.
  */
 const minRecordBytes = 4 * 2 ** 20;
 

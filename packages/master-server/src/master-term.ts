@@ -158,8 +158,8 @@ export class MasterTerm implements Term {
     this.#stopWhitelistWatch?.();
     this.streams.closeAll();
     this.subscribers.closeAll();
-    // Disconnect all peers. This process may be elected again, and it must not then receive messages from its previous period as
-    // leader.
+    // Disconnect all peers. If this process is elected again, it must not receive messages that were sent during its previous
+    // period as leader.
     this.#parts.node.disconnect();
     this.pending.abandon();
     await this.runner.stop();

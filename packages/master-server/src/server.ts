@@ -187,8 +187,8 @@ function networkOrder(ip: string): number {
  */
 export function roleOf(hasTerm: boolean, leader: MasterInfo | undefined, ownPid: () => string): ApiContext["role"] {
   if (hasTerm) return "leading";
-  // If this master is announced as the leader, it is either still loading the registry or has just lost leadership. Redirecting
-  // to the leader would then cause a loop.
+  // The election may name this master as the leader although it is not leading: it is still loading the registry, or has just
+  // lost leadership. It must not act as a follower then, because it would redirect clients to itself.
   return leader !== undefined && leader.pid === ownPid() ? "recovering" : "following";
 }
 

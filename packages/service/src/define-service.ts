@@ -47,8 +47,8 @@ export interface StartOverrides {
 /** One kind of daemon in a cluster. */
 export interface Service<Name extends string = string, Table extends FlagTable = FlagTable> extends DaemonProgram<Table> {
   /**
-   * One lowercase word. It is used to name the certificate files and, in `mesolite up`, the options `--NAME-port` and
-   * `--NAME.FLAG` and the state directory.
+   * The service's name, as one lowercase word. It appears in the names of the certificate files. `mesolite up` also uses it for
+   * the state directory and for the options `--NAME-port` and `--NAME.FLAG`.
    */
   readonly name: Name;
   /** The display name, such as `Mesos master`. */

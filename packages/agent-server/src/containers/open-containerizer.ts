@@ -61,8 +61,9 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
       const { cgroups } = chosen;
       const parts = { cgroups, enableCfs, pidsLimit, ioLimit, disk, shares, runner: launching.runner };
       const isolators = chooseIsolators(names, parts);
-      // With cgroup v2, containers join no extra cgroup to survive an agent restart: a container's own cgroup is already outside
-      // the agent's systemd unit, and a process can be in only one cgroup.
+      // To survive an agent restart, a container must be outside the cgroup of the agent's systemd unit. With cgroup v2, the
+      // container's own cgroup is already outside that unit, and a process can be in only one cgroup, so the container joins no
+      // extra cgroup.
       const outliving = cgroups?.version === 2 ? [] : writerCgroups;
       backends.mesos = new ProcessContainerizer(
         { ...shared, cgroups, isolators, switchUser, outlivingCgroups: outliving },
@@ -104,7 +105,8 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   function createDockerContainerizer(): DockerContainerizer {
     const { socket, config, sandboxDirectory, removeDelayMs, killOrphans } = options.docker;
     const dockerConfig = config === undefined ? {} : { dockerConfig: dockerConfigOf(config) };
-    // The Docker Engine enforces limits for any of its clients, even if this process cannot write to cgroups.
+    // Docker containers get the isolators even if this process cannot write to cgroups, because the Docker Engine enforces the
+    // limits.
     const { isolation = options.isolation.defaultIsolation, hierarchy } = options.isolation;
     const parts = { hierarchy, enableCfs, pidsLimit, disk, shares, runner: launching.runner };
     const isolators = chooseIsolators(isolation, { ...parts, containerizer: "docker" });
@@ -140,8 +142,8 @@ function outlivingCgroups({ systemdRuntimeDir, isolation, log }: AgentOptions): 
 }
 
 /**
- * Calls `choose`. If that throws, restores the original settings of the network interface, unless running containers still share
- * its bandwidth.
+ * Calls `choose`. If it throws, the bandwidth sharing setup is removed from the network interface, unless running containers
+ * still use that setup.
  */
 async function restoreLinkOnError<T>(shares: LinkShares | undefined, choose: () => T): Promise<T> {
   try {

@@ -9,7 +9,7 @@ const bothApis = /\/api\/v1(\/executor)?\/?(\?|$)/;
 /**
  * Opens a Unix socket through which executors can reach the agent even if their network has no route to the agent. By default the
  * socket serves only the executor API.
- * @param isForAll whether all users need access to the socket, because tasks may run as users other than the agent's
+ * @param isForAll whether all users may access the socket. This is needed if tasks can run as a different user than the agent
  * @param hasOperatorApi whether to also serve the operator API, which executors use for nested containers. Set this only if that
  * API requires authentication
  */

@@ -134,7 +134,7 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
   return joinSlashes(app.listener);
 }
 
-/** Maps the result kind of each state-changing call to the name under which the audit log records that call. */
+/** The names that the audit log uses for the calls that change a container. The key is the `kind` of the call's result. */
 const containerChanges: Readonly<Partial<Record<ContainerCallResult["kind"], string>>> = {
   launchCalled: "LAUNCH_CONTAINER",
   openSession: "LAUNCH_NESTED_CONTAINER_SESSION",

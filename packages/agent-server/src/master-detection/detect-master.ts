@@ -53,8 +53,7 @@ async function fetchMasterInfo(url: string): Promise<MasterInfo & { readonly pid
 
 /**
  * Finds the leader through /redirect, which needs no credentials. This is the fallback for a master whose API requires
- * authentication. Apache Mesos does not include its PID in the redirect, so for such a master the PID is derived from the
- * address.
+ * authentication. An Apache Mesos master does not include its PID in the redirect, so its PID is derived from the address.
  */
 async function fetchLeaderViaRedirect(url: string): Promise<MasterInfo & { readonly pid: string }> {
   const { status, headers } = await fetchText(`${url}/redirect`, {

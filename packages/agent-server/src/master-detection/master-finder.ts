@@ -24,9 +24,9 @@ export interface MasterFinder {
 }
 
 /**
- * The range of the retry delay for a master that has not reported its PID. Including the time for the request and the
- * registration, agents reregister within 5 s after the master comes back. The delay is random, so that thousands of agents that
- * lost the master together do not retry together.
+ * The range of the delay before the agent asks the master for its PID again. It is short enough for agents to reregister within 5
+ * s after the master comes back. The delay is random, so that thousands of agents that lost the master together do not retry
+ * together.
  */
 const retryDelayMs = { min: 1_000, max: 2_000 };
 
@@ -36,7 +36,7 @@ const retryDelayMs = { min: 1_000, max: 2_000 };
  */
 export function fixedMaster(master: string, outage: Outage, detect = detectMaster): MasterFinder {
   let notify: OnPid = () => {};
-  /** The last PID that the master reported is kept through outages, because most masters come back with the same PID. */
+  /** The master's last known PID. It is kept during an outage, because most masters come back with the same PID. */
   let known: DetectedMaster | undefined;
   let isUnreachable = false;
   let latestAttempt = 0;

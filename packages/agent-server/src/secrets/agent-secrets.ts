@@ -17,8 +17,8 @@ export interface AgentSecrets {
 }
 
 /**
- * The encryption key is stored in the runtime directory, so it lasts until the next reboot, which is also the longest that a task
- * can live.
+ * The encryption key is stored in the runtime directory and is therefore lost at the next reboot. That is safe, because no task
+ * survives a reboot.
  */
 export function agentSecrets({ runtimeDir, core, log }: Pick<AgentOptions, "runtimeDir" | "core" | "log">): AgentSecrets {
   const basePath = `${runtimeDir}/secrets-${ownerTag(core.workDir)}`;

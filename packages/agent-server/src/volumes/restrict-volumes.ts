@@ -2,7 +2,10 @@ import { type AgentState, volumesOnDisk } from "@mesolite/agent";
 import { restrictVolume } from "@mesolite/containers";
 import type { Logger } from "@mesolite/runtime";
 
-/** Restricts access to persistent volumes that Apache Mesos or an earlier release left world-readable. */
+/**
+ * Restricts access to persistent volumes, which may be world-readable if they were created by Apache Mesos or an earlier Mesolite
+ * release.
+ */
 export function restrictVolumes(state: AgentState, log: Pick<Logger, "warn">): void {
   for (const { path, hasOtherUsers } of volumesOnDisk(state)) {
     try {

@@ -2,8 +2,8 @@ import { statfsSync } from "node:fs";
 import type { AgentEvent } from "@mesolite/agent";
 
 /**
- * Reports the usage of the work directory's disk to the agent core. A disk that counts as full is reported as 100% used, even if
- * it has run out of something other than blocks, such as inodes.
+ * Reports the usage of the work directory's disk to the agent core. A full disk is always reported as 100% used, even if it still
+ * has free blocks and has only run out of inodes, for example.
  */
 export class DiskReporter {
   readonly #workDir: string;

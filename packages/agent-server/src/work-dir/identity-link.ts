@@ -31,8 +31,8 @@ export function writeIdentityLink(workDir: string, agentId: string): void {
 }
 
 /**
- * Removes a directory only if it is empty, as Mesolite's own directories are. A directory created by an Apache Mesos agent holds
- * checkpoints, which are kept so that the operator can start that agent again.
+ * Removes a directory only if it is empty. The directories that Mesolite creates here are always empty. Those of an Apache Mesos
+ * agent hold checkpoints, and are kept so that the operator can start that agent again.
  */
 function removeIfEmpty(directory: string): void {
   try {

@@ -1,7 +1,9 @@
 import { type Put, type Store, StoreError } from "@mesolite/coordination";
 import type { Logger } from "@mesolite/runtime";
 
-/** The maximum number of sandboxes that are removed between two commit attempts. The attempts are one second apart. */
+/**
+ * The maximum number of sandboxes to remove after each commit that fails on a full disk. The commit is retried once per second.
+ */
 const removalsPerAttempt = 16;
 
 export interface ReclaimableSandboxes {

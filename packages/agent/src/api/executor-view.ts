@@ -11,7 +11,7 @@ import { isOpen } from "../state/executor-table.ts";
 import { sandboxOf } from "../state/sandbox-path.ts";
 import type { TaskRecord, TaskRun } from "../state/task-run.ts";
 
-/** An executor that hosts tasks, with the tasks whose terminal update has not been acknowledged yet. */
+/** A custom or default executor and its tasks. A task is included until its terminal update has been acknowledged. */
 export interface HostSnapshot {
   readonly executor: ExecutorRecord;
   readonly tasks: readonly TaskRun[];
@@ -24,8 +24,8 @@ export interface HostSnapshot {
 export type ShownExecutor = TaskRun | HostSnapshot;
 
 /**
- * A view that gives command tasks and executors with hosted tasks the same shape. Views are created one at a time during
- * serialization.
+ * A uniform view of an executor, whether it is a command task or a custom or default executor. Views are created one at a time
+ * during serialization.
  */
 export interface ExecutorView {
   readonly executorId: string;

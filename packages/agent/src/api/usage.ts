@@ -20,8 +20,8 @@ export function resourceStatistics(view: ExecutorView, usage: ContainerUsage | u
 }
 
 /**
- * Builds the statistics of any container. If a resource is 0 or `given` is undefined, the container has no allocation of its own
- * for that resource, and no limit is reported.
+ * Builds the statistics of any container. No limit is reported for a resource that the container has no allocation for, that is,
+ * if its amount in `given` is 0 or `given` is undefined.
  */
 export function measuredStatistics(
   given: Pick<ContainerResources, "cpus" | "memMiB" | "memLimitMiB"> | undefined,

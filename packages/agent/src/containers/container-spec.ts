@@ -89,9 +89,9 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
 }
 
 /**
- * Returns the user of a Docker container. This is the command's user and never the framework's, because most images can start
- * only as their own user. For type DOCKER, `root` is treated like no user, which selects the image's user: frameworks such as
- * Chronos set `root` for every task, and Apache Mesos ignores it for such containers.
+ * Returns the user of a Docker container, or undefined to use the image's default user. The framework's user is never used,
+ * because most images can start only as their default user. As in Apache Mesos, a container of type DOCKER also ignores the
+ * command's user if it is `root`, which frameworks such as Chronos set for every task.
  */
 function dockerUser({ command, container }: Launchable, switchUser: boolean): string | undefined {
   const user = nonEmpty(command?.user);
@@ -140,9 +140,9 @@ export function containerCommand(command: CommandInfo | undefined, containerizer
 }
 
 /**
- * Returns the resources of a container. A command task gets extra memory equal to the executor overhead in Apache Mesos, so that
- * a task that fits in its limit under Apache Mesos also fits under Mesolite. No CPU is added, because adding the same amount to
- * every task would distort their relative CPU shares.
+ * Returns the resources of a container. Apache Mesos adds memory for the executor process to the limit of a command task.
+ * Mesolite adds the same amount, so that a task that fits under Apache Mesos also fits here. No CPU is added, because adding the
+ * same amount to every task would distort their relative CPU shares.
  */
 export function containerResources(
   task: Pick<TaskInfo, "resources" | "limits">,

@@ -5,8 +5,8 @@ import type { Launchable } from "../state/task-run.ts";
 const bridgeName = "mesos-bridge";
 
 /**
- * Translates a container of type MESOS with an image into the equivalent of type DOCKER. Apache Mesos unpacks such images itself,
- * but Mesolite lets the Docker Engine store and run them.
+ * Converts a container of type MESOS that has an image into an equivalent container of type DOCKER. Apache Mesos unpacks such
+ * images itself, but Mesolite lets the Docker Engine store and run them.
  */
 export function asDockerContainer(launchable: Launchable): Launchable {
   const { container } = launchable;

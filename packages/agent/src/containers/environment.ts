@@ -83,8 +83,8 @@ function agentVariables(task: Launchable, context: ContainerContext): Record<str
     MESOS_EXECUTOR_SHUTDOWN_GRACE_PERIOD: formatDurationMs(config.executorShutdownGracePeriodMs),
     ...allocationRole(task),
   };
-  // Enable TLS only for executors, because only they connect to the agent. A command task could be a framework that connects to
-  // another cluster without TLS.
+  // Enable TLS only for executors, because only they connect to the agent. In a command task the variable could do harm: the task
+  // may itself be a framework scheduler that connects to another cluster without TLS.
   if (context.kind === "executor" && config.wantsTls) variables.LIBPROCESS_SSL_ENABLED = "true";
   if (context.kind === "grouped") variables.MESOS_TASK_ID = context.taskId;
   if (framework.checkpoint) {

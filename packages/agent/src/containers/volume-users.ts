@@ -1,8 +1,8 @@
 import { type ContainerSpec, type ContainerVolume, volumesOf } from "@mesolite/base";
 
 /**
- * For one container of a task group, records on each persistent volume whether it is also read or written by containers that run
- * as a different user.
+ * Returns the spec of one container in a task group, with `otherUsers` set on its persistent volumes. That field says whether a
+ * container of a different user also reads or writes the volume.
  * @param group all containers of the group
  * @param hasEarlierGroups whether the executor has run other groups before. The users of those groups are unknown here
  */

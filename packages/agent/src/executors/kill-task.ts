@@ -18,8 +18,8 @@ export function onKillTask(turn: Turn, body: internal.KillTaskMessage): void {
   const taskId = body.task_id.value;
   const run = runOfTask(turn.state, frameworkId, taskId);
   if (run) return killRun(turn, run, body.kill_policy);
-  // An unregistered agent also ignored the launch of this task. Send no update: masters reject updates without an agent ID, so it
-  // would be retried forever.
+  // An agent that has no ID yet ignores launches, so the task is not running here. Do not send a status update: masters reject
+  // updates without an agent ID, and the agent would retry the update forever.
   if (agentIdOf(turn.state) === undefined)
     return log(turn, "warn", `Ignoring the kill request for task ${taskId}: this agent has not been registered yet`);
   const framework = turn.state.frameworks.get(frameworkId) ?? turn.state.completedFrameworks.get(frameworkId);

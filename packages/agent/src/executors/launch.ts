@@ -93,8 +93,8 @@ function reasonToIgnore(turn: Turn, request: Launch): { readonly level: "warn" |
   if (!isUsableId(frameworkId)) return { level: "error", why: `'${frameworkId}' is not a valid framework ID` };
   const agentId = agentIdOf(state);
   if (agentId === undefined) return { level: "error", why: "this agent has not been registered yet" };
-  // Two masters may each have assigned an ID to a new agent. The agent keeps one ID, and has no resources for tasks addressed to
-  // the other ID.
+  // While a new agent registers, two different masters may each assign it an ID. The agent keeps only one of the IDs, and has no
+  // resources for tasks that are addressed to the other.
   const foreign = tasks.find((task) => task.agent_id.value !== agentId);
   if (foreign) return { level: "warn", why: `it is addressed to agent ${foreign.agent_id.value}, but this is agent ${agentId}` };
   const existing = state.frameworks.get(frameworkId);
@@ -139,8 +139,9 @@ function launchProblem(turn: Turn, request: Launch): Refusal | undefined {
 function executorProblem({ state }: Turn, { frameworkId, isNewExecutor }: Launch, executorId: string): string | undefined {
   const existing = state.frameworks.get(frameworkId)?.executors.get(executorId);
   if (existing) return acceptsTasks(existing) ? undefined : `Executor ${executorId} is terminating and accepts no more tasks`;
-  // The message that reports the executor's exit has not reached the master yet. If the agent started a new executor with the
-  // same ID, the master would treat that one as exited and offer its resources again.
+  // If the master expects the executor to be running, it has not yet received the message that reports the executor's exit. Do
+  // not start a new executor with the same ID: when that message arrives, the master would treat the new executor as exited and
+  // offer its resources again.
   return isNewExecutor === false ? `Executor ${executorId}, which was to run the task, has terminated` : undefined;
 }
 

@@ -23,8 +23,8 @@ interface ContainerHandlers<Kind extends Owner> {
   readonly launchFailed: (turn: Turn, owner: Kind, event: ContainerLaunchFailed) => void;
   readonly exited: (turn: Turn, owner: Kind, exit: Exit, limitation: Limitation | undefined) => void;
   /**
-   * `found`, `gone` and `neverStarted` are called after an agent restart, for a container that is still running, has disappeared,
-   * or was never started, respectively.
+   * After an agent restart, one of the next three handlers is called for each container: `found` if it is still running, `gone`
+   * if it has disappeared, and `neverStarted` if it was never started.
    */
   readonly found: (turn: Turn, owner: Kind, pid: number | undefined) => void;
   readonly gone: (turn: Turn, owner: Kind) => void;

@@ -181,7 +181,8 @@ function streamsOf(reader: Reader): ReadonlyMap<string, UpdateStream> {
 }
 
 /**
- * Returns the specs of the containers that had not terminated when the store was written. Call this before adopting any of them.
+ * Returns the specs of the containers that had not terminated when the store was written. Call this before the agent adopts any
+ * recovered container, because adoption discards the spec.
  */
 export function openContainers(frameworks: Iterable<FrameworkRecord>): readonly ContainerSpec[] {
   return [...frameworks].flatMap(({ executors, runs }) => [

@@ -6,9 +6,9 @@ import { log, type Turn } from "../state/turn.ts";
 import { sendOnce } from "../updates/operation-updates.ts";
 
 /**
- * Handles operations that the master expected but did not find in this agent's last report. If the agent knows such an operation,
- * it was only in flight when the report was sent. Unknown operations are reported as dropped, and the agent then reregisters with
- * its actual resources.
+ * Handles the operations that the master expected but did not find in this agent's last report. An operation that the agent knows
+ * needs no action, because it merely arrived after the report was sent. An unknown operation is reported as dropped, and the
+ * agent then reregisters with its actual resources.
  */
 export function onReconcileOperations(turn: Turn, { operations = [], framework_id }: internal.ReconcileOperationsMessage): void {
   const { state } = turn;

@@ -38,7 +38,7 @@ export const agentCapabilities: readonly { readonly type: AgentInfo_Capability_T
 
 /** The maximum delay between registration attempts (REGISTER_RETRY_INTERVAL_MAX in Apache Mesos). */
 const maxBackoffMs = 60_000;
-/** While the master does not respond, the agent logs that fact and repeats master detection at this interval. */
+/** The interval at which the agent logs a warning and repeats master detection while the master is not responding. */
 const unresponsiveLogIntervalMs = 60_000;
 /** The ping timeout to use if the master specifies none: five pings, 15 seconds apart. */
 export const defaultPingTimeoutMs = 75_000;
@@ -108,8 +108,8 @@ export function onRegistrationDue(turn: Turn, attempt: number): void {
     turn.effects.push({ kind: "link", to: state.masterPid });
     return scheduleRegistration(turn, authenticate(turn, state.masterPid));
   }
-  // Clear the `terminating` flag. A new master may not know that a previous master removed a framework, so the agent must send
-  // terminal updates for every task that it reports in the reregistration.
+  // Clear the `terminating` flag, which suppresses a framework's status updates. A new master may not know that its predecessor
+  // removed the framework, and then expects a terminal update for every task that the reregistration lists.
   if (agentIdOf(state) !== undefined) for (const framework of state.frameworks.values()) framework.terminating = false;
   // Each registration attempt gets a new resource version. This invalidates any launch from a previous master that is based on an
   // earlier version and is still in flight.
@@ -192,8 +192,8 @@ function archive(framework: FrameworkRecord): internal.Archive_Framework {
 export function onRegistered(turn: Turn, body: internal.SlaveRegisteredMessage): void {
   const { state } = turn;
   const known = agentIdOf(state);
-  // This is a late response to a registration attempt from before the agent had an ID. An agent that has an ID reregisters
-  // instead, and gets a different response message.
+  // If the agent already has an ID, this message is a late response to an attempt that it made before it had one. Agents with an
+  // ID reregister, and the response to that is a different message.
   if (known !== undefined && known !== body.agent_id.value) return rejectId(turn, known, body.agent_id.value);
   if (state.phase === "running") return sendResourceVersion(turn);
   if (state.phase !== "registering") return;
@@ -207,10 +207,10 @@ export function onRegistered(turn: Turn, body: internal.SlaveRegisteredMessage):
 }
 
 /**
- * Handles SlaveReregisteredMessage. A duplicate of this message means that the master has processed a stale reregistration. The
- * master may now list executors that have exited, and may be missing newer executors, reservations or volumes, so the agent
- * reregisters. If the agent has only command tasks, resending the resource version is enough, because the master reconciles tasks
- * individually.
+ * Handles SlaveReregisteredMessage. If the agent is already registered, the master has just processed a stale reregistration. The
+ * master's state may now include executors that have exited, and lack newer executors, reservations or volumes. The agent
+ * reregisters to correct that state. If the agent has only command tasks, it just resends the resource version, because the
+ * master reconciles tasks individually.
  */
 export function onReregistered(turn: Turn, body: internal.SlaveReregisteredMessage): void {
   const { state } = turn;
@@ -241,8 +241,8 @@ function hasHadExecutors({ frameworks, completedFrameworks }: AgentState): boole
 }
 
 /**
- * Rejects a second agent ID from the master. The master may now associate this agent's address with that ID and send pings for
- * it, so the agent reregisters under its own ID.
+ * Handles a master that assigns a new ID to an agent that already has one. The master may now associate this agent's address with
+ * the new ID and send pings for that ID. To correct this, the agent reregisters under its original ID.
  */
 function rejectId(turn: Turn, ours: string, theirs: string): void {
   log(
@@ -264,7 +264,7 @@ function confirmed(turn: Turn, connection: internal.MasterSlaveConnection | unde
   state.phase = "running";
   clearTimer(turn, "registration");
   // Link to the master again, because the link may have broken after the master received the registration. Without a new link,
-  // the agent would not notice the next disconnect or the messages that it loses.
+  // the agent would not notice the next disconnect, and so would not know that messages were lost.
   if (state.masterPid !== undefined) turn.effects.push({ kind: "link", to: state.masterPid });
   const seconds = connection?.total_ping_timeout_seconds;
   state.pingTimeoutMs = seconds === undefined || seconds <= 0 ? defaultPingTimeoutMs : seconds * 1000;

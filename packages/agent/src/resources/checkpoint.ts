@@ -24,7 +24,7 @@ import { isUsableId, checkpointedResourcesKey } from "../store/store-keys.ts";
 export function totalOf({ info, kept }: Pick<AgentState, "info" | "kept">): Resources {
   const given = info.resources ?? [];
   const total = withCheckpointed(given, kept.resources);
-  return total.ok ? total.value : given; // The fallback is not expected to be needed: the resources were validated when they were checkpointed and when the agent started.
+  return total.ok ? total.value : given; // `total` should never be an error, because the resources were validated when they were checkpointed and when the agent started.
 }
 
 /**
@@ -109,8 +109,8 @@ export function resumeVolumes(turn: Turn): void {
 }
 
 /**
- * Retries the changes to volume directories that may have failed on a full disk. A change is skipped if a later operation on the
- * same directory has made it stale.
+ * Retries the creation and removal of volume directories, which may have failed while the disk was full. A pending creation is
+ * skipped if the volume has since been destroyed, and a pending removal is skipped if the volume has been created again.
  */
 export function retryVolumeSteps(turn: Turn): void {
   const { kept, config } = turn.state;

@@ -29,8 +29,9 @@ export type FilesTarget =
   | { readonly kind: "log" };
 
 /**
- * Resolves `/slave/log`, `<sandbox path>[/…]` and `/frameworks/<id>/executors/<id>/runs/<container id or latest>[/…]`. The
- * sandbox of a standalone container remains until it is explicitly removed, so the agent server has to check whether it exists.
+ * Resolves `/slave/log`, `<sandbox path>[/…]` and `/frameworks/<id>/executors/<id>/runs/<container id or latest>[/…]`. For a
+ * standalone container, the caller must check that the sandbox exists: the core does not track these sandboxes, which remain
+ * until they are explicitly removed.
  * @returns undefined for any other path, including unknown executors, removed sandboxes and paths that contain `..`
  */
 export function resolveFilesPath(state: AgentState, path: string): FilesTarget | undefined {

@@ -26,15 +26,15 @@ export interface AgentState {
   /** The checkpointed reservations and volumes. `info.resources` lists only the underlying resources. */
   kept: CheckpointedResources;
   readonly pid: string;
-  /** The network info that holds the agent's own address. All containers without their own network report this same list. */
+  /** The network info with the agent's own address. It is reported for every container that uses the host network. */
   readonly hostNetworks: readonly NetworkInfo[];
   readonly bootId: string;
   /** Whether the host has rebooted since the containers in the store were started. */
   readonly rebooted: boolean;
   /**
-   * A UUID in text form that changes with every process start and registration attempt. A launch that carries a different version
-   * was sent before the master knew which tasks are running on this agent. Such a launch is dropped, because its resources may
-   * have been offered again in the meantime.
+   * The version of the agent's resources: a UUID in text form that changes with every process start and registration attempt. If
+   * a launch carries a different version, the master sent it before it knew which tasks are running on this agent. The agent
+   * drops such a launch, because the master may since have offered the same resources again.
    */
   resourceVersion: string;
   /** The drain in progress, if any. */
@@ -58,7 +58,10 @@ export interface AgentState {
   readonly frameworks: Map<string, FrameworkRecord>;
   /** The frameworks without executors, oldest first. The size is limited. */
   readonly completedFrameworks: Map<string, FrameworkRecord>;
-  /** The owner of each container, by container ID: a task with its own container, or an executor that hosts tasks. */
+  /**
+   * The owner of each container, by container ID. The owner is either a task that has its own container, or a custom or default
+   * executor.
+   */
   readonly containers: Map<string, TaskRun | ExecutorRecord>;
   /** The unacknowledged updates, by `frameworkId/taskId`. */
   readonly streams: Map<string, UpdateStream>;

@@ -13,7 +13,7 @@ export interface FrameworkRecord {
   pid: string | undefined;
   /** All of the framework's tasks, by task ID. */
   readonly runs: Map<string, TaskRun>;
-  /** The executors that host tasks, by ID. Command tasks are their own executors and are not listed. */
+  /** The custom and default executors, by ID. Command tasks are their own executors and are not listed. */
   readonly executors: Map<string, ExecutorRecord>;
   /** The completed executors, including command tasks, oldest first. Limited to `maxCompletedExecutorsPerFramework`. */
   completedExecutors: readonly (TaskRun | ExecutorRecord)[];

@@ -21,7 +21,10 @@ export function sandboxPath(
   return `${executorPath(workDir, agentId, frameworkId, executorId)}/runs/${containerId}`;
 }
 
-/** An executor, command task or grouped task, each of which has a sandbox. Hosted tasks use their executor's sandbox. */
+/**
+ * An executor, command task or grouped task, each of which has a sandbox. The tasks of a custom executor use that executor's
+ * sandbox.
+ */
 export type SandboxOwner = TaskRun | ExecutorRecord;
 
 /** Derives the sandbox path from the IDs, to avoid storing about 250 bytes for each of thousands of executors. */
@@ -30,8 +33,8 @@ export function sandboxOf(owner: SandboxOwner, workDir: string): string {
 }
 
 /**
- * Stores the sandbox path on its owner only if it differs from the default, which happens when the work directory has been
- * renamed.
+ * Stores the sandbox path on its owner, unless it is the default path. The path differs from the default only if the work
+ * directory has been renamed.
  */
 export function withSandbox<Owner extends SandboxOwner>(owner: Owner, sandboxDir: string, workDir: string): Owner {
   return sandboxDir === defaultSandboxOf(owner, workDir) ? owner : { ...owner, sandboxDir };

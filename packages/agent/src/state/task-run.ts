@@ -46,8 +46,8 @@ export interface KillIntent {
   /** A human-readable explanation, if the cause alone is not enough. */
   readonly reason?: string;
   /**
-   * The check ID under which the task's pre-kill command runs. SIGTERM is sent when the command exits, or at `startedAtMs` at the
-   * latest.
+   * The ID of the task's running pre-kill command. It is a check ID, because the command is run like a check. SIGTERM is sent
+   * when the command exits, or at `startedAtMs` at the latest.
    */
   readonly command?: string;
   /** The error message if the pre-kill command failed. */
@@ -91,8 +91,8 @@ export interface TaskRun {
   readonly checkEnvironment?: Environment;
   readonly attempt: number;
   /**
-   * A hosted task is in the phase `launching` until it is delivered to its executor, and then `running` until the executor
-   * reports a terminal state.
+   * For a task of a custom executor, the phase is `launching` until the task is delivered to the executor, and then `running`
+   * until the executor reports a terminal state.
    */
   readonly phase: ContainerPhase;
   readonly task: TaskRecord;

@@ -15,9 +15,9 @@ export function encodeRecord(header: unknown, message: Uint8Array): Uint8Array {
 }
 
 /**
- * Serializes a header and preserves Infinity. That needs a replacer function, which takes five times as long as the rest of the
- * encoding. Infinity is rare, and plain `JSON.stringify` turns it into null, so the replacer is used only if the plain text
- * contains null.
+ * Serializes a header and preserves Infinity, which plain `JSON.stringify` turns into null. A replacer function prevents that,
+ * but takes five times as long as the rest of the encoding. The replacer is therefore used only if a first attempt without it
+ * produces a null, which is rare.
  */
 function jsonOf(header: unknown): string {
   const text = JSON.stringify(header);

@@ -18,8 +18,8 @@ export function frameworkKey(frameworkId: string): string {
 }
 
 /**
- * The key of an executor that hosts tasks. Recovery relies on this key sorting after the framework's key and before the keys of
- * the executor's tasks.
+ * The key of a custom or default executor. Recovery reads keys in sorted order, so this key must sort after the framework's key
+ * and before the keys of the executor's tasks.
  */
 export function executorKey(frameworkId: string, executorId: string): string {
   return `hosts/${frameworkId}/${encodeURIComponent(executorId)}`;

@@ -7,7 +7,10 @@ import { decodeRecord, encodeRecord } from "./record-codec.ts";
 
 /** A task is stored as two records: an immutable one (`info`) and a small mutable one (`run`). */
 interface InfoHeader {
-  /** The full spec. A completed executor keeps only a few fields, because it is never launched or recovered again. */
+  /**
+   * The container spec. After the task has completed, only a few fields are kept, because the container is never launched or
+   * recovered again.
+   */
   readonly spec: ContainerSpec | CompletedSpec;
   /** Absent for a command task. */
   readonly kind?: TaskRunKind;

@@ -95,8 +95,8 @@ function joined(a: Uint8Array, b: Uint8Array): Uint8Array {
 }
 
 /**
- * Drops the stored details of an executor that the API no longer shows. Only the header is kept, because the sandbox still
- * exists.
+ * Drops the stored details of an executor that the API no longer shows. The record's header is kept, because the sandbox still
+ * has to be garbage-collected.
  */
 function dropDetails(turn: Turn, owner: SandboxOwner): void {
   const entry = turn.state.gc.get(sandboxOf(owner, turn.state.config.workDir));
@@ -144,9 +144,9 @@ export function saveFramework(turn: Turn, framework: FrameworkRecord): void {
 }
 
 /**
- * Records a framework that has a pending update but nothing else on this agent. The agent then lists the framework in its
- * registrations, so that a master that has removed the framework can tell the agent to drop it. Otherwise the framework's updates
- * would be retried forever.
+ * Records a framework that has a pending status update but no tasks or executors on this agent. The agent lists recorded
+ * frameworks when it registers. If the master has removed the framework, it then tells the agent to drop the framework too.
+ * Without this, the agent would retry the update forever.
  */
 export function rememberFramework(turn: Turn, info: FrameworkInfo, frameworkId: string, pid: string | undefined): void {
   if (turn.state.frameworks.has(frameworkId) || turn.state.completedFrameworks.has(frameworkId)) return;

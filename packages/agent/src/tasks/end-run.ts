@@ -57,7 +57,7 @@ export function endRun(turn: Turn, run: TaskRun, ending: TerminalStatus): void {
 
 /**
  * Kills a task with SIGTERM now and SIGKILL after the grace period. Repeated requests can only shorten the grace period. If a
- * pre-kill command is running, the kill stops waiting for it.
+ * pre-kill command is running, SIGTERM is sent without waiting for that command to finish.
  */
 export function requestKill(turn: Turn, target: TaskRun, cause: KillIntent["cause"], graceMs: number, reason?: string): void {
   // Terminating one task may terminate others, so a caller that kills several tasks may pass a stale record.

@@ -1,7 +1,10 @@
 import { log, setTimer, type Turn } from "../state/turn.ts";
 import type { TaskRun } from "../state/task-run.ts";
 
-/** SIGKILL is repeated at this interval until the exit is reported, because a container engine may lose a signal. */
+/**
+ * The interval at which SIGKILL is repeated until the exit is reported. It is repeated because a container engine may lose a
+ * signal.
+ */
 const killRetryMs = 5_000;
 
 export function killTimerId(containerId: string): string {

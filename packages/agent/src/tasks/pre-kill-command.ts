@@ -17,8 +17,8 @@ export function preKillCommand({ phase, kill, task }: TaskRun): BeforeKill | und
 }
 
 /**
- * Returns the deadlines for SIGTERM and SIGKILL when a pre-kill command runs first for at most `limitMs`. A repeated kill request
- * can only move the deadlines earlier.
+ * Returns the times at which to send SIGTERM and SIGKILL to a task that has a pre-kill command. The command runs first, for at
+ * most `limitMs`. A repeated kill request can only move these times earlier.
  * @param maxMs the time limit for the whole kill, including the command
  */
 export function timesWithCommand(

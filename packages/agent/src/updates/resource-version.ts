@@ -12,8 +12,9 @@ export function renewResourceVersion(turn: Turn): void {
 }
 
 /**
- * Sends the current resource version. The agent does this after every registration response, because registration attempts can be
- * reordered on a new connection. If the master kept the version of an older attempt, the agent would reject all its launches.
+ * Sends the current resource version. The agent does this after every registration response, because registration attempts can
+ * reach the master out of order after a reconnect. The master could then be left with the version from an older attempt, and the
+ * agent would reject every launch from that master.
  */
 export function sendResourceVersion(turn: Turn): void {
   const { state } = turn;

@@ -126,7 +126,7 @@ interface DrainContext {
 
 /**
  * Returns the state and reason for a task that is being killed by a drain. If the agent will be marked gone, a partition-aware
- * framework gets TASK_GONE_BY_OPERATOR instead of TASK_KILLED. Apache Mesos replaces TASK_KILLING with TASK_GONE_BY_OPERATOR too.
+ * framework gets TASK_GONE_BY_OPERATOR instead of TASK_KILLED. Unlike Apache Mesos, Mesolite does not also replace TASK_KILLING.
  */
 export function drainStatusOverride(
   { drain, frameworks }: DrainContext,

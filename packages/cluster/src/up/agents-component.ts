@@ -37,8 +37,8 @@ export async function startAgents(start: ComponentStart): Promise<RunningCompone
     agents.push(agent);
     if (index === 0) notes.push(...flags.warnings, ...(agent.limitsWarning === undefined ? [] : [agent.limitsWarning]));
   }
-  // Write the flags only after the agents have started. A second cluster in the same directory fails before this point, so it
-  // cannot overwrite the file.
+  // Write the flags only after the agents have started. If a second cluster is started in the same directory, its agents fail to
+  // start, so it never overwrites the running cluster's file.
   try {
     writeFileSync(flagsFile(options.dir), JSON.stringify(start.flags));
   } catch {
@@ -56,7 +56,7 @@ export async function startAgents(start: ComponentStart): Promise<RunningCompone
   };
 }
 
-/** The file with the agents' flags. `down` needs them to find the tasks, for example under a different --cgroups_root. */
+/** The file that stores the agents' flags. `mesolite down` needs flags such as --cgroups_root to find the running tasks. */
 export const flagsFile = (dir: string): string => `${dir}/agent-flags.json`;
 
 /** @param docker whether a Docker Engine is available */

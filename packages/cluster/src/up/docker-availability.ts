@@ -3,8 +3,7 @@ import { request } from "node:http";
 const timeoutMs = 1_000;
 
 /**
- * Checks whether a Docker Engine responds on a socket. `up` enables Docker only if an engine responds, because the user did not
- * explicitly request Docker.
+ * Checks whether a Docker Engine responds on a socket. Docker is optional for `up`, which enables it only if this check succeeds.
  * @returns undefined if the engine responds, otherwise a warning for the user
  */
 export async function whyNoDocker(socketPath: string): Promise<string | undefined> {

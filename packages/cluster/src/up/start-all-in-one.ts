@@ -71,8 +71,8 @@ async function start(given: UpOptions, notify: (line: string) => void, cleanup: 
 }
 
 /**
- * Returns the number of agents to start. This is more than requested if additional agents from a previous run still have running
- * tasks, because those tasks would otherwise be orphaned.
+ * Returns the number of agents to start. If a previous run had more agents than are requested now, and those agents still have
+ * running tasks, they are started too. Otherwise their tasks would be orphaned.
  */
 async function agentsNeeded({ dir, agents }: UpOptions): Promise<number> {
   const agentDir = (count: number): string => `${dir}/agent-${count}`;

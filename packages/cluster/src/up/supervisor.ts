@@ -55,8 +55,8 @@ const defaultTiming: SupervisionTiming = {
 };
 
 /**
- * Limits the young generation of each thread's heap. The default size is three times this limit. With three components, 4 MB each
- * uses 50 MB less memory than 16 MB each, at the cost of slightly more frequent garbage collections.
+ * Limits the young generation of each thread's heap to a third of the default size. Across the three threads, a limit of 4 MB
+ * saves 50 MB of memory compared with 16 MB, at the cost of slightly more frequent garbage collections.
  */
 const resourceLimits = { maxYoungGenerationSizeMb: 4 };
 

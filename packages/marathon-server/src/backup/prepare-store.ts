@@ -14,9 +14,9 @@ export interface PrepareStoreOptions {
 }
 
 /**
- * Loads the state for a new leader. If DELETE /v2/leader asked the previous leader for a backup or restore, that is performed
- * first. The first time that a new build of Marathon becomes the leader, the state is also copied to --backup_location. A failed
- * backup or restore is logged and leaves the state unchanged.
+ * Loads the state for a new leader. If a client requested a backup or restore from the previous leader with DELETE /v2/leader,
+ * this function performs it first. It also copies the state to --backup_location when a new build of Marathon becomes the leader
+ * for the first time. A failed backup or restore is logged and leaves the state unchanged.
  */
 export async function prepareStore(store: Store, { location, build, log }: PrepareStoreOptions): Promise<Contents> {
   const found = await store.load();
@@ -41,7 +41,8 @@ export async function prepareStore(store: Store, { location, build, log }: Prepa
   if (puts.length === 0) return found;
   if (await commitIfSpace(store, puts, log)) return applied(found, puts);
   if (!pending) return found;
-  // Cancel the request. If it stayed pending, a later start would restore the backup when the operator no longer expects it.
+  // The disk is full, so cancel the pending backup or restore. Otherwise a later start would restore the backup when the operator
+  // no longer expects it.
   const cancelled = [{ key: storeKeys.pendingBackup, value: undefined }];
   await store.commit(cancelled);
   return applied(found, cancelled);

@@ -65,7 +65,7 @@ export class Webhooks {
       const problem = await this.#problemWith(url, json);
       if (problem !== undefined) return this.#retryLater(url, target, problem);
       target.failures = 0;
-      if (target.waiting[0] === json) dequeue(target); // If the first event is a different one, the delivered event was already dropped from a full queue.
+      if (target.waiting[0] === json) dequeue(target); // A full queue may already have dropped this event while it was being posted.
     }
     target.isBusy = false;
   }

@@ -73,8 +73,8 @@ async function fetchAgentStatus(
 }
 
 /**
- * The states of an agent that the master has lost. An older master sends no error code, so the state is then recognized by
- * `releasedText` in its error message.
+ * The states of an agent that the master has lost. The state is normally identified by the error code in the master's response.
+ * Older masters send no code, so their error message is matched against `releasedText`.
  */
 const lostAgentStates = [
   { kind: "unreachable", code: "agentUnreachable", releasedText: "is unreachable" },

@@ -23,8 +23,8 @@ interface Renderer {
 }
 
 /**
- * The maximum size of an app list that is rendered on the server, which is about 4,000 apps. Rendering a longer list would block
- * other requests for more time than the browser needs to render it.
+ * The maximum size of an app list that is rendered on the server, enough for about 4,000 apps. A longer list is left to the
+ * browser, because rendering it here would block other requests for longer than the browser takes.
  */
 const maxChars = 2 ** 20;
 const sliceMs = 5;

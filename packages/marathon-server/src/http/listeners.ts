@@ -52,8 +52,8 @@ function serverTls({ settings }: Tls, { identity }: HttpsOptions, log: Log): Tls
 }
 
 /**
- * Forwarded requests contain passwords, so the leader's certificate is verified against the CAs of the cluster, the system or the
- * keystore.
+ * Returns the TLS settings for forwarding requests to the leader. These requests contain passwords, so the leader's certificate
+ * is always verified. It must be signed by a CA of the cluster, the system or the keystore.
  */
 function leaderTls({ settings }: Tls, { identity }: HttpsOptions, { flags }: MarathonOptions): Tls {
   const nameScheme = flags?.leader_proxy_ssl_ignore_hostname ? "any" : "openssl";

@@ -32,7 +32,8 @@ export class ResponseCache {
 
   /**
    * Returns the response, with a cached body if there is one.
-   * @param steps the step count at the time the response was created. The state may change before the body is written
+   * @param steps the number of events that the core had handled when the response was created. The state may change before the
+   * body is written
    */
   of({ method, path, query, principal = "" }: CacheableRequest, response: HttpResponse, steps = this.#steps()): HttpResponse {
     const { body } = response;

@@ -1,7 +1,10 @@
 import { setImmediate } from "node:timers/promises";
 import { type HttpResponse, Slices } from "@mesolite/net";
 
-/** Maximum size buffered for one response: about 20,000 jobs without their history. A longer response is sent chunked. */
+/**
+ * The maximum number of bytes that are buffered for one response, enough for about 20,000 jobs without their history. A longer
+ * response is sent with chunked encoding.
+ */
 const maxBufferedBytes = 16 * 2 ** 20;
 
 export function isMetronomePath(path: string): boolean {

@@ -5,8 +5,8 @@ import type { Log } from "@mesolite/runtime";
 import { marathonPaths } from "../coordination-paths.ts";
 
 /**
- * Detects an Apache Marathon that uses the same ZooKeeper path. Apache Marathon does not take part in Mesolite's election, so it
- * may still be running. If both have the same framework ID, each would kill the other's tasks.
+ * Detects an Apache Marathon that uses the same ZooKeeper path. Apache Marathon does not take part in Mesolite's election, so
+ * both could be active at the same time. If they have the same framework ID, each would kill the other's tasks.
  * @param recovered the contents of Mesolite's store
  * @throws StartError if Apache Marathon is running with the same framework ID
  */

@@ -81,7 +81,10 @@ function blockersOf(
   ];
 }
 
-/** @param use also receives a function that lists the Marathons in the election at the source path */
+/**
+ * @param use called with the import target and with a function that lists the Marathon instances running at the source path
+ * (--zk)
+ */
 function withTarget<T>(
   { zk, to = zk, log }: ImportOptions,
   use: (target: Target, marathons: () => Promise<readonly string[]>) => Promise<T>,

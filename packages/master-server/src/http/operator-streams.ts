@@ -34,12 +34,12 @@ const maxConcurrentSnapshots = 20;
  */
 const snapshotTimeoutMs = 5 * 60_000;
 
-/** The interval for polling the state. Polling finds the changes that the web UI needs but that no event reports. */
+/** The interval at which the master's state is polled for the web UI. Polling is needed because some changes produce no event. */
 const pollIntervalMs = 500;
 
 /**
- * The heartbeat interval for web UI streams. It is shorter than that of the operator API, because the web UI treats a stream as
- * dead after two missed heartbeats, and proxies time out sooner than operator API clients do.
+ * The heartbeat interval for web UI streams. It is shorter than that of the operator API for two reasons: the web UI needs two
+ * missed heartbeats to detect a dead stream, and proxies close idle connections sooner than operator API clients do.
  */
 const pageHeartbeatMs = 5_000;
 

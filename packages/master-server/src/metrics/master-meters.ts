@@ -72,8 +72,8 @@ export class MasterMeters {
       ["master/dropped_messages", master.state.counters.byName.dropped_messages + runner.shed + node.dropped],
       ["registrar/queued_operations", this.#queued],
       ["registrar/registry_size_bytes", this.#registryBytes],
-      // Both values are always 1. A master leads only after it has recovered the registry, and there is only one copy of the
-      // registry, because replication is left to the disk or ZooKeeper.
+      // The next two metrics are always 1. `recovered` is 1 because a master leads only after it has recovered the registry.
+      // `ensemble_size` is 1 because the master keeps one copy of the registry and leaves replication to the disk or ZooKeeper.
       ["registrar/log/recovered", 1],
       ["registrar/log/ensemble_size", 1],
     ]);

@@ -5,8 +5,8 @@ import type { Cleanup } from "../lifecycle/cleanup.ts";
 import { StartError } from "../lifecycle/daemon.ts";
 
 /**
- * The maximum length of the action in a log entry. It is truncated because a denied client can send an arbitrary path, and a
- * framework can use an arbitrary name.
+ * The maximum length of the action in a log entry. A limit is needed because the action can contain arbitrary text, such as the
+ * path of a denied request or the name of a framework.
  */
 const maxActionLength = 500;
 

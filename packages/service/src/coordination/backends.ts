@@ -30,8 +30,8 @@ export function coordinationAddress(program: string, flag: string, address: stri
 }
 
 /**
- * Returns the host of the first server in an address. A daemon with several IP addresses advertises the one through which it
- * reaches this host.
+ * Returns the host of the first server in an address. A daemon with several IP addresses uses this host to choose which address
+ * to advertise: the one from which it can reach the host.
  */
 export function firstServer(address: string): string | undefined {
   const parsed = backendFor(address).parseAddress(address);

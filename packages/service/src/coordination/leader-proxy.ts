@@ -21,8 +21,8 @@ export interface LeaderProxyParts {
 }
 
 /**
- * How long a standby waits for a leader to appear, as in Marathon. Polling is frequent at first, because elections are usually
- * quick.
+ * How long a standby waits for a leader to be elected, as in Marathon. It polls frequently at first, because elections are
+ * usually quick.
  */
 const leaderTimeoutMs = 2_500;
 const initialPollMs = 10;
@@ -131,8 +131,8 @@ export class LeaderProxy {
   }
 
   /**
-   * Waits for a leader and returns its address. If this daemon becomes the leader, returns the daemon's own handler instead. If
-   * the election names this daemon although it is not the leader, that record is stale and is ignored.
+   * Waits for a leader and returns its address. If this daemon becomes the leader, returns the daemon's own handler instead. A
+   * stale election record that still names this daemon as the leader is ignored.
    */
   async #findLeader(): Promise<string | RequestListener | undefined> {
     const { self, leader, own } = this.#parts;

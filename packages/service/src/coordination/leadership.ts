@@ -38,11 +38,13 @@ const whatNext = "The process discards its in-memory state and rejoins the elect
 const retryMs = 1_000;
 
 /**
- * Takes part in leader election for as long as the daemon runs. When elected, it begins a term (a period of leadership). When it
- * loses leadership, it ends the term and rejoins the election in the same process, so no supervisor has to restart the daemon.
+ * Takes part in leader election for as long as the daemon runs. When elected, the daemon begins a term (a period of leadership).
+ * When it loses leadership, it ends the term and rejoins the election in the same process, so no supervisor has to restart the
+ * daemon.
  *
- * A transient coordination error, or any error while a term is ending, ends only the term and never the process. An error is
- * fatal only if it would recur after the next election: a corrupt store, a rejection by an ACL, or a bug in the core.
+ * The process survives transient coordination errors, which only end the current term. It also survives any error that occurs
+ * while a term is ending. An error is fatal only if it would recur after the next election: a corrupt store, a rejection by an
+ * ACL, or a bug in the core.
  */
 export class Leadership<T extends Term> {
   readonly #parts: LeadershipParts<T>;
@@ -105,8 +107,8 @@ export class Leadership<T extends Term> {
     const attempt = this.#attempt;
     let store: Store | undefined;
     let isReleased = false;
-    // Checking the election alone is not enough. If this process were elected again, a core from its earlier leadership that
-    // failed to stop would pass that check too.
+    // Check `isReleased` as well as the election. A core may fail to stop when this process loses leadership. If the process is
+    // then elected again, the election check alone would let that old core act as the leader.
     const mayAct = (): boolean => !isReleased && coordinator.election.mayAct();
     const release = async (): Promise<void> => {
       isReleased = true;

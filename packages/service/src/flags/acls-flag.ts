@@ -29,7 +29,10 @@ export function aclsFlag(program: Program, flags: AclFlags, log: Log, exitStatus
   return acls.value;
 }
 
-/** Returns a warning for each kind of client that is not required to authenticate, although the ACLs name specific principals. */
+/**
+ * ACLs that name specific principals never match unauthenticated clients. Returns a warning for each kind of client (frameworks,
+ * operators) that is affected because it need not authenticate.
+ */
 function unauthenticatedWarnings(program: Program, flags: AclFlags): readonly string[] {
   const frameworks = program === "master" ? missing(flags, ["authenticate_frameworks", "authenticate_http_frameworks"]) : "";
   const operators = missingOperatorAuth(program, flags);

@@ -29,8 +29,8 @@ export interface AgentTimeouts {
   /** The timeout for the agent's response headers. The proxy returns 502 when it expires. */
   readonly headersMs: number;
   /**
-   * The idle timeout between chunks while the client is waiting for them. The response is aborted when it expires. The total
-   * duration of a download is not limited.
+   * The maximum time that the client may wait for the next chunk before the response is aborted. The total duration of a download
+   * is not limited.
    */
   readonly bodyMs: number;
 }

@@ -22,8 +22,8 @@ export class EventStreams<Event> {
   }
 
   /**
-   * Keeps the connection on which a client sends its calls open for as long as that client's event stream is open. An unknown
-   * stream ID is ignored.
+   * Keeps `socket` open for as long as the event stream is open. The socket is the separate connection on which the stream's
+   * client sends its calls. An unknown stream ID is ignored.
    */
   keepOpen(streamId: string, socket: Socket): void {
     this.#streams.get(streamId)?.callConnections.add(socket);

@@ -14,8 +14,8 @@ export function processText(pid: number): string {
 }
 
 /**
- * Describes the process that listens on a local TCP port, for an error message. Returns "" if the process cannot be found, which
- * happens because only root can see the sockets of other users.
+ * Describes the process that listens on a local TCP port, for an error message. Returns "" if the process cannot be found, for
+ * example if it belongs to another user and this process is not root.
  */
 export function portHolderText(port: number): string {
   const sockets = new Set(["/proc/net/tcp", "/proc/net/tcp6"].flatMap((table) => listeningSockets(textOf(table), port)));

@@ -5,9 +5,9 @@ import { busyWith } from "./current-work.ts";
 export const restartAdvice = "Tasks keep running; restart the daemon";
 
 /**
- * Handles uncaught exceptions and unhandled rejections of this process or thread. Logs the stack, and then, as the last line of the
- * log, the program, the work in progress, the error and the advice.
- * @param exit receives the message without the advice
+ * Handles uncaught exceptions and unhandled rejections of this process or thread. It logs the stack trace and then a final
+ * summary line. That line contains the program name, the work in progress, the error and the advice.
+ * @param exit receives the summary without the advice
  */
 export function logUncaughtErrors(program: string, log: Log, exit: (reason: string) => never, advice = restartAdvice): void {
   process.on("uncaughtException", (error: unknown) => {

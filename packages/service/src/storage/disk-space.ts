@@ -36,8 +36,8 @@ export class DiskSpace {
   readonly #log: Log;
   readonly #timer = setInterval(() => void this.#poll(), pollIntervalMs).unref();
   /**
-   * Why the reserve files could not be allocated. This is the only way to detect an exhausted quota, because statfs does not
-   * report quotas.
+   * The error from the last failed attempt to allocate the store's reserve files. Such a failure is the only sign of an exhausted
+   * disk quota, because statfs does not report quotas.
    */
   #refillProblem: string | undefined;
   #isRefilling = false;

@@ -107,8 +107,8 @@ function launchRefusal(
 }
 
 /**
- * Authorizes waiting for, killing or removing a container. The agent's record of the parent takes precedence over the parent that
- * the call claims.
+ * Authorizes a call that waits for, kills or removes a container. If the agent knows the container's parent, it uses that parent
+ * and ignores the one named in the call.
  */
 function containerRefusal(
   context: AuthorizationContext,

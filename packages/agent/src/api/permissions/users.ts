@@ -40,9 +40,9 @@ export function usersOfSandbox(
 }
 
 /**
- * Returns the user that ACLs are checked against for a container. The parent container of a task group gives access to all tasks
- * in the group. If any task runs as a different user than the executor, the parent therefore counts as running as the agent's
- * user.
+ * Returns the user that ACLs are checked against for a container. A task group's parent container is a special case, because it
+ * gives access to all tasks in the group. If any of those tasks runs as a different user than the executor, the parent container
+ * is treated as belonging to the agent's user.
  */
 function userOfOwner(state: AgentState, owner: TaskRun | ExecutorRecord): string {
   const user = userOfExecutor(state, owner);

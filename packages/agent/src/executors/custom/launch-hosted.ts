@@ -41,7 +41,10 @@ export function launchHosted(
   return ok(undefined);
 }
 
-/** Volumes are linked into the sandbox only when the executor's container starts, so later tasks cannot add any. */
+/**
+ * Returns an error message if a task needs a persistent volume that its running executor does not have. Volumes are linked into
+ * the sandbox only when the executor's container starts, so they cannot be added later.
+ */
 function lateVolumeProblem(turn: Turn, { spec }: ExecutorRecord, tasks: readonly TaskInfo[]): string | undefined {
   const { config, kept } = turn.state;
   const wanted = taskVolumes(

@@ -25,8 +25,8 @@ export function onExecutorUpdate(turn: Turn, executor: ExecutorRecord, status: T
   const { uuid } = status;
   if (uuid?.length !== 16) return reject(turn, executor, status, "the update has no valid 16-byte uuid");
   if (status.state === "TASK_STAGING") {
-    // The v1 API rejects such an update with 400. A v0 driver cannot receive an error response, so its executor is shut down, as
-    // in Apache Mesos.
+    // Executors must not send TASK_STAGING. The v1 API rejects such an update with 400. A v0 driver cannot receive an error
+    // response, so its executor is shut down, as in Apache Mesos.
     reject(turn, executor, status, "executors must not send this state. Shutting down the executor");
     return shutDownCustom(turn, executor, "requested");
   }

@@ -1,11 +1,12 @@
-/** The state for logging a check's results to the sandbox's stderr. Failures and recoveries are logged, but not every result. */
+/** The state for logging a check's results to the sandbox's stderr. Only failures and recoveries are logged. */
 export interface CheckNotes {
   /** The last failure reason that was logged. Undefined if no failure has been logged since the last recovery. */
   readonly lastLogged?: string;
   readonly failuresInARow: number;
   /**
-   * The state of the log rate limiter. Each logged line advances this time by a minute. After a burst of ten lines, a flapping
-   * check logs only one line per minute.
+   * The timestamp that limits the log rate. Each logged line moves it one minute further into the future, and nothing is logged
+   * while it is more than nine minutes ahead. A flapping check can therefore log a burst of ten lines, and then one line per
+   * minute.
    */
   readonly paidUntilMs: number;
 }

@@ -36,8 +36,8 @@ export const zookeeperBackend: CoordinationBackend = {
 };
 
 /**
- * Returns the error text for an address without a path. An address without `zk://` is probably a master's address, because
- * /etc/mesos/zk holds one on some agents.
+ * Returns the error message for a ZooKeeper address that has no path. If the address also lacks `zk://`, it is probably a
+ * master's address, which some agents have in /etc/mesos/zk.
  */
 function missingPathText(address: string): string {
   const example = "zk://host1:2181,host2:2181/mesos";

@@ -34,7 +34,7 @@ export function executorRefusal(
 /** Prevents an executor from launching a container as a different user. */
 function launchRefusal(user: string, own: ContainerSpec | undefined): HttpReply | undefined {
   if (!own) return refusal("the executor has terminated");
-  const { user: ownUser = "root" } = own; // A container without a user runs as the agent's own user. Treat that as root, because the agent can switch to any user.
+  const { user: ownUser = "root" } = own; // An executor without a configured user runs as the same user as the agent. Treat it like root, because the agent can switch to any user.
   return user === "" || ownUser === "root" || user === ownUser
     ? undefined
     : refusal(`the executor runs as ${ownUser} and cannot launch a container as ${user}`);

@@ -24,8 +24,8 @@ export function launchNested(launch: Launch, context: ApiContext): ContainerCall
 }
 
 /**
- * Handles LAUNCH_CONTAINER without a parent. The master is not informed, so the container may use resources that are offered to
- * frameworks, and even more than the agent has.
+ * Handles LAUNCH_CONTAINER without a parent. The master does not learn of the container, so it may offer the same resources to
+ * frameworks. The container may even request more resources than the agent has.
  */
 export function launchStandalone(launch: Launch, context: ApiContext): ContainerCallResult | HttpReply {
   const { value } = launch.container_id;

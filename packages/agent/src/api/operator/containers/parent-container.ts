@@ -19,7 +19,9 @@ export interface ParentContainer extends Pick<
   readonly framework: FrameworkInfo;
 }
 
-/** The placeholder framework for standalone containers. They run as the agent's user unless they specify one. */
+/**
+ * The placeholder framework for standalone containers. A standalone container that specifies no user runs as the agent's user.
+ */
 export const noFramework: FrameworkInfo = { user: "", name: "" };
 
 /** Finds the running container of a task or executor, or one launched through the API. */
