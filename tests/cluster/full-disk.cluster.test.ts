@@ -191,7 +191,7 @@ test("an agent without a reserve responds to pings while it waits for space", as
 
   free();
   await framework.reaches("killed", "TASK_KILLED");
-  await cluster.agent.waitForOutput("saving state succeeded after");
+  await cluster.agent.waitForOutput("saved the state after waiting");
   cluster.killAgent();
   await cluster.startAgent();
   await expect.poll(() => agentTasks(cluster)).toEqual(["kept TASK_RUNNING"]);
@@ -376,7 +376,7 @@ test("a master restarts on a full disk and stores what fits into its reserve; a 
     return true;
   });
   expect(await weights()).toBe(1_202);
-  await expect.poll(() => readFileSync(`${disk}/logs/mesos-master.INFO`, "utf8")).toContain("saving state succeeded after");
+  await expect.poll(() => readFileSync(`${disk}/logs/mesos-master.INFO`, "utf8")).toContain("saved the state after waiting");
   await master.stop("SIGKILL");
   master = start("mesos-master", flags);
   await eventually("all weights are restored", async () => (await weights()) === 1_202);

@@ -24,7 +24,12 @@ export const ignoredFlags = [
   ignoredFlag("hooks", "list", undefined, "Native hook modules"),
   ignoredFlag("secret_resolver", "string", undefined, "Native module that resolves secrets"),
   ignoredFlag("resource_estimator", "string", undefined, "Native module that estimates resources for oversubscription"),
-  ignoredFlag("qos_controller", "string", undefined, "Native module that corrects oversubscription"),
+  ignoredFlag(
+    "qos_controller",
+    "string",
+    undefined,
+    "Native module for the QoS controller, which evicts revocable tasks on an oversubscribed agent",
+  ),
   ignoredFlag("qos_correction_interval_min", "duration", "0ns", "Minimum interval between QoS corrections"),
   ignoredFlag(
     "oversubscribed_resources_interval",
@@ -87,7 +92,7 @@ export const ignoredFlags = [
     "host_path_volume_force_creation",
     "string",
     undefined,
-    "Colon-separated list of host directories in which missing host path volumes are created",
+    "Colon-separated list of host directories under which the agent creates a volume's host path if it does not exist",
   ),
   ignoredFlag("nvidia_gpu_devices", "list", undefined, "Comma-separated list of the Nvidia GPU devices to offer"),
   ignoredFlag("perf_events", "list", undefined, "Comma-separated list of perf events to sample"),
@@ -184,7 +189,7 @@ export const ignoredFlags = [
     "check_agent_port_range_only",
     "bool",
     "false",
-    "Limit the check of listening ports to the ports that the agent offers",
+    "When checking which ports containers listen on, consider only the ports that the agent offers",
     {
       optionalBuild: true,
     },
@@ -196,7 +201,7 @@ export const ignoredFlags = [
     "container_ports_isolated_range",
     "string",
     undefined,
-    "Range of ports in which listening ports are checked, such as [0-35000]",
+    "Range of ports to consider when checking which ports containers listen on, such as [0-35000]",
     {
       optionalBuild: true,
     },

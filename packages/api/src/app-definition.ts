@@ -72,10 +72,10 @@ const portMapping = object(
     name: portName.optional(),
     labels: portLabels.lateDefault({}),
     containerPort: port("The port inside the container. If it is 0, the container port equals the host port.").lateDefault(0),
-    hostPort: port("The port on the agent. With 0, any offered port is used.").optional(
+    hostPort: port("The port on the agent. If it is 0, Marathon uses any offered port.").optional(
       "0 on a bridge network, otherwise not mapped",
     ),
-    servicePort: port("A cluster-wide port for load balancers. With 0, Marathon assigns one.").lateDefault(0),
+    servicePort: port("A cluster-wide port for load balancers. If it is 0, Marathon assigns a port.").lateDefault(0),
     networkNames: array(string(), "The container networks that the mapping applies to.").optional("all networks"),
   },
   "A container port and the host port that is forwarded to it.",
@@ -101,7 +101,7 @@ const volume = object(
         size: natural("The volume size that is passed to the driver. Not allowed for `DOCKER` containers.").optional(),
         shared: boolean("Whether several apps may use the volume at the same time.").optional("`false`"),
       },
-      "A volume that a Docker volume driver provides, and that moves with the app to other agents. An app with such a volume can have only one instance.",
+      "A volume that is provided by a Docker volume driver. It follows the app when the app moves to another agent. An app with such a volume can have only one instance.",
     ).optional(),
     secret: text(`${secretKey} The value of that secret is mounted as a file at \`containerPath\`.`).optional(),
   },
@@ -234,8 +234,8 @@ const ipAddress = object(
       "The ports that the task listens on.",
     ).optional(),
     groups: array(string(), "Ignored.").optional(),
-    labels: labels("Marathon converts these labels to the `labels` of an entry in `networks`.").optional(),
-    networkName: text("Marathon converts this name to the `name` of an entry in `networks`.").optional(),
+    labels: labels("The network labels. Marathon converts them to the `labels` of an entry in `networks`.").optional(),
+    networkName: text("The network name. Marathon converts it to the `name` of an entry in `networks`.").optional(),
   },
   "Use `networks` and `container.portMappings` instead.",
 );
@@ -307,7 +307,7 @@ export const appFields = object(
     fetch: array(artifact, "Files to download into the sandbox before the task starts.").lateDefault([]),
     spread: array(
       text(),
-      "The constraint fields, such as `hostname`, across whose values the instances are spread. A new instance is placed where the fewest instances run. This is only a preference, so a launch never waits for a better agent. Mesolite only.",
+      "A list of constraint fields, such as `hostname`. Marathon spreads the instances across the values of these fields by placing each new instance where the fewest instances run. This is only a preference, so a launch never waits for a better agent. Mesolite only.",
     )
       .min(1)
       .max(10)

@@ -43,7 +43,7 @@ export const resourceLimits = object(
     cpus: limit("The CPU limit. It must be at least the requested `cpus`."),
     mem: limit("The memory limit in MiB. It must be at least the requested `mem`."),
   },
-  "Limits that let a task use more than it requested while the agent has spare capacity.",
+  "Resource limits. A task may use more than it requested, up to these limits, while the agent has spare capacity.",
 ).named("ResourceLimits");
 
 export const executorResources = object(
@@ -112,7 +112,7 @@ export const pullConfig = object(
 export const dockerParameters = array(
   object({
     key: text("The option name without dashes, such as `ulimit`."),
-    value: string('The value of the option. Use "true" for an option that takes no value.'),
+    value: string('The value of the option. For a boolean option, use "true".'),
   }),
   "Additional options of `docker run`. `restart`, `name` and `detach` are not allowed.",
 );
@@ -147,12 +147,12 @@ function fraction(description: string): Schema<number> {
 export const upgradeStrategy = object(
   {
     minimumHealthCapacity: fraction("The fraction of the instances that must stay healthy during an update.").computedDefault(
-      "1. With a persistent or external volume, the default is 0.5. For an app with the label `MARATHON_SINGLE_INSTANCE_APP`, it is 0",
+      "1 in general, 0.5 with a persistent or external volume, and 0 for an app with the label `MARATHON_SINGLE_INSTANCE_APP`",
     ),
     maximumOverCapacity: fraction(
       "How many additional instances may run during an update, as a fraction of the requested number of instances.",
     ).computedDefault(
-      "1. The default is 0 with a persistent or external volume, and for an app with the label `MARATHON_SINGLE_INSTANCE_APP`",
+      "1 in general, and 0 with a persistent or external volume or for an app with the label `MARATHON_SINGLE_INSTANCE_APP`",
     ),
     deadlineSeconds: integer(
       "The time limit for a deployment. If a deployment takes longer, it fails and is rolled back. Mesolite only.",
@@ -230,7 +230,7 @@ export const checkDescriptions = {
   gracePeriodSeconds:
     "The grace period after the task starts, during which failed checks are ignored. It ends early when a check succeeds.",
   maxConsecutiveFailures:
-    "The number of consecutive failures after which the task is killed. The meaning of 0 depends on where the check runs: if Marathon runs it, the task is never killed; if the agent runs it, the task is killed at the first failure.",
+    "The number of consecutive failures after which the task is killed. The meaning of 0 depends on the type of check. For a check that is run by Marathon, 0 means that the task is never killed. For a check that is run by the agent, 0 means that the task is killed at the first failure.",
 } as const;
 
 export const constraintOperators = ["UNIQUE", "CLUSTER", "GROUP_BY", "LIKE", "UNLIKE", "MAX_PER", "IS"] as const;
@@ -240,17 +240,18 @@ export const constraintOperatorDescriptions: Readonly<
   Record<(typeof constraintOperators)[number], { readonly description: string; readonly example: readonly string[] }>
 > = {
   UNIQUE: {
-    description: "Each instance must have a different value of the field. This operator takes no value.",
+    description:
+      "Each instance must run on an agent with a different value of the field. Do not specify a value with this operator.",
     example: ["hostname", "UNIQUE"],
   },
   CLUSTER: {
     description:
-      "The field must equal the given value. If no value is given, all instances must have the same value as the first instance.",
+      "The field must equal the given value. If no value is given, all instances must run on agents that have the same field value as the agent of the first instance.",
     example: ["rack", "CLUSTER", "rack-1"],
   },
   GROUP_BY: {
     description:
-      "Distributes instances evenly across the values of the field. The optional value is the expected number of groups, that is, of distinct field values. No group gets a second instance until that number of groups is in use.",
+      "Distributes instances evenly across the values of the field. The optional value is the number of distinct field values to expect. Until that many field values are in use, each of them gets at most one instance.",
     example: ["@zone", "GROUP_BY", "3"],
   },
   LIKE: { description: "The whole field must match the regular expression.", example: ["rack", "LIKE", "rack-[1-3]"] },
@@ -260,7 +261,8 @@ export const constraintOperatorDescriptions: Readonly<
     example: ["rack", "UNLIKE", "rack-[7-9]"],
   },
   MAX_PER: {
-    description: "The value is the maximum number of instances that may have the same value of the field.",
+    description:
+      "Limits how many instances may run on agents that share the same value of the field. The value of the constraint is the limit.",
     example: ["rack", "MAX_PER", "2"],
   },
   IS: { description: "The field must equal the value. Numbers are compared numerically.", example: ["disk", "IS", "ssd"] },
@@ -272,7 +274,7 @@ export const roleDefault =
   "the name of the top-level group if that group sets `enforceRole`, otherwise `--mesos_role`. If this results in `*` and the definition has a persistent volume, the first segment of the ID is used instead";
 
 export const acceptedRolesDescription =
-  "Which resources to accept: `*` for unreserved resources, and the value of `role` for resources that are reserved for that role.";
+  "The resources to accept. List `*` to accept unreserved resources. List the value of `role` to accept resources that are reserved for that role.";
 
 export type EnvValue = Infer<typeof envValue>;
 export type ResourceAmounts = Infer<typeof executorResources>;

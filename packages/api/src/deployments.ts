@@ -66,10 +66,7 @@ const instanceWait = object(
 const appWait = object(
   {
     app: string("The ID of the app or pod."),
-    action: enumOf(
-      appActions,
-      "The deployment action that has not finished yet. Actions on pods are also reported under these app action names.",
-    ),
+    action: enumOf(appActions, "The deployment action that has not finished yet. Pods use the same action names as apps."),
     wanted: integer("The target number of instances."),
     counts: waitCounts,
     instances: array(instanceWait, "The instances that the deployment is waiting for. Only the first 20 are listed."),

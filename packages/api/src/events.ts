@@ -130,7 +130,7 @@ const eventFields = {
   ),
   unknown_instance_terminated_event: object(
     { instanceId, runSpecId: appId, condition: conditionSchema },
-    "An unknown instance terminated: Marathon has no record of it.",
+    "An instance that Marathon has no record of has terminated.",
   ),
   instance_health_changed_event: object(
     {
@@ -148,13 +148,13 @@ const eventFields = {
   job_created: object({ jobId }, "A job was created."),
   job_updated: object({ jobId }, "A job was updated."),
   job_deleted: object({ jobId }, "A job was deleted."),
-  job_run_started: object(run, "A run was created."),
+  job_run_started: object(run, "A job run was created."),
   job_run_updated: object(
     { jobId, runId, condition: conditionSchema, host: host.optional() },
-    "The state of a run's task changed.",
+    "The task of a job run changed its state.",
   ),
-  job_run_finished: object(run, "A run succeeded."),
-  job_run_failed: object(run, "A run failed or was canceled."),
+  job_run_finished: object(run, "A job run succeeded."),
+  job_run_failed: object(run, "A job run failed or was canceled."),
   job_run_skipped: object(
     {
       jobId,
@@ -162,7 +162,7 @@ const eventFields = {
       dueAt,
       reason: string("Why the run was skipped: `missed`, `forbidden` or `tooMany`."),
     },
-    "A scheduled run was skipped.",
+    "A scheduled job run was skipped.",
   ),
 };
 

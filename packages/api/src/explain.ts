@@ -21,7 +21,7 @@ const instances = integer("The number of affected instances.");
 const leftMs = number("The remaining time in milliseconds.");
 const agoMs = number("How long ago this happened, in milliseconds.");
 const constraint = array(string(), "A placement constraint.");
-const missingPorts = array(integer(), "The fixed host ports that the app requires and that are missing from the offer.");
+const missingPorts = array(integer(), "The fixed host ports that the app requires but the offer does not contain.");
 
 const shortageReasons = [
   "InsufficientCpus",
@@ -47,7 +47,7 @@ export const mismatchReasons = [
 
 const mismatchText = { text: text.optional() };
 const wanted = number("The amount of the resource that one task requests.");
-const available = number("The amount of the resource in the offer that the app may use.");
+const available = number("How much of the offered resource the app may use.");
 
 const mismatchSchema = union(
   [
@@ -68,7 +68,9 @@ const mismatchSchema = union(
       {
         reason: literal("UnfulfilledConstraint"),
         constraint,
-        found: string("The agent's value for the constraint's field. Absent if the agent does not have this field.").optional(),
+        found: string(
+          "The value of the constrained field on this agent. Absent if the agent does not have this field.",
+        ).optional(),
         ...mismatchText,
       },
       "The agent does not satisfy a constraint.",
@@ -102,7 +104,7 @@ const mismatchSchema = union(
       "The agent has GPUs, so Marathon uses it only for apps that request GPUs.",
     ),
   ],
-  "Why an offer does not match. `reason` is the code. If the mismatch is part of a `Cause`, it has no `text`, because the `text` of the cause already describes it.",
+  "Why an offer does not match. `reason` identifies the kind of mismatch. A mismatch inside a `Cause` has no `text`, because the `text` of the cause already describes it.",
 ).named("Mismatch");
 export type Mismatch = Infer<typeof mismatchSchema>;
 
@@ -131,7 +133,7 @@ const fitChangeSchema = union(
       {
         kind: literal("ports"),
         missing: missingPorts,
-        more: integer("The number of ports that are needed in addition to those in `missing`."),
+        more: integer("How many more ports are needed, not counting those in `missing`."),
         text,
       },
       "Make ports available on the agent.",
@@ -156,7 +158,7 @@ const fitChangeSchema = union(
       "Set a label on the app.",
     ),
   ],
-  "A change that is required for a task to fit in an offer.",
+  "A change that must be made before a task can fit in an offer.",
 ).named("FitChange");
 export type FitChange = Infer<typeof fitChangeSchema>;
 
@@ -173,7 +175,7 @@ const patchSchema = object(
     acceptedResourceRoles: array(string(), "The accepted resource roles.").optional(),
     labels: record(string(), "The labels.").optional(),
   },
-  "The body of a PUT request that changes the app so that its tasks fit on the agent.",
+  "A change to the app that would make its tasks fit on the agent, in the form of a PUT request body.",
 );
 export type Patch = Infer<typeof patchSchema>;
 
@@ -185,12 +187,12 @@ export const unmatchedAgentSchema = object(
     mismatches,
     changes: array(
       fitChangeSchema,
-      "The changes that are all required for a task to fit on this agent. Empty if a task would fit now.",
+      "The changes that would make a task fit on this agent. All of them must be made. Empty if a task already fits.",
     ),
     patch: patchSchema.optional(),
     total: amountsSchema.describe("The agent's total resources, if the master reported them.").optional(),
   },
-  "An agent whose resources do not match the app.",
+  "An agent whose resources do not meet the app's requirements.",
 ).named("UnmatchedAgent");
 export type UnmatchedAgent = Infer<typeof unmatchedAgentSchema>;
 
@@ -223,7 +225,7 @@ const checkFailure = string("The failure message of one of the failing checks.")
 const statusMessage = string("The message of the task's status update.");
 const tooLarge = {
   nearest: agentSizeSchema
-    .describe("The agent that comes closest to fitting the task. Present only if no agent is large enough.")
+    .describe("The agent that is closest to being large enough for the task. Present only if no agent is large enough.")
     .optional(),
   needs: amountsSchema.describe("The resources that one task needs. Present only if no agent is large enough.").optional(),
 };
@@ -239,7 +241,7 @@ const blockerSchema = object(
   {
     appId,
     action: string("The deployment action."),
-    isDependency: boolean("Whether this app is a dependency of the app that is being explained."),
+    isDependency: boolean("Whether the app that is being explained depends on this app."),
     wanted: integer("The target number of instances."),
     running: integer("The number of running instances."),
     good: integer("The number of running instances that are healthy. Instances without health checks count as healthy."),
@@ -260,7 +262,7 @@ export const causeSchema = union(
         failures: integer("The number of consecutive failures."),
         text,
       },
-      "The next launch is delayed because tasks exited.",
+      "The next launch is delayed because previous tasks exited.",
     ),
     object({ kind: literal("noLaunchTokens"), text }, "The launch rate limit is reached."),
     object(
@@ -316,7 +318,7 @@ export const causeSchema = union(
         stderr: stderrSchema.optional(),
         text,
       },
-      "The most recent failure among the tasks that use the current configuration.",
+      "Tasks are failing. The other fields describe the most recent failure of a task with the current configuration.",
     ),
     object(
       { kind: literal("unhealthy"), instances, failure: checkFailure, text },
@@ -356,7 +358,7 @@ export const causeSchema = union(
       {
         kind: literal("starting"),
         instances,
-        sinceMs: number("The launch time of the earliest of these instances."),
+        sinceMs: number("The time at which the oldest of these instances was launched."),
         leftMs,
         text,
       },
@@ -373,7 +375,7 @@ export const causeSchema = union(
         agentId,
         host,
         taskId: string(
-          "The ID of the last task of one waiting instance. Killing this task with wipe=true discards the instance's data.",
+          "The ID of the most recent task of one of the waiting instances. To discard that instance's data, kill this task with wipe=true.",
         ),
         why: enumOf(["unreachable", "notOffered", "doesNotFit", "missing"], "Why the volume cannot be used."),
         leftMs: number(
@@ -389,21 +391,24 @@ export const causeSchema = union(
     object({ kind: literal("headroom"), ...quota }, "The free resources are set aside for the quota guarantees of other roles."),
     object(
       { kind: literal("looksForAgents"), text },
-      "The app sets onEveryAgent, and Marathon is still checking which agents match it.",
+      "The app is set to run on every agent (`onEveryAgent`), and Marathon is still checking which agents meet the app's requirements.",
     ),
-    object({ kind: literal("noAgentMatches"), text }, "The app sets onEveryAgent, but no agent matches it."),
+    object(
+      { kind: literal("noAgentMatches"), text },
+      "The app is set to run on every agent (`onEveryAgent`), but no agent meets the app's requirements.",
+    ),
     object(
       {
         kind: literal("agentsWithoutInstance"),
-        matching: integer("The number of matching agents."),
-        without: integer("The number of matching agents without an instance."),
+        matching: integer("The number of agents that meet the app's requirements."),
+        without: integer("The number of agents that meet the app's requirements but run no instance of it."),
         agents: array(
           object({ agentId, host, mismatches }, "An agent."),
-          "Up to three of the matching agents that have no instance.",
+          "Up to three of the agents that should run an instance but do not.",
         ),
         text,
       },
-      "The app sets onEveryAgent, but some matching agents have no instance.",
+      "The app is set to run on every agent (`onEveryAgent`), but some eligible agents run no instance of it.",
     ),
     object(
       { kind: literal("asksSoon"), leftMs, text },
@@ -412,7 +417,7 @@ export const causeSchema = union(
     object({ kind: literal("noOffers"), role, ...tooLarge, text }, "Marathon has received no offers."),
     object(
       { kind: literal("offersDoNotFit"), ...tooLarge, text },
-      "Marathon has received offers, but none of them matches the app.",
+      "Marathon has received offers, but none of them meets the app's requirements.",
     ),
     object(
       {
@@ -423,7 +428,7 @@ export const causeSchema = union(
         parent: string("The object in which this field would be valid.").optional(),
         text,
       },
-      "The last change of the definition contained an unknown field.",
+      "The most recently submitted definition contained an unknown field.",
     ),
     object(
       {
@@ -448,7 +453,10 @@ export const causeSchema = union(
       { kind: literal("waitsForJobs"), jobIds: array(string(), "The IDs of the jobs that must succeed first."), text },
       "The job runs only after other jobs have succeeded.",
     ),
-    object({ kind: literal("noSchedule"), jobId: appId, text }, "The job runs only on request."),
+    object(
+      { kind: literal("noSchedule"), jobId: appId, text },
+      "The job has no schedule, so it runs only when it is started manually.",
+    ),
     object({ kind: literal("disabled"), ...schedule }, "A schedule is disabled."),
     object({ kind: literal("over"), ...schedule }, "A schedule has no future runs."),
     object(
@@ -504,7 +512,7 @@ export const adviceSchema = union(
     ),
     object({ kind: literal("addAgent"), code: literal("addAgent"), amounts, text }, "Add an agent."),
   ],
-  "A suggested action that is enough to solve the problem on its own. `kind` is the category of the action, and `code` identifies the specific action.",
+  "A suggested action. Each suggestion is enough to solve the problem without the others. `kind` is the category of the action, and `code` identifies the specific action.",
 ).named("Advice");
 export type Advice = Infer<typeof adviceSchema>;
 
@@ -542,7 +550,7 @@ export const masterProblemSchema = union(
         maxRoles: integer("The maximum number allowed."),
         problem: text,
       },
-      "A dry run involves too many roles.",
+      "The dry run involves more roles than Marathon supports.",
     ),
     object(
       { code: literal("searchLimitReached"), problem: text },
@@ -555,11 +563,14 @@ export type MasterProblem = Infer<typeof masterProblemSchema>;
 
 const rejectStepSchema = object(
   {
-    reason: enumOf(mismatchReasons, "The check, identified by its mismatch reason."),
+    reason: enumOf(
+      mismatchReasons,
+      "The name of the check, which is the mismatch reason that is reported when an offer fails it.",
+    ),
     declined: integer("The number of offers that failed this check."),
     processed: integer("The number of offers that passed all earlier checks."),
   },
-  "The results of one of the checks that Marathon applies to each offer.",
+  "Marathon applies a series of checks to each offer. This object holds the results of one check.",
 );
 export type RejectStep = Infer<typeof rejectStepSchema>;
 
@@ -585,11 +596,11 @@ export const appExplanationSchema = object(
     processedOffers: integer("The number of offers that were processed since the last launch attempt.").optional(),
     sinceLaunchAttempt: array(
       rejectStepSchema,
-      "The results of each offer check, counted over all offers since the last launch attempt.",
+      "The results of each offer check, for all offers since the last launch attempt.",
     ).optional(),
     lastOffers: array(
       rejectStepSchema,
-      "The results of each offer check, counted over the last offer from each agent.",
+      "The results of each offer check, for only the most recent offer from each agent.",
     ).optional(),
     lastTaskFailure: taskFailureSchema.optional(),
     master: union(

@@ -88,7 +88,10 @@ export const definitionsSchema = array(
 export const applyResultSchema = object(
   {
     version: timestamp("The new version of the root group."),
-    deploymentIds: array(string().nullable(), "For each definition, the ID of its deployment, or null if nothing changed."),
+    deploymentIds: array(
+      string().nullable(),
+      "One entry for each definition: the ID of its deployment, or null if the definition changed nothing.",
+    ),
   },
   "The deployments that were started.",
 ).named("ApplyResult");

@@ -61,13 +61,13 @@ const allocation = {
         ...framework,
         resources,
         sinceMs,
-        offered: amountsSchema.describe("The part of `resources` that is in outstanding offers."),
+        offered: amountsSchema.describe("The part of `resources` that is currently offered to the framework."),
       },
       "A framework that holds resources.",
     ),
     "The frameworks that hold resources on the agent.",
   ),
-  reservedFor: array(string(), "The other roles for which free resources are reserved."),
+  reservedFor: array(string(), "The other roles that have reserved the agent's free resources."),
 };
 
 const offerReasonSchema = union(
@@ -88,7 +88,10 @@ const offerReasonSchema = union(
       {
         kind: literal("tooSmall"),
         free: resources,
-        least: array(amountsSchema, "The minimum resources for an offer. An offer must meet at least one of these minimums."),
+        least: array(
+          amountsSchema,
+          "The minimum sizes of an offer, as a list of alternatives. An offer must satisfy at least one of them.",
+        ),
         ...allocation,
       },
       "The free resources are below the minimum for an offer.",
@@ -124,7 +127,7 @@ const offerReasonSchema = union(
       {
         kind: literal("wouldBeOffered"),
         resources,
-        ahead: integer("The number of frameworks that are ahead of this framework in the allocation order for the agent."),
+        ahead: integer("How many other frameworks would be offered the agent's resources before this framework."),
         first: object(framework, "The first framework in the allocation order.").optional(),
         isDrawn: boolean("True if the allocation order is random, because the master uses the random sorter.").optional(),
       },
@@ -142,7 +145,7 @@ const offerChangeSchema = union(
     object({ kind: literal("free"), amounts: amountsSchema }, "Free up resources on the agent."),
     object(
       { kind: literal("enlarge"), amounts: amountsSchema, least: amountsSchema, total: amountsSchema },
-      "Use a larger agent, or lower the framework's minimum for an offer. The agent's total resources are below that minimum.",
+      "The agent's total resources are below the framework's minimum offer size. Use a larger agent, or lower that minimum.",
     ),
     object(
       { kind: literal("frameworkCapabilities"), capabilities: array(string(), "The capabilities.") },
@@ -156,7 +159,7 @@ const offerChangeSchema = union(
     ),
     object({ kind: literal("wait"), untilMs }, "Wait until a decline filter expires."),
   ],
-  "A change that is required before the master offers the agent's resources.",
+  "A change that must be made before the master can offer the agent's resources.",
 ).named("OfferChange");
 export type OfferChange = Infer<typeof offerChangeSchema>;
 
@@ -177,7 +180,10 @@ export const agentOffersSchema = object(
       },
       "Present while --agent_removal_rate_limit delays the removal of the agent.",
     ).optional(),
-    changes: array(offerChangeSchema, "The changes that are all required before the master offers the agent's resources."),
+    changes: array(
+      offerChangeSchema,
+      "The changes that would let the master offer the agent's resources. All of them must be made.",
+    ),
     changeTexts: array(string(), "English descriptions of the changes."),
     total: amountsSchema.describe("The agent's total resources."),
   },
@@ -231,7 +237,7 @@ export const roleOffersSchema = object(
     roleShare: number("The role's weighted dominant share."),
     summary: array(
       reasonCountSchema,
-      "The number of agents for each reason, with the most frequent reason first. All agents are counted.",
+      "The number of agents for each reason, with the most frequent reason first. The counts cover all agents, not only the sample in `agents`.",
     ),
     agents: array(agentOffersSchema, "A sample of the agents."),
   },
@@ -249,13 +255,13 @@ const clusterCapacitySchema = object(
   {
     largeEnough: integer("The number of agents whose total resources are enough for the task."),
     nearest: agentSizeSchema
-      .describe("The agent that comes closest to fitting the task. Present only if no agent is large enough.")
+      .describe("The agent that is closest to being large enough for the task. Present only if no agent is large enough.")
       .optional(),
-    agents: array(agentSizeSchema, "The agents that were named in the request and are registered."),
+    agents: array(agentSizeSchema, "The agents that the request asked about. Agents that are not registered are omitted."),
     limitLeft: amountsSchema.describe("The resources that the role can still use before it reaches its quota limit.").optional(),
     headroomLeft: amountsSchema
       .describe(
-        "The resources that the role can still use without taking those that are set aside for the quota guarantees of other roles.",
+        "The resources that the role can still use, excluding resources that are set aside for the quota guarantees of other roles.",
       )
       .optional(),
   },

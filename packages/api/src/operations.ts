@@ -206,7 +206,7 @@ const core = {
       label: optionalText("A label selector: `k`, `k==v`, `k!=v`, `k in (a,b)` or `k notin (a,b)`, joined by commas."),
       embed: embed(appEmbeds("apps.")),
       fields: optionalText(
-        "A comma-separated list of field names. At every nesting level, the response contains only fields with these names, so even required fields may be absent. Mesolite only.",
+        "A comma-separated list of the field names to return. The filter applies at every nesting level, and it can also remove fields that the schema marks as required. Mesolite only.",
       ),
     },
     responses: { 200: returns(appListSchema) },
@@ -620,7 +620,7 @@ const core = {
   listSecrets: {
     method: "GET",
     path: "/v2/secrets",
-    summary: "List secrets and the apps, pods and jobs that use them, without the secret values",
+    summary: "List secrets (without their values) and the apps, pods and jobs that use them",
     responses: { 200: returns(secretListSchema) },
   },
   putSecret: {

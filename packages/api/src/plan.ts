@@ -31,7 +31,7 @@ const planWarningSchema = union(
     ),
     object(
       { code: literal("canariesCoverAll"), text },
-      "The canary instances cover all instances, so the update does not pause.",
+      "The number of canary instances is at least the total number of instances, so the update does not pause.",
     ),
     object(
       {
@@ -118,7 +118,7 @@ export const planSchema = object(
     steps: array(object({ actions: array(actionSchema, "The concurrent actions.") }, "A step."), "The deployment steps."),
     deployments: array(
       object({ id: string("The deployment ID.") }, "A deployment."),
-      "The deployments in progress that lock the affected apps. If there are any, the change requires force=true.",
+      "The deployments that are already changing the affected apps. If there are any, the change requires force=true.",
     ),
     apps: array(appPlanSchema, "The affected apps, pods and jobs."),
     groups: array(groupPlanSchema, "The affected groups.").optional(),

@@ -60,7 +60,7 @@ const endpoint = object(
     containerPort: port("The port inside the container. Required on a container network, and not allowed on the host network.")
       .min(1)
       .optional(),
-    hostPort: port("The port on the agent. With 0, any offered port is used. Required on the host network.").optional(
+    hostPort: port("The port on the agent. If it is 0, Marathon uses any offered port. Required on the host network.").optional(
       "not mapped",
     ),
     protocol: array(
@@ -230,7 +230,7 @@ export const podFields = object(
     secrets: secrets.lateDefault({}),
     volumes: array(
       volume,
-      "Volumes that the containers can mount. A volume that sets none of `host`, `persistent` and `secret` is an empty directory that exists for the lifetime of the instance.",
+      "Volumes that the containers can mount. If a volume does not set `host`, `persistent` or `secret`, it is an empty directory that exists for the lifetime of the instance.",
     ).lateDefault([]),
     networks: array(network, "The networks that all containers share.").lateDefault([{ mode: "host" }]),
     scaling: object(

@@ -53,7 +53,7 @@ export const infoSchema = object(
     http_config: record(unknown(), "The values of Marathon's HTTP flags. Empty if the caller may not view the configuration."),
     groupsWithoutPolicy: array(
       string(),
-      "The groups that users may change according to the ACLs, but that are not covered by any app policy. Mesolite only.",
+      "The groups that the ACLs allow users to change, but that no app policy covers. Mesolite only.",
     ).optional(),
   },
   "The version and configuration of Marathon.",

@@ -79,7 +79,9 @@ export const taskSchema = object(
     role: string("The Mesos role of the task's resources."),
     healthCheckResults: array(healthCheckResult, "One result for each health check that has run."),
     checkResult: checkResult.optional(),
-    heldBack: string("If the agent is throttling the task, the agent's message about it. Mesolite only.").optional(),
+    heldBack: string(
+      "The agent's explanation of why it is throttling the task. Present only while the task is throttled. Mesolite only.",
+    ).optional(),
     servicePorts: array(integer(), "The service ports of the app."),
     localVolumes: array(localVolume, "The persistent volumes of the instance."),
   },
@@ -130,11 +132,15 @@ export const volumeSchema = object(
   {
     id: string("The ID of the volume."),
     persistenceId: string("The Mesos persistence ID, which is the name of the directory on the agent."),
-    appId: string("The app or pod that owns the volume. If the volume has no owner, this is its last owner."),
-    instanceId: string("The instance that owns the volume. If the volume has no owner, this is its last owner."),
+    appId: string(
+      "The app or pod that owns the volume. If the volume no longer has an owner, the app or pod that owned it last.",
+    ),
+    instanceId: string(
+      "The instance that owns the volume. If the volume no longer has an owner, the instance that owned it last.",
+    ),
     containerPath: string("The path in the container."),
     sizeMiB: number(
-      "The size of the volume. If an older release retained the volume, the size is absent until the agent reports it.",
+      "The size of the volume. For a volume that was retained by an older Mesolite release, this field is absent until the agent reports the size.",
     ).optional(),
     role: string("The role of the reservation."),
     agentId: string("The ID of the agent."),

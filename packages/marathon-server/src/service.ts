@@ -45,7 +45,7 @@ export const marathonService = defineService({
     },
   },
   security: {
-    authenticationFlags: { http_credentials: "run commands on the agents as an app" },
+    authenticationFlags: { http_credentials: "deploy apps, which can run any command on the agents" },
     tlsSetting: "--ssl_keystore_path, --disable_http",
     keystoreVariable: "MESOSPHERE_KEYSTORE_PATH",
     exampleCommand: "marathon --master HOST:5050 …",

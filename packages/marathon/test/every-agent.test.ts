@@ -282,7 +282,9 @@ test("explain names the agents without an instance, and what would help", () => 
     };
   };
   c.http("POST", "/v2/apps", shipper());
-  expect(why().causes).toEqual(["Marathon has requested offers from all agents to find out which ones match"]);
+  expect(why().causes).toEqual([
+    "Marathon has requested offers from all agents to find out which ones meet the app's requirements",
+  ]);
   c.advance(10_000);
   expect(why()).toEqual({
     wanted: 3,

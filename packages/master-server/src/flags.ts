@@ -133,7 +133,7 @@ export const masterFlags = [
     "recovery_agent_removal_limit",
     "string",
     "100%",
-    "Maximum percentage of agents that may fail to reregister after a failover. If more agents fail to reregister, the master exits instead of removing them",
+    "Maximum percentage of agents that may fail to reregister after a failover. Above this limit, the master exits instead of removing those agents",
     { alias: ["recovery_slave_removal_limit"], meaning: percentage },
   ),
   flag(
@@ -209,7 +209,7 @@ export const masterFlags = [
     "credentials",
     "path",
     undefined,
-    "File with the accepted credentials, as JSON or as one line PRINCIPAL SECRET per principal",
+    "File with the accepted credentials. The format is JSON, or one line of the form PRINCIPAL SECRET for each principal",
   ),
   flag("authenticate_agents", "bool", "false", "Require agents to authenticate", { alias: ["authenticate_slaves"] }),
   flag(

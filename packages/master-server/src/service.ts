@@ -29,8 +29,8 @@ export const masterService = defineService({
   },
   security: {
     authenticationFlags: {
-      authenticate_http_frameworks: "run commands on the agents as an HTTP framework",
-      authenticate_frameworks: "run commands on the agents as a libmesos framework",
+      authenticate_http_frameworks: "register an HTTP framework and run commands on agents",
+      authenticate_frameworks: "register a libmesos framework and run commands on agents",
       authenticate_agents: "register an agent and receive the secrets of tasks",
       authenticate_http_readwrite: "tear down frameworks, change quotas, open a terminal in a task",
       authenticate_http_readonly: "read the cluster state and task logs",

@@ -126,7 +126,7 @@ function agreementProblem(resource: Resource, only: Reservation): string | undef
     return resource.reservation === undefined ? undefined : "'reservation' must not be set with a STATIC reservation";
   }
   if ((resource.role === undefined) !== (resource.reservation === undefined)) {
-    return "'role' and 'reservation' must both be set or both be absent with a DYNAMIC reservation";
+    return "a DYNAMIC reservation must set either both 'role' and 'reservation', or neither";
   }
   if (resource.reservation !== undefined && (resource.reservation.principal ?? "") !== (only.principal ?? "")) {
     return "the principals of 'reservation' and 'reservations' differ";

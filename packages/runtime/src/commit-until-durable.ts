@@ -26,7 +26,7 @@ export async function commitUntilDurable(
     try {
       await store.commit(puts);
       if (waitsSinceMs !== undefined)
-        log.info(`saving state succeeded after ${seconds(env.monotonicMs() - waitsSinceMs)} s without disk space`);
+        log.info(`saved the state after waiting ${seconds(env.monotonicMs() - waitsSinceMs)} s for disk space`);
       if (isReported) onFull(undefined);
       return true;
     } catch (error) {

@@ -172,7 +172,7 @@ describe("the container of a Docker task", () => {
         "not in its bounding set: net_admin",
         "not in its bounding set",
       ],
-      [{ linux_info: { effective_capabilities: {}, bounding_capabilities: capabilities } }, "", "both sets to be equal"],
+      [{ linux_info: { effective_capabilities: {}, bounding_capabilities: capabilities } }, "", "the two sets to be equal"],
       [{ linux_info: { ipc_mode: "SHARE_PARENT", shm_size: 64 } }, "set ipc_mode to PRIVATE", "set ipc_mode to PRIVATE"],
       [{ linux_info: { seccomp: { profile_name: "p" } } }, "seccomp", "security-opt"],
       [{ linux_info: { share_pid_namespace: false } }, "pid namespace", ""],

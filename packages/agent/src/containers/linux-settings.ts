@@ -38,7 +38,7 @@ export function linuxParameters(container: ContainerInfo): Result<readonly Param
     const { effective = capabilities.bounding, bounding } = capabilities;
     if (effective.length < bounding.length)
       return err(
-        "The container's effective capabilities are fewer than its bounding capabilities, but Docker requires both sets to be equal",
+        "The container has fewer effective capabilities than bounding capabilities, but Docker requires the two sets to be equal",
       );
     add("cap-drop", "ALL");
     for (const name of bounding) add("cap-add", name.toUpperCase());

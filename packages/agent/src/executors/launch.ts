@@ -142,7 +142,7 @@ function executorProblem({ state }: Turn, { frameworkId, isNewExecutor }: Launch
   // If the master expects the executor to be running, it has not yet received the message that reports the executor's exit. Do
   // not start a new executor with the same ID: when that message arrives, the master would treat the new executor as exited and
   // offer its resources again.
-  return isNewExecutor === false ? `Executor ${executorId}, which was to run the task, has terminated` : undefined;
+  return isNewExecutor === false ? `The task cannot start because its executor ${executorId} has terminated` : undefined;
 }
 
 /**

@@ -186,7 +186,7 @@ test.each<[string, string, string, Answer, RegExp]>([
     [400, { message: "Invalid JSON", details: "line 1, column 7: it ends too early" }],
     /app\.json: Invalid JSON: line 1, column 7/,
   ],
-  ["reports a conflicting deployment", web, put, [409, { message: "App is locked" }], /--force to replace it/],
+  ["reports a conflicting deployment", web, put, [409, { message: "App is locked" }], /--force to replace that deployment/],
   ["reports that Marathon requires credentials", web, put, [401, {}], /--marathon http:\/\/NAME:PASSWORD@HOST:PORT/],
 ])("%s", async (_what, text, route, answer, message) => {
   const { url } = await marathon({ [route]: () => answer });

@@ -135,7 +135,7 @@ function runningOf({ tasks = [] }: App): NonNullable<App["tasks"]> {
 function placesOf(app: App): string {
   const running = runningOf(app);
   if (running.length === 0 && app.instances === 0)
-    return `${app.id}: ${app.onEveryAgent ? "no agent matches; the app will start on any agent that does" : "scaled to 0 instances"}`;
+    return `${app.id}: ${app.onEveryAgent ? "no agent meets the app's requirements yet; the app will start on any agent that does" : "scaled to 0 instances"}`;
   if (running.length === 0) return `${app.id}: no instances are running`;
   // oxlint-disable-next-line typescript/no-useless-default-assignment -- Apache Marathon may omit the field.
   return `${app.id} runs at ${running.map(({ host, ports = [] }) => [host, ports.join()].filter((part) => part !== "").join(":")).join(" ")}`;

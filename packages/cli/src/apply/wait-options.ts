@@ -17,7 +17,10 @@ export function addWaitOptions(command: Command): Command {
   return command
     .option("--no-wait", "exit as soon as Marathon has accepted the request")
     .addOption(
-      new Option("--timeout <duration>", "fail if the deployment takes longer than this; the deployment itself continues")
+      new Option(
+        "--timeout <duration>",
+        "exit with an error if the deployment takes longer than this; the deployment is not cancelled",
+      )
         .default(600_000, "10mins")
         .argParser(toMs),
     );

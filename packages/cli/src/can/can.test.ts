@@ -50,7 +50,7 @@ test.each([
   ["ann run_task alice", "{}", 'mesolite can: unknown action "run_task": did you mean run_tasks?'],
   ["ann fly moon", "{}", 'mesolite can: unknown action "fly": see mesolite can --help for a list of actions'],
   ["ann update_apps eng/web", "{}", 'mesolite can: "eng/web" is not a valid app or group ID: expected an ID such as /eng/web'],
-  ["ann get_endpoints /state", "{}", 'mesolite can: rules do not support the path "/state"'],
+  ["ann get_endpoints /state", "{}", 'mesolite can: the path "/state" cannot be used in a rule'],
   ["ann run_tasks alice", '{"run_task":[]}', 'acls.json: unknown action "run_task": did you mean run_tasks?'],
 ])("%s with %s is a usage error, not a denial", (question, text, message) => {
   expect(() => ask(question, text)).toThrow(

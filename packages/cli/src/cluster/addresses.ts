@@ -29,7 +29,7 @@ export function addAddresses(command: Command): Command {
     .addOption(
       new Option(
         "--master <url>",
-        "URL of the Mesos master; if only --marathon is set, defaults to the master that Marathon uses",
+        "URL of the Mesos master. If you set only --marathon, the default is the master that Marathon uses",
       )
         .default("127.0.0.1:5050", '"http://127.0.0.1:5050"')
         .env("MESOLITE_MASTER")

@@ -83,7 +83,7 @@ function isMissingRoute({ code }: ClientError): boolean {
 }
 
 export function lockedText(subject: string): string {
-  return `${subject}: another deployment is changing these apps. Use --force to replace it with this change; canaries that are not promoted stay paused`;
+  return `${subject}: another deployment is changing these apps. Use --force to replace that deployment with this change. Canaries that have not been promoted stay paused`;
 }
 
 function readErrorText(error: ClientError): string {

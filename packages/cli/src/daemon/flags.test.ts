@@ -56,8 +56,8 @@ describe("Mesos-style flags", () => {
   test.each([
     [["--ip", "0.0.0.0"], /^1 --ip needs a value: write --ip=VALUE/],
     [["--worc_dir=/d"], /^1 There is no flag --worc_dir\. Did you mean --work_dir\?.*prog --help/],
-    [["--no-hostname"], /^1 --no-hostname: only boolean flags/],
-    [["--no-quiet=true"], /^1 --no-quiet takes no value/],
+    [["--no-hostname"], /^1 --no-hostname: --hostname is not a boolean flag/],
+    [["--no-quiet=true"], /^1 --no-quiet is a negated flag and does not accept a value/],
     [["--no-such"], /^1 There is no flag --no-such\./],
     [["--port=1", "--port=2"], /^1 --port is given twice/],
     [["--quiet", "--no-quiet"], /^1 --no-quiet \(first given as --quiet\) is given twice/],
@@ -205,7 +205,7 @@ describe("Marathon-style flags", () => {
     [["--master"], /^112 --master needs a value/],
     [["--master", "--ha"], /^112 --master needs a value/],
     [["--master", "m", "--ha", "--disable_ha"], /^112 --disable_ha is given twice \(first as --ha\)/],
-    [["--master", "m", "--ha=true"], /^112 --ha=true: --ha takes no value/],
+    [["--master", "m", "--ha=true"], /^112 --ha=true: --ha is a boolean flag and does not accept a value/],
     [["--master", "m", "--http_port", "x"], /^112 --http_port: expected a whole number/],
     [["--master", "m", "stray"], /^112 Unexpected argument "stray"/],
   ])("rejects %j", (argv, message) => {

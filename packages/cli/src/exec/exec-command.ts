@@ -11,7 +11,7 @@ export function addExecCommand(program: Command): void {
     .passThroughOptions()
     .argument(
       "<task>",
-      "a task ID or a unique part of one, the ID of an app with one instance, or the ID of a standalone container",
+      "where to run the command: a task ID (or a unique part of it), the ID of an app that has one instance, or the ID of a standalone container",
     )
     .argument("<command...>", "the program and its arguments; use sh -c '…' for a shell command")
     .description("Run a command in a task's container, with the task's user and environment")

@@ -227,7 +227,7 @@ test("explains why no offer fits, and keeps waiting", async () => {
   });
   await offered(master, offer("S1", 8), offer("S2", 2));
   const message =
-    "Still waiting: no offer fits (required: cpus:3; mem:64; gpus:1). On host-S1, the best match of 2 agents that made offers: gpus: 1 required, none offered.";
+    "Still waiting: no offer fits (required: cpus:3; mem:64; gpus:1). On host-S1 (the best match of 2 agents that made offers): gpus: 1 required, none offered.";
   await vi.waitFor(() => expect(err).toContain(message));
   await vi.waitFor(() => expect(master.calls.filter(({ type }) => type === "DECLINE")).toHaveLength(2));
   master.send({ type: "ERROR", error: { message: "enough" } });

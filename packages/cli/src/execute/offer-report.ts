@@ -33,7 +33,7 @@ export class OfferReport {
       this.#misses.size === 1
         ? "the only agent that made an offer"
         : `the best match of ${this.#misses.size} agents that made offers`;
-    return `Still waiting: no offer fits (${wanted}). On ${closest.hostname}, ${count}: ${describeShortfalls(closest.shortfalls)}.`;
+    return `Still waiting: no offer fits (${wanted}). On ${closest.hostname} (${count}): ${describeShortfalls(closest.shortfalls)}.`;
   }
 }
 

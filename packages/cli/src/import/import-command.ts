@@ -12,10 +12,17 @@ export function addImportCommand(program: Command): void {
     .requiredOption("--zk <url>", "the --zk value of the old Marathon, such as zk://h1:2181,h2:2181/marathon")
     .option("--dry-run", "show what would and would not be imported, without writing anything")
     .option("--to <where>", "write to another location: the --zk or --data_dir value of the new Marathon")
-    .option("--mesos_role <role>", "the --mesos_role value of the old Marathon; before 1.9, apps do not store their role", "*")
+    .option(
+      "--mesos_role <role>",
+      "the --mesos_role value of the old Marathon; needed because Marathon did not store the roles of apps before 1.9",
+      "*",
+    )
     .option("--default_network_name <name>", "the --default_network_name value of the old Marathon")
     .option("--replace", "overwrite existing Mesolite state, for example from an earlier import")
-    .option("--force", "import even if --dry-run reports tasks that would be killed or would lose settings on restart")
+    .option(
+      "--force",
+      "import even if some tasks would be killed, or would lose settings when they restart; --dry-run lists these tasks",
+    )
     .addHelpText(
       "after",
       `

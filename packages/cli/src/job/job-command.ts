@@ -33,7 +33,7 @@ export function addJobCommand(program: Command): void {
   );
   command(job, "schedule <job> [cron]", 'show or set the schedule of a job, as in: mesolite job schedule report "30 2 * * 1-5"')
     .option("--timezone <name>", "time zone of the schedule, such as Europe/Berlin; a new schedule defaults to UTC")
-    .option("--schedule <id>", "ID of the schedule, if the job has several; an unknown ID adds a schedule")
+    .option("--schedule <id>", "ID of the schedule to use if the job has several; if no schedule has this ID, a new one is added")
     .option("--off", "disable the schedule")
     .option("--on", "enable the schedule")
     .action((id: string, cron: string | undefined, options: Addresses & ScheduleOptions) =>

@@ -9,7 +9,7 @@ export function addLogsCommand(program: Command): void {
     .command("logs")
     .argument("<name>", "an app ID (such as /web), a job ID, a task ID, or a unique part of a task ID")
     .description("Print the logs of an app's running tasks, or of its last task if none is running")
-    .option("-f, --follow", "keep printing new output, including that of tasks that start later, until Ctrl-C")
+    .option("-f, --follow", "keep printing new output until Ctrl-C, including the output of tasks that start later")
     .option("-n, --tail <lines>", 'number of lines to print from the end of each log, or "all"', linesOf)
     .option("--stderr", "print only the task's stderr, to standard output")
     .option("--stdout", "print only the task's stdout");

@@ -16,8 +16,8 @@ interface Options extends Addresses {
 export function addPsCommand(program: Command): void {
   const command = program
     .command("ps")
-    .argument("[name]", "show only the tasks of this app (such as /web), group or framework, or this one task")
-    .description("List running tasks, and the last task of each app that failed recently")
+    .argument("[name]", "show only the tasks of this app (such as /web), group or framework; a task ID shows only that task")
+    .description("List running tasks; for each app that failed recently, also list its last task")
     .option("-a, --all", "include terminated tasks that the master still has a record of");
   command.option("--standalone", "include standalone containers, which belong to no task; this queries every agent");
   addAddresses(command)

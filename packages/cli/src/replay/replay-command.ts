@@ -11,13 +11,13 @@ export function addReplayCommand(program: Command): void {
     .addOption(
       new Option(
         "--until <time>",
-        "stop at this time and print the state, such as 2026-11-22T17:30:05Z, or +90s after the start",
+        "stop the replay at this time and print the state; for example 2026-11-22T17:30:05Z, or +90s for 90 seconds after the start",
       ),
     )
     .addOption(
       new Option(
         "--recording <name>",
-        "the recording to replay, if the master made several (one each time it became the leader); default: the newest",
+        "the recording to replay (default: the newest); a master starts a new recording each time it becomes the leader",
       ),
     )
     .action((dir: string, options: ReplayOptions) =>

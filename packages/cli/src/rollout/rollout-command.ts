@@ -16,11 +16,7 @@ export function addRolloutCommands(program: Command): void {
     });
   addWaitOptions(add("promote", "Promote the canaries of an app or pod, so that its remaining instances are replaced", promote));
   addWaitOptions(
-    add(
-      "rollback",
-      "Undo the last change of one app or pod, skipping versions that were never healthy; other apps are not changed",
-      rollBack,
-    ),
+    add("rollback", "Roll back one app or pod to its last healthy version, without changing other apps", rollBack),
   ).option("--to <version>", 'return to this version instead; "mesolite versions APP" lists them');
   add("versions", "List the stored versions of an app or pod, and whether each was ever healthy", listVersions).option(
     "--json",

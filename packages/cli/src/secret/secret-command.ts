@@ -21,7 +21,7 @@ export function addSecretCommand(program: Command): void {
     )
     .action((name: string, file: string | undefined, addresses: Addresses) => act(() => setSecret(name, file, addresses)));
   command(secret, "remove <name>", "remove a secret")
-    .option("--force", "remove it even if apps or jobs use it; their new tasks wait until it is set again")
+    .option("--force", "remove the secret even if apps or jobs use it; they cannot start new tasks until the secret is set again")
     .action((name: string, options: Addresses & { readonly force?: true }) => act(() => removeSecret(name, options)));
 }
 

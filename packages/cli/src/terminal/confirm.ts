@@ -7,7 +7,10 @@ export interface ConfirmOptions {
 }
 
 export function addYesOption(command: Command): Command {
-  return command.option("-y, --yes", "delete data without confirmation; the prompt appears only on a terminal");
+  return command.option(
+    "-y, --yes",
+    "delete data without asking for confirmation (the command asks only when it runs in a terminal)",
+  );
 }
 
 /**

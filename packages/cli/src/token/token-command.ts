@@ -8,7 +8,10 @@ export function addTokenCommand(program: Command): void {
     .command("token")
     .argument("<principal>", "the principal that the token authenticates")
     .description("Create an expiring token that can be used instead of a password")
-    .requiredOption("--key <file>", "signing key: the shared secret of --http_token_keys, or the private key of a key pair")
+    .requiredOption(
+      "--key <file>",
+      "file with the signing key: either the shared secret that the daemons have in --http_token_keys, or the private key of a key pair",
+    )
     .option("--expires <time>", "lifetime of the token, such as 8h or 30d", "8h")
     .option("--audience <name>", "audience of the token; must match --http_token_audience", "mesolite")
     .addHelpText(

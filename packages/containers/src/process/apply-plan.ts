@@ -37,7 +37,7 @@ function unsupportedPart(plan: LaunchPlan, spec: ContainerSpec, hasCgroups: bool
     if (namespace.kind === "join" && !existsSync(namespace.path))
       return `an isolator requires the ${type} namespace ${namespace.path}, which does not exist`;
     if (namespace.kind === "new" && spec.command.kind === "none")
-      return `an isolator requires a new ${type} namespace, but a container without a command has no process to keep that namespace alive`;
+      return `an isolator requires a new ${type} namespace, but this container runs no command, so no process would keep the namespace alive`;
     if (type === "ipc" && namespace.kind === "join" && spec.linux?.ipc)
       return `an isolator requires the ipc namespace ${namespace.path}, but the task requests a private one`;
   }

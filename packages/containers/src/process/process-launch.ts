@@ -97,7 +97,7 @@ async function prepareLaunch(
     return err("no command is specified, and the container has no image that provides a default command");
   const { environment, secretVariables, linux } = spec;
   if (linux && command.kind === "none")
-    return err("Linux settings require a container that runs a command, but this one only holds nested containers");
+    return err("Linux settings cannot be applied to this container, because it runs no command and only holds nested containers");
   const rotation = logs.rotationOf(spec);
   if (!rotation.ok) return rotation;
   const found = await taskUser(spec.user, switchUser);

@@ -72,15 +72,15 @@ test.each([
   ],
   [
     '{"run_tasks":[{"principals":{"type":"ANY","values":["ann"]}}]}',
-    `rule 1 of "run_tasks": "principals" has both the type ANY and values: ${expected}`,
+    `rule 1 of "run_tasks": "principals" cannot combine "type":"ANY" with a "values" list: ${expected}`,
   ],
   [
     '{"drain_agents":[{"principals":{"type":"ANY"},"agents":{"values":["S0"]}}]}',
-    'rule 1 of "drain_agents": "agents" can only be {"type":"ANY"} or {"type":"NONE"} here',
+    'rule 1 of "drain_agents": this action does not apply to individual objects, so "agents" must be {"type":"ANY"} or {"type":"NONE"}',
   ],
   [
     '{"get_endpoints":[{"principals":{"type":"ANY"},"paths":{"values":["/metrics"]}}]}',
-    'rule 1 of "get_endpoints": rules do not support the path "/metrics": did you mean /metrics/snapshot?',
+    'rule 1 of "get_endpoints": the path "/metrics" cannot be used in a rule: did you mean /metrics/snapshot?',
   ],
   [
     '{"view_apps":[{"principals":{"type":"ANY"},"apps":{"values":["/","/eng/%","/%","/eng/web.v2","/eng/*"]}}]}',
@@ -88,7 +88,7 @@ test.each([
   ],
   [
     '{"update_marathon":[{"principals":{"type":"ANY"},"parts":{"values":["metrics"]}}]}',
-    'rule 1 of "update_marathon": rules do not support the resource "metrics": expected one of leader, events, config, artifacts',
+    'rule 1 of "update_marathon": the resource "metrics" cannot be used in a rule: expected one of leader, events, config, artifacts',
   ],
 ])("rejects %s with an error message", (text, message) => {
   const read = parseAcls(text);

@@ -60,7 +60,7 @@ function ruleOf(action: AclAction, rule: unknown): Result<AclRule> {
   const objects = entityOf(member, rule[member]);
   if (!objects.ok) return objects;
   if (kind === "whole" && typeof objects.value === "object")
-    return err(`"${member}" can only be {"type":"ANY"} or {"type":"NONE"} here`);
+    return err(`this action does not apply to individual objects, so "${member}" must be {"type":"ANY"} or {"type":"NONE"}`);
   const named = typeof objects.value === "object" ? objects.value : [];
   const problem = named.map((object) => aclObjectProblem(action, object)).find((message) => message !== undefined);
   if (problem !== undefined) return err(problem);
@@ -72,11 +72,11 @@ export function aclObjectProblem(action: AclAction, object: string): string | un
   if (aclActions[action].kind === "app") return appProblem(object);
   if (action === "view_marathon" || action === "update_marathon") return partProblem(object, marathonParts[action]);
   if (action !== "get_endpoints" || aclPaths.includes(object)) return undefined;
-  return `rules do not support the path "${object}"${suggestionFor(object, aclPaths)}`;
+  return `the path "${object}" cannot be used in a rule${suggestionFor(object, aclPaths)}`;
 }
 
 function partProblem(part: string, known: readonly string[]): string | undefined {
-  return known.includes(part) ? undefined : `rules do not support the resource "${part}"${suggestionFor(part, known)}`;
+  return known.includes(part) ? undefined : `the resource "${part}" cannot be used in a rule${suggestionFor(part, known)}`;
 }
 
 function entityOf(member: string, entity: unknown): Result<AclEntity> {
@@ -91,6 +91,6 @@ function entityOf(member: string, entity: unknown): Result<AclEntity> {
   // Reject values next to the type ANY or NONE. Apache Mesos would ignore them, which is probably not what the file's author
   // intended.
   if (values !== undefined && !(isStringArray(values) && values.length === 0))
-    return err(`"${member}" has both the type ${type} and values: ${expected}`);
+    return err(`"${member}" cannot combine "type":"${type}" with a "values" list: ${expected}`);
   return ok(type);
 }

@@ -74,9 +74,9 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
     case "headroom":
       return `the free resources are held for the quota guarantees of other roles: role ${cause.role} needs another ${amountsText(cause.lacking)}`;
     case "looksForAgents":
-      return "Marathon has requested offers from all agents to find out which ones match";
+      return "Marathon has requested offers from all agents to find out which ones meet the app's requirements";
     case "noAgentMatches":
-      return "no agent matches so far: an instance starts as soon as one does";
+      return "no agent meets the app's requirements yet: an instance starts as soon as one does";
     case "agentsWithoutInstance":
       return withoutInstanceText(cause);
     case "asksSoon":
@@ -386,7 +386,7 @@ export function warningText(warning: WithoutText<PlanWarning>): string {
     case "deadlineTooShort":
       return `no new instance can meet the deadline of ${warning.deadlineSeconds} s, because an instance must run for ${warning.minSeconds} s before the deployment can continue`;
     case "canariesCoverAll":
-      return "the canaries cover all instances, so the update runs without a pause";
+      return "all instances would be canaries, so the update runs without a pause";
     case "volumeKeepsSize":
       return `the volume "${warning.containerPath}" keeps its size of ${warning.sizeMiB} MiB, although the definition has ${warning.requestedMiB} MiB`;
     default:

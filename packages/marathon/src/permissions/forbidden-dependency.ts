@@ -17,7 +17,7 @@ export function forbiddenDependency(
   for (const id of after ?? []) {
     const refusal = kept.has(id) ? undefined : forbidden(state, caller, "view_apps", id);
     if (!refusal || (isGroup(id) && !forbidden(state, caller, "view_apps", `${id === "/" ? "" : id}/%`))) continue;
-    return { ...refusal, message: `${refusal.message}, which is named in dependencies` };
+    return { ...refusal, message: `${refusal.message}. This permission is required to add '${id}' as a dependency` };
   }
   return undefined;
 }

@@ -21,6 +21,6 @@ export function forbiddenSecret(
   if (!refusal || (before && runsSameCode(before, after))) return undefined;
   return {
     ...refusal,
-    message: `${refusal.message}. The definition uses that secret, so this permission is required to change the code that it runs`,
+    message: `${refusal.message}. This permission is required to change the code of an app, pod or job that uses the secret`,
   };
 }

@@ -19,7 +19,7 @@ function problemOf([field, operator, value]: readonly string[]): string | undefi
   if (!field || !operator) return "Missing field and operator";
   switch (operator) {
     case "UNIQUE":
-      return value === undefined ? undefined : "UNIQUE takes no value";
+      return value === undefined ? undefined : "UNIQUE must not have a value";
     case "CLUSTER":
       return undefined;
     case "GROUP_BY":

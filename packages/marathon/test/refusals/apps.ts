@@ -142,7 +142,7 @@ export const refusedApps: readonly Refusal[] = [
     "'[a-z&&[^b]]' has a nested character class, which is not supported",
   ],
   ["MAX_PER without number", { ...ok, constraints: [["a", "MAX_PER", "x"]] }, "/constraints(0)", "MAX_PER needs a whole number"],
-  ["UNIQUE with value", { ...ok, constraints: [["a", "UNIQUE", "x"]] }, "/constraints(0)", "UNIQUE takes no value"],
+  ["UNIQUE with value", { ...ok, constraints: [["a", "UNIQUE", "x"]] }, "/constraints(0)", "UNIQUE must not have a value"],
   ["foreign role", { ...ok, role: "other" }, "/role", "got other, expected one of: [*]"],
   ["foreign resource role", { ...ok, acceptedResourceRoles: ["x"] }, "/acceptedResourceRoles", /may only contain/],
   ["no resource role", { ...ok, acceptedResourceRoles: [] }, "/acceptedResourceRoles", "must not be empty"],

@@ -77,7 +77,7 @@ const masterRows: Rows = {
     leading,
   ),
   "/prospects": route(
-    "Lists the capacity of each agent that is available to a framework (?framework_id=) in a role (?role=); page with ?from=.",
+    "Lists how much of each agent's capacity is available to a framework (?framework_id=) in a role (?role=). Use ?from= to get the next page.",
     { GET: availableCapacityView },
     leading,
   ),
@@ -109,18 +109,18 @@ const masterRows: Rows = {
     leading,
   ),
   "/machine/down": post(
-    "Starts maintenance on scheduled machines ([{hostname, ip}] in the body) and removes their agents from the cluster.",
+    "Starts maintenance on scheduled machines and removes their agents from the cluster. The request body is [{hostname, ip}].",
     v0.machineDown,
   ),
   "/machine/up": post("Brings machines back up after maintenance.", v0.machineUp),
-  "/teardown": post("Removes a framework (frameworkId=ID in the body) and kills all its tasks.", v0.teardown),
+  "/teardown": post("Removes a framework and kills all its tasks. The request body is frameworkId=ID.", v0.teardown),
   "/reserve": post(
-    "Reserves resources of an agent (slaveId=ID&resources=JSON in the body) for a role.",
+    "Reserves an agent's resources for a role. The request body is slaveId=ID&resources=JSON.",
     resources("resources", "reserve"),
   ),
   "/unreserve": post("Unreserves resources of an agent.", resources("resources", "unreserve")),
   "/create-volumes": post(
-    "Creates persistent volumes (slaveId=ID&volumes=JSON in the body) on reserved disk.",
+    "Creates persistent volumes on reserved disk. The request body is slaveId=ID&volumes=JSON.",
     resources("volumes", "createVolumes"),
   ),
   "/destroy-volumes": post("Destroys persistent volumes with their data.", resources("volumes", "destroyVolumes")),

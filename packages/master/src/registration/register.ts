@@ -52,7 +52,7 @@ function assignSuccessorId(turn: Turn, known: AgentRecord): void {
     log(
       turn,
       "info",
-      `An agent without an ID is registering at ${known.pid}, the address of disconnected agent ${known.id}; its provisional ID is ${id}`,
+      `A new agent is registering at ${known.pid}, which is also the address of disconnected agent ${known.id}. The new agent's provisional ID is ${id}`,
     );
   }
   acknowledge(turn, known.pid, id);

@@ -112,7 +112,7 @@ function valueOf(
   next: string | undefined,
 ): Result<{ text: string; usedNext: boolean }> {
   if (bareText !== undefined) {
-    if (at !== -1) return err(`${argument}: --${spec.name} takes no value`);
+    if (at !== -1) return err(`${argument}: --${spec.name} is a boolean flag and does not accept a value`);
     return ok({ text: bareText, usedNext: false });
   }
   if (at !== -1) return ok({ text: argument.slice(at + 1), usedNext: false });

@@ -93,8 +93,9 @@ function readArgument(input: FlagsInput, spellings: ReadonlyMap<string, FlagSpec
       `There is no flag ${typedAs}.${didYouMean(positive ?? spelling, [...spellings.keys()])} See ${input.program} --help`,
     );
   }
-  if (negated.type !== "bool") return err(`${typedAs}: only boolean flags can be negated, and --${positive} takes a value`);
-  if (value !== undefined) return err(`${typedAs} takes no value: write ${typedAs}, or --${positive}=${value}`);
+  if (negated.type !== "bool") return err(`${typedAs}: --${positive} is not a boolean flag, so it cannot be negated`);
+  if (value !== undefined)
+    return err(`${typedAs} is a negated flag and does not accept a value: write either ${typedAs} or --${positive}=${value}`);
   return ok({ spec: negated, spelling: positive, text: "false", typedAs });
 }
 

@@ -56,6 +56,6 @@ export const zookeeperFlags = [
     "zk_sasl_credential",
     "path",
     undefined,
-    "File with the user name and password for ZooKeeper SASL authentication, as JSON or as one line USER PASSWORD",
+    "File with the user name and password for ZooKeeper SASL authentication. The format is JSON, or one line of the form USER PASSWORD",
   ),
 ] as const;

@@ -58,7 +58,7 @@ export class DiskSpace {
     if (shortage === undefined) this.#log.info(`The disk of ${this.#dir} has free space again`);
     else
       this.#log.error(
-        `The disk is full: ${shortage}. State is saved to reserved disk space until that is used up too; free some space`,
+        `The disk is full: ${shortage}. State is now saved to a reserve of disk space, which will also run out; free some space`,
       );
     this.onChange();
     return shortage;

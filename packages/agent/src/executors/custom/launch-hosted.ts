@@ -58,7 +58,7 @@ function lateVolumeProblem(turn: Turn, { spec }: ExecutorRecord, tasks: readonly
   const late = wanted.value.find((volume) => !isLinked(volume));
   return (
     late &&
-    `The executor is already running without the persistent volume at ${late.containerPath}: add the volume to the executor or to its first task`
+    `The persistent volume at ${late.containerPath} cannot be added to an executor that is already running: add the volume to the executor or to its first task`
   );
 }
 

@@ -97,7 +97,7 @@ function identityProblem(state: MasterState, { framework, agentId }: AcceptedOff
   if (problem !== undefined) return `Task has an invalid ID: ${problem}`;
   const tasks = state.tasks.get(framework.id);
   if (tasks?.active.has(id)) return `Task has a duplicate ID: '${id}' is in use`;
-  if (tasks?.unreachable.has(id)) return `Task has a duplicate ID: '${id}' is a task on an unreachable agent`;
+  if (tasks?.unreachable.has(id)) return `Task has a duplicate ID: '${id}' is used by a task on an unreachable agent`;
   if (task.agent_id.value === agentId) return undefined;
   return `Task specifies agent ${task.agent_id.value}, but the accepted offers belong to agent ${agentId}`;
 }

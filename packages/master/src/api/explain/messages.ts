@@ -63,7 +63,7 @@ export function reasonText(reason: OfferReason, nowMs: number): string {
     case "region":
       return `the agent is in region ${reason.agentRegion}, the master is in ${reason.masterRegion ?? "no region"}, and the framework lacks the REGION_AWARE capability`;
     case "incapable":
-      return "the free resources are shared, are revocable or have refined reservations, and the framework lacks the capability to use them";
+      return "the framework lacks the capability that is needed to use the free resources (they are shared, are revocable or have refined reservations)";
     case "quotaLimit":
       return quotaText(reason);
     case "headroom":
