@@ -68,7 +68,10 @@ function indexOf(holdings: readonly Holding[], client: number): number {
   return -1;
 }
 
-/** Releases resources that a client holds and returns them as a split. If `free` is set, they go back to the free pool. */
+/**
+ * Releases resources that a client (a framework in one role) holds, and returns them in the allocator's `Split` format. If `free`
+ * is set, the resources become available for new offers.
+ */
 export function releaseResources(pool: Pool, agent: number, client: number, resources: Resources, free: boolean): Split {
   const holding = holdingOf(pool, agent, client);
   assert(holding !== undefined, `client ${client} releases resources on agent ${pool.agents.ids[agent]}, but holds none there`);
@@ -86,9 +89,9 @@ export function releaseResources(pool: Pool, agent: number, client: number, reso
 }
 
 /**
- * Returns the part of the released resources that the client actually holds. A port that two of the client's tasks use is held
- * only once. Two tasks can share a port if successive leading masters each launched one of them, and a later leader learns of
- * both.
+ * Returns the part of `resources` that the client actually holds. The two can differ because a port is held only once, even if
+ * two of the client's tasks use it. Two tasks can share a port if they were launched by different leading masters, and a later
+ * leader learns of both.
  */
 function heldOf(pool: Pool, agent: number, client: number, holding: Holding, resources: Resources): Resources {
   if (containsResources(holding.resources, resources)) return resources;
@@ -127,8 +130,8 @@ function makeFree(pool: Pool, agent: number, split: Split): void {
   accumulate(pool.headroom, split.quota);
 }
 
-// Adds released extras (ports, reservations and so on) back to the free ones. Once all of them are free again, returns the array
-// from the agent's total, so that offer filters can compare arrays by identity.
+// Adds released extras (ports, reservations and so on) back to the agent's free extras. If all extras are free again, this
+// function returns the same array object that the agent's total uses, so that offer filters can compare arrays by identity.
 function restoreExtras(pool: Pool, agent: number, extras: Resources, split: Split): Resources {
   const sum = addResources(extras, split.extras);
   const total = (pool.agents.totalSplits[agent] as Split).extras;
@@ -136,8 +139,8 @@ function restoreExtras(pool: Pool, agent: number, extras: Resources, split: Spli
 }
 
 /**
- * Whether clients hold more resources than the agent has, because its total shrank or two clients hold the same port. On such an
- * agent, released resources do not always become free.
+ * Whether clients hold more resources than the agent has. This happens when the agent's total shrinks or when two clients hold
+ * the same port. On such an agent, released resources do not always become free.
  */
 function isOvercommitted(pool: Pool, agent: number): boolean {
   return pool.overcommitted.has(agent);

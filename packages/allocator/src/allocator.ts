@@ -23,14 +23,12 @@ export interface AllocateRequest extends Selection {
  * Decides which resources are offered to which framework. Implements hierarchical Dominant Resource Fairness with weights, quota,
  * reservations and filters, modeled on Mesos's HierarchicalDRF allocator. The allocator is synchronous and has no clock or random
  * source; the caller decides when an allocation round runs.
- *
- * A "client" is a framework in one of its roles. With random sorters, the clients are shuffled again for every agent.
- *
- * There are two deliberate differences from Mesos. A round evaluates only the agents that a change affects. Quota that frameworks
- * in sub-roles consume counts immediately instead of from the next round.
- *
- * As in Mesos, quota applies to top-level roles, a role's limit is not enforced on frameworks in its sub-roles, and shared
- * volumes count once per framework and agent.
+ *  A "client" is a framework in one of its roles. With random sorters, the clients are shuffled again for every agent.
+ *  There are two deliberate differences from Mesos. First, a round evaluates only the agents that are affected by a change.
+ * Second, resources allocated in a sub-role count against the parent role's quota immediately, whereas Mesos counts them from the
+ * next round.
+ *  Three rules are the same as in Mesos: quota applies to top-level roles; a role's limit is not enforced on frameworks in its
+ * sub-roles; and shared volumes count once per framework and agent.
  */
 export class Allocator {
   private readonly pool: Pool;
@@ -111,7 +109,10 @@ export class Allocator {
     noteQuotaChange(this.pool);
   }
 
-  /** Stops offers, for example after a failover until enough agents have reregistered. Changes are still recorded. */
+  /**
+   * Stops making offers. The allocator still records changes while it is paused. For example, the master pauses it after a
+   * failover until enough agents have reregistered.
+   */
   pause(): void {
     this.paused = true;
   }
@@ -153,8 +154,8 @@ export class Allocator {
   }
 
   /**
-   * See {@link explain}. This method must not change state: queries are not recorded, and replaying a master's recording has to
-   * reproduce the same state.
+   * See {@link explain}. This method must not change state. The master records its events for replay but does not record queries,
+   * so a change made here would be missing from the replay.
    */
   explain(request: ExplainRequest, nowMs: number): readonly RoleExplanation[] | undefined {
     return explain(this.pool, request, nowMs);

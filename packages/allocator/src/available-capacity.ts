@@ -17,9 +17,12 @@ export interface CapacityRequest {
 
 /** The resources that a framework could be offered in a role, ignoring its filters and suppression. */
 export interface AvailableCapacity {
-  /** The resources free for the role on each agent, before quota. Empty for an agent that is fully allocated. */
+  /**
+   * For each agent, the free resources that the role could use if quota did not apply. `resources` is empty for an agent that is
+   * fully allocated.
+   */
   readonly agents: readonly { readonly agentId: string; readonly resources: Resources }[];
-  /** The number of agents that are excluded from offers no matter what resources they have free, grouped by reason. */
+  /** The number of agents that cannot be offered even if they have free resources, grouped by reason. */
   readonly excluded: Readonly<Partial<Record<Exclusion, number>>>;
   /**
    * How much more the role may consume across all agents before it reaches its quota limit, by resource name. Resources without a

@@ -9,9 +9,10 @@ export interface Selection {
    */
   readonly scope: "urgent" | "all";
   /**
-   * Splits the round into slices of about this much work. The unit is one evaluation of one framework for one agent; each agent
-   * costs an additional {@link evaluationsPerAgent}. Later requests continue the same round, regardless of their scope, until it
-   * completes. An agent that changes after it was evaluated is evaluated again in the next round. Unlimited by default.
+   * If set, the round is split into slices, and each slice does about this many evaluations. An evaluation checks one agent for
+   * one framework, and visiting an agent counts as {@link evaluationsPerAgent} additional evaluations. Later requests continue
+   * the same round until it completes, regardless of their `scope`. An agent that changes after it was evaluated is evaluated
+   * again in the next round.
    */
   readonly maxEvaluations?: number;
 }
@@ -23,8 +24,8 @@ export interface Selection {
 export const evaluationsPerAgent = 20;
 
 /**
- * Returns the rows of the agents that have changed and have free resources, in the order in which the first allocation stage
- * visits them.
+ * Returns the rows of the agents that have changed and have free resources. The first allocation stage visits the agents in the
+ * returned order.
  */
 export function candidatesOf(pool: Pool, { scope, maxEvaluations }: Selection, arrange: (rows: number[]) => void): number[] {
   if (maxEvaluations === undefined && pool.rest !== undefined) abandonSlicedRound(pool);
@@ -57,8 +58,8 @@ function changedAgents(pool: Pool, scope: Selection["scope"]): number[] {
 }
 
 /**
- * Returns the next agents of a round that was split into slices. Each row is checked again, because since the round began its
- * agent may have been evaluated, fully allocated or replaced by another agent.
+ * Returns the next agents of a round that was split into slices. Each row is checked again, because it may be out of date: since
+ * the round began, the agent may have been evaluated, fully allocated or replaced by another agent.
  */
 function takeSlice(pool: Pool, rest: RestOfRound, maxAgents: number): number[] {
   const slice: number[] = [];
@@ -94,7 +95,8 @@ function needsEvaluation(pool: Pool, row: number): boolean {
 }
 
 /**
- * Whether the agent itself was affected by a change since its last evaluation. Such an agent is evaluated again for all clients.
+ * Whether the agent may have more to offer than at its last evaluation. That is the case if resources were freed or added, or if
+ * quota reduced the agent's last offer and has changed since. Such an agent is evaluated again for all clients.
  */
 export function hasGrown(pool: Pool, row: number): boolean {
   const { agents } = pool;

@@ -3,8 +3,8 @@ import type { RoleNode } from "./role-tree.ts";
 import { ShareTable } from "./share-table.ts";
 
 /**
- * Alternative sets of minimum amounts. An offer must satisfy at least one set. `resource` is `unknownResource` as long as no
- * agent has a resource of that name.
+ * Alternative sets of minimum amounts. An offer must satisfy at least one set. In each entry, `resource` is the resource's column
+ * number, or `unknownResource` if no agent has a resource of that name yet.
  */
 export type MinAllocatable = readonly (readonly (readonly [resource: number, millis: number, name: string])[])[];
 

@@ -4,17 +4,17 @@ import type { QuotaState } from "./consider.ts";
 import { surplus } from "./consider.ts";
 
 /**
- * Tracks closed clients. A client (a framework in one role) is closed when quota rules out any further offer to it in this round,
- * on any agent. That happens when the role's remaining limit or the remaining headroom falls below the minimum allocatable
- * resources; neither can grow during a round. Closed clients are removed from the sort orders until the round finishes, so
- * thousands of roles at their limit add no cost per agent.
+ * Tracks the clients (frameworks in one role) that cannot get any further offer in the current round because of quota. Such a
+ * client is called "closed". A client is closed when its role's remaining limit, or the cluster's remaining headroom, is too
+ * small for the client's minimum allocatable resources. Neither amount can grow during a round. Closed clients are removed from
+ * the sort orders until the round finishes, so that the round does not check thousands of them for every agent.
  */
 export class Closing {
   readonly #pool: Pool;
   readonly #closed: number[] = [];
   /**
-   * The resource names in the closed clients' minimum allocatable resources. An agent that has reserved or revocable resources
-   * with these names may still satisfy a closed client.
+   * The names of the resources for which the closed clients require a minimum amount. Quota does not limit reserved or revocable
+   * resources, so an agent that has such resources under these names may still be offered to a closed client.
    */
   readonly #names = new Set<string>();
 
@@ -45,8 +45,8 @@ export class Closing {
   }
 
   /**
-   * Call before visiting an agent. Reopens the closed clients if the agent may have reserved or revocable resources for them,
-   * because quota does not limit such resources.
+   * Call this before visiting an agent. If the agent may have reserved or revocable resources that a closed client could use, all
+   * closed clients rejoin the round. Quota does not limit such resources.
    */
   reopenFor(agent: number): void {
     if (this.any && this.#pool.agents.extras[agent]!.some((extra) => this.#names.has(extra.name))) this.reopenAll();

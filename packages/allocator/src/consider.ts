@@ -76,7 +76,10 @@ export interface PoolView {
 /** The fields of a role that an evaluation reads. */
 export type QuotaHolder = Readonly<Pick<RoleNode, "path" | "reserved" | "spent" | "limit" | "guarantee">>;
 
-/** The current stage of a round, and the headroom that it withholds for guarantees (in thousandths, by resource). */
+/**
+ * The current stage of an allocation round, and the resources that must stay free for unsatisfied quota guarantees (in
+ * thousandths, by resource).
+ */
 export interface QuotaState {
   stage: "guarantees" | "everything";
   readonly required: number[];
@@ -180,8 +183,8 @@ function isAllZero(want: Float64Array): boolean {
 }
 
 /**
- * Reduces the unreserved, non-revocable scalars in `evaluation` to what quota allows. In the first allocation stage, returns
- * false if none of them counts toward the role's guarantee.
+ * Reduces the unreserved, non-revocable scalars in `evaluation` to what quota allows. In the first allocation stage, which
+ * satisfies guarantees, the function returns false if none of these scalars counts toward the role's guarantee.
  */
 function clip(pool: PoolView, quota: QuotaState, node: QuotaHolder, evaluation: Evaluation): boolean {
   const limited = node.limit.length > 0;
@@ -221,8 +224,8 @@ export function extraAmount(extras: Resources, name: string): number {
 }
 
 /**
- * Reduces the offered amount of a resource to `allowed`. Plain scalars are kept in preference to disks. An indivisible disk is
- * either kept whole or dropped.
+ * Reduces the offered amount of a resource to `allowed`. The allowance is used for the plain scalar amount first, and for special
+ * disks (such as MOUNT or PATH) afterwards. An indivisible disk is either kept whole or dropped.
  */
 function cut(evaluation: Evaluation, r: number, name: string, allowed: number): void {
   const plain = Math.min(evaluation.want[r] as number, allowed);

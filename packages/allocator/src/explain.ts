@@ -10,8 +10,8 @@ import { type OfferChange, smallestChanges } from "./smallest-changes.ts";
 import { joinAllocated } from "./split.ts";
 
 /**
- * The default number of agents to list. It is small because each listed agent requires a search for the changes that would allow
- * an offer.
+ * The default number of agents to list in an explanation. The number is small because listing is expensive: for each agent, the
+ * allocator searches for the changes that would allow an offer.
  */
 const defaultAgentLimit = 25;
 
@@ -57,15 +57,17 @@ export type AgentReason =
   | { readonly kind: "hierarchicalRole" }
   | { readonly kind: "filtered"; readonly sinceMs: number; readonly untilMs: number }
   /**
-   * `ahead` is the number of other clients that would be offered the agent earlier, because of their share or a guarantee.
-   * `first` is the first of those clients.
+   * `ahead` is the number of other clients that would be offered the agent before this client, because they have a lower share or
+   * an unsatisfied guarantee. `first` is the first of those clients.
    */
   | ({ readonly kind: "wouldBeOffered"; readonly resources: Resources } & QueuePosition);
 
 export interface AgentExplanation {
   readonly agentId: string;
   readonly reason: AgentReason;
-  /** The minimal set of changes that together would make a round offer the agent. Empty for "wouldBeOffered". */
+  /**
+   * The smallest set of changes after which the agent would be offered to the framework. Empty if the reason is "wouldBeOffered".
+   */
   readonly changes: readonly OfferChange[];
 }
 
@@ -82,8 +84,8 @@ export interface RoleExplanation {
   /** The number of agents for each reason. */
   readonly counts: Readonly<Partial<Record<AgentReason["kind"], number>>>;
   /**
-   * The requested agent, or otherwise up to `limit` agents. They are picked from each reason in turn, so that rare reasons are
-   * included.
+   * Explanations for the requested agent or, if none was requested, for up to `limit` agents. The agents are grouped by reason
+   * and picked round-robin from the groups, so that rare reasons are included.
    */
   readonly agents: readonly AgentExplanation[];
 }
@@ -198,8 +200,8 @@ function agentVerdict({ pool, world, quota, client, evaluation }: ExplainContext
 }
 
 /**
- * Evaluates the agent, starting with the guarantees stage as a round does. That stage matters because headroom does not restrict
- * what a role needs for its own guarantee.
+ * Evaluates the agent as an allocation round would, starting with the stage that satisfies quota guarantees. That stage cannot be
+ * skipped, because it lets a role use resources that are otherwise kept free for guarantees (the headroom).
  */
 function firstVerdict(context: ExplainContext, row: number): Verdict | "agentInactive" {
   const verdict = agentVerdict({ ...context, quota: { ...context.quota, stage: "guarantees" } }, row);

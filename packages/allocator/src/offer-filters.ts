@@ -89,8 +89,8 @@ export class OfferFilters {
   }
 
   /**
-   * Drops `old` if the new filter covers it, so that a framework that declines repeatedly has one filter instead of one per
-   * offer.
+   * Drops the filter `old` if the new filter covers it. A framework that declines repeatedly thus has a single filter instead of
+   * one per offer.
    */
   private supersedes(filter: OfferFilter, old: OfferFilter): boolean {
     return old.untilMs <= filter.untilMs && isPart(old.refused, filter.refused) && this.forget(old);
@@ -111,8 +111,8 @@ export class OfferFilters {
     else agents?.delete(filter.agent);
   }
 
-  // Rebuilds the heap without the removed filters. Filters can last a year, so repeated revives would otherwise fill the heap
-  // with them.
+  // Rebuilds the heap without the filters that have been removed. A removed filter otherwise stays in the heap until it expires,
+  // which can take a year, so repeated REVIVE calls would fill the heap.
   private compact(): void {
     if (this.heap.length < 2 * this.live.size + 1024) return;
     this.heap.length = 0;

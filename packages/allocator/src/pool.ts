@@ -100,8 +100,8 @@ export function noteWidened(pool: Pool, client: number): void {
 }
 
 /**
- * Records a change of quota, consumption or headroom. The next round then evaluates again every agent whose offer was reduced by
- * quota.
+ * Records a change of quota, consumption or headroom. Every agent whose last offer was reduced by quota is then evaluated again
+ * in the next round.
  */
 export function noteQuotaChange(pool: Pool): void {
   pool.quotaChangedAt = ++pool.version;

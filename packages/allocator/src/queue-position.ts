@@ -19,8 +19,8 @@ export interface QueuePosition {
 }
 
 /**
- * Returns the clients, across all roles, to which the next round would offer this agent before the given client. Each of those
- * clients costs one evaluation, so call this only for agents that are listed individually.
+ * Finds the clients, across all roles, that are ahead of the given client for this agent in the next round. Each of those clients
+ * costs one evaluation, so call this function only for the agents that an explanation lists individually.
  */
 export function queuePositionOf(
   pool: Pool,

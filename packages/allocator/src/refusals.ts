@@ -2,8 +2,8 @@ import type { Resources } from "@mesolite/resources";
 import type { Split } from "./split.ts";
 
 /**
- * The number of clients that must decline an agent's resources before they are tracked in a bitset. With fewer clients, their
- * filters are checked directly.
+ * The number of declining clients at which an agent starts to track them in a bitset. With fewer clients, each client's filters
+ * are checked directly.
  */
 const BITSET_THRESHOLD = 8;
 
@@ -15,9 +15,9 @@ interface Refusers {
 }
 
 /**
- * A fast path for filter checks. For each agent, it remembers the resources that were declined last and the clients that declined
- * them. As long as the agent has no other free resources, a round can skip these clients by testing one bit instead of their
- * filters.
+ * A fast path for filter checks. For each agent, this class remembers the most recently declined resources and the clients that
+ * declined them. As long as the agent has no other free resources, a round can skip each of these clients by testing one bit
+ * instead of checking its filters.
  */
 export class Refusals {
   private readonly agents: (Refusers | undefined)[] = [];

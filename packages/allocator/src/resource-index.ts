@@ -7,8 +7,8 @@ export type Amounts = readonly number[];
 export const unknownResource = -1;
 
 /**
- * Assigns a column number to each scalar resource name. Numbers are never released, and every evaluation scans all columns.
- * Therefore only names from agents and operators may be given a number, never names from frameworks.
+ * Assigns a column number to each scalar resource name. Only names from agents and operators may get a number. Names from
+ * frameworks must not, because numbers are never released and each additional column slows down every evaluation.
  */
 export class ResourceIndex {
   readonly names: string[] = [];

@@ -56,8 +56,8 @@ interface Round {
 
 /**
  * Runs one round of hierarchical DRF over the agents that changed since their last evaluation. The first stage satisfies role
- * guarantees. The second allocates the rest, lowest share first, within quota limits and the headroom for unsatisfied guarantees.
- * An agent that no client wanted is not evaluated again until a change affects it.
+ * guarantees. The second stage allocates the remaining resources, lowest share first. It respects quota limits and keeps enough
+ * resources free for unsatisfied guarantees. An agent that no client wanted is not evaluated again until a change affects it.
  */
 export function runRound(pool: Pool, request: RoundRequest): Allocation[] {
   const idOf = (row: number): string => pool.agents.ids[row] as string;
@@ -71,8 +71,8 @@ export function runRound(pool: Pool, request: RoundRequest): Allocation[] {
   visitAgents(round, candidates);
   round.closing.reopenAll();
   for (const agent of candidates) settle(round, agent);
-  // If this round reduced the headroom that guarantees require, agents whose resources were withheld may have more to offer in
-  // the next round.
+  // This round may have satisfied some guarantees, in which case fewer resources must stay free for them. Agents whose resources
+  // were withheld for that purpose may then have more to offer in the next round.
   const required = round.allocations.length > 0 ? requiredHeadroom(pool) : round.quota.required;
   if (round.quota.required.some((millis, r) => (required[r] ?? 0) < millis)) noteQuotaChange(pool);
   return round.allocations;
@@ -124,8 +124,8 @@ function unsatisfiedOrder({ roles }: Pool, unsatisfied: ReadonlySet<RoleNode>): 
 }
 
 function prepare(pool: Pool, agent: number): void {
-  // If the agent will be evaluated for all clients, discard the earlier results. If it will be evaluated only for newly eligible
-  // clients, keep them.
+  // If the agent may have more to offer than before, discard its earlier results so that it is evaluated for all clients.
+  // Otherwise the results stay valid, and the agent is evaluated only for newly eligible clients.
   if (hasGrown(pool, agent)) {
     pool.agents.heldBack[agent] = false;
     pool.agents.lookedAt[agent] = 0;
@@ -184,8 +184,8 @@ function visitUnsatisfiedRoles(round: Round, order: ShareOrder): void {
 }
 
 /**
- * Visits a role's children in the share order that held when the visit began. An allocation moves a child's row further back in
- * the order, and the `visited` mark keeps that row from being visited twice. Returns true when the agent has no resources left.
+ * Visits a role's children, ordered by their shares at the start of the visit. An allocation moves a child's row further back in
+ * the order, and the `visited` mark prevents a second visit to that row. Returns true when the agent has no resources left.
  */
 function visitRole(round: Round, node: RoleNode): boolean {
   const { table, nodeOfRow } = round.pool.roles;

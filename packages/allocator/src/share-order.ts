@@ -4,9 +4,9 @@ import type { ShareTable } from "./share-table.ts";
 /**
  * Rows of a {@link ShareTable}, ordered by share and sorted lazily. During a round only `moveRight` changes the order, because an
  * allocation never lowers a share.
- *
- * The rows occupy a window within a larger buffer. The most common move takes a row from the front to the back. Sliding the
- * window lets that move shift only the few rows outside the two positions, instead of the thousands between them.
+ *  The rows occupy a window within a larger buffer. The most common move takes a row from near the front to near the back, and
+ * would normally shift the thousands of rows in between. Instead, the window slides by one position, so that only the few rows
+ * before the old position and after the new position are shifted.
  */
 export class ShareOrder {
   private readonly table: ShareTable;

@@ -11,9 +11,9 @@ export interface Totals {
 }
 
 /**
- * Stores the allocations and dominant shares that determine the sort orders. One table holds the role nodes, and another holds
- * the frameworks within roles. A row's share is the highest ratio of allocated to total over all resources, divided by the row's
- * weight.
+ * Stores the allocations and dominant shares that determine the sort orders. There are two such tables: one for roles, and one
+ * for the frameworks within roles. To compute a row's share, take the ratio of allocated to total for each resource, and divide
+ * the highest ratio by the row's weight.
  */
 export class ShareTable {
   readonly allocated = new Columns();

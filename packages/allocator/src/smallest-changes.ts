@@ -21,7 +21,7 @@ export type AmountsByName = Readonly<Record<string, number>>;
 export type OfferChange =
   | { readonly kind: "activateAgent" }
   | { readonly kind: "relaxOfferConstraints" }
-  /** The agent needs these additional free amounts. They can come from resources that are released, unreserved or added. */
+  /** The agent needs this much more free capacity. The capacity can be gained by releasing, unreserving or adding resources. */
   | { readonly kind: "free"; readonly amounts: AmountsByName }
   /** Like `free`, but the agent's `total` is below the framework's minimum (`least`), so freeing resources is not enough. */
   | {
@@ -59,13 +59,13 @@ interface Scenario {
 }
 
 /**
- * The maximum number of changes to try. Each change removes one reason for not offering the agent, and there are only so many
- * reasons. A second change of the same kind is tried only as a last resort for indivisible resources.
+ * The maximum number of steps in the search for changes. Each step removes one reason for not offering the agent, and the number
+ * of reasons is small. A step is repeated only as a last resort, for indivisible resources.
  */
 const maxSteps = 10;
 
 /**
- * Returns the smallest set of changes that would make a round offer the agent to the client. The set is empty if the agent would
+ * Returns the smallest set of changes after which the agent would be offered to the client. The set is empty if the agent would
  * already be offered. The search applies one change at a time to a hypothetical pool and calls `consider` again after each
  * change.
  */
@@ -216,7 +216,10 @@ function enable(scenario: Scenario): OfferChange[] {
   return [];
 }
 
-/** Returns, for each alternative of the minimum allocatable resources, the amounts that `evaluation` lacks. */
+/**
+ * The client's minimum allocatable resources are a list of alternatives. For each alternative, this function returns the amounts
+ * that are missing from `evaluation`.
+ */
 function needsOf(scenario: Scenario, evaluation: Evaluation): Needs[] {
   const alternatives = scenario.world.clients.minAllocatable[0]!;
   // Without a minimum, the smallest possible amount of any resource is enough.

@@ -4,10 +4,11 @@ import type { FrameworkRecord } from "./state/framework.ts";
 import type { MasterState } from "./state/master-state.ts";
 
 /**
- * Returns the state as chunks of canonical text for hashing. Two masters with the same digest behave the same from then on,
- * except that the digest does not cover the allocator's filters, timers, jobs and stale messages. The call captures immutable
- * records by reference and serializes mutable state immediately, which takes 4 to 17 ms for 200,000 tasks and 10,000 agents.
- * Indexes are omitted because they are derived from the other state.
+ * Returns the master's state as chunks of canonical text for hashing. Two masters with the same digest behave the same from then
+ * on, unless they differ in something that the digest omits: the allocator's filters, timers, jobs or stale messages. Indexes are
+ * also omitted, because they are derived from the other state.
+ *  Mutable state is serialized immediately, while immutable records are captured by reference and serialized later. The call
+ * itself takes 4 to 17 ms for 200,000 tasks and 10,000 agents.
  */
 export function masterDigest({ state, allocator }: Master): Iterable<string> {
   const now = mutableStateText(state);

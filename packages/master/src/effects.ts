@@ -61,8 +61,8 @@ export type MasterEffect =
   /** Send one record on a scheduler's event stream. Ignored if the stream is already closed. */
   | { readonly kind: "sendEvent"; readonly streamId: string; readonly event: scheduler.Event }
   /**
-   * Send the current cluster state as the first record to a new operator API subscriber, which receives all events published
-   * afterwards.
+   * Send the current cluster state to a new operator API subscriber as its first record. The subscriber then receives all events
+   * that are published afterwards.
    */
   | { readonly kind: "sendState"; readonly streamId: string; readonly cluster: ClusterSnapshot }
   /** Publish an event to the operator API subscribers that may see it. `visibleEvent` filters it for each one. */
@@ -72,7 +72,10 @@ export type MasterEffect =
    * back to the core.
    */
   | { readonly kind: "closeStream"; readonly streamId: string }
-  /** Log a rejected action of a peer. A peer can cause thousands per second, so only some lines and a count are logged. */
+  /**
+   * Log that a peer's action was rejected. A peer can cause thousands of rejections per second, so the server logs only some of
+   * them, along with a count.
+   */
   | { readonly kind: "logPeer"; readonly pid: string; readonly message: string }
   /** Exit the process with `message`, because this master cannot continue. */
   | { readonly kind: "exit"; readonly message: string };

@@ -18,8 +18,8 @@ export const recordedMaster: Recordable<Master> = {
 };
 
 /**
- * Maps legacy event names to job kinds. The first Mesolite release continued each of these jobs with a separate event that
- * carried the remaining work.
+ * Maps legacy event names to job kinds. In the first Mesolite release, each kind of job had its own event, which carried the
+ * remaining work to the next slice.
  */
 const legacyEvents: Readonly<Record<string, Job["kind"]>> = {
   allocationContinued: "allocate",

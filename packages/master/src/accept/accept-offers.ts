@@ -32,8 +32,8 @@ function begin(turn: Turn, framework: FrameworkRecord, accept: scheduler.Call_Ac
   const bundle = bundleOffers(turn, framework, ids);
   if (!bundle.ok) {
     log(turn, "warn", `ACCEPT of framework ${framework.id} uses invalid offers: ${bundle.error}`);
-    // Return the offers to the allocator without a filter. They are not offered again until the next periodic allocation round,
-    // so that a framework that keeps sending invalid ACCEPT calls cannot keep the allocator busy.
+    // Return the offers to the allocator as if they were declined for 0 seconds, which delays the next offer until the periodic
+    // allocation round. Otherwise, a framework that keeps sending invalid ACCEPT calls could keep the allocator busy.
     recoverOffers(turn, outstandingOffers(turn, framework, ids), { refuseSeconds: 0 });
     return applyAccept(turn, framework, { ...begun, problem: bundle.error }, []);
   }

@@ -15,8 +15,8 @@ import { applyOperation } from "./operations/table.ts";
 const sliceSize = 200;
 
 /**
- * Applies the next slice of an ACCEPT. Each task uses the resources that earlier tasks left, and the resources left at the end
- * are returned to the allocator.
+ * Applies the next slice of an ACCEPT. Each task takes its resources from what the earlier tasks have not used. After the last
+ * slice, the unused resources are returned to the allocator.
  * @param remaining the offered resources that are still unused
  * @returns the remaining work, if any. Until the work resumes, the unused resources are tracked as an offer that cannot be
  * accepted.
@@ -47,9 +47,9 @@ export function applyAccept(
 }
 
 /**
- * Returns the remaining resources to the allocator. The filter applies only to the unused part of the offers. It does not apply
- * to reservations and volumes that the operations created, because the framework has not declined them. They are offered in the
- * next periodic allocation round.
+ * Returns the remaining resources to the allocator. The framework's decline filter applies only to the unused part of the offers.
+ * Reservations and volumes that this ACCEPT created are not filtered, because the framework has not declined them. They are
+ * offered in the next periodic allocation round.
  */
 function recoverRemaining(turn: Turn, accept: Accept, { framework, agentId, remaining }: AcceptedOffers, hasUsed: boolean): void {
   const recover = (resources: readonly Resource[], filters: DeclineFilter | undefined): void =>
@@ -62,9 +62,9 @@ function recoverRemaining(turn: Turn, accept: Accept, { framework, agentId, rema
 }
 
 /**
- * A framework that used some resources and set `refuse_seconds` to 0 probably has more tasks to launch, so the unused resources
- * are offered again immediately instead of in the next periodic round. This does not apply to a framework that used nothing,
- * because such a framework could keep the allocator permanently busy.
+ * Whether to offer the unused resources again immediately instead of in the next periodic round. A framework that used some
+ * resources and set `refuse_seconds` to 0 probably has more tasks to launch. A framework that used nothing must wait, or it could
+ * keep the allocator permanently busy.
  */
 function shouldReofferImmediately({ filters }: Accept, hasUsed: boolean): boolean {
   return hasUsed && filters?.refuse_seconds === 0;

@@ -11,7 +11,10 @@ export function patchAgent(turn: Turn, agentId: string, change: Partial<AgentRec
   if (agent) turn.state.agents.set(agentId, { ...agent, ...change });
 }
 
-/** Call when an agent's last task or one of its operations is removed, because that may complete a drain. */
+/**
+ * Call this after removing an agent's last task or any of its operations. If the agent is draining, the drain may now be
+ * complete.
+ */
 export function noteEmptied(state: MasterState, agentId: string): void {
   if (state.agents.get(agentId)?.drain?.state === "DRAINING") state.perhapsDrained.add(agentId);
 }
@@ -31,9 +34,10 @@ export function release(turn: Turn, frameworkId: string, agentId: string, resour
 }
 
 /**
- * Whether an agent's report is stale, because the master has already seen its resource version or a later one. A report is always
- * the first message to carry its version. A report with a known version must therefore have been delayed on a previous
- * connection. The agent will reregister anyway, because that connection broke.
+ * Whether an agent's state report (a reregistration or an UpdateSlaveMessage) is stale. A report is stale if the master has
+ * already seen its resource version or a later one. The agent always sends a report before any other message with the same
+ * version, so a report with a known version must have been delayed on a previous connection. Ignoring it is safe, because the
+ * loss of that connection makes the agent reregister.
  */
 export function isStaleReport({ resourceVersion }: AgentRecord, reported: Uint8Array | undefined): boolean {
   if (reported === undefined || resourceVersion === undefined) return false;
@@ -46,8 +50,8 @@ export function latestVersion(agent: AgentRecord, reported: Uint8Array | undefin
 }
 
 /**
- * Records the resource version of an agent's message that is not a report. Such a message proves that the agent has already sent
- * the report with that version.
+ * Records the resource version carried by an ordinary agent message, as opposed to a state report. The agent always sends its
+ * report first, so a report with this version that arrives later is recognized as stale.
  */
 export function noteVersion(turn: Turn, agentId: string, reported: UUID | undefined): void {
   const known = turn.state.agents.get(agentId)?.resourceVersion;
@@ -56,8 +60,8 @@ export function noteVersion(turn: Turn, agentId: string, reported: UUID | undefi
 }
 
 /**
- * Whether the agent has reregistered since it sent a message with this version. The content of such a message has since been
- * reported again or is obsolete.
+ * Whether a message is stale because the agent has reregistered since sending it. Such a message can be ignored: its content was
+ * either included in the reregistration or is obsolete.
  */
 export function isStaleMessage({ agents }: MasterState, agentId: string, version: UUID | undefined): boolean {
   const known = agents.get(agentId)?.resourceVersion;

@@ -72,7 +72,7 @@ export function outstandingOffer(turn: Turn, framework: FrameworkRecord, id: str
   return isOutstanding(turn.state, offer) && offer.frameworkId === framework.id ? offer : undefined;
 }
 
-/** Returns the framework's outstanding offers among `ids`, without duplicates. An ACCEPT consumes these even if it is invalid. */
+/** Returns the framework's outstanding offers among `ids`, without duplicates. Even an invalid ACCEPT consumes these offers. */
 export function outstandingOffers(turn: Turn, framework: FrameworkRecord, ids: readonly OfferID[]): OfferRecord[] {
   const wanted = new Set(ids.map((id) => id.value));
   return [...wanted].flatMap((id) => outstandingOffer(turn, framework, id) ?? []);

@@ -21,8 +21,8 @@ export function adminStateFor(
 
 /**
  * Stores the state that operators have set on an agent. Deactivating an agent rescinds its offers. A drain also rescinds the
- * unused resources of an ACCEPT in progress, because a task launched after the drain has killed the others would never be
- * stopped.
+ * unused resources of an ACCEPT in progress. Otherwise, that ACCEPT could launch a task after the drain has killed the agent's
+ * tasks, and the new task would never be stopped.
  */
 export function setAdminState(turn: Turn, id: string, given: AgentAdminState): void {
   const adminState = adminStateOf(given); // Also clears the drain if `given` has none.

@@ -110,7 +110,10 @@ export function versionProblem(version: string | undefined): string | undefined 
  */
 const maxResources = 2_000;
 
-/** The maximum number of ranges and set items combined. It is enough for a port range with every second port missing. */
+/**
+ * The maximum number of ranges and set items in an agent's resources, counted together. The limit is high enough for an agent
+ * that offers every second port, each as a separate range.
+ */
 const maxPieces = 50_000;
 
 /** Returns an error if the agent's resources exceed these limits. The message never includes the resources themselves. */

@@ -5,8 +5,8 @@ import { markGone } from "./gone.ts";
 import { setAdminState } from "./admin-state.ts";
 
 /**
- * Instructs a draining agent to kill its tasks. The message is sent on every reregistration, because even a drained agent may
- * come back with tasks, if they belong to a framework that a previous master removed.
+ * Instructs a draining agent to kill its tasks. The master sends this message on every reregistration, even if the drain has
+ * completed. A drained agent can still come back with tasks of a framework that a previous master removed.
  */
 export function sendDrain(turn: Turn, { id, pid, drain }: AgentRecord): void {
   if (!drain) return;

@@ -11,9 +11,9 @@ import { markRecoveredUnreachable } from "./unreachable.ts";
 const sliceSize = 200;
 
 /**
- * Marks the agents in the registry unreachable if they have not reregistered within --agent_reregister_timeout of the election.
- * If more agents are missing than --recovery_agent_removal_limit allows, the master exits instead, because the agents are
- * probably not at fault (for example, the master may be partitioned from the network).
+ * Called when --agent_reregister_timeout has passed since the election. Agents that are in the registry but have not reregistered
+ * are marked unreachable. If more agents are missing than --recovery_agent_removal_limit allows, the master exits instead. In
+ * that case the fault probably lies with the master, for example because it is partitioned from the network.
  */
 export function recoveredAgentsTimedOut(turn: Turn): void {
   const { state } = turn;

@@ -1,6 +1,6 @@
 /**
- * When an agent disconnects, the master reports its tasks as lost if their framework does not use checkpointing. If the agent
- * comes back with these tasks, the master kills them, because the framework may have replaced them by then.
+ * When an agent disconnects, the master reports the agent's tasks as lost if their framework does not use checkpointing. If the
+ * agent comes back with these tasks, the master kills them, because the framework may have replaced them by then.
  */
 import { isTerminal } from "@mesolite/wire";
 import { countTerminalTask } from "../accounting/task-counters.ts";
@@ -50,9 +50,10 @@ function loseTask(turn: Turn, framework: FrameworkRecord, task: TaskRecord, mess
 }
 
 /**
- * Prepares to add the running tasks that a reregistering agent reports but the master does not know. Tasks that were reported
- * lost earlier are removed from the completed tasks, because they hold resources until they are killed.
- * @returns the tasks. Those of frameworks without checkpointing are marked to be killed
+ * Prepares to add running tasks that a reregistering agent reports and that the master does not list as active. If the master
+ * reported such a task as lost earlier, the task is removed from the list of completed tasks, because it holds resources until it
+ * is killed.
+ * @returns the given tasks, with a kill request added to each task whose framework does not use checkpointing
  */
 export function reclaimLostTasks({ state }: Turn, tasks: readonly TaskRecord[]): readonly TaskRecord[] {
   const lost = tasks.filter((task) => isUncheckpointed(state, task.frameworkId));
@@ -68,8 +69,8 @@ export function reclaimLostTasks({ state }: Turn, tasks: readonly TaskRecord[]):
 }
 
 /**
- * Whether a framework runs without checkpointing. Always false while a recording from the first two Mesolite releases is
- * replayed, because those releases treated every framework as using checkpointing.
+ * Whether a framework runs without checkpointing. The first two Mesolite releases treated every framework as using checkpointing,
+ * so the result is always false during the replay of a recording from those releases.
  */
 export function isUncheckpointed({ flags, frameworks }: MasterState, frameworkId: string): boolean {
   return flags.revision !== undefined && frameworks.get(frameworkId)?.info.checkpoint !== true;

@@ -17,9 +17,9 @@ import { syncAgent } from "./sync.ts";
 const probeUuid: UUID = { value: toVersion4Uuid(new Uint8Array(16)) };
 
 /**
- * Sends the probe if the agent may lack volume support. Called for each UpdateSlaveMessage, which is also when a Mesos master
- * reconciles operations. An agent sends that message after every registration, so the probe is repeated if it is lost with a
- * broken connection.
+ * Sends the probe if the agent may lack volume support. This function is called for each UpdateSlaveMessage, which is the point
+ * at which a Mesos master also reconciles operations. An agent sends that message after every registration. A probe that is lost
+ * with a broken connection is therefore sent again.
  */
 export function probeVolumeSupport(turn: Turn, { pid, mayIgnoreVolumes }: AgentRecord): void {
   if (!mayIgnoreVolumes) return;

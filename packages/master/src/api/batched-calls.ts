@@ -11,8 +11,8 @@ import { schedulerCallProblem } from "../protocol/validate-call.ts";
 export const batchedCallsHeader = { "Accept-Post": recordType };
 
 /**
- * The maximum number of calls in one batch. Parsing them takes about 10 ms, which is the longest that other requests should be
- * blocked.
+ * The maximum number of calls in one batch. Parsing this many calls takes about 10 ms, and other requests should not be blocked
+ * for longer.
  */
 const maxCalls = 5_000;
 /** The body is decoded in chunks of this size, because it may contain millions of records that are not valid calls. */

@@ -22,8 +22,9 @@ function eventText(event: master.Event): string {
 }
 
 /**
- * Yields SUBSCRIBED, a subscriber's first record, which contains the whole state. A record starts with its length, so the content
- * is generated twice. The first pass measures it, and yields empty chunks so that other work can run. The second pass sends it.
+ * Yields the SUBSCRIBED event, which is a subscriber's first record and contains the whole state. A RecordIO record starts with
+ * its length, so the content is generated twice. The first pass measures the content, and yields empty chunks so that other work
+ * can run. The second pass sends the content.
  */
 export function subscribedRecord(
   cluster: ClusterSnapshot,

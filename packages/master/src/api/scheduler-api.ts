@@ -15,8 +15,9 @@ import { batchedCalls } from "./batched-calls.ts";
 import { rejectUnlessLeading } from "./leader-redirect.ts";
 
 /**
- * POST /api/v1/scheduler. Checks leadership, method, content type, body, call and, for a streaming response, the Accept header.
- * The core checks that the framework exists, is subscribed and sends the right stream ID.
+ * POST /api/v1/scheduler. Checks leadership, the method, the content type, the body and the call. For a streaming response, it
+ * also checks the Accept header. The master's state machine later checks that the framework exists, is subscribed and sends the
+ * right stream ID.
  */
 export function schedulerApi(request: ApiRequest, context: ApiContext): ApiResult {
   const rejected = rejectUnlessLeading(request, context);
@@ -68,8 +69,8 @@ function schedulerEvent(call: scheduler.Call, request: ApiRequest): ApiResult {
 }
 
 /**
- * Returns an error response if the Accept header is unsupported. Used for a call that validates the header even though its
- * response has no body.
+ * Returns an error response if the Accept header is unsupported. Used for RECONCILE_OPERATIONS, which requires a valid Accept
+ * header even though its response has no body.
  */
 function rejectFormat(request: ApiRequest): HttpReply | undefined {
   const format = acceptedFormat(request);

@@ -73,8 +73,8 @@ export function removeQuota(request: ApiRequest, below: string): ApiResult {
 type ResourceCall = (agentId: { readonly value: string }, resources: readonly Resource[]) => master.Call;
 
 /**
- * POST /reserve, /unreserve, /create-volumes and /destroy-volumes. The body is a form with `slaveId` and with a JSON array of
- * resources in the field that `field` names.
+ * POST /reserve, /unreserve, /create-volumes and /destroy-volumes. The body is a form with two fields: `slaveId` and a JSON array
+ * of resources. The `field` parameter is the name of the second form field.
  */
 export function resourceWrite(request: ApiRequest, field: "resources" | "volumes", toCall: ResourceCall): ApiResult {
   const form = decodeForm(request.body);

@@ -3,8 +3,8 @@ import type { MasterMessage, MessageReceived } from "../protocol/inbound.ts";
 import { parsePid } from "../protocol/pid.ts";
 import { clearTimer, count, log, logPeer, send, setTimer, type Turn } from "../turn.ts";
 
-// Tracks authentication over libprocess. The challenge-response exchange runs in the master server, outside this core, because it
-// needs the secrets and all inputs of the core are recorded.
+// Tracks authentication over libprocess. The challenge-response exchange itself runs in the master server, outside this state
+// machine. The exchange needs the secrets, and they must not reach the state machine, whose inputs are all recorded for replay.
 
 /**
  * The maximum number of authentication exchanges in progress (specific to Mesolite). An exchange takes milliseconds, so even the
@@ -15,7 +15,8 @@ const maxOpenExchanges = 1_000;
 
 /**
  * The maximum number of authenticated pids to remember. A limit is needed because a client with a valid secret can make up any
- * number of pids. Even the largest cluster has fewer. Beyond the limit, the oldest pid must authenticate again.
+ * number of pids. Even the largest cluster stays below the limit. If the limit is exceeded, the oldest pid is forgotten and must
+ * authenticate again.
  */
 const maxAuthenticated = 100_000;
 

@@ -14,8 +14,8 @@ export function streamClosed(turn: Turn, streamId: string): void {
 }
 
 /**
- * If a link breaks again within this time after it was reopened, the reconnect is considered to have failed. The time must be
- * longer than a connection attempt.
+ * If a link to a scheduler driver breaks again within this time after the master reopened it, the master considers the driver
+ * disconnected. The value must be longer than a connection attempt can take.
  */
 const relinkWindowMs = 30_000;
 
@@ -43,7 +43,7 @@ export function driverDisconnected(turn: Turn, pid: string): void {
 /** Stops offers to a framework whose scheduler disconnected, and starts its failover timer. */
 function disconnect(turn: Turn, frameworkId: string | undefined): void {
   const framework = turn.state.frameworks.get(frameworkId ?? "");
-  if (!framework) return; // The master closed the connection itself, or the connection belonged to a previous subscription.
+  if (!framework) return; // There is no framework for this connection if the master closed it, or if it belonged to a previous subscription.
   const timeoutMs = failoverTimeoutMs(framework.info);
   log(
     turn,

@@ -47,8 +47,7 @@ export function removeFramework(turn: Turn, framework: FrameworkRecord, because:
 const sliceSize = 200;
 
 /**
- * The number of removed tasks after which a slice ends instead of continuing with the next agent. Removing this many tasks takes
- * a few milliseconds.
+ * The maximum number of tasks to remove in one slice, which takes a few milliseconds. The limit is checked only between agents.
  */
 const tasksPerSlice = 2_000;
 
@@ -79,7 +78,8 @@ export function continueRemoval(turn: Turn, rest: JobOf<"removeFramework">): voi
 }
 
 /**
- * @param unkept how many of the first tasks to discard instead of keeping them as completed tasks
+ * Shuts the framework down on one agent and marks its tasks there as killed.
+ * @param unkept the number of tasks, counted from the first, that are discarded instead of being kept as completed tasks
  * @returns the number of tasks that the framework had on the agent
  */
 function removeFromAgent(turn: Turn, frameworkId: string, agentId: string, unkept: number): number {

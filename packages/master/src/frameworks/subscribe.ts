@@ -22,7 +22,10 @@ export interface Subscription {
   readonly force: boolean;
 }
 
-/** Handles SUBSCRIBE. The framework may be new, known to this master, or known only to its scheduler and to agents. */
+/**
+ * Handles SUBSCRIBE. There are three cases: the framework is new, this master already knows it, or it was registered with a
+ * previous master.
+ */
 export function subscribe(turn: Turn, subscription: Subscription): void {
   const { connection, request } = subscription;
   const info = request.framework_info;
@@ -48,8 +51,9 @@ function subscriptionProblem(
   const permissions = frameworkPermissions(request.framework_info);
   const problem = frameworkProblem(flags, request) ?? permissionProblem(flags.acls, principal, permissions);
   if (problem !== undefined) return problem;
-  // A framework without a principal may add one. A framework that resubscribes over HTTP without a principal keeps its previous
-  // one. Without these two exceptions, enabling or disabling authentication would lock out running frameworks.
+  // A framework may not change its principal, with two exceptions. A framework without a principal may add one. A framework that
+  // resubscribes over HTTP without a principal keeps its previous principal. Without these exceptions, enabling or disabling
+  // authentication would lock out running frameworks.
   const isKept = principal === undefined && connection.kind === "http";
   if (known?.info.principal !== undefined && known.info.principal !== principal && !isKept)
     return "Changing framework's principal is not allowed.";

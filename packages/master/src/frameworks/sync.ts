@@ -64,9 +64,9 @@ function alternativesOf({ min_allocatable_resources: minimum }: OfferFilters): r
 }
 
 /**
- * Recovers a framework that was subscribed to a previous master, from an agent's report. The framework must resubscribe within
- * its failover timeout or the agent reregistration timeout, whichever is longer. The longer one applies because the scheduler may
- * find the new master later than the agents do.
+ * Rebuilds a framework's record from an agent's report, for a framework that was subscribed to a previous master. The framework
+ * must resubscribe within its failover timeout or the agent reregistration timeout, whichever is longer. The scheduler gets this
+ * extra time because it may find the new master later than the agents do.
  */
 export function recoverFramework(turn: Turn, id: string, info: FrameworkInfo): FrameworkRecord {
   const framework: FrameworkRecord = {

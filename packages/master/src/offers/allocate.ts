@@ -18,8 +18,8 @@ export function scheduleAllocation(turn: Turn): void {
 }
 
 /**
- * The amount of work in one slice of an allocation run; see the allocator's `maxEvaluations`. It allows at most 200 agents per
- * slice, which takes about 6 ms including the creation of offers.
+ * The amount of work in one slice of an allocation run; see the allocator's `maxEvaluations`. This value allows at most 200
+ * agents per slice. A slice takes about 6 ms, including the creation of offers.
  */
 const evaluationsPerSlice = 4_000;
 

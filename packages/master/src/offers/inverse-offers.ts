@@ -19,8 +19,8 @@ import { urlOf } from "./create-offers.ts";
 const sliceSize = 200;
 
 /**
- * Runs with each periodic allocation round. Sends inverse offers to frameworks that have not received one yet, and to frameworks
- * that responded earlier but whose filter has expired.
+ * Runs with each periodic allocation round. Sends an inverse offer to each affected framework that has not received one yet. A
+ * framework that has already responded gets another inverse offer once the filter in its response has expired.
  */
 export function sendInverseOffers(turn: Turn): void {
   const { machines, agents, jobs } = turn.state;

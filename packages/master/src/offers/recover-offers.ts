@@ -12,8 +12,8 @@ const sliceSize = 200;
 
 /**
  * Returns the offers' resources to the allocator. The offers are queued and processed in slices, because 10,000 offers take about
- * 50 ms. A queued offer stays in the state but can no longer be accepted. The queue needs no limit of its own, because it cannot
- * be longer than the number of offers.
+ * 50 ms. A queued offer stays in the state but can no longer be accepted. The queue needs no size limit, because it cannot hold
+ * more than all outstanding offers.
  */
 export function recoverOffers(turn: Turn, offers: readonly OfferRecord[], filter?: DeclineFilter): void {
   const how = { filter };
@@ -85,8 +85,8 @@ function finish(turn: Turn, offer: OfferRecord, { filter, toldOn }: ReturningOff
 }
 
 /**
- * Handles DECLINE. Other frameworks get the resources only in the next periodic allocation round, so that a framework that
- * declines without a filter cannot keep the allocator busy.
+ * Handles DECLINE. The resources are not offered again until the next periodic allocation round. Otherwise, a framework that
+ * declines without a filter could keep the allocator busy.
  */
 export function declineOffers(
   turn: Turn,

@@ -35,8 +35,9 @@ export function acknowledgeOperation(
 }
 
 /**
- * The number of acknowledged operations to remember, so that a late retry of their status is recognized. An agent sends its first
- * retry after a few seconds, and fewer operations than this are acknowledged in that time.
+ * The number of acknowledged operations to remember, so that the master recognizes a status update that an agent resends late. An
+ * agent sends its first retry after a few seconds. The limit is higher than the number of operations that are acknowledged in
+ * that time.
  */
 const maxRemembered = 10_000;
 

@@ -18,7 +18,7 @@ export function backlogProblem(state: MasterState, { id }: AgentRecord, framewor
   return `${which} are pending or have an unacknowledged terminal status: acknowledge their status updates first`;
 }
 
-/** Sends an agent an operation that the master has already applied speculatively, and tracks it as pending. */
+/** Sends an operation to an agent and tracks the operation as pending. The master has already applied it speculatively. */
 export function beginOperation(turn: Turn, agent: AgentRecord, info: Offer_Operation, frameworkId: string | undefined): void {
   const agent_id = { value: agent.id };
   const operation: Operation = {

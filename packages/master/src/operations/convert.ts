@@ -18,8 +18,8 @@ import { log, send, type Turn } from "../turn.ts";
 import { backlogProblem, beginOperation } from "./begin.ts";
 
 /**
- * An operation and its origin. A framework holds the resources that it converts, with their allocation role. An operator converts
- * unallocated resources.
+ * An operation and its requester. If a framework requested it, the resources are allocated to that framework and carry an
+ * allocation role. If an operator requested it, the resources are unallocated.
  */
 interface OperationRequest {
   readonly operation: Offer_Operation;
@@ -77,8 +77,8 @@ export function possibleOf({ possible, checkpointed }: AgentRecord): readonly (r
 }
 
 /**
- * The maximum length of `AgentRecord.possible`. If an agent has missed more updates than this, the master accepts the resources
- * that the agent reports.
+ * The maximum length of `AgentRecord.possible`, the list of resource sets that an agent may currently have. If an agent has
+ * missed more updates than this, the master accepts whatever resources the agent reports.
  */
 const maxPossible = 20;
 

@@ -11,15 +11,15 @@ import { sendOperation } from "./begin.ts";
 // Handles the operations that an agent reports when it registers, and those that are missing from its report.
 
 /**
- * The maximum number of operations accepted from one agent's report. No master leaves this many unacknowledged. The limit
- * protects the master's memory.
+ * The maximum number of operations accepted from one agent's report. The limit protects the master's memory. A genuine report
+ * stays below it, because a master never allows this many unacknowledged operations on one agent.
  */
 const maxListed = 2_000;
 
 /**
- * Records the operations in an agent's report that this master does not know, because a previous master requested them.
- * Operations that were already acknowledged are skipped, because their records would never be removed. The agent resends their
- * status, and the master acknowledges it again.
+ * Records the operations that an agent reports but this master does not know, because a previous master requested them.
+ * Operations that were already acknowledged are skipped, because their records would never be removed. If the agent resends the
+ * status of such an operation, the master acknowledges it again.
  */
 export function recordListedOperations(turn: Turn, agentId: string, listed: readonly Operation[] = []): void {
   const known = operationsOn(turn.state, agentId);
@@ -43,8 +43,9 @@ export interface MissedOperations {
 /**
  * Compares an agent's operations with the master's. If the agent no longer lists a terminal operation, that operation has been
  * acknowledged.
- * @param listed undefined for Mesos agents, which report their operations later and whose reported resources are always accepted
- * @returns the operations that the agent missed, and the agent's description as it will be after it applies them
+ * @param listed the operations in the agent's registration. Undefined for a Mesos agent, which reports its operations later. The
+ * master always accepts the resources that a Mesos agent reports.
+ * @returns the operations that the agent missed, and the agent's description with those operations applied
  */
 export function withMissedOperations(
   turn: Turn,

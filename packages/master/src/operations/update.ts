@@ -8,7 +8,7 @@ import { count, log, send, type Turn } from "../turn.ts";
 
 /**
  * Handles an operation status update from an agent and forwards it to the framework if the operation has an ID. The agent retries
- * until the update is acknowledged. If no framework will acknowledge it, the master does.
+ * until the update is acknowledged. If no framework is expected to acknowledge the update, the master acknowledges it.
  */
 export function operationUpdated(turn: Turn, from: string, body: internal.UpdateOperationStatusMessage): void {
   count(turn, "messages_operation_status_update");
@@ -68,8 +68,8 @@ function withStatus(operation: Operation, given: OperationStatus): Operation {
 }
 
 /**
- * Makes the agent reregister after an operation failed. The master had applied the operation speculatively, so its view of the
- * agent's resources is wrong until then.
+ * Asks the agent to reregister after an operation failed. The master had applied the operation speculatively, so its view of the
+ * agent's resources is wrong until the agent reports them again.
  */
 function resyncAgent(turn: Turn, agentId: string, { info, latest_status: { state, message } }: Operation): void {
   log(turn, "warn", `${info.type} on agent ${agentId} terminated with ${state}: ${message ?? "the agent gave no reason"}`);

@@ -45,7 +45,7 @@ export const shrinkVolume = converting(
   resizeVolume,
 );
 
-/** The fields of an entry in the operator call table that can be derived from the call's operation. */
+/** The fields of an operator call table entry that `converting` builds for a call that changes reservations or volumes. */
 interface Converting<Call> {
   readonly needs: (call: Call, state: MasterState) => readonly Permission[];
   readonly perform: (turn: Turn, call: Call, principal: string | undefined) => OperatorResponse;

@@ -27,9 +27,9 @@ function plain(scalars: Readonly<Record<string, Value_Scalar>>): Record<string, 
 }
 
 /**
- * Rescinds only as many offers as the new quotas require. A role's own offers are rescinded until the role is within its limits.
- * Other roles' offers are rescinded until they cover the role's unsatisfied guarantee. Free resources do not count toward the
- * guarantee, because they may be offered to other roles in the meantime.
+ * Rescinds only as many offers as the new quotas require. For each role, its own offers are rescinded until the role is within
+ * its limits. Then other roles' offers are rescinded until the rescinded resources cover the unsatisfied part of the role's
+ * guarantee. Resources that are already free are not counted, because they may be offered to other roles in the meantime.
  */
 export function rescindForQuota(turn: Turn, configs: readonly quota.QuotaConfig[]): void {
   const offers = [...turn.state.offers.values()].filter((offer) => !offer.accepted);
@@ -83,8 +83,8 @@ function topLevelOf(role: string): string {
 }
 
 /**
- * Adds or subtracts the part of an offer that counts against quota. Reservations are skipped because they count whether offered
- * or not.
+ * Adds or subtracts the part of an offer that counts against quota. Reserved resources are skipped, because they always count
+ * against quota, even when they are not offered.
  */
 function count(into: Map<string, number>, { resources }: OfferRecord, factor: 1 | -1): void {
   for (const resource of resources) {

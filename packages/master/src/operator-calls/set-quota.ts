@@ -4,7 +4,8 @@ import type { Turn } from "../turn.ts";
 import type { OperatorResponse } from "./call.ts";
 import { applyQuota, configsProblem, overcommitProblem } from "./update-quota.ts";
 
-// The legacy quota calls that predate limits: a role's guarantee is also its limit. UPDATE_QUOTA supersedes them.
+// Handles SET_QUOTA, a legacy call that predates quota limits. The requested guarantee is also used as the role's limit.
+// UPDATE_QUOTA supersedes the legacy quota calls.
 
 /** SET_QUOTA and POST /quota. The role must not have a quota yet. */
 export function setQuota(turn: Turn, { quota_request: request }: master.Call_SetQuota): OperatorResponse {

@@ -32,7 +32,10 @@ export type CallType = NonNullable<master.Call["type"]>;
 /** The payload of a call of type T, which is the field named after the type. Undefined for a call without a payload. */
 type Payload<T extends CallType> = Lowercase<T> extends keyof master.Call ? NonNullable<master.Call[Lowercase<T>]> : undefined;
 
-/** One call of the operator API. A read has `read` and a write has `perform`. A call with neither returns 501. */
+/**
+ * The table entry for one operator API call. A read-only call defines `read`, and a call that changes state defines `perform`. A
+ * call with neither returns 501.
+ */
 type OperatorCall<T extends CallType> = (Lowercase<T> extends keyof master.Call
   ? { /** The required payload field. */ readonly member: Lowercase<T> }
   : { readonly member?: undefined }) & {

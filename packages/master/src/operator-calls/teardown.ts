@@ -8,8 +8,8 @@ import type { OperatorResponse } from "./call.ts";
 export function tearDown(turn: Turn, { framework_id }: master.Call_Teardown): OperatorResponse {
   const framework = turn.state.frameworks.get(framework_id.value);
   if (!framework) return { status: 400, message: "No framework found with specified ID" };
-  // An HTTP scheduler notices the removal because its stream is closed. A scheduler driver needs this error, or it would wait for
-  // offers forever.
+  // A scheduler driver must be sent this error, or it would wait for offers forever. An HTTP scheduler does not need the error,
+  // because it notices that its stream is closed.
   const error = { message: "Framework has been removed" };
   if (framework.connection.kind === "driver") sendEvent(turn, framework, { type: "ERROR", error });
   removeFramework(turn, framework, "an operator requested its teardown");

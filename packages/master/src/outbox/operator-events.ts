@@ -10,8 +10,8 @@ import type { FrameworkRecord } from "../state/framework.ts";
 import { type TaskRecord, toTask } from "../state/task.ts";
 import { log, type Turn } from "../turn.ts";
 
-// Publishes an event to operator API subscribers. A subscriber that applies the events to its initial state gets the same agents,
-// frameworks and tasks as from GET_STATE. The event is built only if there are subscribers.
+// Publishes an event to operator API subscribers. By applying the events to its initial state, a subscriber gets the same agents,
+// frameworks and tasks that GET_STATE would return. The event is built only if there are subscribers.
 
 function publish({ state, effects }: Turn, make: () => master.Event, usersOf?: () => TaskUsers): void {
   if (state.subscribers.size === 0) return;

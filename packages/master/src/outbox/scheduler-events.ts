@@ -5,8 +5,8 @@ import { send, setTimer, type Turn } from "../turn.ts";
 import { messageFor } from "./driver-message.ts";
 
 /**
- * Sends an event to a framework's scheduler over its current connection. The event is dropped if the framework is not connected;
- * events that must arrive are retried by their source.
+ * Sends an event to a framework's scheduler over its current connection. The event is dropped if the framework is not connected.
+ * If an event must arrive, its original sender is responsible for retrying.
  */
 export function sendEvent(turn: Turn, framework: FrameworkRecord, event: scheduler.Event): void {
   const { connection } = framework;

@@ -3,8 +3,8 @@ import type { MasterState } from "../state/master-state.ts";
 import type { TaskRecord } from "../state/task.ts";
 import { userOfTask } from "./visibility.ts";
 
-// Authorizes web UI requests that the master proxies to agents. An agent enforces its own ACLs, but an agent that only the master
-// can reach may have no ACLs configured.
+// Authorizes web UI requests that the master proxies to agents. Agents enforce their own ACLs, but that is not enough: an agent
+// may have no ACLs configured if it is reachable only through the master.
 
 interface ProxyContext {
   readonly state: MasterState;

@@ -23,8 +23,9 @@ export function operationPermissions(operation: Offer_Operation, agent: AgentRec
 type Reservation = NonNullable<Resource["reservations"]>[number];
 
 /**
- * Returns the permissions for RESERVE. If `source` is set, the operation changes existing reservations. It then needs permission
- * to unreserve those that only `source` has, and to reserve those that only `resources` has.
+ * Returns the permissions that a RESERVE operation requires. If `source` is set, the operation replaces existing reservations. It
+ * then needs permission to unreserve the reservations that appear only in `source`, and to reserve those that appear only in
+ * `resources`.
  */
 function reservePermissions({ resources = [], source = [] }: Offer_Operation_Reserve): readonly Permission[] {
   if (source.length === 0) return resources.map((resource) => reservePermission(roleOf(resource)));

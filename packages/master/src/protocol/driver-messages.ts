@@ -1,7 +1,8 @@
 import type { authentication, internal, v0, NamedMessage } from "@mesolite/wire";
 
 /**
- * Messages from a scheduler driver to the master. Since Mesos 0.24 nearly all are a Call; older drivers have a message per call.
+ * Messages from a scheduler driver to the master. Since Mesos 0.24, drivers send nearly everything as a `Call` message. Older
+ * drivers use a separate message type for each call.
  */
 export type DriverMessage =
   | { readonly name: "mesos.scheduler.Call"; readonly body: v0.SchedulerCall }

@@ -18,8 +18,8 @@ import { reportedExecutors, reportedFrameworks, reportedTasks, importCompletedTa
 
 /**
  * Readmits an agent that is not registered with this master. The agent may have been recovered from the registry, may have been
- * unreachable, or may be unknown because its registry entry was garbage collected. Its tasks keep running, and frameworks that
- * were notified that the tasks were lost get a new status update.
+ * unreachable, or may be unknown because its registry entry was garbage collected. Its tasks keep running. If a task was reported
+ * as lost earlier, its framework gets a new status update.
  * @returns the kill messages to send after the reregistration is acknowledged
  */
 export function readmitAgent(

@@ -18,8 +18,8 @@ import { reportedExecutors, reportedFrameworks, reportedTasks, usedBy } from "./
 /** The messages to send to an agent in response to its report. */
 export interface Reconciliation {
   /**
-   * The tasks that are missing from the agent's report. The agent must send status updates for them, because only the agent knows
-   * whether a launch was lost or arrived after the report was sent.
+   * The tasks that are missing from the agent's report. The master asks the agent to send status updates for them. Only the agent
+   * knows whether a task's launch message was lost, or merely arrived after the agent had sent the report.
    */
   readonly missing: readonly internal.ReconcileTasksMessage[];
   /** The kills to send after the reregistration is acknowledged. */
@@ -60,16 +60,17 @@ function missingTasks(turn: Turn, agentId: string, reported: readonly TaskRecord
 }
 
 /**
- * Adds the reported tasks and executors that this master does not know. They are unknown either because the master forgot their
- * framework while the agent was disconnected, or because it reported them lost. Known tasks need no handling here, because the
- * agent now resends their status updates. The agent is removed from the allocator and added again, because the allocator accepts
- * resources in use only when an agent is added.
+ * Adds the tasks and executors that the agent reports but this master does not know. Either the master forgot their framework
+ * while the agent was disconnected, or the master reported them as lost. Known tasks need no handling here, because the agent
+ * resends their status updates.
+ *  The allocator can learn of resources in use only when an agent is added. This function therefore removes the agent from the
+ * allocator and adds it again.
  */
 function addUnknownWork(turn: Turn, agentId: string, tasks: readonly TaskRecord[], executors: readonly ExecutorRecord[]): void {
   const { state, allocator, nowMs } = turn;
-  // Skip unknown terminal tasks: they were acknowledged while the report was in transit. Also skip tasks that the master already
-  // lists as completed, which happens when later messages on a new connection arrive before the report. The resources of these
-  // tasks may have been reallocated.
+  // Skip two kinds of task, whose resources may already have been reallocated. The first kind is an unknown terminal task, which
+  // was acknowledged while the report was in transit. The second is a task that the master already lists as completed. That
+  // happens if the report was delayed, and later messages on a new connection arrived first.
   const unknown = tasks.filter((task) => !isTerminal(task.state) && !findTask(state, task.frameworkId, task.id));
   const newTasks = reclaimLostTasks(turn, unknown).filter((task) => !isCompleted(turn, task));
   const newExecutors = executors.filter((executor) => !findExecutor(state, agentId, executor.frameworkId, executor.id));

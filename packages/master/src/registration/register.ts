@@ -40,10 +40,11 @@ function newAgentId({ state }: Turn): string {
 }
 
 /**
- * Handles a registration without an ID that comes from the address of a disconnected agent. There are two possible senders. It
- * may be a new agent. It may also be the old agent, whose message was sent before it got its ID and was delayed; that agent will
- * come back with its tasks. To distinguish them, the master assigns a provisional ID, which only a new agent adopts, and asks the
- * sender to reregister. A new agent is admitted when it does. Mesos instead removes the old agent immediately.
+ * Handles a registration that has no agent ID and comes from the address of a disconnected agent. The sender may be a new agent.
+ * But the message may also be a delayed one that the old agent sent before it got its ID, in which case the old agent will come
+ * back with its tasks.
+ *  To distinguish the two cases, the master assigns a provisional ID and asks the sender to reregister. Only a new agent adopts
+ * that ID, and it is admitted when it reregisters. Mesos instead removes the old agent immediately.
  */
 function assignSuccessorId(turn: Turn, known: AgentRecord): void {
   const id = known.successorId ?? newAgentId(turn);
@@ -73,9 +74,10 @@ export function replaceAgentAt(turn: Turn, pid: string, successorId: string): vo
 }
 
 /**
- * Handles a repeated registration. An agent repeats it if the first response was lost or arrived while the agent knew no leader.
- * An unregistered agent silently drops launches. If tasks were launched on the agent in the meantime, it must therefore
- * reregister and report which tasks it has. Mesos only resends the response, which leaves such tasks in TASK_STAGING.
+ * Handles a repeated registration. An agent registers again if the master's first response was lost, or arrived while the agent
+ * did not know of any leader. Until it is registered, the agent silently drops task launches. If the master has launched tasks on
+ * the agent in the meantime, it therefore asks the agent to reregister and report its tasks. Mesos only resends the response,
+ * which leaves such tasks in TASK_STAGING.
  */
 function acknowledgeAgain(turn: Turn, to: string, id: string): void {
   acknowledge(turn, to, id);

@@ -48,8 +48,8 @@ export interface ReportedTasks {
 }
 
 /**
- * Returns the agent's tasks whose frameworks have not been removed. The tasks of a removed framework are killed when the agent
- * shuts that framework down.
+ * Returns the tasks that the agent reports, except for those of removed frameworks. The agent kills those tasks when it shuts
+ * their framework down.
  */
 export function reportedTasks(turn: Turn, agentId: string, message: internal.ReregisterSlaveMessage): ReportedTasks {
   const [tasks, kills]: [TaskRecord[], internal.KillTaskMessage[]] = [[], []];
@@ -74,7 +74,8 @@ function reportProblem(
   task: Task,
   framework: FrameworkRecord | undefined,
 ): string | undefined {
-  // Reject a task that names another agent. Its resources would be charged to one agent and released from the other.
+  // Reject a task whose `agent_id` differs from the agent that reports it. Otherwise, its resources would be charged to one agent
+  // and released from the other.
   if (task.agent_id.value !== agentId) return `was reported by agent ${agentId} as a task of agent ${task.agent_id.value}`;
   const isUnknown = framework === undefined && !state.completedFrameworks.has(task.framework_id.value);
   return isUnknown ? "was reported without its framework" : undefined;
@@ -101,7 +102,7 @@ function isDuplicate(turn: Turn, { id, frameworkId, agentId }: TaskRecord): bool
 export function importCompletedTasks(turn: Turn, message: internal.ReregisterSlaveMessage): void {
   for (const archived of message.completed_frameworks ?? []) {
     const framework = turn.state.frameworks.get(archived.framework_info.id?.value ?? "");
-    if (!framework) continue; // An agent considers a framework completed once it runs nothing there, even if the framework is still active.
+    if (!framework) continue; // An agent lists a framework as completed once the framework runs nothing on that agent, even if the framework is still active in the cluster.
     const { completed } = frameworkTasks(turn.state, framework.id);
     for (const task of archived.tasks ?? []) {
       if (!completed.has(completedKey(task.agent_id.value, task.task_id.value))) completed.push(reportedTask(task, framework));
@@ -110,8 +111,8 @@ export function importCompletedTasks(turn: Turn, message: internal.ReregisterSla
 }
 
 /**
- * Builds the record of a task that an agent reported. Agents without the MULTI_ROLE capability omit the allocation role, but
- * frameworks on such agents have only one role.
+ * Builds the record of a task that an agent reported. An agent without the MULTI_ROLE capability omits the allocation role.
+ * Frameworks on such an agent have only one role, so that role is used.
  */
 function reportedTask(task: Task, framework: FrameworkRecord): TaskRecord {
   const { state, statuses = [], status_update_state, status_update_uuid, ...rest } = task;

@@ -30,8 +30,8 @@ export function reregisterAgent(turn: Turn, from: string, message: internal.Rere
   const id = message.agent.id?.value;
   if (id === undefined) return log(turn, "warn", `Ignoring a reregistration without an agent ID from ${from}`);
   const known = turn.state.agents.get(id);
-  // Ignore a stale report, because it would bring back terminated tasks whose resources may have been reallocated. A retry is not
-  // mistaken for a stale report, because each attempt has its own version.
+  // Ignore a stale report, because it would bring back terminated tasks whose resources may have been reallocated. A retried
+  // reregistration does not look stale, because the agent uses a new resource version for each attempt.
   if (known && isStaleReport(known, message.resource_version_uuid?.value))
     return log(turn, "info", `Ignoring a stale reregistration of agent ${id}: a newer message has already arrived`);
   const problem =
@@ -69,10 +69,10 @@ function moveProblem(known: AgentRecord, from: string, info: AgentInfo): string 
 }
 
 /**
- * Decides whether the master's or the agent's set of reservations and volumes is valid. If the agent reports an earlier set from
- * `possible`, it has missed updates. The master's set is then sent again, because frameworks rely on it. If the agent reports any
- * other set, that set is accepted, because the master's view must have come from a stale report. Agents that receive individual
- * operations are handled by `withMissedOperations` instead.
+ * Decides which reservations and volumes are valid when the master and a reregistering agent disagree. If the agent reports an
+ * earlier set that is listed in `AgentRecord.possible`, the agent has missed updates. The master then sends its own set again,
+ * because frameworks rely on that set. Any other set from the agent is accepted, because the master's view must have come from a
+ * stale report. Agents that receive individual operations are handled by `withMissedOperations` instead.
  */
 function withMissed(known: AgentRecord, description: AgentDescription): AgentDescription {
   const { checkpointed } = known;

@@ -1,11 +1,10 @@
 /**
  * The migration window. A master that starts with an empty registry may have replaced other masters, and it does not know their
- * agents until they reregister. For the duration of --agent_reregister_timeout, it therefore does not report tasks and operations
- * as unknown, just as after a failover.
- *
- * This applies only to frameworks and agents that may be older than the registry. Their IDs begin with the ID of the master that
- * issued them, so the master can recognize the IDs issued since the registry was created. As a result, a new cluster never waits.
- * The window is stored in the registry, and it restarts at each election until one master has led for the full duration.
+ * agents until those agents reregister. As after a failover, the master therefore waits for --agent_reregister_timeout before it
+ * reports tasks and operations as unknown. This waiting period is the migration window.
+ *  The wait applies only to frameworks and agents that may be older than the registry, so a new cluster never waits. The master
+ * recognizes newer frameworks and agents by their IDs, which begin with the ID of the master that issued them. The window is
+ * stored in the registry, and it restarts at each election until one master has led for the full duration.
  */
 import { idProblem } from "@mesolite/base";
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
@@ -15,14 +14,16 @@ import { persist, setTimer, type Turn } from "../turn.ts";
 import { erase, keys } from "./registry.ts";
 
 /**
- * The maximum number of master IDs remembered during the migration window. If a master's ID is dropped, the framework and agent
- * IDs that it issued are treated as older than the registry. The only effect is that responses are delayed.
+ * The maximum number of master IDs remembered during the migration window. If a master's ID is dropped, the frameworks and agents
+ * that got their IDs from that master are treated as older than the registry. The only effect is that responses about their
+ * unknown tasks and operations are delayed.
  */
 const maxMasterIds = 100;
 
 /**
- * The maximum number of unanswered requests about unknown agents to remember. It equals the number of agents in the largest
- * clusters. Beyond this limit, a framework is not notified when the window closes, and has to reconcile again by itself.
+ * The maximum number of reconciliation requests to remember during the migration window. These are requests that got no response
+ * because they name an unknown agent. The limit equals the number of agents in the largest clusters. If a request is not
+ * remembered, its framework is not notified when the window closes, and has to reconcile again by itself.
  */
 const maxAwaited = 10_000;
 
@@ -54,8 +55,8 @@ export function awaitMigratingAgent({ migration }: MasterState, frameworkId: str
 }
 
 /**
- * Reports the agents that never reregistered as lost, as after a failover. That prompts frameworks to reconcile their tasks
- * again.
+ * Ends the migration window. If a framework asked about an agent that never reregistered, the framework is notified that the
+ * agent is lost, as after a failover. That prompts the framework to reconcile its tasks again.
  */
 export function closeMigrationWindow(turn: Turn): void {
   const { state } = turn;

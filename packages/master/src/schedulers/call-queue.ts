@@ -12,8 +12,8 @@ import { replyToCall, performCall } from "./perform-call.ts";
 // accept/operations/ applies each operation.
 
 /**
- * Handles any scheduler call other than SUBSCRIBE. If the framework has a large ACCEPT in progress, the call waits for it to
- * finish, so that a KILL finds the task that the ACCEPT launches.
+ * Handles any scheduler call other than SUBSCRIBE. If the framework has a large ACCEPT in progress, the call is queued until the
+ * ACCEPT finishes. Otherwise, a KILL could be handled before its task is launched.
  */
 export function handleSchedulerCall(turn: Turn, event: SchedulerCalled | DriverCalled): void {
   const { call } = event;
@@ -32,8 +32,8 @@ export function handleSchedulerCall(turn: Turn, event: SchedulerCalled | DriverC
 }
 
 /**
- * The maximum number of calls queued per framework. It equals the HTTP server's limit on pending requests. That limit is not
- * enough, because it does not count requests whose clients have disconnected.
+ * The maximum number of calls queued per framework. It equals the HTTP server's limit on pending requests. The queue needs its
+ * own limit, because the HTTP server stops counting a request when its client disconnects.
  */
 const maxWaiting = 10_000;
 

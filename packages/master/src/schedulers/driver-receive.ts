@@ -50,7 +50,8 @@ function register(
   const registered = turn.state.frameworks.get(turn.state.frameworksByPid.get(pid) ?? "");
   // This is a retry: a scheduler driver repeats its registration until it receives the response.
   if (registered?.phase === "active" && frameworkId === undefined) return sendSubscribed(turn, registered);
-  // A pid identifies one scheduler, so the framework previously registered there has disconnected without notice.
+  // Only one scheduler can run at a pid. If a different framework was registered at this pid, its scheduler must have
+  // disconnected without notice.
   if (registered && registered.id !== frameworkId) driverDisconnected(turn, pid);
   subscribe(turn, { connection, frameworkId, request, force });
 }

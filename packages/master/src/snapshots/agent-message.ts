@@ -44,8 +44,8 @@ export function visibleAgentInfo(viewer: Viewer, info: AgentInfo): AgentInfo {
 }
 
 /**
- * Serializes an `AgentInfo` for the master's JSON responses, which include the `checkpoint` field. The field is added here
- * because the codec omits it from JSON, to match scheduler events, which carry it only in protobuf.
+ * Serializes an `AgentInfo` for the master's JSON responses, which include the `checkpoint` field. The codec omits that field
+ * from JSON, because scheduler events carry it only in protobuf. This function therefore appends the field.
  */
 export function agentInfoText(info: AgentInfo): string {
   const text = AgentInfo.toJsonText(info);

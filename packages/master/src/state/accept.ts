@@ -11,13 +11,16 @@ export interface Accept {
   readonly task: number;
   /** Set if the offers cannot be used, in which case all operations are dropped. */
   readonly problem?: string;
-  /** The first offer. Between slices, the remaining resources of all offers are recorded under its ID. */
+  /**
+   * The first of the accepted offers. While the ACCEPT waits for its next slice, the unused resources of all its offers are
+   * recorded under this offer's ID.
+   */
   readonly first?: OfferRecord;
   /** See {@link AcceptedOffers}; absent before the first slice. */
   readonly shared?: readonly Resource[];
   /**
-   * The total resources of the offers before any operation was applied. Absent if the offers are invalid, and in recordings of
-   * the first two Mesolite releases.
+   * The total resources of the offers before any operation was applied. Absent if the offers are invalid. Also absent in
+   * recordings from the first two Mesolite releases.
    */
   readonly offered?: readonly Resource[];
   /** Whether resources remained at the end of the last slice. */
@@ -48,7 +51,7 @@ export interface AcceptedOffers {
   remaining: readonly Resource[];
   /** The shared volumes that were offered, or that this ACCEPT's operations created. Each task may use a copy of them. */
   shared: readonly Resource[];
-  /** Whether the resources left by an earlier slice are gone because the agent or its resources changed. */
+  /** Whether the ACCEPT has lost its unused resources. This happens if the agent or its resources change between two slices. */
   readonly isLost: boolean;
   /** Caches the previous task's resources, which usually equal the next task's. */
   lastResources?: CompletedResources;

@@ -11,7 +11,10 @@ import type {
 
 /** A drain that an operator asked for: the agent's tasks are killed, and it gets no new ones. */
 export interface AgentDrain {
-  /** DRAINED once the agent has no tasks left, including terminal tasks with an unacknowledged update. */
+  /**
+   * The state becomes DRAINED once the agent has no tasks left. A terminal task still counts until its last update is
+   * acknowledged.
+   */
   readonly state: Exclude<DrainState, "UNKNOWN">;
   readonly config: DrainConfig;
   /** Not stored in the registry, so it is absent after a master failover. */
@@ -64,9 +67,9 @@ export interface AgentRecord extends AgentActivity, AgentAdminState {
   /** The dynamic reservations and persistent volumes that the agent must checkpoint. They are already included in `total`. */
   readonly checkpointed: readonly Resource[];
   /**
-   * The sets of checkpointed resources that the agent may currently have. These are the set from its last registration and every
-   * set that the master has sent since, because any of those messages may have been lost. Absent if the master has sent none
-   * since the registration.
+   * The sets of checkpointed resources that the agent may currently have. The master does not know which set applies, because any
+   * of its messages to the agent may have been lost. The list holds the set from the agent's last registration and every set that
+   * the master has sent since. Absent if the master has sent no set since that registration.
    */
   readonly possible?: readonly (readonly Resource[])[] | undefined;
   /** When the agent's machine will be unavailable, according to the maintenance schedule. */

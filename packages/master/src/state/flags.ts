@@ -43,13 +43,16 @@ export interface MasterFlags {
   /** The messages per second that scheduler drivers may send. */
   readonly rateLimits?: RateLimits;
   /**
-   * Whether agents and frameworks must authenticate over libprocess. If not, they may still authenticate, provided that
-   * `authenticationTimeoutMs` is set.
+   * Whether agents and frameworks must authenticate over libprocess. If authentication is not required, it is still available as
+   * an option when `authenticationTimeoutMs` is set.
    */
   readonly mustAuthenticate?: { readonly agents: boolean; readonly frameworks: boolean };
   /** --authentication_v0_timeout. Absent if no credentials are configured, in which case authentication is unavailable. */
   readonly authenticationTimeoutMs?: number;
-  /** An agent with this many executors is not offered. Unlimited if absent. Command and Docker tasks do not count. */
+  /**
+   * The maximum number of executors per agent. An agent that has reached the limit is not offered. Command and Docker tasks do
+   * not count. Unlimited if absent.
+   */
   readonly maxExecutorsPerAgent?: number;
   /** Beyond this limit the oldest operator API subscriber is disconnected. Defaults to 1,000. */
   readonly maxOperatorEventStreamSubscribers?: number;
@@ -59,8 +62,8 @@ export interface MasterFlags {
    */
   readonly mostPerSlice?: number;
   /**
-   * The revision of the core's behavior (not a flag). It is absent only while a recording from the first two Mesolite releases is
-   * replayed. The core then behaves as those releases did, so that the replay reaches the recorded state.
+   * The revision of the master's behavior (not a command-line flag). It is absent only during the replay of a recording from the
+   * first two Mesolite releases. The master then behaves as those releases did, so that the replay reaches the recorded state.
    */
   readonly revision: 1 | undefined;
 }

@@ -32,8 +32,8 @@ export type Job =
       readonly offerIds: readonly string[];
       readonly agentIds: readonly string[];
       /**
-       * How many of the next tasks to discard instead of keeping them as completed tasks. Later tasks would evict them from that
-       * list anyway.
+       * The number of upcoming tasks to discard instead of adding them to the list of completed tasks. That list has a size
+       * limit, so the tasks that follow would evict these tasks anyway.
        */
       readonly unkept: number;
     };

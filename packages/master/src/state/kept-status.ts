@@ -2,9 +2,9 @@ import type { ContainerStatus, TaskStatus } from "@mesolite/wire";
 import type { TaskRecord } from "./task.ts";
 
 /**
- * Returns a compact copy of a status, for storing in the task's record. The copy omits `data`, which may be large, and reuses
- * equal objects that the task already holds. This matters because a master keeps several statuses for each of 100,000 tasks, and
- * duplicated IDs and container statuses would take half of their memory.
+ * Returns a compact copy of a status, for storing in the task's record. The copy omits `data`, which may be large. It also reuses
+ * the task's existing ID and container status objects if they are equal. A master keeps several statuses for each of 100,000
+ * tasks, and duplicates of these objects would take half of the memory used for statuses.
  */
 export function keptStatus({ definition, statuses }: TaskRecord, status: TaskStatus): TaskStatus {
   const last = statuses.at(-1);

@@ -11,15 +11,18 @@ import type { InverseOfferState, MachineRecord } from "./machine.ts";
 import type { OfferRecord, ReturningOffer } from "./offer.ts";
 import type { DriverMessages, OpenAuthentication, Throttle } from "./peers.ts";
 
-/** The tasks that a scheduler asked to reconcile, oldest first. Those from index `next` have not been answered yet. */
+/**
+ * The tasks that a scheduler asked to reconcile, oldest first. `next` is the index of the first task whose status has not been
+ * sent yet.
+ */
 export interface Reconciling {
   readonly tasks: readonly scheduler.Call_Reconcile_Task[];
   readonly next: number;
 }
 
 /**
- * A master that starts with an empty registry waits for a while, so that the agents of the masters that it replaced can
- * reregister. This is the state of that waiting period. See `registry/migration-window.ts`.
+ * The state of the waiting period that follows a start with an empty registry. The master may have replaced other masters, and
+ * the wait gives their agents time to reregister. See `registry/migration-window.ts`.
  */
 interface MigrationWindow {
   readonly masterIds: readonly string[];
@@ -78,7 +81,10 @@ export interface MasterState {
   readonly operations: Map<string, Map<string, Operation>>;
   /** The entries of `operations`, indexed by framework ID. Operations that operators requested are excluded. */
   readonly operationsByFramework: Map<string, Map<string, Operation>>;
-  /** The hex UUIDs of recently acknowledged terminal operations, oldest first. Agents may still retry their updates. */
+  /**
+   * The hex UUIDs of recently acknowledged terminal operations, oldest first. They are kept because agents may still resend
+   * status updates for these operations.
+   */
   readonly acknowledgedOperations: Set<string>;
   /** The number of operations that terminated or were lost with their agent, by `<type>/<state>` in lower case. */
   readonly operationEnds: Map<string, number>;

@@ -34,8 +34,9 @@ export function stepTask(task: TaskRecord, event: TaskEvent): TaskRecord {
 
 /** A terminal task still accepts updates, because its agent may have earlier ones to deliver. Its state does not change. */
 function withUpdate(task: TaskRecord, status: TaskStatus, uuid: Uint8Array | undefined, latest: TaskState): TaskRecord {
-  // Only updates with a UUID are acknowledged, so only those updates are tracked as forwarded. An agent sends the terminal update
-  // only after all other updates are acknowledged, so any update that arrives after it is a duplicate.
+  // Track an update as forwarded only if the scheduler will acknowledge it, which requires a UUID, and only if it is not a
+  // duplicate. A non-terminal update that arrives after the terminal update must be a duplicate, because an agent sends the
+  // terminal update only after all others are acknowledged.
   const isDuplicate = task.forwardedState !== undefined && isTerminal(task.forwardedState) && !isTerminal(status.state);
   const forwarded = uuid === undefined || isDuplicate ? task : { forwardedState: status.state, forwardedUuid: uuid };
   // The fields are listed explicitly because a spread is several times slower, and this runs several times per task.

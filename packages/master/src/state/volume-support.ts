@@ -1,8 +1,8 @@
 /**
  * The version that agents of the first Mesolite release report. Such an agent ignores all operations, and runs tasks without
- * their persistent volumes. Its registration looks the same as that of a Mesos 1.12.0 agent without reservations. The master
- * therefore rejects reservations and volumes on both kinds of agent until the agent responds to a probe, which only a Mesos agent
- * does. See `volume-probe.ts`.
+ * their persistent volumes. From the registration alone, the master cannot distinguish it from a Mesos 1.12.0 agent without
+ * reservations. The master therefore sends a probe that only a Mesos agent responds to, and rejects reservations and volumes on
+ * the agent until the response arrives. See `volume-probe.ts`.
  */
 import { checkpointedOf } from "@mesolite/resources";
 import type { Resource } from "@mesolite/wire";
@@ -12,7 +12,7 @@ const firstReleaseVersion = "1.12.0";
 
 /**
  * Whether an agent may be running the first Mesolite release. That release never lists operations or checkpointed resources in a
- * registration, even after a downgrade.
+ * registration, even if the agent was downgraded from a later release.
  */
 export function mayBeFirstRelease(
   agent: Pick<AgentRecord, "version" | "capabilities" | "checkpointed" | "listsOperations">,

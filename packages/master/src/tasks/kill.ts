@@ -28,7 +28,8 @@ export function killTask(turn: Turn, framework: FrameworkRecord, kill: scheduler
 }
 
 /**
- * Returns the kill to resend for a task that a reregistering agent still runs.
+ * Returns the kill message to resend if the master was asked to kill a task and the reregistering agent reports it as still
+ * running.
  * @param known the master's record of the task
  */
 export function killToResend(

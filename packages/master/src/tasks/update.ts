@@ -37,8 +37,8 @@ export function statusUpdated(turn: Turn, { update }: internal.StatusUpdateMessa
 }
 
 /**
- * Shuts down a removed framework on the agent. If the agent had only pending status updates for the framework, it was not
- * notified of the removal and would retry those updates forever.
+ * Asks the agent to shut down a framework that has been removed. An agent misses the removal if, at that time, it had nothing
+ * left of the framework except pending status updates. Without this message, the agent would retry those updates forever.
  */
 function shutDownRemovedFramework(turn: Turn, agentId: string, frameworkId: string): void {
   const agent = turn.state.agents.get(agentId);
@@ -51,8 +51,8 @@ function ignore(turn: Turn, update: internal.StatusUpdate, because: string): voi
 }
 
 /**
- * The envelope's agent, executor, timestamp and UUID override those in the status. A status without a UUID must not be
- * acknowledged.
+ * Returns the status in a StatusUpdate message. The agent ID, executor ID, timestamp and UUID of the message override those in
+ * the nested status. A status without a UUID must not be acknowledged.
  */
 function completeStatus(update: internal.StatusUpdate, agentId: string): TaskStatus {
   const status: { -readonly [Field in keyof TaskStatus]: TaskStatus[Field] } = { ...update.status };

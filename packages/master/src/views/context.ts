@@ -37,8 +37,8 @@ export interface ApiContext extends CommonContext {
   readonly leader?: MasterInfo | undefined;
   readonly nowMs: number;
   /**
-   * When this process started, in epoch milliseconds. Uptime counts from here rather than from the election, so followers have
-   * one too.
+   * The start time of this process, in epoch milliseconds. Uptime is measured from this time rather than from the election, so
+   * that masters that are not leading also report an uptime.
    */
   readonly startedAtMs: number;
   readonly metrics: MetricSources;

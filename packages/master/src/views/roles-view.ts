@@ -18,8 +18,8 @@ export function rolesParts({ state, viewer }: ApiContext): Generator<string, voi
 }
 
 /**
- * The role permissions that the web UI needs to know about. Those that the caller does not have are listed in the `lacks` field,
- * which is specific to Mesolite.
+ * The permissions on a role that the web UI needs to know about. If the caller lacks any of them, they are listed in the
+ * response's `lacks` field, which is specific to Mesolite.
  */
 const updatePermissions = ["update_weights", "update_quotas"] as const;
 

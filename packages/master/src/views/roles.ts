@@ -31,8 +31,8 @@ const defaultWeight = 1;
 const agentsPerPause = 500;
 
 /**
- * Computes the usage of all known roles and their ancestors that the viewer may see, sorted by name. With `--roles`, only those
- * roles and the default role are listed.
+ * Computes the usage of all known roles and their ancestors, sorted by name. Roles that the viewer may not see are omitted. If
+ * `--roles` is set, only the roles in that flag and the default role are listed.
  */
 export function roleUsages(state: MasterState, viewer: Viewer): Generator<void, RoleUsage[], undefined> {
   const { flags } = state;

@@ -7,13 +7,16 @@ import { taskJson } from "./json/task-json.ts";
 import { paused } from "./paused.ts";
 
 const defaultLimit = 100;
-/** The number of tasks to scan between two yields, which takes about a millisecond if all of them are kept. */
+/**
+ * The number of tasks to scan between two yields. The scan takes about a millisecond if every task is kept as a candidate for the
+ * requested page.
+ */
 const tasksPerPause = 2_000;
 
 /**
- * GET /tasks: active, unreachable and completed tasks, sorted by their first status, newest first (`order=asc`: oldest first).
- * `limit` and `offset` paginate, and `framework_id` and `task_id` filter. As in Mesos, a negative limit means unlimited and a
- * non-numeric one is ignored.
+ * GET /tasks: lists active, unreachable and completed tasks. They are sorted by the time of their first status, newest first
+ * (oldest first with `order=asc`). Use `limit` and `offset` for pagination, and `framework_id` and `task_id` for filtering. As in
+ * Mesos, a negative limit means unlimited, and a non-numeric limit is ignored.
  */
 export function tasksParts(context: ApiContext, query: ReadonlyMap<string, string>): Generator<string, void, undefined> {
   const offset = count(query.get("offset"), 0);

@@ -50,7 +50,8 @@ function perform(turn: Turn, accepted: AcceptedOffers, given: Offer_Operation, c
 }
 
 /**
- * Called for an operation that has an ID and therefore requests feedback. Returns an error if that feedback cannot be delivered.
+ * Returns an error if status updates for an operation (operation feedback) cannot be delivered to the framework. Called only for
+ * operations with an ID, because a framework requests feedback by setting the ID.
  */
 function feedbackProblem(turn: Turn, { framework }: AcceptedOffers, { id, capabilities }: AgentRecord): string | undefined {
   if (driverPid(framework) !== undefined) {

@@ -45,7 +45,10 @@ export function launch(turn: Turn, accepted: AcceptedOffers, { operation, tasks 
   }
 }
 
-/** An operation ID requests operation feedback, but launches report through task status updates instead. */
+/**
+ * Rejects a LAUNCH operation that has an ID. Setting an ID requests operation status updates, but a launch reports its outcome
+ * only through task status updates.
+ */
 function rejectLaunchWithId(turn: Turn, { framework }: AcceptedOffers, tasks: readonly TaskInfo[]): void {
   const message = "The 'id' field cannot be set on a LAUNCH operation";
   for (const task of tasks) rejectTask(turn, framework, task, "TASK_ERROR", "REASON_TASK_INVALID", message);
@@ -82,8 +85,9 @@ export function completeExecutor(accepted: AcceptedOffers, executor: ExecutorInf
 }
 
 /**
- * Completes a task's resources. Tasks in the same call that have equal resources share one result. The comparison is cheap
- * because equal resources are decoded to the same object; see codec/interned.ts in the wire package.
+ * Fills in the allocation role of a task's resources and converts them to post-refinement format. If the previous task in the
+ * call had equal resources, its result is reused. The comparison is cheap because equal resources are decoded to the same object;
+ * see codec/interned.ts in the wire package.
  */
 function completeResources(accepted: AcceptedOffers, given: readonly Resource[] = []): readonly Resource[] {
   const last = accepted.lastResources;

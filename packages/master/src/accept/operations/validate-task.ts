@@ -173,8 +173,8 @@ const minExecutorCpus = 0.01;
 const minExecutorMemMiB = 32;
 
 /**
- * Validates a default executor. Like Mesos, this rejects an executor with too few resources. Mesolite's default executor needs no
- * resources, but the group may run on a Mesos agent.
+ * Validates a default executor. Like Mesos, this function rejects an executor with too few resources. Mesolite's own default
+ * executor needs no resources, but the task group may run on an Apache Mesos agent, whose executor does.
  */
 function defaultExecutorProblem({ executor_id, command, container, resources = [] }: ExecutorInfo): string | undefined {
   const id = executor_id.value;
@@ -189,8 +189,8 @@ function defaultExecutorProblem({ executor_id, command, container, resources = [
 }
 
 /**
- * Compares two executors by their encoded bytes. A text comparison would hide the difference between an unset field and a default
- * value, and agents treat those as different. Secret values are ignored, because the master does not keep them for a running
+ * Compares two executors by their protobuf encoding. Comparing them as text would hide the difference between an unset field and
+ * a default value, which matters to agents. Secret values are ignored, because the master does not keep them for a running
  * executor.
  */
 function sameExecutor(known: ExecutorInfo, wanted: ExecutorInfo): boolean {

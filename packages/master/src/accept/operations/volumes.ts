@@ -17,7 +17,10 @@ export const create: Convert = checked((agent, operation, requester) => {
   return conversion;
 });
 
-/** Volume IDs must be unique per role, because a role's volumes are sibling directories named by ID. */
+/**
+ * Returns a volume's ID and role, which together identify it. IDs must be unique within a role, because each volume is a
+ * directory named by its ID under the role's directory.
+ */
 function nameOf(volume: Resource): string {
   return `'${volume.disk?.persistence?.id}' of role '${reservationRole(volume)}'`;
 }

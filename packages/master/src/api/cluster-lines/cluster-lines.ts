@@ -18,9 +18,10 @@ import {
   taskStateRow,
 } from "./rows.ts";
 
-// The cluster state for the web UI, as newline-delimited JSON in which each key names a kind of data. The web UI does not use the
-// operator API's SUBSCRIBE call for two reasons. Its first record is 78 MB for 100,000 tasks, which takes seconds. It also omits
-// offers, used resources, drains and quota, so the UI would have to poll. This format needs 11 MB and streams every change.
+// One line of the cluster state that is streamed to the web UI as newline-delimited JSON. Each key names a kind of data. For
+// 100,000 tasks this format needs 11 MB, and it streams every change. The operator API's SUBSCRIBE call is unsuitable for two
+// reasons. First, its initial record for the same cluster is 78 MB, which takes seconds. Second, it omits offers, used resources,
+// drains and quota, so the UI would have to poll for them.
 
 /** One line of the stream. A row replaces any earlier row with the same ID. */
 export interface ClusterLine {

@@ -17,9 +17,10 @@ const heldMs = 1_000;
 const maxRows = 1_000;
 
 /**
- * Polls the state for changes that no event reports: agents and their used resources, frameworks, outstanding offers, roles and
- * machines. State records are replaced when they change, so polling 10,000 agents takes 10,000 identity comparisons. A subscriber
- * that joined since the last poll receives some changes twice, which is harmless.
+ * Polls the state for changes that are not published as events. These are changes to agents (including their used resources),
+ * frameworks, outstanding offers, roles and machines. A record in the state is replaced when it changes, so polling 10,000 agents
+ * takes only 10,000 identity comparisons. A subscriber that joined since the last poll receives some changes twice, which is
+ * harmless.
  */
 export class ClusterWatch {
   readonly #agents: ChangeTracker<AgentRecord>;

@@ -55,9 +55,9 @@ export function availableCapacityView({ query }: ApiRequest, context: ApiContext
 }
 
 /**
- * Returns the resources on an agent that are currently offered but that the framework could use: those in its own offers, and
- * those in offers that are being returned to the allocator. Counting them makes the response independent of which offers are
- * outstanding.
+ * Returns the resources on an agent that are part of an offer but are still available to the framework. This covers the
+ * framework's own offers and any offers that are being returned to the allocator. Without these resources, the reported capacity
+ * would depend on which offers happen to be outstanding.
  */
 function offeredAlready(state: MasterState, frameworkId: string, agentId: string, role: string): Resources {
   return [...(state.offersByAgent.get(agentId) ?? [])].flatMap((id) => {

@@ -31,9 +31,9 @@ import { capacityFor } from "./capacity.ts";
 import { unacknowledged } from "./unacknowledged.ts";
 
 /**
- * The maximum number of agent evaluations per request, which keeps a request at about 15 ms. A limit is needed because the
- * response is computed synchronously, in order to be consistent. Evaluating one agent for one framework and role takes up to 0.15
- * µs, and listing an agent with its remedies takes up to 50 µs.
+ * The maximum number of agent evaluations per request, which keeps a request at about 15 ms. The response is computed
+ * synchronously to get a consistent view, and the master is blocked during that time. Evaluating one agent for one framework and
+ * role takes up to 0.15 µs, and listing an agent with its remedies takes up to 50 µs.
  */
 const maxEvaluations = 100_000;
 const maxPairs = 10;
@@ -105,8 +105,8 @@ function limitOf(text: string | undefined): number | undefined {
 }
 
 /**
- * Returns an error if the caller may not view the framework or role. An unknown framework ID requires permission to view all
- * frameworks, so that the caller cannot distinguish an unknown framework from a hidden one.
+ * Returns an error if the caller may not view the framework or role. If the framework ID is unknown, the caller needs permission
+ * to view all frameworks. This prevents the caller from distinguishing an unknown framework from a hidden one.
  */
 export function explainDenial(
   { state, viewer }: ApiContext,

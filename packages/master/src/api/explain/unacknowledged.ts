@@ -10,7 +10,7 @@ import { unacknowledgedText } from "./messages.ts";
  */
 const minWaitMs = 10_000;
 
-/** Counts the tasks whose further updates are blocked because the framework has not acknowledged the last one. */
+/** Counts the tasks whose status updates are blocked because the framework has not acknowledged the previous update. */
 export function unacknowledged(
   { tasks }: Pick<MasterState, "tasks">,
   frameworkId: string,

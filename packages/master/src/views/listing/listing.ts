@@ -3,9 +3,9 @@ import { arrayParts } from "@mesolite/http-api";
 import type { MessageCodec, MessageSchema } from "@mesolite/wire";
 
 /**
- * A description of a potentially large v1 response, from which both JSON and protobuf are produced. It consists of nested
- * messages that end in lists of records. The records are encoded lazily as the stream reaches them. As in Mesos, the JSON of
- * these calls includes empty lists.
+ * Describes a potentially large v1 API response, so that it can be streamed as either JSON or protobuf. A listing is a tree whose
+ * inner nodes are messages and whose leaves are lists of records. The records are encoded lazily as the stream reaches them. As
+ * in Mesos, the JSON of these responses includes empty lists.
  */
 export type Listing =
   | { readonly kind: "message"; readonly field: string; readonly members: readonly Listing[] }
@@ -41,8 +41,8 @@ export function records<P extends object, T, M>(
     records: {
       texts: () => arrayParts(items, (item) => toText(toMessage(item))),
       *bytes() {
-        // The cast relies on the caller: the field must hold messages of `codec`, and the parent must have no other required
-        // field.
+        // The cast is safe only if the caller ensures two things: `field` holds messages of the type that `codec` encodes, and
+        // the parent message has no other required field.
         const encode = (messages: M[]): Uint8Array => parent.encode({ [field]: messages } as P);
         let pending: M[] = [];
         for (const item of items) {

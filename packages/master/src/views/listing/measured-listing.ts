@@ -5,8 +5,8 @@ import { innerSchema, type Listing } from "./listing.ts";
 
 /**
  * Encodes a listing as a protobuf field of `parent` in two passes: the first computes the length prefixes, and the second sends
- * the bytes. The master therefore does not have to keep an encoded copy of a large cluster's state for a slow reader. Empty
- * chunks let other work run.
+ * the bytes. With two passes, the master does not have to keep a large cluster's encoded state in memory while a slow client
+ * reads it. The generator yields empty chunks to let other work run.
  */
 export function* measuredListing(listing: Listing, parent: MessageSchema): Generator<Uint8Array, MeasuredListing, undefined> {
   const lengths = new Map<Listing, number>();
