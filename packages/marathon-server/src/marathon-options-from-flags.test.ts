@@ -144,7 +144,7 @@ test.each([
 
 test("--default_accepted_resource_roles rejects other roles, and conflicts with the flag that replaces it", () => {
   const former = ["--default_accepted_resource_roles", "x"];
-  expect(() => optionsOf(...former)).toThrow(/=x: expected \* or \* \(the value of --mesos_role\)/);
+  expect(() => optionsOf(...former)).toThrow(/=x: expected \* or the value of --mesos_role \(\*\)/);
   expect(() => optionsOf(...former, "--accepted_resource_roles_default_behavior", "any")).toThrow(/contradicts --accepted/);
 });
 

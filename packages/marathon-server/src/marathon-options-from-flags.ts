@@ -308,7 +308,7 @@ function acceptedByDefault(flags: MarathonServerFlags): MarathonConfig["accepted
   const otherRole = roles.find((role) => role !== "*" && role !== own);
   if (flags.isSet(name)) throw new StartError(`marathon: --${former} contradicts --${name}: remove --${former}`, invalidFlag);
   if (otherRole !== undefined)
-    throw new StartError(`marathon: --${former}=${otherRole}: expected * or ${own} (the value of --mesos_role)`, invalidFlag);
+    throw new StartError(`marathon: --${former}=${otherRole}: expected * or the value of --mesos_role (${own})`, invalidFlag);
   if (own !== "*" && roles.includes(own)) return roles.includes("*") ? "any" : "reserved";
   return "unreserved";
 }
