@@ -375,8 +375,8 @@ export const appFields = object(
 ).named("App");
 
 /**
- * The fields of an app without their top-level defaults. A generated client would send those defaults, and so overwrite the app's
- * current values.
+ * The fields of an app without their top-level defaults. If the schema had defaults, a generated client would send them with
+ * every update and overwrite the app's current values.
  */
 export const appUpdateSchema = object(
   withoutDefaults(appFields.fields),

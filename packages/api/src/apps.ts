@@ -45,8 +45,8 @@ const taskStats = object(
 ).named("TaskStats");
 
 /**
- * The fields that `?embed=` adds to a definition. Marathon's strict clients reject unknown keys, so a new field must be returned
- * only for a new `embed` value.
+ * The fields that `?embed=` adds to a definition. Strict Marathon clients reject unknown keys. Any field that is added here must
+ * therefore have its own new `embed` value, and be returned only when a client requests that value.
  */
 export const appStatusSchema = object({
   tasksStaged: taskCounts.fields.staged.optional(),

@@ -40,8 +40,8 @@ export const groupSchema: Schema<Group, unknown, unknown> = groupWithoutSubgroup
 export const unparsedListSchema = array(unknown());
 
 /**
- * A group update whose members are left unparsed. A request may contain thousands of members, so Marathon parses them one at a
- * time.
+ * A group update whose members (apps, pods and subgroups) are left unparsed. A request may contain thousands of members, so
+ * Marathon parses them later, one at a time.
  */
 export const groupShellSchema = object({
   id: text("The ID, absolute or relative to the parent group.").optional("the ID in the URL"),

@@ -1,4 +1,7 @@
-/** The master's GET /explain: why a framework is not offered more resources. `kind` is the code of each reason, and `text` renders it in English. */
+/**
+ * The response of the master's GET /explain, which says why a framework is not offered more resources. Each reason has a code in
+ * `kind` and an English description in `text`.
+ */
 import {
   array,
   boolean,

@@ -39,7 +39,10 @@ function created(schema: AnySchema, description: string): Response {
   return { ...returns(schema, description), headers: ["Marathon-Deployment-Id", "Location", "Warning"] };
 }
 
-/** Describes the response to a change. A dry run also returns status 200, so the body is either one of `schemas` or a plan. */
+/**
+ * Describes the response to a request that changes something. The body matches one of `schemas`, or is a plan if the request was
+ * a dry run. Both cases have status 200.
+ */
 function changed(schemas: readonly AnySchema[], description: string): Response {
   return {
     ...returns(union([...schemas, planSchema]), `${description} With \`dryRun\`, the response is the plan instead.`),

@@ -10,7 +10,8 @@ import { writeErr } from "./terminal/print.ts";
 // The packaged launcher accepted --no-logger to disable syslog. This program never writes to syslog.
 const args = process.argv.slice(2).filter((argument) => !/^--no[-_]logger$/.test(argument));
 process.argv.splice(2, Infinity, ...args);
-// Guides written for Upstart tell users to run `start mesos-master`, which would run this program instead.
+// Guides written for Upstart tell users to run `start mesos-master`. This program is also installed as `start`, so detect that
+// mistake and print the right command.
 if (
   basename(process.argv[1] ?? "") === "start" &&
   /^(mesos-(master|slave|agent)|marathon|zookeeper|docker)$/.test(args[0] ?? "")

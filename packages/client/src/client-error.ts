@@ -72,7 +72,10 @@ export class ClientError extends Error implements ErrorContext {
     this.violations = Array.isArray(rest.details) ? rest.details : [];
   }
 
-  /** Whether a later attempt, or another server, may succeed. A write may still have been applied, unless `isUnsent` is true. */
+  /**
+   * Whether a retry may succeed, either later or on another server. Unless `isUnsent` is true, a write may have been applied
+   * despite the error.
+   */
   get isTransient(): boolean {
     return transientCodes.has(this.code) || [500, 502, 503, 504].includes(this.status);
   }

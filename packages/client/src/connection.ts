@@ -10,7 +10,10 @@ export interface ClientOptions {
   readonly url: string | readonly string[];
   /** For HTTP basic authentication. */
   readonly credential?: { readonly principal: string; readonly secret: string } | undefined;
-  /** A bearer token, used instead of `credential`. A function is called for every request, so it can renew the token. */
+  /**
+   * A bearer token, used instead of `credential`. If this is a function, it is called for every request, so it can renew the
+   * token.
+   */
   readonly token?: string | (() => string) | undefined;
   /** Idle timeout in milliseconds, after which the request fails with the code `timeout`. Default 10,000. */
   readonly timeoutMs?: number | undefined;
@@ -29,7 +32,10 @@ export type Query = Readonly<Record<string, string | number | boolean | readonly
 
 export interface RequestOptions extends CallOptions {
   readonly query?: Query | undefined;
-  /** Sent as JSON. A string is sent unchanged as JSON text, so that the server can report syntax errors with their position. */
+  /**
+   * The request body, which is sent as JSON. A string is taken to be JSON text and is sent unchanged, so that the server can
+   * report the position of a syntax error.
+   */
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** Whether the request changes nothing, and may therefore be repeated on another server. Default: true for GET. */
@@ -55,8 +61,8 @@ interface Server {
 
 const maxRedirects = 5;
 /**
- * The maximum size of a response body, which exceeds the state of the largest clusters. The limit protects the client if another
- * program listens at the address and sends an endless response.
+ * The maximum size of a response body. The value is larger than the state of the largest clusters. The limit protects the client
+ * if another program listens at the address and sends an endless response.
  */
 const maxBodyBytes = 400_000_000;
 
@@ -112,8 +118,8 @@ export class Connection {
   ): Promise<T> {
     const target = withQuery(path, options.query);
     const preferred = this.#preferred;
-    // Reject paths that would address the wrong resource: `DELETE /v2/apps/../groups` would leave `/v2/apps`, and `DELETE
-    // /v2/groups/` would delete the root group.
+    // Reject paths that would address the wrong resource. For example, `/v2/apps/../groups` resolves to `/v2/groups`, and a
+    // DELETE with an empty group ID would delete the root group.
     if (/\/\.\.(\/|\?|$)|\/\.?$/.test(path)) {
       const context = { service: this.#service, server: preferred.url, url: preferred.url + target };
       throw new ClientError("invalidParameter", `${path}: an ID must not be empty or ".", or contain ".."`, context);
@@ -136,8 +142,8 @@ export class Connection {
   }
 
   async #followRedirects(first: Server, method: Method, target: string, options: RequestOptions): Promise<OpenResponse> {
-    // A standby Marathon proxies writes to the leader and never redirects them. If a write is redirected, the target is therefore
-    // not the leader, and must not receive the credentials.
+    // Do not send the credentials to another host if a write to Marathon is redirected. That host cannot be the leader, because a
+    // standby Marathon proxies writes to the leader and never redirects them.
     const isTrusted = this.#service !== "marathon" || method === "GET";
     let url = first.url + target;
     for (let redirects = 0; ; redirects++) {

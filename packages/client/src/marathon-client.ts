@@ -216,8 +216,8 @@ export class MarathonClient {
         return Array.isArray((await this.#dryRun("PUT", "/v2/groups", { ...options, body: {} })).apps);
       } catch (error) {
         if (!(error instanceof ClientError && error.code === "forbidden")) throw error;
-        // Fall back to requesting the OpenAPI document. Every Mesolite release that has ACLs also supports dry runs, and serves
-        // this document to every caller.
+        // The caller may not run that dry run, so check for the OpenAPI document instead. Every Mesolite release that has ACLs
+        // supports dry runs and serves this document to every caller.
         return this.#get("/v2/openapi.json", options).then(
           () => true,
           () => false,
@@ -313,7 +313,8 @@ export interface Lifecycle {
 }
 
 /**
- * Escapes everything except the slashes, so that an ID with `?` or `#` is rejected instead of truncated.
+ * Escapes everything except the slashes. An unescaped `?` or `#` would truncate the ID, whereas the server must receive the whole
+ * ID in order to reject it.
  * @returns an empty string for the root, otherwise a path with a leading slash
  */
 function encodeId(id: string): string {

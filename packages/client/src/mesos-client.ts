@@ -14,10 +14,7 @@ export type Json<Message> = Message extends Uint8Array
 export interface OperatorResult<Response> {
   /** Empty for a call that returns nothing. */
   readonly response: Json<Response>;
-  /**
-   * The ACL actions that the caller may not perform on every object. The response may omit objects for which the caller lacks
-   * these permissions.
-   */
+  /** The ACL actions that are denied to the caller for at least some objects. The response may omit those objects. */
   readonly lackedPermissions: readonly string[];
 }
 

@@ -23,8 +23,8 @@ export interface TransportResponse {
 }
 
 /**
- * The transport for browsers. `fetch` follows redirects itself and drops credentials when it goes to another origin, so a Node.js
- * program should use `nodeTransport`.
+ * The transport for browsers. Node.js programs should use `nodeTransport` instead, because `fetch` follows redirects itself and
+ * drops the credentials on a redirect to another origin.
  */
 export const fetchTransport: Transport = async ({ method, url, headers, body, signal }) => {
   // oxlint-disable-next-line unicorn/no-invalid-fetch-options -- the method is a parameter, and a GET has no body.

@@ -122,8 +122,9 @@ export class TaskRun implements ExecutorTask {
   }
 
   /**
-   * Aborts the task's signal. A function cannot be stopped by force, so the task is reported as killed when its grace period
-   * expires. If the task is already being killed, a new `policy` replaces its grace period.
+   * Aborts the task's signal. The task's function cannot be stopped by force. If it is still running when the grace period
+   * expires, the task is reported as killed anyway. If the task is already being killed, a new `policy` replaces its grace
+   * period.
    */
   kill(policy?: KillPolicy, maxGraceMs = maxTimerMs): void {
     if (this.isOver || (this.signal.aborted && !policy)) return;

@@ -29,8 +29,8 @@ export interface ExecutorHandlers {
 export type ExecutorEnd = { readonly kind: "stopped" } | { readonly kind: "agentLost"; readonly reason: string };
 
 /**
- * The fractions of the agent's shutdown grace period that the executor may spend on stopping its tasks, and on the whole
- * shutdown.
+ * The executor's time budgets, as fractions of the agent's shutdown grace period. `tasksShare` is for stopping the tasks, and
+ * `wholeShare` is for the whole shutdown.
  */
 const tasksShare = 0.6;
 const wholeShare = 0.8;

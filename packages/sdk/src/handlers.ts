@@ -2,9 +2,9 @@ import type { CallOutcome } from "@mesolite/net";
 import type { Offer, OfferID, OperationStatus, scheduler, TaskStatus } from "@mesolite/wire";
 
 /**
- * The event handlers of a framework, called in event order. A handler that returns a promise does not delay the next event, but
- * Mesos sends no further update for a task until the previous one is acknowledged. Exceptions and rejected promises from handlers
- * are not caught, and terminate the process.
+ * The event handlers of a framework, called in event order. If a handler returns a promise, the next event does not wait for it.
+ * However, Mesos sends a task's next update only after the previous one is acknowledged. Exceptions and rejected promises from
+ * handlers are not caught, and terminate the process.
  */
 export interface SchedulerHandlers {
   /** Called on every connection and reconnection. Reconcile after a reconnection, because updates may have been missed. */

@@ -42,7 +42,10 @@ export interface SchedulerOptions extends SchedulerHandlers {
    * not encrypt it.
    */
   readonly credential?: { readonly principal: string; readonly secret: string } | undefined;
-  /** A bearer token, used instead of `credential`. A function is called for every request, so it can renew an expiring token. */
+  /**
+   * A bearer token, used instead of `credential`. If this is a function, it is called for every request, so it can renew an
+   * expiring token.
+   */
   readonly token?: string | (() => string) | undefined;
   /** Roles whose offers are initially suppressed. */
   readonly suppressedRoles?: readonly string[];
@@ -114,10 +117,10 @@ export class Scheduler {
   }
 
   /**
-   * Connects to the master, and keeps reconnecting until `stop` is called. There is no timeout while no master is available.
+   * Connects to the master, and keeps reconnecting until `stop` is called. If no master is available, this waits indefinitely.
    * @returns the framework ID, once subscribed
-   * @throws if the master sends ERROR, or `stop` is called, before the scheduler has subscribed. In both cases the scheduler
-   * cannot be restarted: create a new Scheduler with the framework ID.
+   * @throws if the master sends ERROR or `stop` is called before the subscription succeeds. In both cases the scheduler cannot be
+   * restarted: create a new Scheduler with the framework ID.
    */
   start(): Promise<string> {
     if (this.#end !== undefined) return Promise.reject(new Error(`${this.#end}: create a new Scheduler`));

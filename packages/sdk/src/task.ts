@@ -62,7 +62,7 @@ export interface ExecutorOptions extends Pick<TaskOptions, OfCommand | "cpus" | 
    * it identically.
    */
   readonly id?: string;
-  /** Memory for the executor, in addition to that of its tasks. Default 128, of which Node.js uses 50. */
+  /** Memory for the executor, in addition to that of its tasks. The default is 128 MiB; Node.js itself uses about 50 MiB. */
   readonly memMiB?: number;
   /** A payload that the executor reads from `executor.info.executor_info.data`. */
   readonly data?: Data;

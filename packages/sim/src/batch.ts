@@ -106,8 +106,8 @@ export function summarise(batch: Batch): { readonly line: string; readonly probl
   const { share, missing, impossible } = shareOfCells(Object.keys(batch.cells));
   const percent = (part: number): string => `${Math.round(100 * part)} %`;
   const faults = faultKinds.map((kind) => `${kind} ${percent(batch.faults[kind] / Math.max(1, batch.seeds))}`).join(", ");
-  // Some state and event pairs are marked unreachable only because they are extremely unlikely. Reaching one is not a failure,
-  // but the rule that marks it needs review.
+  // Some state and event pairs are marked unreachable although they are only extremely unlikely. If a seed reaches such a pair,
+  // the batch does not fail, but the pair is reported so that its rule can be reviewed.
   const wrong = impossible.length > 0 ? `; reached although marked unreachable: ${impossible.join("; ")}` : "";
   const line =
     `${batch.seeds} seeds, ${batch.failures.length} failed, ${batch.events} events, ` +

@@ -48,8 +48,8 @@ export class InvariantWatch {
   readonly #registry = new RegistryWrites();
   readonly #overbooked = new OverbookedAgents();
   /**
-   * For each master state, the agents whose resource accounting was wrong for a known reason after the last event. These agents
-   * stay exempt from the check until their accounting is correct again.
+   * For each master state, the agents that were exempted from the resource accounting check after the last event, because their
+   * accounting was wrong for a known reason. They stay exempt until their accounting is correct again.
    */
   readonly #exempt = new WeakMap<object, ReadonlySet<string>>();
 

@@ -33,9 +33,9 @@ const faultPhaseMs = 15 * 60_000;
  */
 const settleMs = 4 * 60_000;
 /**
- * The time for the batch frameworks' tasks to finish after the frameworks stop launching. Together with `settleMs`, it is longer
- * than each of these: an agent's maximum backoff, the update retry interval after the fault phase, and Marathon's reconciliation
- * interval.
+ * The time that the batch frameworks' tasks get to finish after the frameworks stop launching. The sum of this value and
+ * `settleMs` must exceed an agent's maximum backoff, the interval between update retries after the fault phase, and Marathon's
+ * reconciliation interval.
  */
 const drainMs = 12 * 60_000;
 /** The time to settle after all daemons have been restarted. */
@@ -112,7 +112,8 @@ export class SeedFailure extends Error {
 function restartAll(world: World, draw: Random): void {
   const { marathon } = world.leadingMarathon ?? {};
   const blocked = marathon ? blockedApps(marathon.state) : new Set<string>();
-  // Exclude blocked updates, which resume once a new master has forgotten the agent that they were waiting for.
+  // Exclude apps whose update is blocked by a missing agent. Their tasks may change, because the update resumes once a new master
+  // has forgotten that agent.
   const stays = ({ taskId }: ContainerSpec): boolean => !blocked.has(appIdOfTask(taskId));
   const before = world.marathonTasks().filter(stays);
   const stranded = countStranded(world);
@@ -120,7 +121,8 @@ function restartAll(world: World, draw: Random): void {
   for (const daemon of draw.shuffle([...world.daemons])) {
     world.run(draw.int(5_000));
     daemon.crash();
-    // Keep the downtime below the agent timeout, including the shorter timeout of a master that has not been restarted yet.
+    // Keep the downtime short enough that no master marks an agent unreachable. A master that has not been restarted yet may
+    // still use a shorter timeout than the default.
     world.queue.after(draw.int(10_000), () => daemon.start());
   }
   world.run(restartedMs);

@@ -25,7 +25,8 @@ type Accepted = DeploymentResult | ApplyResult | Job;
 
 /**
  * Prints the changes that the definitions would make, sends the definitions to Marathon, and waits until their apps are running.
- * If any definition is invalid, none is sent. That guarantee requires dry runs, which Apache Marathon does not support.
+ * The definitions are first validated with dry runs, and none is applied if any is invalid. That validation is skipped for Apache
+ * Marathon, which does not support dry runs.
  * @throws CommandError if a definition is rejected, or if an app is not running after its deployment
  */
 export async function apply(files: readonly string[], options: WaitOptions & Addresses): Promise<void> {
@@ -89,7 +90,8 @@ function savedText({ id, schedules, dependencies }: Job): string {
 }
 
 /**
- * Fails if the applied definitions are no longer the current ones, because a deployment missed its deadline or was rolled back.
+ * Throws if Marathon has reverted the definitions that were just applied. That happens when their deployment misses its deadline
+ * or is rolled back.
  */
 async function requireNotReverted(request: Definition, parts: readonly Started[], marathon: string): Promise<void> {
   const { apps } = await dryRunOf(request, marathon, { isQuiet: true });

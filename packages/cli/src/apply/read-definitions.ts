@@ -87,7 +87,8 @@ function requireObject(place: string, item: unknown): object {
 
 function definitionOf(file: string, value: object, text = JSON.stringify(value)): Definition {
   const [kind, route] = [kindOf(value), routeOf(value)];
-  // A definition without a route would be sent as an app, so Marathon would report app errors for a pod, group or job.
+  // Without an ID there is no route, and a definition without a route is sent as an app. Reject a pod, group or job here, because
+  // Marathon would report misleading errors about an invalid app.
   if (!route && kind !== "app") throw new CommandError(`${file}: a ${kind} needs an "id" that is a string`);
   // App IDs are separated by slashes, job IDs by dots.
   const { id } = value as { readonly id: string };

@@ -110,7 +110,8 @@ class Conversion {
         own.set(name, this.convert(value));
       }
     }
-    // Later entries replace earlier ones, so the mapping's own keys take precedence, followed by the merged mappings in order.
+    // In `Object.fromEntries`, the last entry for a key wins. This order gives the highest precedence to the mapping's own keys,
+    // then to the first merged mapping, then to the second, and so on.
     return Object.fromEntries([...(merged ?? []).toReversed().flatMap((source) => Object.entries(source)), ...own]);
   }
 

@@ -18,8 +18,8 @@ interface Definition {
 }
 
 /**
- * Detects the kind of a definition from the fields that only that kind has. Such a field counts even if its value has the wrong
- * type, unless the definition also has app fields.
+ * Detects the kind of a definition from fields that are unique to one kind, such as `run` for a job. If the definition also has
+ * app fields, `run` and `containers` count only if their values have the right type.
  */
 export function kindOf(definition: object): "app" | "pod" | "group" | "job" {
   const { apps, pods, groups, run, containers } = definition as Definition;
@@ -55,8 +55,8 @@ function absolute(id: unknown): string | undefined {
 }
 
 /**
- * URL-encodes everything except slashes, so that Marathon rejects an ID with `?` or `#` instead of receiving a truncated ID.
- * Converting to a Buffer and back replaces lone surrogates, which cannot be encoded.
+ * URL-encodes everything except slashes. An unencoded `?` or `#` would truncate the ID, whereas Marathon must receive the whole
+ * ID in order to reject it. Converting to a Buffer and back replaces lone surrogates, which cannot be encoded.
  */
 function encoded(id: string): string {
   return encodeURIComponent(Buffer.from(id).toString()).replaceAll("%2F", "/");

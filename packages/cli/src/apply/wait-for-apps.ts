@@ -76,7 +76,8 @@ export async function waitForApps(
 
 /** Returns Marathon's description of instances that do not run the current definition, if there are any. */
 async function outdatedText(marathon: string, app: App): Promise<string | undefined> {
-  // Scaling also changes the version, so only Marathon knows whether an older version has a different definition.
+  // A task with an older version is not necessarily outdated, because scaling also changes the app's version. If any version
+  // differs, ask Marathon whether the definition differs too.
   if (!app.isPod && runningOf(app).every(({ version }) => version === app.version)) return undefined;
   const explanation = await bestEffort(marathonAt(marathon).apps.explain(app.id));
   return explanation?.causes?.find(({ kind }) => kind === "outdated")?.text;
@@ -103,8 +104,8 @@ function canariesRun(app: string): string {
 }
 
 /**
- * Returns the reason that `explain` gives for an app not running as defined. `about` is a stable key for the reason: it stays the
- * same if only a duration in the text changes.
+ * Returns the reason why an app is not running as defined, according to `explain`. In the result, `about` identifies the reason:
+ * unlike `text`, it stays the same when only a duration changes.
  */
 async function reasonOf(marathon: string, app: string): Promise<{ readonly about: string; readonly text: string }> {
   const explained = await optional(marathonAt(marathon).apps.explain(app));

@@ -15,8 +15,8 @@ import { readTextFile } from "@mesolite/runtime";
 import { CommandError } from "../report.ts";
 
 /**
- * The command-line arguments. `ANY` as the principal means an unauthenticated client, and as the object it means no specific
- * object. If the principal is a token, the principal named in the token is used.
+ * The command-line arguments. The principal `ANY` means an unauthenticated client, and the object `ANY` means no specific object.
+ * A token may be given as the principal, and stands for the principal that it names.
  */
 export interface CanQuestion {
   readonly principal: string;

@@ -52,7 +52,8 @@ export async function remove(name: string, options: Options & ConfirmOptions & {
 
 /** Names the persistent volumes that a delete destroys, and asks for confirmation if there are any. */
 async function confirmDataLoss({ kind, id }: Found, options: Options & ConfirmOptions): Promise<void> {
-  // Send the dry run only if Marathon lists volumes. Apache Marathon would ignore `dryRun` and delete the app.
+  // Skip the dry run unless Marathon lists volumes for this ID. Apache Marathon must never receive the dry run, because it would
+  // ignore `dryRun` and delete the app.
   if (!(await findVolumes(options.marathon, id))?.length) return;
   const dryRun = marathonAt(options.marathon).write<Plan>("DELETE", `/v2/${kind}${id}`, { query: { dryRun: true } });
   const volumes = (await change(id, dryRun)).body.apps.flatMap((app) => app.volumes ?? []);

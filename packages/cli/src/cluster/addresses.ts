@@ -74,8 +74,8 @@ function loginOf({ principal, secret, token }: TypedLogin, isPasswordTyped: bool
 }
 
 /**
- * If only `--marathon` is set, uses the master that this Marathon is connected to, rather than any master that happens to run on
- * this machine.
+ * Sets `--master` if the user gave only `--marathon`. The value is the master that Marathon is connected to, because the default
+ * address could belong to an unrelated master on this machine.
  */
 async function findMaster(command: Command): Promise<void> {
   const isDefault = (option: keyof Addresses): boolean => command.getOptionValueSource(option) === "default";
@@ -98,7 +98,10 @@ function plain(address: string): string {
   return address.replace(/\/+$/, "");
 }
 
-/** Adds the scheme to an address such as `127.0.0.1:5050`. LIBPROCESS_SSL_ENABLED applies to masters, but not to Marathon. */
+/**
+ * Adds the scheme to an address such as `127.0.0.1:5050`. LIBPROCESS_SSL_ENABLED selects https for a master's address, but has no
+ * effect on Marathon's address.
+ */
 const withScheme: Readonly<Record<keyof Addresses, (address: string) => string>> = {
   marathon: (address) => (/^https?:\/\//.test(address) ? address : `http://${address}`),
   master: clusterUrl,

@@ -30,8 +30,8 @@ function taskOf(task: WireTask, framework: string | undefined, agent: WireAgent 
   const { statuses = [] } = task;
   const [id, frameworkId, agentId] = [task.task_id.value, task.framework_id.value, task.agent_id.value];
   const state = plainState(task.state);
-  // The agent sends another status with the same state on every health change. The current state therefore began with the first
-  // of the trailing statuses that have this state.
+  // Find the status with which the task entered its current state. That is not always the last status, because the agent sends
+  // another status with the same state whenever the task's health changes.
   const before = statuses.findLastIndex((status) => status.state !== task.state);
   const began = statuses[before + 1] ?? statuses.at(-1);
   const last = statuses.at(-1);

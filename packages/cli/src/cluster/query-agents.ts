@@ -3,14 +3,15 @@ const maxConcurrentQueries = 100;
 /** Idle timeout for each agent's response. */
 export const agentTimeoutMs = 3_000;
 /**
- * The total time after which no further requests are started. Without it, a command would take too long if a firewall blocks
- * thousands of agents.
+ * The time limit for querying all agents. No new request starts after it has expired. Without the limit, a command would take too
+ * long if a firewall blocks thousands of agents.
  */
 const totalTimeoutMs = 10_000;
 
 /**
  * Sends a request to each agent of a cluster.
- * @param query resolves with undefined if there is no response, after `agentTimeoutMs` at the latest
+ * @param query sends the request to one agent. It must resolve within `agentTimeoutMs`, with undefined if the agent does not
+ * respond
  * @returns one result for each agent, in order; undefined if the agent did not respond or was skipped after the timeout
  */
 export async function queryAgents<Agent, T>(

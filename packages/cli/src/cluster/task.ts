@@ -28,8 +28,8 @@ export interface Task {
   /** A message that names the agent limit that throttles this running task. */
   readonly heldBack?: string;
   /**
-   * Set on the last task of a resident instance: "waiting" if the app needs the instance to run, otherwise "suspended". The data
-   * stays on the host.
+   * Set on the last task of a stopped instance that has persistent volumes on its host. The value is "waiting" if the app needs
+   * the instance to run, and "suspended" otherwise.
    */
   readonly idle?: "waiting" | "suspended";
   /** When the task entered its current state. */
@@ -51,8 +51,9 @@ interface MarathonId {
 }
 
 /**
- * The oldest Marathon versions used a time-based (version 1) UUID without a prefix. The pattern checks the UUID version, because
- * many other frameworks append a random UUID to a name.
+ * Matches a Marathon task ID. The oldest Marathon versions used a time-based (version 1) UUID without the `instance-` or
+ * `marathon-` prefix. Without a prefix, the pattern accepts only version 1, because many other frameworks also build task IDs
+ * from a name and a random UUID.
  */
 const marathonPattern =
   /^(.+)\.(instance-|marathon-|(?=[0-9a-f-]{14}1))([0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12})(?:\.([^.]+))?(?:\.(\d+))?$/;
@@ -60,8 +61,8 @@ const marathonPattern =
 export function marathonId(taskId: string): MarathonId | undefined {
   const [, path, prefix, instance, first, second] = marathonPattern.exec(taskId) ?? [];
   if (path === undefined || instance === undefined) return undefined;
-  // An ID without a prefix has no container name. An ID from Marathon 1.7 or older may have a container name but no attempt
-  // number.
+  // The parts after the UUID vary. An ID without the `instance-` or `marathon-` prefix has no container name. An ID from Marathon
+  // 1.7 or older may have a container name but no attempt number.
   const [part, attempt] = prefix ? [first, second] : [second, first];
   if (!prefix && (part !== undefined || /\D/.test(attempt ?? ""))) return undefined;
   const names = path.split("_");

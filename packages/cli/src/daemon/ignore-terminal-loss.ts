@@ -10,8 +10,9 @@ export function ignoreOutputErrors(): void {
 }
 
 /**
- * Ignores SIGHUP if the daemon was started with `nohup`, so that it survives when its terminal closes. Node resets the signal
- * disposition that nohup sets, so nohup is detected by its other effect: none of the standard streams is a terminal.
+ * Ignores SIGHUP if the daemon was started with `nohup`, so that the daemon survives when its terminal closes. nohup itself makes
+ * the process ignore SIGHUP, but Node resets that setting at startup. This function therefore assumes nohup if none of the
+ * standard streams is a terminal.
  */
 export function ignoreHangup(log: (line: string) => void): void {
   if (![0, 1, 2].some((descriptor) => isatty(descriptor)))

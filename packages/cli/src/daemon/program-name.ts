@@ -13,7 +13,7 @@ export function nameStartedBy(names: readonly [string, ...string[]], script = pr
 export function showProcessName(name: string, script = process.argv[1] ?? ""): void {
   process.title = [basename(script) === name ? script : name, ...process.argv.slice(2)].join(" ");
   try {
-    writeFileSync("/proc/self/comm", name); // Setting `process.title` also sets `comm` to the title's first 15 characters, which can include arguments.
+    writeFileSync("/proc/self/comm", name); // Reset `comm`, because setting `process.title` overwrote it with the title's first 15 characters, which can include arguments.
   } catch {
     // Without Linux or /proc, only the title is set.
   }

@@ -2,7 +2,10 @@ import { agentTimeoutMs } from "../cluster/query-agents.ts";
 import { bestEffort, marathonAt } from "../cluster/request.ts";
 import { type Checked, headOf } from "./unauthenticated-access.ts";
 
-/** Warns if Marathon's ACLs limit principals to groups while the master or an agent has no ACLs. Returns an empty text otherwise. */
+/**
+ * Warns if Marathon's ACLs restrict users to certain app groups, but the master or an agent has no ACLs. Otherwise returns an
+ * empty string.
+ */
 export async function missingAclsWarning(marathon: string, daemons: readonly Checked[]): Promise<string> {
   const mesos = daemons.filter(({ kind }) => kind !== "marathon");
   const missing = mesos.filter(({ flags }) => flags && !flags["acls"]).map(({ name }) => name);

@@ -15,8 +15,8 @@ export async function checkDowngrade(url: string): Promise<readonly Risk[]> {
 
 /**
  * Checks whether a Marathon that was reached over TLS also listens for plain HTTP. No credentials are sent.
- * @param httpPort the port from `/v2/info`. Marathon reports it even with --disable_http, in which case another program may be
- * using that port.
+ * @param httpPort the port from `/v2/info`. Marathon reports this port even if it runs with --disable_http, so the program that
+ * listens there may not be Marathon.
  */
 export async function checkHttpPort(url: string, httpPort: number): Promise<readonly Risk[]> {
   const plain = `http://${new URL(url).hostname}:${httpPort}`;

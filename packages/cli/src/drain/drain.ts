@@ -18,8 +18,8 @@ export interface DrainOptions extends Addresses {
 const pollIntervalMs = 1_000;
 
 /**
- * The minimum interval between polls of the task list. The list can be long, so the interval grows as needed to spend at most a
- * tenth of the time on polling.
+ * The minimum interval between polls of the task list. Fetching a long list is slow, so the actual interval is extended until
+ * polling takes at most a tenth of the time.
  */
 const minTaskPollIntervalMs = 2_000;
 

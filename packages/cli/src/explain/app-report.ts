@@ -27,7 +27,10 @@ function countText({ running, wanted }: Explanation): string {
   return `${running} of ${wanted} ${wanted === 1 ? "instance" : "instances"} running`;
 }
 
-/** Removes the declined offers that the report already lists as not fitting. Returns undefined if nothing remains. */
+/**
+ * Removes an agent from a role's explanation if Marathon declined its offer and the report already lists that agent in `misfits`.
+ * Returns undefined if nothing remains to report.
+ */
 function withoutMisfits(role: RoleOffers, misfits: readonly UnmatchedAgent[]): RoleOffers | undefined {
   const known = new Set(misfits.map(({ agentId }) => agentId));
   const agents = role.agents.filter(({ agentId, reason }) => reason.kind !== "filtered" || !known.has(agentId));

@@ -10,8 +10,8 @@ import { closeTask, type LogChoice, type OpenedTask, openTask, printNewOutput } 
 export const maxTasks = 50;
 const pollMs = 1_000;
 /**
- * The delay between two requests for the task list, as a minimum multiple of the time that the last request took. The list can be
- * large.
+ * The delay between two requests for the task list is at least this factor times the duration of the last request. This limits
+ * the load that a large list causes.
  */
 const listDelayFactor = 20;
 

@@ -75,11 +75,13 @@ export function logFile(task: Task, name: string, { master, marathon }: Partial<
     size,
     read: async (offset, maxLength = pageBytes) => {
       const found = await page(offset, maxLength);
-      // Keep the offset if the file is missing, because it also appears to be missing while its agent restarts.
+      // Keep the offset if the file is missing. The file may still exist, because an agent that is restarting reports its files
+      // as missing.
       if (found === undefined) return { text: "", next: offset };
       if (found.offset < offset) return { text: "", next: 0 };
       if (!found.data.includes("\uFFFD")) return pageOf(offset, found, Buffer.byteLength(found.data));
-      // The data has invalid UTF-8 or a split character, so its byte length is unknown. Request an exact range instead.
+      // The data contains invalid UTF-8 or a split character, so the number of bytes read cannot be computed from the text. Read
+      // again with a range that ends within the file, whose length in bytes is therefore known.
       const end = Math.min(found.offset + maxLength, await size());
       const exact = end > found.offset ? await page(found.offset, end - found.offset) : undefined;
       if (exact === undefined) return { text: "", next: offset };

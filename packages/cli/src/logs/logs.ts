@@ -74,8 +74,8 @@ async function appWithoutTasks(name: string, { marathon, follow }: LogsOptions, 
 }
 
 /**
- * Returns a hint that refers to the previous task. In a crash loop the current task has usually just started, and the cause is in
- * the previous task's log.
+ * Returns a hint that tells the user how to see the previous task's log. In a crash loop, the current task has usually just
+ * started, and the cause of the crash is in the previous task's log.
  */
 function beforeText({ kind, includes }: Target, tasks: readonly Task[]): string {
   const ended = tasks.filter((task) => task.hasEnded && includes(task)).toSorted((a, b) => b.sinceMs - a.sinceMs);

@@ -27,7 +27,8 @@ export function openTask(task: Task, options: LogChoice): OpenedTask {
   const names: readonly LogName[] =
     options.stdout === options.stderr ? ["stdout", "stderr"] : [options.stderr ? "stderr" : "stdout"];
   const readings = names.map((name) => {
-    // With both logs, each goes to the matching stream, as in `docker logs`. A single selected log goes to stdout.
+    // If both logs are selected, the task's stdout goes to stdout and its stderr goes to stderr, as in `docker logs`. If only one
+    // log is selected, it goes to stdout.
     const to = names.length === 2 ? process[name] : process.stdout;
     const isRed = names.length === 2 && name === "stderr" && to.isTTY && !process.env["NO_COLOR"];
     return { file: logFile(task, name, options), output: logOutput({ to, isTerminal: to.isTTY, isRed }), next: 0 };
@@ -61,8 +62,8 @@ export async function printTail({ task, readings }: OpenedTask, tail: number, la
 }
 
 /**
- * Downloads the whole log unchanged. If the output is consumed slowly, as by a pager, the connection eventually closes, and the
- * rest of the log is read page by page.
+ * Downloads the whole log and prints it unchanged. If a slow reader such as a pager stalls the download until the connection
+ * closes, the rest of the log is read page by page.
  */
 async function printWhole(reading: Reading, label: string | undefined): Promise<void> {
   const { start, chunks } = await reading.file.download();
@@ -83,11 +84,14 @@ export async function closeTask({ readings }: OpenedTask, label: string | undefi
   for (const { output } of readings) await output.end(label);
 }
 
-/** Prints new output up to the file's current size, so that a fast-growing file cannot starve the others. */
+/**
+ * Prints new output, but stops at the size that the file had when the call began. Otherwise a fast-growing file could keep the
+ * other logs from being printed.
+ */
 export async function printNewOutput(reading: Reading, label: string | undefined): Promise<void> {
   const size = await reading.file.size();
-  // A smaller size does not prove that the file was truncated: the size is also 0 while a restarting agent cannot find the file.
-  // Only a read can tell the two cases apart.
+  // Start over if the file was truncated. A smaller size does not prove truncation, because a restarting agent that cannot find
+  // the file also yields size 0. Confirm the truncation with a read.
   if (size < reading.next && (await reading.file.read(reading.next, 1)).next === 0) reading.next = 0;
   await readUntil(size, reading, label);
 }

@@ -4,8 +4,8 @@ import { columns } from "../terminal/columns.ts";
 import { instanceKey, lastEnded, marathonId, shortId, type Task } from "../cluster/task.ts";
 
 /**
- * How long a failed task stays listed. It must cover Marathon's maximum backoff of five minutes, during which a crash-looping app
- * has no task. It also lets an app that is being updated still show its old tasks.
+ * How long a failed task stays listed. The value must exceed Marathon's maximum backoff of five minutes, because a crash-looping
+ * app has no other task to show during the backoff. It also keeps an app's old tasks visible during an update.
  */
 const recentMs = 10 * 60_000;
 

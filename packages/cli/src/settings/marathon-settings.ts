@@ -7,8 +7,8 @@ import { shellVariables } from "./shell-variables.ts";
 /**
  * Reads Marathon's settings in the same way as the launcher in Mesosphere's package. Variables from /etc/default/marathon and
  * from the service's environment override the files in /etc/marathon/conf. /etc/mesos/zk is the fallback for `--master` and
- * `--zk`. All settings are converted to environment variables, because that launcher did the same and unknown variables are
- * harmless.
+ * `--zk`. Like that launcher, this function converts all settings to environment variables, where an unknown setting does no
+ * harm.
  */
 export function marathonSettings(root: string, processEnv: NodeJS.ProcessEnv): Settings {
   const defaults = join(root, "default/marathon");

@@ -13,7 +13,8 @@ const flagsOfVariables: Readonly<Record<MesosDaemon, Readonly<Record<string, str
 };
 
 /**
- * Variables that other packages mapped to flags. They are ignored with a warning. Mesosphere's packages ignored them silently.
+ * Variables that other Mesos packages converted to flags. Mesosphere's packages ignored them silently, and Mesolite ignores them
+ * with a warning.
  */
 const formerVariables: Readonly<Record<string, string>> = { PORT: "port", WORKDIR: "work_dir", WHITELIST: "whitelist" };
 
@@ -22,8 +23,8 @@ const packagedWorkDir = "/var/lib/mesos";
 
 /**
  * Matches a direct master address (HOST:5050) in /etc/mesos/zk. All machines may share that file, including a master that runs
- * without ZooKeeper. Port 2181 does not match, because it indicates a ZooKeeper address with a missing `zk://`. Accepting it
- * would make every master its own leader.
+ * without ZooKeeper. An address with port 2181 does not match, because it is a ZooKeeper address that lacks `zk://`. If it were
+ * treated as a direct address, every master would run without ZooKeeper and act as the leader.
  */
 const addressOfMaster = /^[^/,]+:(?!2181$)\d+$/;
 

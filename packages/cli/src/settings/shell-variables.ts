@@ -22,7 +22,8 @@ export function shellVariables(path: string, env: NodeJS.ProcessEnv): ShellVaria
   if (!isFile(path)) return { variables: {}, outputLines: [] };
   const bytes = readFileSync(path);
   const decoded = decodeText(bytes);
-  // Characters in a legacy encoding become U+FFFD. That is harmless in a comment, but a value that contains U+FFFD is rejected.
+  // If the file is not valid UTF-8, its invalid bytes become U+FFFD. That is harmless in the file's comments, but a value that
+  // contains U+FFFD is rejected.
   const text = splitLines(decoded.ok ? decoded.value : bytes.toString("utf8"))
     .join("\n")
     .trim();

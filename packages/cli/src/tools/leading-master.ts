@@ -12,7 +12,10 @@ export interface MasterLookupOptions {
   readonly log?: (line: string) => void;
 }
 
-/** The exit status if there is no leader, which matches the -1 of Apache Mesos. An invalid address has a different status. */
+/**
+ * The exit status if there is no leader. Apache Mesos exits with -1 in that case, which the OS reports as 255. An invalid address
+ * causes a different exit status.
+ */
 const noLeaderStatus = 255;
 
 /**

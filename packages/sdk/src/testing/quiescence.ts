@@ -8,8 +8,8 @@ const quietTurns = 8;
 
 /**
  * Detects when the frameworks have finished reacting to their events, so that virtual time can advance. They have finished when
- * no request is open and no message has been sent for several event loop iterations. Once an HTTP client has connected, there
- * must also be no message for a few real milliseconds.
+ * no request is open and no message has been sent for several event loop iterations. If any client has connected over HTTP, the
+ * silence must also last a few milliseconds of real time.
  */
 export class Quiescence {
   /** Counts the messages in both directions. */

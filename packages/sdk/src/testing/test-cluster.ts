@@ -44,7 +44,7 @@ export interface TestAgent {
 const defaultResources = "cpus:4;mem:4096;disk:10000;ports:[31000-32000]";
 const maxAgents = 1_000;
 const epochMs = Date.UTC(2026, 0, 1);
-/** The virtual time that the agents have to register. It is longer than their initial registration backoff. */
+/** The time limit, in virtual time, for the agents to register. It is longer than their initial registration backoff. */
 const readyWithinMs = 120_000;
 /** The number of simulated events to run before yielding to the real event loop. */
 const eventsPerTurn = 200;

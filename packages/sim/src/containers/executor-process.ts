@@ -14,8 +14,8 @@ export interface ExecutorLink {
   /** Subscribes or resubscribes. The result is either a SUBSCRIBED event or a call to `disconnected`. */
   subscribe(unacknowledged: Unacknowledged): void;
   /**
-   * Sends a status update. If the agent rejects it, the process's `refused` is called for this update and for the updates that
-   * were sent right after it.
+   * Sends a status update. If the agent rejects it, `ExecutorProcess.refused` is called for this update and for any later updates
+   * that are already in flight.
    */
   update(status: TaskStatus): void;
   sendMessage(data: Uint8Array): void;

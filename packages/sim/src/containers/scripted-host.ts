@@ -17,7 +17,10 @@ interface Container {
   limitation: Limitation | undefined;
   program: Program | undefined;
   isResized: boolean;
-  /** The signal that killed a container without a command. Such a container exits when its last nested container does. */
+  /**
+   * The signal that was sent to kill this container. It is set only for a container without a command, which exits once all its
+   * nested containers have exited.
+   */
   killedBy: number | undefined;
 }
 
@@ -219,8 +222,8 @@ export class ScriptedHost {
   }
 
   /**
-   * Returns the containers whose resources count as used. An executor's container may have started with the resources of tasks
-   * that have since been killed. It therefore counts only after the agent has resized it or started a nested container in it.
+   * Returns the containers whose resources count as used. An executor's container counts only after the agent has resized it or
+   * started a nested container in it. Until then, its size may still include the resources of tasks that have since been killed.
    */
   busy(): ContainerSpec[] {
     const isUsed = ({ spec, isResized }: Container): boolean =>

@@ -84,8 +84,8 @@ export class SimCandidacy {
 
   #readCandidates(): void {
     const { session, ensemble, group } = this.#parts;
-    // If a read is in progress, no second read is needed: it is retried on a new connection, and its watch reports any later
-    // change.
+    // Do not start a second read while one is in progress. The first read is retried if the connection breaks, and its watch
+    // reports any later change.
     if (this.#hasEnded || this.#name === undefined || this.#isReading) return;
     this.#isReading = true;
     const watch = session.watcher(() => this.#readCandidates());

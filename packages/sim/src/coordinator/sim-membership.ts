@@ -44,8 +44,8 @@ class LeaderWatch {
   }
 
   refresh(): void {
-    // If a read is in progress, no second read is needed: it is retried on a new connection, and its watch reports any later
-    // change.
+    // Do not start a second read while one is in progress. The first read is retried if the connection breaks, and its watch
+    // reports any later change.
     if (this.#stopped || this.#isReading) return;
     this.#isReading = true;
     const watch = this.#session.watcher(() => this.refresh());

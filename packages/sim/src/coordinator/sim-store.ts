@@ -24,8 +24,9 @@ const open = new WeakSet<SimSession>();
 
 /**
  * The leader's store in the ensemble, for one term of leadership. It is fenced like the real store: each ZooKeeper transaction
- * (multi) checks that the leader's node exists. Each transaction also updates the `writes` node, on condition that its version is
- * unchanged, so a transaction that is sent twice is applied once. Only one transaction is in flight at a time.
+ * (multi) checks that the leader's node exists. Each transaction also updates the `writes` node and requires that node to have
+ * the expected version. As a result, a transaction that is sent twice is applied only once. Only one transaction is in flight at
+ * a time.
  */
 export class SimStore {
   readonly #parts: SimStoreParts;

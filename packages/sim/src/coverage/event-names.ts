@@ -67,8 +67,8 @@ type MasterJob = Extract<MasterEvent, { kind: "jobDue" }>["job"];
 type MasterKind = Exclude<MasterEvent["kind"], "started" | "messageReceived" | "schedulerCall" | "jobDue"> | MasterJob["kind"];
 
 /**
- * All master events except `started`. Messages are listed by name, scheduler calls by type, and slices of long-running jobs by
- * job kind.
+ * All master events except `started`. Messages are listed by name, and scheduler calls by type. The events that continue a
+ * long-running job are listed by the kind of job.
  */
 export const masterEvents = all<
   MasterKind | Plain<Exclude<MasterMessage, DriverMessage>["name"]> | Exclude<scheduler.Call_Type, "UNKNOWN" | "SUBSCRIBE">

@@ -11,8 +11,8 @@ export interface Machine {
   /** The state and event pairs that are unreachable in the simulation. */
   readonly never: readonly Rule[];
   /**
-   * The state and event pairs that are reached at most once in hundreds of seeds, because two events must coincide within
-   * milliseconds.
+   * Rules for the state and event pairs that occur at most once in hundreds of seeds, because they require two events within
+   * milliseconds of each other.
    */
   readonly seldom?: readonly Rule[];
 }
@@ -34,8 +34,8 @@ const rule = (states: string, events: string, because: string): Rule => ({
 const taskEnds = "TASK_DROPPED TASK_FAILED TASK_FINISHED TASK_GONE TASK_KILLED";
 
 export const machines: Readonly<Record<string, Machine>> = {
-  // Two agent states are omitted. In `terminating`, the agent waits for its containers to stop and ignores most events.
-  // `cleaning` requires a flag that no simulated agent has.
+  // Two agent states are omitted. `terminating` is omitted because the agent then only waits for its containers to stop and
+  // ignores most events. `cleaning` is omitted because it requires a flag that no simulated agent has.
   agent: {
     states: words("recovering disconnected registering running"),
     events: agentEvents,

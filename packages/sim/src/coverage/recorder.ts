@@ -13,8 +13,8 @@ const plain = (name: string): string => name.replace("mesos.internal.", "").repl
 export class CoverageRecorder {
   readonly cells = new Set<string>();
   /**
-   * The contents of `cells`, indexed by state, event and machine. Most events repeat a known combination, and the index avoids
-   * building a string for them.
+   * The same data as `cells`, indexed by state, event and machine. Most events repeat a combination that is already recorded, and
+   * this index detects that without building the string key.
    */
   readonly #seen = new Map<string, Map<string, Set<string>>>();
 

@@ -13,8 +13,8 @@ export interface Mix {
   /** If set, faults are injected only when one of `moments` occurs. */
   readonly isStrict?: boolean;
   /**
-   * The upper limit of an extra pause that follows most faults. Without the pause, the next fault could disrupt a scenario that
-   * is still unfolding.
+   * The maximum length of an extra pause that follows most faults. The pause lets the consequences of one fault play out before
+   * the next fault is injected.
    */
   readonly cooldownMs?: number;
   /** Configures background faults for this mix, in addition to those that the cluster already has. */

@@ -9,7 +9,8 @@ import { moments } from "./timed-faults.ts";
 /** Background faults, which occur at random throughout the fault phase. Each occurrence is counted. */
 const backgroundFaults = ["loss", "late", "duplicate", "unknownOutcome", ...slowKinds] as const;
 /**
- * Faults that result from other faults: a reordered message, a rejected commit, a commit torn by a crash, and a deposed leader.
+ * Faults that are not injected directly but result from other faults: a reordered message, a rejected commit, a commit that a
+ * crash leaves partly written, and a loss of leadership.
  */
 const consequences = ["reorder", "refusedCommit", "tornCommit", "deposed"] as const;
 
@@ -75,8 +76,8 @@ function passTime(world: World, draw: Random): AgentNode {
 const pollIntervalMs = 20;
 
 /**
- * Runs the simulation until one of the mix's `moments` occurs, but no longer than the usual gap between faults.
- * @returns the affected agent. If no such moment occurred, returns a random agent, or undefined if the mix has `isStrict` set
+ * Runs the simulation until one of the situations in the mix's `moments` occurs, but no longer than the usual gap between faults.
+ * @returns the affected agent. If the situation did not occur, returns a random agent, or undefined if the mix has `isStrict` set
  */
 function waitForMoment(world: World, draw: Random, { moments: wanted, isStrict }: Mix): AgentNode | undefined {
   const { queue } = world;

@@ -175,8 +175,9 @@ function cutOff({ network, queue }: World, draw: Random, directions: readonly Di
 }
 
 /**
- * Partitions an agent, possibly in one direction only, while the master and Marathon fail over, so that Marathon's view of the
- * agent's tasks becomes stale. The agent usually returns to a newly elected master, and Marathon is often down at that time.
+ * Partitions an agent, possibly in one direction only, and makes the master and Marathon fail over during the partition. As a
+ * result, Marathon's view of the agent's tasks becomes stale. When the agent returns, a new master has usually been elected, and
+ * Marathon is often down.
  */
 function strand({ world, draw, untilMs }: FaultContext, agent: AgentNode): void {
   const { network, queue, masters } = world;
@@ -184,8 +185,8 @@ function strand({ world, draw, untilMs }: FaultContext, agent: AgentNode): void 
   const directions = masters.flatMap((master) => bothWays(agent, master).slice(0, isMute ? 1 : 2));
   const later = (ms: number, act: () => void): void => queue.after(ms, () => queue.nowMs < untilMs && act());
   const crashMarathon = (downMs: number): void => crash(world, world.leadingMarathon ?? draw.pick(world.marathons), downMs);
-  // Sometimes a kill request reaches the agent just before it is cut off, or when it can still receive messages but can no longer
-  // report what happened to the task.
+  // Sometimes also kill a task. The kill request reaches the agent either just before the partition, or during a one-way
+  // partition in which the agent receives messages but cannot report the result.
   const isKill = draw.chance(0.3);
   const killMs = isMute && draw.chance(0.6) ? draw.int(8_000) : 0;
   const beginMs = isKill ? killMs + 500 : draw.chance(0.5) ? 0 : draw.int(5_000);
@@ -217,8 +218,8 @@ function crashUnseen({ world, draw }: FaultContext, agent: AgentNode): void {
 }
 
 /**
- * Delivers a stale registration attempt that the agent sent before it had an ID. When the attempt arrives, the agent is usually
- * down, but it may also have restarted or have been marked unreachable.
+ * Delivers a delayed registration message that the agent sent before it had an ID. When the message reaches the master, the agent
+ * is usually down, but it may also have restarted or have been marked unreachable.
  */
 function lateAttempt(world: World, draw: Random, agent: AgentNode): void {
   if (draw.chance(0.8)) crash(world, agent, draw.int(20_000));
@@ -253,8 +254,9 @@ function isAgent({ agents }: World, daemon: World["daemons"][number]): boolean {
 }
 
 /**
- * Fills a disk, sometimes for longer than the 75 s ping timeout. While the commit is blocked, timers have to wait like all other
- * events. A master rarely writes, so this function forces a write with an operator call.
+ * Fills a disk, sometimes for longer than the 75 s ping timeout. A full disk blocks the daemon's next commit, and all later
+ * events, including timers, wait for that commit. A master rarely writes, so this function makes it write by sending an operator
+ * call.
  */
 function fillDisk(world: World, draw: Random, agent: AgentNode): void {
   const { queue, masters, clients } = world;

@@ -3,17 +3,18 @@ import type { MasterNode } from "../nodes/master-node.ts";
 import type { FaultContext } from "./fault-context.ts";
 
 /**
- * Returns how long before a timeout the `lastMinute` fault begins; see `timed-faults.ts`. For an elected master the time is
- * shorter: it must resume before its session expires, because a new leader would not inherit its timeouts.
+ * Returns how long before one of the master's timeouts the `lastMinute` fault starts to pause the master; see `timed-faults.ts`.
+ * The time is shorter for an elected master, which must resume before its ZooKeeper session expires. Otherwise a new leader would
+ * take over, and that leader would not have the pending timeout.
  */
 export function lastMinuteMs({ contender }: Pick<MasterNode, "contender">): number {
   return contender ? 3_000 : 8_000;
 }
 
 /**
- * Pauses the master, as garbage collection or swapping would, while an agent or framework timeout expires. During the pause, the
- * agent returns, or an operator removes the absent agent or framework. The master then handles that event together with the
- * timeout. Some pauses are long enough for several timeouts to expire.
+ * Pauses the master, as garbage collection or swapping would. During the pause, the timeout of an absent agent or framework
+ * expires. Also during the pause, the agent returns, or an operator removes the agent or framework. When the master resumes, it
+ * handles that event together with the timeout. Some pauses are long enough for several timeouts to expire.
  */
 export function lastMinute({ world, draw, untilMs }: FaultContext, agent: AgentNode): void {
   const { queue, network, masters, clients } = world;

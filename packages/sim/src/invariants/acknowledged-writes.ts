@@ -4,8 +4,8 @@ import { Violation } from "../violation.ts";
 export type Contents = ReadonlyMap<string, string>;
 
 /**
- * Checks that acknowledged writes survive any crash of a daemon. It tracks the contents of the daemon's store as of its last
- * response, and the keys that pending requests may have changed since then.
+ * Checks that acknowledged writes survive any crash of a daemon. It tracks two things: the contents of the daemon's store when
+ * the daemon last responded to a request, and the keys that pending requests may have changed since then.
  */
 export class AcknowledgedWrites {
   readonly #who: string;
@@ -60,8 +60,8 @@ export class AcknowledgedWrites {
 }
 
 /**
- * Tracks the terminal updates that a framework acknowledged. Its store must record these tasks as terminal, because the updates
- * are never resent.
+ * Tracks the terminal status updates that a framework has acknowledged. An acknowledged update is never resent, so the framework
+ * must already have stored the task as terminal.
  */
 export class AcknowledgedTerminalUpdates {
   readonly #ended = new Map<string, string>();

@@ -11,7 +11,7 @@ export interface DeploymentsView {
 export class AnnouncedDeployments {
   readonly #open = new Set<string>();
 
-  /** Records that a deployment step was announced. The deployment may already have finished by then. */
+  /** Records that Marathon announced a step of a deployment. Does nothing if the deployment has already finished. */
   announced(id: string, { deployments }: DeploymentsView): void {
     if (deployments.has(id)) this.#open.add(id);
   }

@@ -11,13 +11,17 @@ export function drawBeforeKill(random: Random): { readonly cmd: string; readonly
 }
 
 /**
- * Tracks which containers on one machine have started their pre-kill command. Like the commands, this record survives agent
- * restarts.
+ * Tracks which containers on one machine have started their pre-kill command. The commands keep running when the agent restarts,
+ * so this record survives agent restarts too.
  */
 export class CommandsBeforeKill {
   readonly #begun = new Set<string>();
 
-  /** @returns the command's duration and result, or undefined if it is not a pre-kill command or never reports a result */
+  /**
+   * Starts a pre-kill command.
+   * @returns the command's duration and result, or undefined if the probe is not a pre-kill command or the command never reports
+   * a result
+   */
   begin(
     containerId: string,
     probe: CheckProbe,

@@ -41,8 +41,8 @@ export class KeptVolumes {
   }
 
   /**
-   * Checks at quiescence that the agent knows every volume that is still on disk. By then, only Marathon's apps still hold
-   * volumes.
+   * Checks at quiescence that the agent knows every volume that is still on disk. At quiescence, the only remaining volumes are
+   * those of Marathon's apps.
    * @param known the agent's checkpointed resources
    */
   checkReleased(known: AgentState["kept"]["resources"] = []): void {
@@ -82,9 +82,9 @@ export function checkReservations({ agents }: Pick<MasterState, "agents">): void
 }
 
 /**
- * Returns whether tasks hold resources whose reservations differ from those that their agent has. This happens if the agent
- * missed a reserve or unreserve operation and then reregistered with a newly elected master. The accounting is correct again once
- * the tasks terminate.
+ * Returns whether an agent's tasks use resources with reservations that do not match the agent's own reservations. This happens
+ * if the agent missed a reserve or unreserve operation and then reregistered with a newly elected master. The accounting is
+ * correct again once the tasks terminate.
  */
 export function isHeldAgain({
   total,

@@ -42,19 +42,19 @@ export interface FrameworkView {
 }
 
 /**
- * At quiescence, a framework that wants offers must get one within this time. It is several times the duration of the framework's
- * decline filter.
+ * At quiescence, a framework that wants offers must get one within this time. The value is several times longer than the period
+ * for which the framework refuses resources that it has declined.
  */
 const maxOfferWaitMs = 60_000;
 
 /**
  * Checks at quiescence that a framework that wants offers gets them, and that it receives a terminal update for each of its
  * tasks.
- * @param agentIds the IDs of the live agents. If the record of an agent's first registration is lost from its disk,
- * the agent returns under a new ID. The old ID stays unreachable, and so do its tasks.
- * @param isRemoved whether any master has removed the framework. The framework may then resubscribe to a second master, while a
- * delayed message from the first master makes an agent kill the framework's tasks silently. The second master keeps tracking
- * those tasks until the agent reregisters.
+ * @param agentIds the IDs of the live agents. An agent returns under a new ID if its disk lost the record of its first
+ * registration. The old ID and its tasks then stay unreachable forever.
+ * @param isRemoved whether any master has removed the framework. Such a framework may miss terminal updates, as follows. It
+ * resubscribes to a second master. A delayed message from the first master then makes an agent kill the framework's tasks without
+ * sending updates. The second master keeps tracking those tasks until the agent reregisters.
  */
 export function checkLiveness(
   { name, frameworkId, tasks, lastOfferMs }: FrameworkView,

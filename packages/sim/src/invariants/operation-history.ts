@@ -24,8 +24,8 @@ export class OperationHistory {
   }
 
   /**
-   * Records a master's acknowledgement of an operation status. The master either forwards the framework's acknowledgement, or
-   * acknowledges the status itself if an unknown framework does not resubscribe in time.
+   * Records that a master acknowledged an operation status. Usually the master forwards the framework's acknowledgement. If the
+   * master does not know the framework and the framework does not resubscribe in time, the master acknowledges the status itself.
    */
   acknowledged({ value }: UUID, isKnown: (frameworkId: string) => boolean): void {
     const sent = this.#sent.get(hexText(value));

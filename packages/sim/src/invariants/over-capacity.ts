@@ -12,11 +12,11 @@ export function isLive({ task, condition }: Instance): boolean {
 }
 
 /**
- * Checks that a launch never takes an app above its allowed over-capacity. After a launch, the number of live instances that are
- * not being killed must not exceed the target plus what `maximumOverCapacity` allows. One more instance is allowed if the
- * upgrade's lower and upper limits are equal. During a deployment, the previous definition's limit also applies, because
- * instances that were queued for it may still launch. Unreachable instances do not count: their replacements may run alongside
- * them, and any excess is killed when they return.
+ * Checks that a launch never gives an app more instances than its upgrade strategy allows. After a launch, the number of live
+ * instances that are not being killed must not exceed the target count plus the surplus that `maximumOverCapacity` allows. One
+ * more instance is allowed if that maximum equals the minimum number of healthy instances. During a deployment, the limit of the
+ * previous definition is also accepted, because instances that were queued for that definition may still launch. Unreachable
+ * instances do not count: their replacements may run alongside them, and any excess is killed when they return.
  * @param known the IDs of the tasks that existed before the current event
  */
 export function checkOverCapacity({ root, instances, deployments }: CapacityView, known: ReadonlySet<string>): void {

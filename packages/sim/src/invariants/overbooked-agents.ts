@@ -4,10 +4,11 @@ import type { MasterState } from "@mesolite/master";
 export type TasksView = Pick<MasterState, "tasksByAgent">;
 
 /**
- * Tracks agents that reported tasks of a framework that another master had removed. As in Apache Mesos, a removed framework's
- * resources are freed immediately and may be reallocated, while its containers still run for their grace period. A master that is
- * elected during that period sees both the old and the new tasks, and counts a port that they share only once. Its accounting for
- * that agent may be wrong for as long as it leads.
+ * Tracks the agents for which a master's resource accounting may be wrong because an earlier master removed a framework. As in
+ * Apache Mesos, a removed framework's resources are freed immediately and may be given to new tasks, although the old tasks keep
+ * running for their grace period. If a new master is elected during that period, the agent reports both the old and the new
+ * tasks. If an old and a new task use the same port, the master counts that port only once. The error can last for as long as
+ * that master leads.
  */
 export class OverbookedAgents {
   readonly #byMaster = new WeakMap<object, Set<string>>();

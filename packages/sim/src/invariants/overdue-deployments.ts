@@ -5,8 +5,9 @@ import { Violation } from "../violation.ts";
 export type TermView = Pick<MarathonState, "deployments" | "startedAtMs">;
 
 /**
- * How long, and at how many distinct times, a deployment may be seen past its deadline. A busy or frozen Marathon may handle
- * other events first; after a disk stall, for example, it receives the whole backlog at once.
+ * An overdue deployment is a violation only after it has been observed for longer than `graceMs` and at more than `graceMoments`
+ * distinct times. The tolerance is needed because a busy or frozen Marathon may handle other events before it acts on the
+ * deadline. After a disk stall, for example, it receives its whole backlog at once.
  */
 const graceMs = 60_000;
 const graceMoments = 50;
@@ -16,7 +17,10 @@ const graceMoments = 50;
  * paused, and rollbacks are skipped because they have no deadline.
  */
 export class OverdueDeployments {
-  /** For each overdue deployment, when it was first seen overdue in this Marathon, and at how many distinct times since. */
+  /**
+   * For each overdue deployment, the time at which it was first observed to be overdue in this Marathon, and the number of
+   * distinct times at which it has been observed since then.
+   */
   readonly #seen = new Map<string, { readonly sinceMs: number; lastMs: number; moments: number }>();
 
   stepped({ deployments, startedAtMs }: TermView, nowMs: number): void {

@@ -19,8 +19,8 @@ export interface MachineView {
 export function checkMachinesSettled(machines: readonly MachineView[], frameworkIds: ReadonlySet<string>): void {
   for (const { name, agent, alive } of machines) {
     if (agent?.phase !== "running") throw new Violation("registration", `${name} is ${agent?.phase ?? "down"} at quiescence`);
-    // Ignore removed frameworks. If an agent has nothing left of a framework but pending updates, it learns of the removal only
-    // when it next retries them, up to ten minutes later.
+    // Ignore the updates of removed frameworks. An agent that has only pending updates left for such a framework does not learn
+    // of the removal until it retries those updates, which can take ten minutes.
     const waiting = [...agent.streams.values()].find(({ frameworkId }) => frameworkIds.has(frameworkId));
     if (waiting)
       throw new Violation("updates", `${name} still holds an unacknowledged update of task ${waiting.taskId} at quiescence`);

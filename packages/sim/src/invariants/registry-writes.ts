@@ -24,8 +24,8 @@ export class RegistryWrites {
   #known: Contents = new Map();
   readonly #uncertain = new Set<string>();
   /**
-   * The agents in `#uncertain` that a master has since dropped from its registry. If such an agent was marked as gone, it may now
-   * register like any unknown agent.
+   * The agents in `#uncertain` that a master has removed from its registry. Such an agent may register again like any unknown
+   * agent, even if it had been marked as gone.
    */
   readonly #forgotten = new Set<string>();
 
@@ -62,7 +62,10 @@ export class RegistryWrites {
     this.#settle(contents);
   }
 
-  /** Returns whether a gone agent has returned. That is allowed only if the master has pruned it by age or count. */
+  /**
+   * Returns whether an agent that was marked as gone has returned illegally. A return is legal only after the master has pruned
+   * the agent from its registry because of the age or count limit.
+   */
   #isBack(id: string, contents: Contents): boolean {
     return this.#known.get(id) === "gone" && !this.#forgotten.has(id) && contents.has(id) && contents.get(id) !== "gone";
   }

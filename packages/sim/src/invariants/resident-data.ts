@@ -28,8 +28,8 @@ export class ResidentData {
   readonly #deleted = new Set<string>();
 
   /**
-   * Records the volumes that a DELETE request allows to be destroyed. These are only the volumes that exist when the request
-   * arrives, not those of a later app with the same ID.
+   * Records which volumes may be destroyed as a result of a DELETE request. The request covers only the volumes that exist when
+   * it arrives, not those of a later app with the same ID.
    */
   beforeStep(view: ResidentView, event: MarathonEvent): void {
     if (event.kind !== "apiRequest" || event.method !== "DELETE") return;

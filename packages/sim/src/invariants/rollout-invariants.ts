@@ -6,8 +6,8 @@ import { isLive } from "./over-capacity.ts";
 export type RolloutView = Pick<MarathonState, "root" | "instances" | "deployments">;
 
 /**
- * Checks that a deployment that is paused at its canaries does not grow: until it is promoted, no launch may raise the number of
- * instances that run the new definition.
+ * Checks that a paused canary deployment makes no further progress. Until the canaries are promoted, no launch may raise the
+ * number of instances that run the new definition.
  */
 export class PausedCanaries {
   /** For each paused app, the version of its new definition and the number of instances that may run that version. */
@@ -66,8 +66,8 @@ export class AutomaticRollbacks {
       const hasChecks = (versions.get(appId)?.get(runSpecVersion)?.healthChecks.length ?? 0) > 0;
       if (condition === "Running" && (healthy ?? !hasChecks)) this.#healthy.add(`${appId} ${configVersion}`);
     }
-    // The simulated clients' changes are small, so Marathon applies them while it handles the request. A change that is applied
-    // in a later event must therefore be Marathon's own.
+    // Detect changes that Marathon itself started. A simulated client's change is small, so Marathon applies it in the same event
+    // as the request. Any change that is applied in a `changeContinued` timer event must therefore come from Marathon.
     const isAutomatic = event.kind === "timer" && event.timer.kind === "changeContinued";
     for (const { plan } of isAutomatic ? deployments.values() : []) {
       if (!plan.isReturn || this.#deploymentIds.has(plan.id)) continue;

@@ -19,9 +19,9 @@ interface RunSeen {
 }
 
 /**
- * Tracks job runs from outside Marathon. It uses Marathon's events and, if events were lost in a failover, the store that the
- * next leader recovers. Each due time must start exactly one run regardless of leader changes, and each run must finish exactly
- * once.
+ * Tracks job runs as an outside observer. It learns of runs from Marathon's events. If events were lost in a failover, it reads
+ * the store that the next leader recovers. Each scheduled time must start exactly one run regardless of leader changes, and each
+ * run must finish exactly once.
  */
 export class ScheduledRuns {
   readonly #runs = new Map<string, Map<string, RunSeen>>();

@@ -191,9 +191,9 @@ const goneStates: ReadonlySet<TaskState> = new Set<TaskState>([
 ]);
 
 /**
- * Returns whether a status guarantees that the task is no longer running. TASK_LOST gives no such guarantee if it reports an
- * unreachable agent or an unknown task, as it does for frameworks that are not partition-aware. An operator's claim that an agent
- * is gone gives no guarantee either.
+ * Returns whether a status guarantees that the task is no longer running. TASK_LOST does not always guarantee that, because
+ * frameworks that are not partition-aware also receive it for an unreachable agent or an unknown task. An operator's claim that
+ * an agent is gone gives no guarantee either.
  */
 function guaranteesTermination({ state, reason, source }: TaskStatus): boolean {
   if (state === "TASK_GONE_BY_OPERATOR" && source === "SOURCE_MASTER") return false; // The agent may not know yet that it was marked as gone.
@@ -236,8 +236,8 @@ export class UpdateHistory {
   }
 
   /**
-   * Records that a framework received a status. A new update must be the next one in send order. Gaps are allowed after a master
-   * has removed the framework.
+   * Records that a framework received a status update. Updates must arrive in the order in which the agent sent them. None may be
+   * skipped, unless a master has removed the framework.
    */
   received(status: TaskStatus): void {
     if (guaranteesTermination(status)) this.#gone.set(status.task_id.value, status.state);
@@ -271,9 +271,9 @@ export class UpdateHistory {
   }
 
   /**
-   * Records that a master removed the framework, so its updates no longer have to be delivered. This holds even if the framework
-   * resubscribes to a second master that is unaware of the removal, because updates that agents still send to the first master
-   * are lost.
+   * Records that a master removed the framework, so its updates no longer have to be delivered. The framework may resubscribe to
+   * a second master that is unaware of the removal. It stays exempt even then, because any updates that agents still send to the
+   * first master are lost.
    */
   removed(frameworkId: string): void {
     this.#removed.add(frameworkId);

@@ -6,13 +6,13 @@ import { Violation } from "../violation.ts";
 export type MarathonView = Pick<MarathonState, "root" | "versions" | "deployments" | "instances">;
 
 /**
- * Checks at quiescence that the desired state is running. No deployment is unfinished, and every app runs exactly its target
- * number of containers. Marathon considers exactly those containers running, and each has the command of the version that
- * Marathon has recorded for it.
+ * Checks at quiescence that the desired state is running. All deployments must have finished, and every app must run exactly its
+ * target number of containers. Marathon's list of running tasks must match those containers. Each container must run the command
+ * of the app version that Marathon has recorded for it.
  * @param alive Marathon's containers on all machines
  * @param upToDate apps that must run the current version, unless their update is blocked by a gone agent
  * @param isGone whether an agent will never return under this ID. Apps with `unreachableStrategy: "disabled"` intentionally keep
- * waiting for their instances on it until an operator wipes them.
+ * waiting for their instances on such an agent until an operator wipes the instances.
  */
 export function checkWanted(
   view: MarathonView,
@@ -70,7 +70,10 @@ interface Part {
   readonly container?: string;
 }
 
-/** Returns an instance's tasks. For a pod, the executor and every unfinished container must all be running. */
+/**
+ * Returns the tasks of an instance, keyed by task ID. For a pod, the result has one entry for the executor and one for each
+ * container. The executor and every unfinished container are expected to be running.
+ */
 function tasksOf(instance: Instance): [string, Part][] {
   const { task, condition } = instance;
   if (!task) return [];
@@ -81,8 +84,8 @@ function tasksOf(instance: Instance): [string, Part][] {
 }
 
 /**
- * Counts, per app, the instances that are waiting for a gone agent. An instance is not counted if Marathon would stop it when the
- * agent returns.
+ * Counts, per app, the instances that are waiting for an agent that will never return. Instances that Marathon intends to stop
+ * are not counted.
  */
 export function countAwaited({ instances }: MarathonView, isGone: (agentId: string) => boolean): ReadonlyMap<string, number> {
   const found = new Map<string, number>();
@@ -94,8 +97,8 @@ export function countAwaited({ instances }: MarathonView, isGone: (agentId: stri
 }
 
 /**
- * Returns the apps whose update is blocked at quiescence. Such an update must keep a minimum number of instances healthy, but one
- * instance is waiting for a gone agent.
+ * Returns the apps whose rolling update is still blocked at quiescence. An update is blocked when it cannot keep the required
+ * number of instances healthy, because one instance is waiting for an agent that will never return.
  */
 export function blockedApps({ deployments }: MarathonView): ReadonlySet<string> {
   const actions = [...deployments.values()].flatMap(({ open }) => [...open.values()]);
@@ -118,9 +121,9 @@ function checkCommand(taskId: string, command: ContainerSpec["command"], app: Ap
 }
 
 /**
- * Checks that restarting daemons neither stops nor starts a task.
- * @param stranded the number of instances that were waiting for gone agents. If a new master's registry has forgotten those
- * agents, the master reports their tasks as unknown, and Marathon relaunches them elsewhere.
+ * Checks that no task was stopped or started by a restart of the daemons.
+ * @param stranded the number of instances that were waiting for agents that will never return. Marathon may relaunch these
+ * instances elsewhere: if the new master's registry no longer lists their agents, the master reports their tasks as unknown.
  */
 export function checkKept(before: readonly ContainerSpec[], after: readonly ContainerSpec[], stranded = 0): void {
   const ids = (specs: readonly ContainerSpec[]): Set<string> => new Set(specs.map(({ taskId }) => taskId));

@@ -115,7 +115,8 @@ export class AgentNode {
     this.host = new ScriptedHost(parts.queue, parts.random, listener, {
       scriptOf: parts.scriptOf,
       extraLaunchMs: () => this.#extraMs("slowLaunch"),
-      // Launches fail at random only in a realistic simulation. An ideal one, without faults or delays, has no `clockRate`.
+      // Launches fail at random only if `clockRate` is set. An unset `clockRate` means an ideal simulation, which has no faults
+      // or delays.
       failsToStart: (spec) => parts.clockRate !== undefined && isExecutor(spec) && parts.random.chance(0.05),
       programOf: (spec, script, exit) => this.executors.start(spec, script, exit),
     });

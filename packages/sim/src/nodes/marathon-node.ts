@@ -337,8 +337,8 @@ export class MarathonNode implements SchedulerClient {
   #subscribe(): void {
     if (!this.#subscription) return;
     const { frameworkInfo, suppressedRoles } = this.#subscription;
-    // Reuse the last framework ID, as the real client does, because Marathon's next `subscribe` effect, which carries the ID, may
-    // still be waiting for a disk write.
+    // If `frameworkInfo` has no ID, reuse the last known framework ID, as the real client does. Marathon's `subscribe` effect
+    // with the assigned ID may still be waiting for a disk write.
     this.#parts.streams.subscribe(this, { ...frameworkInfo, id: frameworkInfo.id ?? this.#frameworkId }, suppressedRoles);
   }
 

@@ -7,12 +7,14 @@ export const defaultReregisterTimeoutMs = 600_000;
 
 /**
  * Roughly the time after which the master times out a dead agent: five missed pings of 15 s each, plus up to 15 s until the first
- * ping. If this value is used as the reregistration timeout, both timeouts expire at about the same time.
+ * ping. Some seeds use this value as the reregistration timeout, so that the ping timeout and the reregistration timeout expire
+ * at about the same time.
  */
 const pingTimeoutMs = 82_000;
 
 /**
- * Draws short timeouts, small limits and small work slices at random, so that ten minutes of simulated time exercise all of them.
+ * Draws random master flags. The timeouts are short, and the limits and batch sizes are small, so that all of them take effect
+ * within ten minutes of simulated time.
  */
 export function drawMasterFlags(random: Random): Partial<MasterFlags> {
   return {

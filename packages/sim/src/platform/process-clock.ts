@@ -19,8 +19,8 @@ export class ProcessClock {
 
   /** Returns whole milliseconds, like the real driver's clock. */
   nowMs(): number {
-    // The epsilon compensates for floating-point error, so that this clock reads at least x at `trueMs(x)`. Add it before
-    // `#startedMs`, because it would be lost in rounding when added to such a large number.
+    // The 1e-6 compensates for floating-point error, so that this clock reads at least x at the true time `trueMs(x)`. It must be
+    // added to the elapsed time rather than to the final sum, which is so large that rounding would discard it.
     return this.#startedMs + Math.floor((this.#queue.nowMs - this.#startedMs) * this.#rate + 1e-6);
   }
 

@@ -29,8 +29,8 @@ export class SchedulerDriver implements SchedulerService {
   #frameworkId: string | undefined;
   #isConnected = false;
   /**
-   * Whether the scheduler has registered since its process started. After that, it must not force registration, because another
-   * scheduler may have taken over.
+   * Whether the scheduler has registered since its process started. Once it has, it must not force later registrations, because
+   * that could displace another scheduler that has taken over the framework.
    */
   #hasRegistered = false;
   #attempts = 0;

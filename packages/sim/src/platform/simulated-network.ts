@@ -25,8 +25,9 @@ export interface NetworkFaults {
 }
 
 /**
- * Messages that are never duplicated. TCP does not duplicate messages, so a simulated duplicate models a retry, and these
- * messages are never retried. A duplicate would look like the exit of the next executor with the same ID.
+ * Messages that the network never duplicates. Real TCP does not duplicate messages, so a simulated duplicate stands for a retry
+ * by the sender, and these messages are never retried. The master would mistake a duplicate ExitedExecutorMessage for the exit of
+ * a later executor with the same ID.
  */
 const neverDuplicated = new Set(["mesos.internal.ExitedExecutorMessage"]);
 
@@ -95,7 +96,7 @@ export class SimulatedNetwork {
   }
 
   /**
-   * Captures a message that is still somewhere in the network after its sender has timed out and retried.
+   * Simulates a message that is delayed in the network for so long that its sender times out and retries.
    * @returns a function that delivers the message, provided that the recipient has not restarted
    */
   straggler(fromPid: string, toPid: string, message: unknown): () => void {
@@ -167,8 +168,8 @@ export class SimulatedNetwork {
   }
 
   /**
-   * Breaks all links after a period of message loss, so that both sides reconcile. Real TCP loses data only along with the
-   * connection.
+   * Breaks all links. Call this after a period of message loss, so that both sides of each link reconcile their state. Real TCP
+   * never loses data without also breaking the connection.
    */
   breakAllLinks(): void {
     for (const link of this.#drop(() => true)) this.#break(link.from, link.incarnation, link.pid);

@@ -35,8 +35,8 @@ export interface ProcessParts<Event, Effect extends { readonly kind: string }> {
    */
   readonly clockRate?: number | undefined;
   /**
-   * Called after a batch's effects have been performed. At that point, everything that was published matches the state machine's
-   * state.
+   * Called after a batch's effects have been performed. At that point, the events that the process has published reflect its
+   * current state.
    */
   readonly settled?: (() => void) | undefined;
   /** Called when the disk has been full for a second, so that waiting clients get a response; see `RunCoreOptions.onFull`. */

@@ -25,8 +25,9 @@ const none: Readonly<Record<SlowKind, number>> = {
 };
 
 /**
- * Extra delays during the fault phase. Without them, short operations almost never overlap with anything: an agent that recovers
- * in a millisecond receives no messages meanwhile, and events that never wait for a disk never share a batch.
+ * Adds delays during the fault phase, so that short operations overlap with other events. Without the delays, an agent would
+ * recover in a millisecond and never receive a message during recovery. Likewise, events would never queue up behind a disk write
+ * and be handled in one batch.
  */
 export class Slowness {
   /** The maximum extra delay for each kind. 0 disables it. */

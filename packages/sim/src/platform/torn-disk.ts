@@ -36,8 +36,8 @@ export class TornDisk {
 
   /**
    * Simulates a crash of the process or machine while `puts` are being written.
-   * @param isWritten the process had written everything and was waiting for the sync; the machine stays up, so the data reaches
-   * the disk
+   * @param isWritten whether the process had written everything and was only waiting for the sync. In that case the machine stays
+   * up, so the data reaches the disk
    */
   crashDuring(puts: readonly Put[], random: Random, isWritten = false): void {
     if (puts.length === 0) return;

@@ -15,9 +15,10 @@ const maxBackups = 3;
 /**
  * Draws one of these requests: a rollback, a group update that drops apps, an apply that recreates them, a volume deletion, a
  * backup or a restore.
- * @param definitions the request bodies that created apps and pods, by ID. This includes deleted ones that may be recreated
- * @param backups undefined in clusters with jobs. A restore would, by design, run due jobs again, which would break the job
- * invariants
+ * @param definitions the request bodies that created apps and pods, by ID. Deleted apps and pods are included, so that they can
+ * be recreated
+ * @param backups undefined in clusters with jobs. After a restore, Marathon intentionally repeats scheduled job runs, which would
+ * violate the job invariants
  */
 export function drawHistoryRequest(
   random: Random,

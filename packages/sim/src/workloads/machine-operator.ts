@@ -22,8 +22,8 @@ const pollIntervalMs = 10_000;
 const finalDrainDelayMs = 100_000;
 
 /**
- * An operator that drains machines for maintenance and decommissions some. It has its own random number generator, so adding it
- * does not change the runs of seeds that have no such operator.
+ * An operator that drains machines for maintenance and decommissions some of them. It has its own random number generator, so
+ * that seeds without this operator are unaffected by it.
  */
 export class MachineOperator {
   readonly #parts: MachineOperatorParts;

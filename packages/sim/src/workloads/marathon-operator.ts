@@ -98,8 +98,8 @@ export class MarathonOperator {
   readonly #leader: () => MarathonNode;
   readonly #random: Random;
   /**
-   * This seed's bias in choosing app commands and unreachable strategies. With `isStubborn`, tasks are slow to terminate and fail
-   * their health checks, so their agent kills them even during a partition.
+   * The kinds of app commands and unreachable strategies that this seed prefers. With `isStubborn`, tasks are slow to terminate.
+   * They also fail their health checks, so their agent kills them even during a partition.
    */
   readonly #bias: { readonly isBrief: boolean; readonly isPatient: boolean; readonly isStubborn: boolean };
   readonly #apps = new Map<string, AppScript>();
@@ -107,8 +107,8 @@ export class MarathonOperator {
   readonly #scripts = new Map<string, AppScript>();
   readonly #history: HistoryScript | undefined;
   /**
-   * Set if the cluster has persistent volumes. Each optional feature has its own random number generator, so that it does not
-   * affect clusters without the feature.
+   * The random number generator for apps with persistent volumes, or undefined if the cluster has no such apps. Each optional
+   * feature has its own generator, so that it does not affect clusters without the feature.
    */
   readonly #data: Random | undefined;
   /** Set if the cluster's deployments have deadlines and canaries. */
@@ -235,8 +235,8 @@ export class MarathonOperator {
   }
 
   /**
-   * Stops all flapping so that the cluster can settle. Apps whose command exits or fails health checks get a command that keeps
-   * running, and some of the other apps are restarted.
+   * Stops apps from failing repeatedly, so that the cluster can settle. If an app's command exits or fails health checks, it is
+   * replaced with a command that keeps running. Some of the other apps are restarted.
    * @returns the apps whose instances will all be replaced; in other apps, a cancelled deployment may leave instances of an older
    * version
    */
@@ -387,7 +387,10 @@ export class MarathonOperator {
     if (deployment) leader.request({ method: "POST", path: `/v2/deployments/${deployment.plan.id}/promote`, query });
   }
 
-  /** Called when Marathon is about to roll back an overdue deployment. It is unknown when that write becomes durable. */
+  /**
+   * Called when Marathon is about to roll back an overdue deployment. The time at which the rollback is persisted is unknown, so
+   * it is treated as a pending write.
+   */
   overdue(): void {
     this.writes.asked("*");
   }

@@ -29,7 +29,10 @@ export class MasterOperator {
   readonly #roles: readonly string[];
   readonly #isStrict: boolean;
 
-  /** @param roles the roles of the batch frameworks. In some randomly chosen runs, they get no quota limits at all */
+  /**
+   * @param roles the roles of the batch frameworks. In a random 40 % of the runs, the operator never sets quota limits for these
+   * roles
+   */
   constructor(leader: () => MasterNode, random: Random, roles: readonly string[]) {
     this.#leader = leader;
     this.#random = random;
@@ -76,8 +79,9 @@ export class MasterOperator {
   }
 
   /**
-   * Called after every master event. An agent loses its deactivation mark when a new agent replaces it at its address, or when it
-   * is pruned from the registry's unreachable list. `RegistryWrites` checks which agents may leave the registry.
+   * Called after every master event. Stops expecting an agent to be stored as deactivated once the agent has left the registry.
+   * An agent leaves the registry when a new agent replaces it at its address, or when it is pruned from the unreachable list.
+   * `RegistryWrites` checks that such removals are allowed.
    */
   stepped({ agents, recoveredAgents, unreachableAgents }: MasterState): void {
     const isThere = (id: string): boolean => agents.has(id) || recoveredAgents.has(id) || unreachableAgents.has(id);

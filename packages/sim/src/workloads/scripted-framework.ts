@@ -18,12 +18,11 @@ export interface FrameworkBehavior {
   /** The scheduler kills many tasks soon after launching them. */
   readonly isImpatient: boolean;
   /**
-   * How the scheduler treats its framework.
+   * How the scheduler manages the lifetime of its framework.
    * - `stays`: resubscribes with its ID after a broken stream.
    * - `leaves`: occasionally disconnects, sometimes for longer than its failover timeout.
    * - `tearsDown`: the scheduler or an operator occasionally tears the framework down.
-   *
-   * In the last two cases, the scheduler may have to register a new framework.
+   *  In the last two cases, the scheduler may have to register a new framework.
    */
   readonly life: "stays" | "leaves" | "tearsDown";
   /** The launch kinds to choose from for each launch. */
@@ -33,8 +32,8 @@ export interface FrameworkBehavior {
 }
 
 /**
- * The failover timeout of frameworks that disconnect or are torn down. After a master failover, a framework that the new master
- * knows only from its agents' reports gets ten minutes regardless.
+ * The failover timeout of the frameworks that disconnect or are torn down. It does not apply after a master failover if the new
+ * master knows the framework only from its agents' reports: the timeout is then ten minutes.
  */
 const shortFailoverS = 30;
 
@@ -301,8 +300,8 @@ export class ScriptedFramework implements SchedulerClient {
   #command(taskId: string, agentId: string): string {
     const random = this.#random;
     const draw = random.int(100);
-    // Kill the task after a delay. If it is not terminal by then, it was either lost on its way to the agent or never exits on
-    // its own.
+    // Schedule a kill in case the task does not terminate by itself. Its launch may be lost on the way to the agent, or its
+    // command may never exit.
     this.#killLater(taskId, agentId, draw < 90 && !this.#behavior.isImpatient ? 90_000 : 10_000);
     if (draw < 60) return `finish ${random.int(30_000)}`;
     if (draw < 80) return `fail ${random.int(20_000)} 3`;
@@ -339,8 +338,8 @@ export class ScriptedFramework implements SchedulerClient {
       if (isOver(history)) this.#open.delete(history);
       else this.#open.add(history);
       if (update !== undefined) history.uuids.push(update);
-      // The task was reported as over, but its agent has returned. Only a partition-aware framework is warned that this can
-      // happen.
+      // Kill a task that was reported as terminated but is running again because its agent has returned. Only a partition-aware
+      // framework is warned that a task may come back.
       if (wasOver && !isOver(history)) this.#killLater(status.task_id.value, history.agentId, 10_000);
     }
     const { agent_id, task_id, uuid } = status;

@@ -17,7 +17,7 @@ const diskMiB = 64;
 
 /**
  * A stateful framework. It reserves disk, creates volumes with unique IDs, runs tasks on them, and releases them. It has its own
- * random number generator, so adding it does not change the runs of seeds that have no such framework.
+ * random number generator, so that seeds without this framework are unaffected by it.
  */
 export class VolumeFramework implements SchedulerClient {
   readonly name = role;

@@ -31,7 +31,8 @@ export function appState(app: App, queued: QueueItem | undefined, nowMs: number)
   if (app.deployments.length > 0) return "deploying";
   if (app.instances === 0 && app.tasksRunning + app.tasksStaged === 0) return app.onEveryAgent ? "waiting" : "suspended";
   if (missing(app) === 0 || queued) return "running";
-  // The missing instances are not queued for launch: they may still run on unreachable agents, or they are stopping.
+  // Instances are missing, but none is queued for launch. They are either on unreachable agents, where they may still run, or in
+  // the process of stopping.
   return countUnreachable(app) > 0 ? "unreachable" : "deploying";
 }
 

@@ -15,7 +15,10 @@ export interface Change {
   readonly isWhole?: boolean;
   /** Set if the request must not be forced, because `force` would change its meaning. */
   readonly isUnforced?: boolean;
-  /** The ID of an app that this change rolls back on its own. The app's deployment continues with its other apps. */
+  /**
+   * Set if this change rolls back only one app of a deployment; the value is that app's ID. The deployment continues for its
+   * other apps.
+   */
   readonly rollsBackApp?: string;
 }
 

@@ -35,8 +35,8 @@ export const deployments = queryOptions({
 });
 
 /**
- * The poll interval for views that show a promote button while a deployment is in progress. Polling is needed because no event
- * reports that an app has paused.
+ * The interval at which views with a promote button poll the deployments while any is in progress. Polling is needed because no
+ * event reports that an app has paused.
  */
 const pausePollMs = 3000;
 

@@ -68,7 +68,10 @@ export function obstacles({ agents, master, waitsForOffers }: Explanation): Obst
   return [...misfits, ...withheld];
 }
 
-/** Returns a reason that applies to all agents, or the error that prevented the query to the master. */
+/**
+ * Returns the master's reason for sending no offers, if one reason applies to all agents. If the master could not be queried,
+ * returns that error instead.
+ */
 export function masterNote({ master, agents, waitsForOffers }: Explanation): string | undefined {
   if (master === undefined || waitsForOffers === false) return undefined;
   if ("problem" in master) return masterProblemText(master.problem, master);

@@ -82,7 +82,8 @@ async function readUnread(
   if (size === from) return { text: "", at: size };
   let page = await readPage(files, path, from, size, signal);
   if (page.offset > from) {
-    // The log view has fallen behind log rotation. Skip to near the end of the log, because the oldest file will be deleted next.
+    // Log rotation has deleted data that this view has not read yet. Skip to near the end of the log, because the oldest
+    // remaining file is the next one to be deleted.
     const resumeAt = Math.max(page.offset, size - initialBytes);
     page = resumeAt < size ? await readPage(files, path, resumeAt, size, signal) : page;
     return { text: (from === at ? deletedLine(page.offset - from) : "") + page.text, at: page.next };

@@ -156,8 +156,8 @@ const image: FormField = {
 };
 
 /**
- * The ports that the program listens on inside the container. Mesos assigns the host ports, and the mapping requires a bridge
- * network.
+ * The field for the ports that the program listens on inside the container. Mesos assigns the host ports. Port mappings require a
+ * bridge network, so one is added if no network is set.
  */
 const containerPorts: FormField = {
   key: "containerPorts",
@@ -221,7 +221,10 @@ const onEveryAgent: FormField = {
     typed === "" ? set(app, "/onEveryAgent", undefined) : set(set(app, "/instances", undefined), "/onEveryAgent", true),
 };
 
-/** The agent attributes to spread over. The next instance starts where there are the fewest instances. */
+/**
+ * The field for the agent attributes over which instances are spread. Each new instance is placed at the attribute value, such as
+ * a rack, that has the fewest instances.
+ */
 const spread: FormField = {
   key: "spread",
   kind: "text",

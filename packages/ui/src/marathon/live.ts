@@ -100,7 +100,7 @@ export function useLiveEvents(): void {
       },
       (isOpen) => {
         if (isOpen !== isLive()) change({ brokenSinceMs: isOpen ? undefined : Date.now() });
-        refetch(); // When the stream opens, this catches up on missed changes. When it disconnects, this starts polling.
+        refetch(); // Refetch in both cases: after the stream opens, to catch up on missed changes, and after it disconnects, to start polling.
         if (isOpen) void fetchEarlierEvents();
       },
     );
@@ -156,8 +156,8 @@ const coalesceMs = 250;
 const delayFactor = 4;
 
 /**
- * Refetches all displayed data, but never before the previous refetch has completed. A refetch aborts the requests in progress,
- * so without this rule a steady stream of events would keep any response from being shown.
+ * Refetches all displayed data, but waits for the previous refetch to complete first. Starting a refetch aborts the requests in
+ * progress. Without the wait, a steady stream of events would abort every request before its response arrived.
  */
 function coalesced(queries: QueryClient): { refetch: () => void; stop: () => void } {
   let timer: ReturnType<typeof setTimeout> | undefined;

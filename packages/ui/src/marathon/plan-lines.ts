@@ -30,7 +30,10 @@ function instanceLines({ change, restarts, canary, start, stop, keep }: AppPlan)
   ];
 }
 
-/** @param keep instances that already run the new definition, for example when an app is scaled during its pause */
+/**
+ * @param keep the number of instances that already run the new definition, for example when an app is scaled while its canary
+ * deployment is paused
+ */
 function canaryLines({ instances, pauseSeconds }: NonNullable<AppPlan["canary"]>, start: number, keep: number): PlanLine[] {
   const first = Math.max(0, instances - keep);
   const running = instances - first;

@@ -95,7 +95,10 @@ function image(path: string): FormField {
   };
 }
 
-/** A field such as `http, admin:8080`. Host ports are assigned dynamically, and a container port requires a bridge network. */
+/**
+ * The field for a container's endpoints, with a value such as `http, admin:8080`. Host ports are assigned dynamically, and a
+ * container port requires a bridge network.
+ */
 function endpoints(container: string): FormField {
   const path = `${container}/endpoints`;
   return {

@@ -33,7 +33,10 @@ export function podAsApp(pod: PodStatus, deployments: readonly Deployment[]): Ap
   };
 }
 
-/** Whether a running container has one of these health values. An instance is also DEGRADED while its agent is unreachable. */
+/**
+ * Whether an instance is DEGRADED and has a running container whose health is one of `values`. The status alone says nothing
+ * about health, because an instance is also DEGRADED while its agent is unreachable.
+ */
 function isDegradedBy({ status, containers }: PodInstanceStatus, values: readonly string[]): boolean {
   return status === "DEGRADED" && containers.some((one) => one.status === "TASK_RUNNING" && values.includes(healthOf(one) ?? ""));
 }

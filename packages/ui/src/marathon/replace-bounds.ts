@@ -1,6 +1,9 @@
 import type { Definition } from "./app.ts";
 
-/** The instance limits while all instances are replaced, as Marathon computes them for a healthy app. */
+/**
+ * The minimum number of healthy instances and the maximum number of running instances during a rolling update, as Marathon
+ * computes them for a healthy app.
+ */
 export interface Bounds {
   readonly minHealthy: number;
   readonly maxRunning: number;

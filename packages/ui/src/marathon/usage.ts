@@ -54,7 +54,10 @@ export function useUsage(instances: readonly Instance[]): ReadonlyMap<string, Us
   }, [stamp]);
 }
 
-/** Computes CPU usage from the processor time between two samples. A repeated sample keeps the previous value. */
+/**
+ * Computes CPU usage from the processor time between two samples. If `now` is no newer than `before`, the CPU usage in `last` is
+ * kept.
+ */
 export function usageOf(before: Statistics | undefined, now: Statistics, last: Usage | undefined): Usage {
   const memMiB = (now.statistics?.mem_rss_bytes ?? 0) / 2 ** 20;
   const seconds = (now.statistics?.timestamp ?? 0) - (before?.statistics?.timestamp ?? 0);

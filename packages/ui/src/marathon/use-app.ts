@@ -14,7 +14,8 @@ export interface AppQueryResult {
 
 /** Fetches the app or pod with the given id. */
 export function useApp(appId: string): AppQueryResult {
-  // If the app list is loaded, it shows whether the id is a pod. Otherwise the id is tried as an app first.
+  // The ID may belong to an app or a pod. If the app list is loaded, look the ID up there. Otherwise request it as an app first,
+  // and as a pod if no such app exists.
   const isListed = useQuery(apps).data?.some(({ id, pod }) => id === appId && pod !== undefined) === true;
   const app = useQuery({ ...appQuery(appId), enabled: !isListed });
   const isPod = isListed || isGone(app.error);

@@ -3,8 +3,9 @@ import { useIsMutating, useQuery, type UseQueryResult } from "@tanstack/react-qu
 import { type Change, planOf } from "./change.ts";
 
 /**
- * Fetches the plan of a change and keeps it up to date until the change is sent. Refetching must stop then: the change's events
- * arrive before its response, and a refetch triggered by them would report that the new app already exists.
+ * Fetches the plan of a change and keeps it up to date until the change is sent. Refetching must stop at that point. Marathon's
+ * events about the change arrive before the response to the request, and they would trigger a new dry run, which would report
+ * that the new app already exists.
  * @param change undefined if the user's input does not change anything
  */
 export function usePlan(change: Change | undefined): UseQueryResult<Plan> {

@@ -4,7 +4,7 @@ import { messages } from "./messages.ts";
 
 /**
  * Renders a page once there is data, because an empty table before the first response would be misleading. Tasks come last in the
- * snapshot.
+ * snapshot, so all other data has arrived once there is a task.
  */
 export function Loading({ children }: { children: ReactNode }): ReactNode {
   const { cluster, connection } = useCluster();

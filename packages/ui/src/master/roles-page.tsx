@@ -54,8 +54,8 @@ export function RolesPage(): ReactNode {
 }
 
 /**
- * The debounce delay for refetching the roles after a cluster change. It is needed because the master aggregates the roles on
- * each request.
+ * The debounce delay for refetching the roles after a cluster change. Refetching is expensive, because the master recomputes the
+ * totals of all roles for each request.
  */
 const refetchDelayMs = 2_000;
 

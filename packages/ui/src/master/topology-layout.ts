@@ -14,7 +14,7 @@ export interface Grid {
 }
 
 const named = { minWidth: 118, height: 80, gap: 8, maxAgents: 80 };
-/** The height that the grid of a large cluster is fitted into, so that all agents are visible without scrolling. */
+/** The height into which the grid of a large cluster must fit, so that all agents are visible without scrolling. */
 const sharedHeightPx = 520;
 /** The minimum tile size at which individual tasks are shown. */
 const minTileForTasksPx = 11;

@@ -69,8 +69,8 @@ function Rows<Row>({ rows, index, columns, rowKey, label, isMain, order, setOrde
     initialOffset: () => window.scrollY,
     scrollMargin: topPx + rowHeightPx,
     scrollPaddingStart: rowHeightPx,
-    // Use indices as keys in very large tables. The virtualizer computes the keys of all rows at once, which is slower there than
-    // re-rendering a few rows.
+    // Use indices as keys in very large tables. The virtualizer computes the keys of all rows at once. With that many rows,
+    // computing real keys costs more than the few extra re-renders that index keys cause.
     getItemKey: (at) => (index.length > maxKeyedRows ? at : rowKey(rows[index[at] ?? -1] as Row)),
   });
   const items = virtual.getVirtualItems();

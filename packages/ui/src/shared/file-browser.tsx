@@ -33,8 +33,8 @@ export function FileBrowser({ files, root, path, open }: Props): ReactNode {
   const { data, error, dataUpdatedAt } = useQuery({
     queryKey: ["files", files.downloadUrl(full)],
     queryFn: ({ signal }) => inspect(files, full, signal),
-    // Only small directories are polled here: LogView reads files, and LargeDirectory fetches its visible rows. A hidden tab does
-    // not poll.
+    // Poll only small directories here. Files and large directories are polled by LogView and LargeDirectory. Nothing is polled
+    // while the browser tab is hidden.
     refetchInterval: ({ state }) => (state.data && state.data.kind !== "directory" ? false : listingPollMs),
   });
   // LargeDirectory makes its own requests and reports its own errors.

@@ -26,8 +26,8 @@ export function catalogue<Texts>(texts: Readonly<Record<Language, Texts>>): Text
 const isPlain = /^(zh|en(-(US|GB|AU|CA|NZ|IE))?$)/i.test(locale);
 
 /**
- * Formats a number for the locale, with at most two decimals. `Intl` is avoided for locales with the plain format, because its
- * first use takes 20 ms and would noticeably delay the first rows.
+ * Formats a number for the locale, with at most two decimals. For locales that write numbers as 1,234.56, this function does not
+ * use `Intl`, whose first call takes 20 ms and would noticeably delay the first rows on the page.
  */
 export function numberText(value: number): string {
   if (!isPlain) return value.toLocaleString(locale, { maximumFractionDigits: 2 });
@@ -42,8 +42,8 @@ export function plural(amount: number, one: string, many = `${one}s`): string {
 }
 
 /**
- * Returns the browser's language. When Marathon renders the first screen there is no browser, so the language is fixed at build
- * time, with one build per language. Tests run in English.
+ * Returns the browser's language. When Marathon renders the first screen on the server, there is no browser. That code is built
+ * once per language, and this function then returns the language of the build. Tests run in English.
  */
 function browserLanguage(): string {
   const tag = typeof document === "undefined" ? (import.meta.env["VITE_LANGUAGE"] ?? "en") : navigator.language;

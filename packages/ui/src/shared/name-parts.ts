@@ -16,8 +16,8 @@ const firstByteStandIn = 0x10fe00;
 const short: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
 
 /**
- * Splits a name into segments that make every character visible. Similar names become distinguishable, and `exe.gpj` cannot be
- * disguised as an image.
+ * Splits a name into segments, with a placeholder for each invisible character. This makes similar names distinguishable, and
+ * prevents a text direction mark from making `gpj.exe` look like `exe.jpg`.
  */
 export function nameParts(name: string): NamePart[] {
   return name

@@ -50,8 +50,8 @@ export function isWithin({ path, covers = [] }: Pick<RailEntry, "path" | "covers
 }
 
 /**
- * Builds the URL of one of the other daemon's pages. The base URL is supplied at registration and is untrusted, so only http and
- * https are allowed.
+ * Builds the URL of a page in the other daemon's web UI: Marathon's from the master's UI, or the reverse. The base URL is
+ * supplied at registration and is untrusted, so only http and https are allowed.
  * @param base the URL that the other daemon advertises, such as `http://10.0.0.1:5050/`
  */
 export function pageAt(base: string, path: string): string | undefined {

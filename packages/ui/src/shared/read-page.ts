@@ -13,8 +13,8 @@ export interface Page {
 }
 
 /**
- * Reads one page starting at `offset`. The response is text and does not state its length in bytes. To know the length, the
- * request never extends past `size`, the known file size, so that the agent returns exactly the requested number of bytes.
+ * Reads one page starting at `offset`. The response is text and does not state how many bytes it covers. The request therefore
+ * never extends past `size`, the known size of the file. That way the agent returns exactly the requested number of bytes.
  */
 export async function readPage(
   files: SandboxFiles,

@@ -35,8 +35,8 @@ export function SandboxProblem({ error, isRoot, shownSinceMs, openRoot }: Props)
 }
 
 /**
- * Maps an error to a message. A 404 from the agent has no body. If the agent does not respond, the master or Marathon that
- * proxies the request explains why in its own response.
+ * Maps an error to a message. A 404 from the agent has no body. If the agent does not respond, the error comes from the proxy
+ * (the master or Marathon), and its body states the reason.
  */
 export function sandboxProblem(error: Error, isRoot: boolean): { readonly what: string; readonly text: string } {
   const status = statusOf(error);

@@ -62,7 +62,8 @@ function styleAfter(codes: string, before: TextStyle): TextStyle {
     else if (code >= 90 && code <= 97) style = { ...style, colour: code - 82 };
     else if (code >= 100 && code <= 107) style = { ...style, background: code - 92 };
     else if (code === 38 || code === 48) {
-      // A 256-colour index or an RGB triple. The nearest of the 16 basic colours is good enough for a log.
+      // These codes are followed by a 256-colour index or an RGB triple. Map it to the nearest of the 16 basic colours, which is
+      // good enough for a log.
       const isOf256 = numbers[i + 1] === 5;
       const colour = isOf256 ? nearest256(numbers[i + 2] ?? 7) : nearestRgb(numbers.slice(i + 2, i + 5));
       style = code === 38 ? { ...style, colour } : { ...style, background: colour };

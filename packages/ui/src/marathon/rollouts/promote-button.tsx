@@ -14,8 +14,8 @@ interface Props {
 }
 
 /**
- * A button that promotes canaries. Each request names its app, because if the page is out of date, a request without an app could
- * promote the next deployment step.
+ * A button that promotes canaries. Each request names the app to promote. If the page is out of date, a request without an app
+ * name could promote the apps of the deployment's next step by mistake.
  */
 export function PromoteButton({ deploymentId, appIds, isSmall = false }: Props): ReactNode {
   const promotion = useAction(async () => {

@@ -37,7 +37,10 @@ const longHeldMs = 60_000;
  * it.
  */
 const failedMs = 10 * 60_000;
-/** The number of failures of the same task name within `failedMs` that indicates a problem. An occasional failure is normal. */
+/**
+ * The number of failures within `failedMs` at which tasks with the same name are reported as a problem. An occasional failure is
+ * normal.
+ */
 const minFailures = 3;
 
 export function attention(cluster: Cluster, nowMs: number): readonly Attention[] {

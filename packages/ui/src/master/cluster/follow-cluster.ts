@@ -83,7 +83,10 @@ async function poll(url: string, changed: (cluster: Cluster) => void, signal: Ab
   }
 }
 
-/** Carries the previous events over to a new snapshot, because a snapshot contains only the latest transition of each object. */
+/**
+ * Copies the recorded events from the previous cluster state to the new one. They cannot be rebuilt from the new snapshot, which
+ * contains only the latest transition of each object.
+ */
 function keepEvents(before: Cluster, now: Cluster): void {
   const lastMs = before.events.at(-1)?.atMs ?? 0;
   const newer = now.events.filter(({ atMs }) => atMs > lastMs);

@@ -77,7 +77,8 @@ export class Tasks {
     let ofFramework = this.#rows.get(frameworkId);
     if (!ofFramework) this.#rows.set(frameworkId, (ofFramework = new Map()));
     const known = ofFramework.get(id);
-    // The snapshot lists terminal tasks last, and one of them may have the same id as a running task.
+    // Do not let an older, terminated task overwrite a newer task with the same ID. The snapshot lists terminated tasks last, so
+    // the older task can arrive second.
     if (known !== undefined && isTerminal(state) && (this.sinceMs[known] ?? 0) > sinceMs) return;
     const row = known ?? this.size;
     if (known === undefined) ofFramework.set(id, row);

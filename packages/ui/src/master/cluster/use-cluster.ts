@@ -3,8 +3,8 @@ import { type Cluster, newCluster } from "./cluster.ts";
 import { type Connection, followCluster } from "./follow-cluster.ts";
 
 /**
- * The delays between re-renders. `slowMs` applies while the snapshot is loading and to large clusters, whose tables take tens of
- * milliseconds to sort.
+ * The delays between re-renders. `slowMs` applies while the snapshot is loading. It also applies to large clusters, whose tables
+ * take tens of milliseconds to sort.
  */
 const quickMs = 150;
 const slowMs = 1_000;
@@ -72,7 +72,7 @@ function changed(cluster: Cluster): void {
   stage = cluster.isComplete ? "complete" : cluster.tasks.size > 0 ? "tasks" : "agents";
   const isOther = cluster !== shown.cluster || stage !== before;
   shown = { ...shown, cluster };
-  if (isOther) show({}); // Render immediately for the first rows, the complete snapshot, or a snapshot from another master.
+  if (isOther) show({}); // Render immediately when the first tasks arrive, when the snapshot is complete, or when a snapshot comes from another master.
   else timer ??= setTimeout(() => show({}), !cluster.isComplete || cluster.tasks.size > largeTasks ? slowMs : quickMs);
 }
 
