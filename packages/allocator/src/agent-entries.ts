@@ -80,7 +80,10 @@ export function updateAgent(pool: Pool, id: string, change: AgentChange): void {
   noteGrowth(pool, agent, true);
 }
 
-/** A reservation or volume operation that converts resources held by a framework and changes the agent's total accordingly. */
+/**
+ * A reservation or volume operation on resources that a framework holds. The operation converts those resources and changes the
+ * agent's total accordingly.
+ */
 export interface HeldConversion {
   readonly frameworkId: string;
   /** The resources before the conversion. Like all held resources, they carry allocation roles. */

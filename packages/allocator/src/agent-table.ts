@@ -55,8 +55,8 @@ export class AgentTable {
   /** Whether quota withheld resources when the agent was last evaluated. */
   readonly heldBack: boolean[] = [];
   /**
-   * A reservation or volume operation on resources that a framework holds. The operation converts those resources and changes the
-   * agent's total accordingly.
+   * Whether the agent has newly freed resources that should be offered immediately. Declined resources instead wait for the next
+   * periodic (batch) round.
    */
   readonly urgent: boolean[] = [];
   private readonly rowsById = new Map<string, number>();
