@@ -1,9 +1,9 @@
 import type { IncomingMessage } from "node:http";
 
 /**
- * Node's lenient HTTP parser misses the end of a chunked response whose lines end with a bare LF, because it waits for one more
- * LF. This function supplies that LF when the server closes the connection. A response that was truncated elsewhere stays
- * incomplete.
+ * Works around a bug in Node's lenient HTTP parser. If the lines of a chunked response end with a bare LF instead of CRLF, the
+ * parser misses the end of the response and waits for one more LF. This function supplies that LF when the server closes the
+ * connection. A truncated response is still detected as incomplete.
  */
 export function endWithBareLineFeeds({ headers, socket }: IncomingMessage): void {
   if (!/\bchunked$/i.test(headers["transfer-encoding"] ?? "")) return;

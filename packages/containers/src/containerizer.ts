@@ -43,8 +43,8 @@ export type LaunchProgress =
   | { readonly kind: "starting" };
 
 /**
- * Reports that a container's main process exited. Each containerizer object reports this exactly once for each started container,
- * and never before the container's `launch` call has resolved.
+ * Reports that a container's main process exited. A containerizer emits this event exactly once for each started container, and
+ * only after the container's `launch` call has resolved.
  */
 export interface ContainerExited {
   readonly containerId: string;
@@ -63,15 +63,17 @@ export type ContainerSignal = "SIGTERM" | "SIGKILL";
 
 export interface Containerizer {
   /**
-   * Creates the sandbox, fetches the URIs, and starts the command, if there is one. `attempt` counts from 1, and must increase
-   * when a container that was recovered as `neverStarted` is launched again. Resolves when the command is running or is certain
-   * never to run.
+   * Creates the sandbox, fetches the URIs, and starts the container's command, if it has one. Resolves when the command is
+   * running or is certain never to run.
+   * @param attempt starts at 1. If `recover` reported the container as `neverStarted`, the next launch must use a higher number.
    */
   launch(spec: ContainerSpec, attempt: number, progress?: (step: LaunchProgress) => void): Promise<LaunchOutcome>;
   /**
-   * Signals every process of the container and of its nested containers. A container without a command exits once all its nested
-   * containers have exited. Does nothing for unknown or exited containers. If the launch is still in progress and the command has
-   * not started, the launch is cancelled with the outcome `failed`. Resolves when the signal is sent. `onExit` reports the exit.
+   * Sends a signal to every process of the container and of its nested containers. Resolves when the signal has been sent;
+   * `onExit` reports the exit later.
+   *
+   * If the command has not started yet, the launch is cancelled with the outcome `failed`. A container without a command exits
+   * once all its nested containers have exited. Does nothing for unknown or exited containers.
    */
   kill(containerId: string, signal: ContainerSignal): Promise<void>;
   /**
@@ -92,9 +94,10 @@ export interface Containerizer {
    */
   onExit(listener: (exited: ContainerExited) => void): () => void;
   /**
-   * Must be called once, before any other operation, when the agent starts. `specs` are the containers that the agent has
-   * checkpointed. Those still running are adopted, and `onExit` reports their exit. Any other containers of this agent are killed
+   * Recovers containers when the agent starts. Must be called once, before any other method. Containers in `specs` that are still
+   * running are adopted, and `onExit` reports when they exit. Any of this agent's containers that are not in `specs` are killed
    * and cleaned up.
+   * @param specs the containers that the agent has checkpointed
    * @returns one entry per spec
    */
   recover(specs: readonly ContainerSpec[]): Promise<ReadonlyMap<string, RecoveredContainer>>;

@@ -12,9 +12,10 @@ export function timerLimit(timeoutMs: number): number | undefined {
 }
 
 /**
- * Runs `work` with a signal that aborts after `timeoutMs` (0 means never) or when `other` aborts. This uses its own timer, which
- * keeps the signal alive. The alternative, combining `AbortSignal.timeout` with `AbortSignal.any`, is unsafe: that signal can be
- * garbage-collected before it fires, and the work would then run forever (nodejs/node#57736).
+ * Runs `work` with a signal that aborts after `timeoutMs` (0 means never) or when `other` aborts.
+ *
+ * This function uses its own timer instead of combining `AbortSignal.timeout` with `AbortSignal.any`. In that combination, the
+ * timeout signal can be garbage-collected before it fires, and the work would then run forever (nodejs/node#57736).
  * @param work must settle soon after its signal aborts
  */
 export async function within<T>(timeoutMs: number, work: (signal: AbortSignal) => Promise<T>, other?: AbortSignal): Promise<T> {

@@ -14,7 +14,10 @@ export interface LaunchPlan {
   /** The containerizer chooses the namespaces that are not listed. */
   readonly namespaces: Readonly<Partial<Record<NamespaceType, Namespace>>>;
   readonly limits: Limits;
-  /** The container's IP addresses. They are reported in its task status, and checks of its loopback address connect to them. */
+  /**
+   * The container's IP addresses. They are reported in its task status. A check that targets the container's loopback address
+   * connects to one of these addresses instead.
+   */
   readonly addresses: readonly string[];
 }
 
@@ -47,7 +50,10 @@ export interface Limits {
 
 export const emptyPlan: LaunchPlan = { env: {}, mounts: [], devices: [], namespaces: {}, limits: {}, addresses: [] };
 
-/** Returns the plan with one isolator's part added, or an error if a path is relative or an earlier isolator has set the same thing. */
+/**
+ * Merges one isolator's partial plan into `plan`. Returns an error if the part contains a relative path, or a setting that an
+ * earlier isolator has already set.
+ */
 export function extendPlan(plan: LaunchPlan, part: Partial<LaunchPlan>): Result<LaunchPlan> {
   const { env = {}, mounts = [], devices = [], namespaces = {}, limits = {}, addresses = [] } = part;
   const paths = [...mounts, ...devices].flatMap(({ hostPath, containerPath }) => [hostPath, containerPath]);

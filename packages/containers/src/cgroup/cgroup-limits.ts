@@ -13,8 +13,8 @@ export function setLimits(cgroups: Cgroups, id: string, { cpu, memory, pids }: L
 }
 
 /**
- * Updates the limits of a running container. If a previous agent started the container, it may have no cgroup or, with cgroup v1,
- * no pids controller.
+ * Updates the limits of a running container. A container that a previous agent started may have no cgroup, or no pids controller
+ * (cgroup v1). Limits that have no cgroup to apply to are skipped.
  */
 export function changeLimits(cgroups: Cgroups, id: string, { cpu, memory, pids }: Limits): void {
   if (cpu && cgroups.exists(id)) writeCpu(cgroups, id, cpu.cpus, cpuQuotaUs(cpu.maxCpus) ?? "none");
@@ -52,7 +52,10 @@ function writeMemory(cgroups: Cgroups, id: string, { memMiB, memLimitMiB = memMi
   cgroups.write(id, "memory", files.limit, memLimitMiB === Infinity ? files.noLimit : String(memoryBytes(memLimitMiB)));
 }
 
-/** Keeps the old limit if the new one is below the current usage, because the kernel would kill the container. */
+/**
+ * Keeps the old memory limit if the new limit is below the current usage. Applying the new limit would make the kernel kill the
+ * container.
+ */
 function withoutOomKill(cgroups: Cgroups, id: string, memory: MemoryLimits): MemoryLimits {
   const files = memoryLimitFiles[cgroups.version];
   const used = parseLimit(cgroups.read(id, "memory", files.usage)) ?? 0;

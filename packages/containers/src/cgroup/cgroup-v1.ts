@@ -17,16 +17,16 @@ export interface CgroupRoots {
   /** The parent directory of all container cgroups, e.g. `mesos`. */
   readonly root: string;
   /**
-   * Maps controllers that share a mount, as `cpu` and `cpuacct` do on most hosts, to the mount's directory. Other controllers are
-   * mounted under their own names.
+   * The mount directory of each controller that shares a mount with another controller, as `cpu` and `cpuacct` do on most hosts.
+   * All other controllers are mounted under their own names.
    */
   readonly mounts?: Readonly<Record<string, string>> | undefined;
 }
 
 /**
- * Each container's processes are tracked by one of these controllers, called its "home". The home is `pids` if that controller is
- * enabled, and `freezer` otherwise. Using both would slow down launches, and `pids` can stop forks during a kill just as
- * `freezer` can.
+ * The controllers that can track a container's processes. Each container uses one of them, called its "home": `pids` if that
+ * controller is enabled, and `freezer` otherwise. One is enough, because either can stop a container from forking while it is
+ * being killed. Using both would slow down launches.
  */
 const homes = ["freezer", "pids"] as const;
 /** A container is added to this controller only after it has been running for a while. */

@@ -1,6 +1,7 @@
 /**
- * cgroup v2 backend. Limits are set on `<hierarchy>/<root>/<container id>` and processes run in its `leaf` child, because a
- * cgroup that enables controllers for its children (including nested containers) cannot contain processes.
+ * cgroup v2 backend. A container's limits are set on `<hierarchy>/<root>/<container id>`, and its processes run in a child cgroup
+ * named `leaf`. The child is needed because a cgroup cannot both contain processes and enable controllers for its children, such
+ * as nested containers.
  */
 import {
   type CgroupFiles,
@@ -54,8 +55,8 @@ export function cgroupsV2(
     write: (id, _controller, file, text) => files.write(`${path(id)}/${file}`, text),
     joins: (id) => [`${path(id)}/leaf/cgroup.procs`],
     pids(id) {
-      // The caller kills these pids individually, because writing to cgroup.kill would also kill the supervisor before it could
-      // record the command's exit status.
+      // The caller kills these processes one by one. Writing to cgroup.kill is not an option: it would also kill the container's
+      // supervisor process, which must survive to record the command's exit status.
       return exists(id) ? pidsBelow(files, path(id), "cgroup.procs", nesting.childrenOf(id).map(path)) : undefined;
     },
     count: (id) => ({

@@ -33,8 +33,8 @@ export interface Cgroups {
   /** Returns the container's `cgroup.procs` files. A process joins the container by writing its pid to each of them. */
   joins(containerId: string): readonly string[];
   /**
-   * Returns the container's pids, including those in child cgroups that it created but excluding nested containers. Returns
-   * undefined if the cgroup does not exist.
+   * Returns the pids of the container's processes. This includes processes in child cgroups that the container created, but not
+   * those of nested containers. Returns undefined if the cgroup does not exist.
    */
   pids(containerId: string): readonly number[] | undefined;
   /** Counts processes and threads, including those of nested containers. */
@@ -42,8 +42,8 @@ export interface Cgroups {
   /** Returns the containers nested in this one, recursively. */
   nestedIn(containerId: string): readonly string[];
   /**
-   * Freezes (true) or thaws (false) the container while it is being killed, or at least stops it from forking. Best effort:
-   * returns immediately.
+   * Freezes (true) or thaws (false) a container that is being killed. If freezing is not available, only stops the container from
+   * forking. Best effort: does not wait for the change to take effect.
    */
   freeze(containerId: string, frozen: boolean): void;
   /** Removes the cgroup once its processes have exited. Returns false if some remain after a few seconds. */
@@ -52,7 +52,10 @@ export interface Cgroups {
   list(): readonly string[];
 }
 
-/** Access to the cgroup file system. Tests use a fake implementation to cover the cgroup version that the host does not have. */
+/**
+ * The interface to the cgroup file system. Tests use a fake implementation, so that they can cover both cgroup versions on any
+ * host.
+ */
 export interface CgroupFiles {
   mkdir(path: string): void;
   /** Runs off the main thread, because the kernel holds its cgroup lock for a long time while many processes are starting. */

@@ -41,8 +41,8 @@ export function executorsSlice({ runtimeDirectory, hierarchy, systemctl }: Syste
 }
 
 /**
- * Returns the hierarchies that systemd uses to track processes. With cgroup v1, these are its own named hierarchy and, if
- * mounted, the unified one. With cgroup v2, there is only one.
+ * Returns the cgroup hierarchies that systemd uses to track processes. With cgroup v1, these are the hierarchy named `systemd`
+ * and, if it is mounted, the `unified` hierarchy. With cgroup v2, there is only one hierarchy.
  */
 function hierarchiesOf(hierarchy: string): readonly string[] {
   if (existsSync(`${hierarchy}/cgroup.controllers`)) return [hierarchy];

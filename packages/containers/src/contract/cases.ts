@@ -394,7 +394,7 @@ export const containerizerContract: readonly ContractCase[] = [
       const bad = await check("exit 7", harness.stepTimeoutMs);
       deepStrictEqual({ ...bad, message: undefined }, { kind: "command", exitCode: 7, message: undefined });
       strictEqual((await check("sleep 3600", 300)).kind, "failed");
-      // No timeout, a timeout with fractional milliseconds, and timeouts beyond the maximum timer delay.
+      // The cases are: no timeout, a timeout with fractional milliseconds, and two timeouts that exceed the maximum timer delay.
       for (const timeoutMs of [0, harness.stepTimeoutMs + 0.5, 30 * 24 * 3_600_000, 1e12])
         deepStrictEqual(await check("sleep 0.1", timeoutMs), { kind: "command", exitCode: 0 }, `a timeout of ${timeoutMs} ms`);
       strictEqual(subject.exits.length, 0);

@@ -9,8 +9,8 @@ import type { LaunchPlan, Limits } from "../launch-plan.ts";
 import type { ContainerBody } from "./run-options.ts";
 
 /**
- * Adds the plan's settings to `body`. Variables and limits that the task's Docker parameters have already set there take
- * precedence. The plan's addresses are not applied: the caller stores them.
+ * Adds the launch plan's settings to `body`. If the task's Docker parameters have already set a variable or a limit in `body`,
+ * that value is kept. The plan's IP addresses are not applied here; the caller stores them.
  */
 export function applyPlan(body: ContainerBody, plan: LaunchPlan): Result<void> {
   const problem = unsupportedPart(plan);

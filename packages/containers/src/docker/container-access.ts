@@ -1,7 +1,7 @@
 /**
- * Gives the user of a Docker container access to its sandbox and volumes. The user comes from the task or from the image. This
- * takes two calls, because the groups must be known before the container is created, but a user name can be resolved only after
- * that.
+ * Gives the user of a Docker container access to its sandbox and volumes. The user is specified by the task or by the image.
+ * There are two steps. `shareWithContainer` runs before the container is created, because the create request must list the user's
+ * groups. `chownForContainer` runs afterwards, because a user name can only be looked up in an existing container.
  */
 import { relative } from "node:path";
 import { type ContainerSpec, type ContainerVolume, ok, type Result, volumesOf } from "@mesolite/base";
@@ -37,7 +37,8 @@ export async function chownForContainer(
   readUsers: () => Promise<ReadonlyMap<string, number>>,
 ): Promise<Result<Owner | undefined>> {
   const volumes = volumesOf(spec);
-  // The fallback to root is harmless, because the engine refuses to start a container whose user does not exist in the image.
+  // An unknown user is treated as root. This is harmless, because the engine refuses to start a container whose user does not
+  // exist in the image.
   const uid = knownUid(user) ?? (await readUsers()).get(nameOf(user)) ?? 0;
   if (uid === 0) {
     const hasPersistent = volumes.some((volume) => persistentDirectory(volume) !== undefined);

@@ -62,15 +62,17 @@ export function createBody(spec: ContainerSpec, docker: DockerSpec, settings: Do
 }
 
 /**
- * Limits the size of the engine's own log of the container's output, which is unlimited with the `json-file` driver. Also makes
- * that driver non-blocking. It is slow and would otherwise delay the attached stream, and the engine discards output that is
- * still unread 2 s after the container exits. The task's `log-opt` values take precedence.
+ * Configures the Docker Engine's own log of the container's output. The task's `log-opt` values override these settings.
+ *
+ * The log gets a size limit, because the `json-file` driver has none by default. That driver is also made non-blocking, because
+ * it is slow and would delay the output stream that we read. Such a delay can lose output: the engine discards whatever is still
+ * unread 2 s after the container exits.
  */
 export function limitEngineLog({ HostConfig }: ContainerBody, defaultDriver: string | undefined): void {
   const given = HostConfig["LogConfig"] as { readonly Type: string; readonly Config: object } | undefined;
   const Type = given?.Type || defaultDriver;
-  // An empty type means Podman, which reports no default driver. Podman does not support `max-file` or `mode`. `max-size` is
-  // safe, because drivers that write no files ignore it.
+  // The type is empty with Podman, which reports no default log driver. Podman does not support `max-file` or `mode`, so only
+  // `max-size` is set. That option is safe with any driver, because drivers that write no files ignore it.
   if (Type === "") HostConfig["LogConfig"] = { Type, Config: { "max-size": "10m", ...given?.Config } };
   if (Type !== "json-file") return;
   HostConfig["LogConfig"] = { Type, Config: { "max-size": "5m", "max-file": "2", mode: "non-blocking", ...given?.Config } };
@@ -107,8 +109,9 @@ function addBind({ HostConfig }: ContainerBody, bind: { source: string; target: 
 }
 
 /**
- * Resolves a host path. Persistent volumes appear in the sandbox only inside the container, so a path under such a mount point is
- * redirected to the volume. Otherwise, data written there would be lost.
+ * Resolves the host path of a mount. A persistent volume is mounted into the sandbox only inside the container, not on the host.
+ * A path below the volume's mount point is therefore translated to the volume's real directory. Otherwise, data written to that
+ * path would be lost.
  */
 export function sourceOf(hostPath: string, volumes: readonly ContainerVolume[], sandboxDir: string): string {
   const path = resolve(sandboxDir, hostPath);

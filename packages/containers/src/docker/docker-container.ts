@@ -8,16 +8,16 @@ export interface DockerContainer {
   /** The container's name in the engine. Older agents used a different format. */
   readonly name: string;
   /**
-   * The identifier used in engine requests. It becomes the engine's id as soon as that is known, because operators can rename
-   * containers.
+   * The identifier of the container in engine requests. The container's name is used only until its engine id is known, because
+   * operators can rename containers.
    */
   engineId: string;
   readonly sandboxDir: string;
   /** The parent of a nested container. The two share a network, and the nested one is stopped when the parent exits. */
   readonly parent: DockerContainer | undefined;
   /**
-   * Whether the container is a holder: it has no command of its own and only hosts nested containers. It exits after all of them
-   * have exited.
+   * Whether the container is a "holder": a container that has no command and exists only as the parent of nested containers. It
+   * exits after all of them have exited.
    */
   readonly isHolder: boolean;
   /** For a holder, the signal of the most recent kill request. */

@@ -90,7 +90,10 @@ export class DockerContainerizer implements Containerizer {
   readonly #closing = new AbortController();
   #defaultLogDriver: string | undefined;
 
-  /** @param launching shared with other containerizers. Its owner closes it after closing this containerizer. */
+  /**
+   * @param launching the launch services, which are shared with other containerizers. The caller must close them after closing
+   * this containerizer.
+   */
   constructor(options: DockerContainerizerOptions, launching: Launching) {
     const tag = ownerTag(options.owner);
     const { dockerConfig } = options;
@@ -163,8 +166,8 @@ export class DockerContainerizer implements Containerizer {
     );
     if (!launched.ok) {
       await this.#logs.remove(spec.containerId);
-      // The engine may have started the container despite the error. The timeout keeps a hung engine from delaying the failure
-      // report.
+      // Remove the container, because the engine may have started it even though the launch failed. The wait has a timeout, so
+      // that a hung engine cannot delay the failure report.
       await Promise.race([this.#removeLater.addNow(container.name), sleep(removalTimeoutMs, undefined, { ref: false })]);
       await this.#isolation.release(spec.containerId);
       this.#containers.delete(spec.containerId);
@@ -188,7 +191,9 @@ export class DockerContainerizer implements Containerizer {
     this.#stopIfEmpty(container);
   }
 
-  /** If a kill was requested for this holder (a container without a command), stops it once it has no nested containers left. */
+  /**
+   * Stops a holder (a parent container without a command) if a kill was requested for it and it has no nested containers left.
+   */
   #stopIfEmpty(holder: DockerContainer | undefined): void {
     if (holder?.requestedSignal && holder.phase === "running" && this.#nestedIn(holder).length === 0)
       void this.#sendSignal(holder, holder.requestedSignal);
@@ -278,7 +283,8 @@ export class DockerContainerizer implements Containerizer {
       .call<StatsResponse>({ method: "GET", path: `/containers/${container.engineId}/stats`, query })
       .catch(() => undefined);
     if (!stats) return undefined;
-    // The engine's statistics take precedence, because they include traffic between containers on this host.
+    // The engine's statistics override those of the isolators, because the engine also counts traffic between containers on this
+    // host.
     return {
       ...(await measureUsage(this.#options.isolators, { containerId, cpus: container.cpus, cpuLimit: container.cpuLimit })),
       ...withNested(usageFrom(stats), await ofNested),

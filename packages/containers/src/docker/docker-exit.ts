@@ -42,8 +42,8 @@ export async function waitForExit(
 export function memoryLimitationOf(response: InspectResponse): Limitation | undefined {
   const { OOMKilled, ExitCode } = response.State;
   const { Memory = 0 } = response.HostConfig;
-  // OOMKilled alone does not prove that the container failed at its own limit. The engine also sets it if one of several
-  // processes was killed but the container still succeeded, or if the whole host ran out of memory.
+  // OOMKilled alone does not prove that the container failed because of its own memory limit. The engine also sets the flag when
+  // the whole host ran out of memory, and when the container succeeded although one of its processes was OOM-killed.
   if (!OOMKilled || ExitCode === 0 || Memory === 0) return undefined;
   const limit = formatBytes(Memory);
   return {

@@ -24,8 +24,9 @@ export class DockerFiles {
   }
 
   /**
-   * Returns how far an earlier release got in copying the engine's log to the sandbox. That release wrote a position file with a
-   * timestamp, and with the sizes that the sandbox's log files had once all older entries were copied.
+   * Returns how much of the engine's log an earlier Mesolite release has already copied to the sandbox. That release recorded its
+   * progress in a file. The file contains a timestamp, and the sizes of the sandbox's log files after all entries before that
+   * timestamp were copied.
    */
   copiedByEarlierRelease(containerId: string, sandboxDir: string): LogGap | undefined {
     try {

@@ -40,7 +40,10 @@ export interface DockerLaunchDependencies {
   readonly launching: Launching;
   readonly isolators: readonly Isolator[];
   readonly settings: DockerSettings;
-  /** Whether `--switch_user` is set and this process is allowed to switch users. Applies to the sandbox and to fetches. */
+  /**
+   * Whether to use the task's user as the owner of the sandbox and for fetching URIs. True if `--switch_user` is set and this
+   * process is allowed to switch users.
+   */
   readonly switchUser: boolean;
 }
 
@@ -138,8 +141,8 @@ function addGroups({ HostConfig }: ContainerBody, groups: readonly number[]): vo
 }
 
 /**
- * Uses the host's `mkdir`, because Node's `recursive` option loops forever where the kernel refuses to create a directory, such
- * as under /proc.
+ * Creates the source directory of a mount by running `mkdir -p`. Node's own recursive mkdir is not used, because it loops forever
+ * if the kernel refuses to create the directory, as it does under /proc.
  * @throws an error with a user-facing message
  */
 async function createMountSource(path: string): Promise<void> {

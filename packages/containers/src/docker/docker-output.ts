@@ -1,7 +1,7 @@
 /**
- * Copies the output of a Docker container to its sandbox. This code runs in the log writer process, which attaches before the
- * container starts and receives the raw bytes. The engine's own log alters and loses bytes, so it is only used to fill a gap
- * after a restart of the engine or the writer.
+ * Copies the output of a Docker container to its sandbox. This code runs in the log writer process, which attaches to the
+ * container before it starts and receives its output unaltered. The engine's own log can alter or lose bytes. It is therefore
+ * read only to recover output that was missed while the engine or the log writer was restarting.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LogFiles, OutputSource } from "../logs/output-source.ts";
@@ -12,11 +12,17 @@ import { fillGap, type LiveOutput } from "./fill-gap.ts";
 import { type OutputFrame, OutputFrames } from "./output-frames.ts";
 
 const retryMs = 500;
-/** The maximum amount of live output that is held in memory while a gap is being filled. The engine buffers the rest. */
+/**
+ * The maximum amount of new output that is held in memory while missed output is being recovered from the engine's log. The
+ * engine buffers the rest.
+ */
 const maxHeldBytes = 256 * 1024;
 /** How long the engine waits for a slow reader after a container has exited. It then discards the unread output. */
 const engineDrainTimeoutMs = 2000;
-/** How many bytes the engine buffers for a reader. With less output than this, `engineDrainTimeoutMs` cannot cause a loss. */
+/**
+ * How many bytes of output the engine buffers for a reader. A container that writes less than this loses no output, even if
+ * `engineDrainTimeoutMs` expires.
+ */
 const engineBufferBytes = 1e6;
 
 export class DockerOutput implements OutputSource {
@@ -33,8 +39,8 @@ export class DockerOutput implements OutputSource {
   #isClosed = false;
 
   /**
-   * @param gap absent for a container that has not started yet
-   * @param flushTimeoutMs how long a flush waits while the engine sends no data
+   * @param gap the output that was missed and must be recovered. Absent for a container that has not started yet.
+   * @param flushTimeoutMs how long a flush waits if the engine sends no data
    */
   constructor(source: DockerSource, files: LogFiles, gap?: LogGap, flushTimeoutMs = 30_000) {
     this.#engine = new Engine(source.socketPath);
@@ -114,9 +120,9 @@ export class DockerOutput implements OutputSource {
   }
 
   /**
-   * Copies an attached stream until it ends. Returns true when the container's output has ended.
-   * @param before a callback that writes the output that precedes the stream. Frames that arrive while it runs are appended to
-   * its `held` array.
+   * Copies an attached stream until it ends. Returns true if the container's output is complete.
+   * @param before a callback that writes earlier output, which must come before the stream's output. While the callback runs, new
+   * frames from the stream are collected in its `held` argument.
    */
   async #copy(output: AsyncIterable<Buffer>, before?: (held: readonly OutputFrame[]) => Promise<void>): Promise<boolean> {
     const parser = new OutputFrames(this.#source.isTerminal);
@@ -142,8 +148,8 @@ export class DockerOutput implements OutputSource {
   }
 
   /**
-   * Whether the stream ended because the container exited. The stream itself does not show this, because it ends in the same way
-   * when the engine dies.
+   * Whether the output stream ended because the container exited. This requires asking the engine for the container's state,
+   * because the stream ends in the same way when the engine crashes.
    */
   async #hasEndedCleanly(endedMs: number): Promise<boolean> {
     const state = await this.#state();

@@ -19,8 +19,8 @@ export interface KnownContainer {
 }
 
 /**
- * Lists the containers with Mesos-style names, except those labelled by another agent on this host. Containers without a label
- * belong to the Apache Mesos agent that this agent replaces.
+ * Lists the containers with Mesos-style names, except those that are labelled as belonging to another agent on this host.
+ * Containers without an owner label are included: they were started by the Apache Mesos agent that this agent replaces.
  */
 export async function listMesosContainers(engine: Engine, ownerTag: string): Promise<ReadonlyMap<string, KnownContainer>> {
   const filters = JSON.stringify({ name: ["mesos-"] });
@@ -57,8 +57,8 @@ export async function inspect(engine: Engine, container: string, signal?: AbortS
 /** Determines what happened to a container that the engine does not have. */
 export function classifyMissing(spec: ContainerSpec, files: DockerFiles): "gone" | "neverStarted" {
   if (files.exists(spec.containerId)) return files.mayHaveStarted(spec.containerId) ? "gone" : "neverStarted";
-  // The runtime directory is created before the sandbox. If only the sandbox exists, the runtime state was lost and the container
-  // may have run.
+  // A launch creates the container's runtime directory before its sandbox. A sandbox without a runtime directory therefore means
+  // that the runtime state was lost, and the container may have run.
   return existsSync(spec.sandboxDir) ? "gone" : "neverStarted";
 }
 

@@ -110,8 +110,8 @@ class DockerSession implements Session {
   }
 
   /**
-   * Returns the command's exit code, or 137 if it is unknown. An unknown code means that the engine or the container is gone, and
-   * so is the command.
+   * Returns the command's exit code. If the engine reports none, the engine or the container is gone, and the command has died
+   * with it. In that case, returns 137 (killed by SIGKILL).
    */
   async #status(): Promise<number> {
     const path = `/exec/${this.#id}/json`;

@@ -73,7 +73,8 @@ export class Engine {
       return await send({ ...call, path: version + call.path });
     } catch (error) {
       if (!isVersionError(error)) throw error;
-      // The engine was replaced while the agent was running, and rejects the previously negotiated version.
+      // The engine no longer accepts the API version that was negotiated earlier, so it must have been replaced while the agent
+      // was running. Negotiate again.
       this.#version = undefined;
       const now = await this.#negotiated(call.signal);
       if (now === version) throw error;
@@ -158,7 +159,8 @@ export class Engine {
   async *#chunksOf(response: IncomingMessage, signal: AbortSignal | undefined): AsyncGenerator<Buffer> {
     try {
       for await (const chunk of response) yield chunk as Buffer;
-      // A response without a length ends when its connection closes. Without this check, an aborted response could look complete.
+      // A response without a Content-Length ends when its connection closes, and an abort also closes the connection. Without
+      // this check, an aborted response could look complete.
       signal?.throwIfAborted();
     } catch (error) {
       throw this.#failed(error, signal);

@@ -1,4 +1,7 @@
-/** Recovers output that a Docker container wrote while the log writer was not attached, from the engine's own log. Best effort. */
+/**
+ * Recovers missed output from the Docker Engine's own log. Output is missed if a container writes it while the log writer is not
+ * attached. Best effort.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type LogStream, logStreams, oneLine } from "@mesolite/base";
 import type { DockerSource, LogGap } from "../logs/writer-protocol.ts";
@@ -9,7 +12,8 @@ import type { OutputFrame } from "./output-frames.ts";
 /** The stream that continues after the gap. */
 export interface LiveOutput {
   /**
-   * The time at which the attach request was sent. Log entries before that time are not in the stream, and later entries may be.
+   * The time at which the attach request was sent. Output that was logged before this time is not in the live stream. Output that
+   * was logged later may be in both the log and the stream.
    */
   readonly requestedMs: number;
   /** The first frames of the stream. The caller adds to them as they arrive. */
@@ -26,16 +30,19 @@ interface GapToFill {
   readonly signal: AbortSignal;
 }
 
-/** How long the engine needs to write output to its log, if it read that output just before the stream was attached. */
+/**
+ * The time allowed for the engine to write a container's output to its log. Output from just before the attach request may appear
+ * in the log this much later.
+ */
 const settleMs = 100;
 /**
- * The maximum size of the log entries that are compared with the live stream to remove duplicates. Further entries are assumed to
- * be in the live stream.
+ * The maximum total size of the log entries that are compared with the live stream in order to remove duplicates. Entries beyond
+ * this size are assumed to be duplicates.
  */
 const maxOverlapBytes = 256 * 1024;
 /**
- * To find where the log and the live stream overlap, the log entries are searched for this many bytes from the start of the
- * stream.
+ * How many bytes from the start of the live stream are used as a search pattern. Their position in the engine's log shows where
+ * the log and the stream overlap.
  */
 const probeBytes = 4096;
 
@@ -54,7 +61,8 @@ export async function fillGap(task: GapToFill): Promise<string> {
 
 async function copyLog({ engine, source, gap, live, write, signal }: GapToFill): Promise<void> {
   const untilMs = live ? Date.now() + settleMs : Number.POSITIVE_INFINITY;
-  // Wait for twice `settleMs`, so that any output that is in both the log and the live stream has arrived on the stream.
+  // Some output is in both the log and the live stream. Wait until it has arrived on the stream, so that the duplicates can be
+  // detected.
   if (live) await sleep(2 * settleMs, undefined, { signal });
   const query = {
     stdout: "1",

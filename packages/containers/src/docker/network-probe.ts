@@ -15,7 +15,10 @@ import type { DockerContainer } from "./docker-container.ts";
 
 type NetworkProbe = Exclude<CheckProbe, { kind: "command" }>;
 
-/** How long the probe from outside the container runs alone before a second probe starts inside its network namespace. */
+/**
+ * The head start of the probe from outside the container. If that probe has not finished by then, a second probe starts inside
+ * the container's network namespace.
+ */
 const headStartMs = 1_000;
 const program = fileURLToPath(programBeside(import.meta.url, "probe-program"));
 
@@ -41,7 +44,7 @@ export async function probeNetwork(
 }
 
 /**
- * Returns the first successful result. If both fail, returns the second result, which reflects the view from inside the
+ * Returns the first successful result. If both probes fail, returns the result of `second`, the probe that ran inside the
  * container.
  */
 function firstGood(first: Promise<CheckResult>, second: Promise<CheckResult>): Promise<CheckResult> {
@@ -65,7 +68,8 @@ async function probeInside(pid: number, probe: NetworkProbe, timeoutMs: number, 
       file: systemProgram("nsenter"),
       argv: ["nsenter", `--net=/proc/${pid}/ns/net`, "--", process.execPath, program],
     },
-    // Passed in the environment because the URL path may contain a secret, and any user can read process arguments.
+    // The probe is passed in an environment variable, because its URL path may contain a secret and any user can read process
+    // arguments.
     environment: { MESOLITE_PROBE: JSON.stringify({ probe, timeoutMs }) },
     cwd: "/",
     wantsOutput: true,

@@ -1,4 +1,7 @@
-/** Reads the agent-side files that `docker run` options refer to. The Docker CLI normally reads these; the engine does not. */
+/**
+ * Reads files on the agent's host that `docker run` options refer to. The agent must read them itself, because this is normally
+ * done by the Docker CLI and not by the engine.
+ */
 import { readFileSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { decodeText, err, ok, type Result, splitLines } from "@mesolite/base";

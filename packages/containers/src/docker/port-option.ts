@@ -7,7 +7,10 @@ export interface PublishedPort {
   readonly binding: { readonly HostIp?: string; readonly HostPort: string };
 }
 
-/** Parses [[ip:]host:]container[/protocol]. With a single container port, a host range lets the engine pick any port in it. */
+/**
+ * Parses a port mapping of the form [[ip:]host:]container[/protocol]. If a range of host ports is mapped to a single container
+ * port, the engine picks one port from the range.
+ */
 export function parsePublished(value: string): Result<readonly PublishedPort[]> {
   const match = /^(?:(?:(\d[\d.]*|\[[^\]]+\]):)?([\d-]*):)?([\d-]+)(?:\/(tcp|udp|sctp))?$/.exec(value);
   const inside = portsOf(match?.[3]);

@@ -43,8 +43,8 @@ export class ImagePuller {
   }
 
   /**
-   * Pulls an image. The pull continues even if a launch that waits for it is cancelled. Launches share a pull only if they have
-   * the same credentials, so that one task's credentials never give another task access.
+   * Pulls an image. The pull continues even if the launch that requested it is cancelled. Concurrent launches share one pull only
+   * if they have the same credentials, so that a task never gets an image through another task's credentials.
    */
   async pull(image: ImageName, own: SandboxConfig): Promise<Result<void>> {
     const agentConfig = this.#agentConfig();

@@ -51,7 +51,8 @@ async function recoverOne(
   const { Running, Status } = known.inspected.State;
   if (!Running && Status === "created" && (await removeIfNotStarted(engine, known))) return { kind: "neverStarted" };
   const wasRunning = Running || Status === "restarting";
-  // The previous agent process may have sent a start request that took effect after the containers were listed.
+  // Inspect the container again if it was not listed as running. A start request from the previous agent process may have taken
+  // effect since the list was made.
   const inspected = wasRunning ? known.inspected : await inspect(engine, container.name);
   if (!inspected) return { kind: "gone" };
   await adoptOutput(spec, container, parts);
@@ -75,8 +76,8 @@ async function adoptOutput(spec: ContainerSpec, container: DockerContainer, part
   if (isHolder || logs.has(containerId)) return;
   try {
     const user = await sandboxUser(spec.user, parts.switchUser);
-    // The earlier agent did not validate the task's log rotation variables. If they are invalid, the agent's own rotation
-    // settings apply.
+    // The agent that started this container did not validate the task's log rotation variables. If they are invalid, fall back to
+    // this agent's default rotation settings.
     const rotation = [spec, { ...spec, environment: {} }].map((one) => logs.rotationOf(one)).find((one) => one.ok);
     const copied = parts.files.copiedByEarlierRelease(containerId, sandboxDir);
     const source = { socketPath: parts.socketPath, container: engineId, isTerminal, isAdopted: true, copied };

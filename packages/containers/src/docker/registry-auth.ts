@@ -11,8 +11,8 @@ export interface DockerConfig {
     >
   >;
   /**
-   * Credential helpers are not supported. This field and `credHelpers` are read only so that the error of a failed pull can
-   * mention this.
+   * Credential helpers are not supported. This field and `credHelpers` are read only to explain that limitation in the error
+   * message of a failed pull.
    */
   readonly credsStore?: string;
   readonly credHelpers?: Readonly<Record<string, string>>;

@@ -1,11 +1,11 @@
 /**
- * Removes Docker containers. Exited containers are kept for `--docker_remove_delay` so that operators can inspect them.
- * Containers of failed launches are removed immediately. Removal is retried until the engine confirms it, because nothing else
- * would clean them up.
+ * Removes Docker containers. Exited containers are first kept for `--docker_remove_delay`, so that operators can inspect them.
+ * Containers whose launch failed are removed immediately. A removal is retried until the engine confirms it, because nothing else
+ * would clean up the container.
  */
 import { type Engine, EngineError } from "./engine.ts";
 
-/** How often containers that are due are removed. Removal is not urgent, so once per minute is enough. */
+/** How often to remove the containers whose removal delay has expired. Removal is not urgent, so once per minute is enough. */
 const sweepMs = 60_000;
 
 export class RemoveLater {
@@ -13,8 +13,8 @@ export class RemoveLater {
   readonly #delayMs: number;
   readonly #log: (message: string) => void;
   /**
-   * The removal time of each container, in milliseconds since the epoch. An entry stays until its container is gone, so the
-   * number of containers in the engine limits the map's size.
+   * The time at which each container is due for removal, in milliseconds since the epoch. An entry is deleted when its container
+   * is gone, so the map cannot grow beyond the number of containers in the engine.
    */
   readonly #dueMs = new Map<string, number>();
   readonly #sweeper: NodeJS.Timeout;

@@ -388,8 +388,9 @@ const shortNames: Readonly<Record<string, string>> = {
 };
 
 /**
- * Applies the options in order: a later value overrides an earlier one, and list options accumulate. Network options are applied
- * first, because aliases refer to the network. Env files are applied in reverse, because each one is prepended.
+ * Applies `docker run` options to `body` in the given order: a later value overrides an earlier one, and list options accumulate.
+ * There are two exceptions to the order. Network options are applied first, because network aliases depend on them. Env files are
+ * applied in reverse order, because each file's variables are inserted at the front of the list.
  */
 export function applyRunOptions(
   body: ContainerBody,

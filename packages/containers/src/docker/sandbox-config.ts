@@ -18,7 +18,10 @@ export interface SandboxConfig {
   readonly warning?: string;
 }
 
-/** @param user the task's user. Only a file owned by that user is read, because the agent can read files that the user cannot. */
+/**
+ * @param user the task's user. The configuration file is read only if this user owns it. Otherwise, a task could make the agent
+ * read a file that the user has no access to.
+ */
 export function readSandboxConfig(directory: string, user: SystemUser | undefined): SandboxConfig {
   return readConfig(directory, "in the sandbox", user?.uid);
 }

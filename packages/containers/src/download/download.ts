@@ -8,8 +8,9 @@ import { openTarget } from "./open-target.ts";
 export interface DownloadOptions extends HttpRequestOptions {
   readonly signal: AbortSignal;
   /**
-   * Reserves cache space. Called whenever the next write would exceed the space granted so far. `bytes` is the total required and
-   * `wanted` is the preferred total. Returns the total granted.
+   * Reserves space in the fetcher cache. Called whenever the next write would exceed the space reserved so far. `bytes` is the
+   * total size that the download needs now, and `wanted` is the total size that it would like to reserve. Returns the total size
+   * granted.
    */
   readonly room?: (bytes: number, wanted: number) => Promise<number>;
 }

@@ -22,13 +22,14 @@ export interface FetchWork {
   readonly stallTimeoutMs: number;
   readonly hadoop: string;
   readonly proxies: FetchProxies;
-  /** Where the files go. With `cache`, the process reserves space before it writes, and does not write a log. */
+  /** Where the fetched files are stored. With "cache", the fetcher process reserves space before it writes, and keeps no log. */
   readonly into: "sandbox" | "cache";
 }
 
 /**
- * The agent's reply to a `room` message, with the total number of bytes that the process may write. If that is less than the
- * process needs, it stops. After `FetchWork`, these are the only messages that the process receives.
+ * The agent's reply to a `room` message (a request for cache space). It contains the total number of bytes that the fetcher
+ * process may write. The process stops if it needs more than that. After the initial `FetchWork`, the agent sends no other kind
+ * of message.
  */
 export interface FetchGrant {
   readonly bytes: number;

@@ -2,8 +2,8 @@
 import { statfs } from "node:fs/promises";
 
 /**
- * The most disk space that a fetch must leave free. It is an estimate of how much a busy host writes before an operator can
- * react.
+ * The upper limit for the disk space that a fetch must leave free. It is an estimate of how much a busy host writes before an
+ * operator can react to a full disk.
  */
 const maxReserveBytes = 2 ** 30;
 const pollIntervalMs = 200;

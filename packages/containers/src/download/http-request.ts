@@ -46,8 +46,8 @@ function requestTo(url: URL, options: RequestOptions): ClientRequest {
 }
 
 /**
- * Resolves when the response headers arrive, with any status other than 1xx. Times out if the server is silent or sends them too
- * slowly.
+ * Resolves when the headers of the final (non-1xx) response arrive. Times out if the server sends nothing, or sends the headers
+ * too slowly.
  */
 function responseOf(request: ClientRequest, timeoutMs: number): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
@@ -58,7 +58,7 @@ function responseOf(request: ClientRequest, timeoutMs: number): Promise<Incoming
     const arrived = (response: IncomingMessage): void => {
       clearTimeout(timer);
       endWithBareLineFeeds(response);
-      response.on("error", () => undefined); // Code that reads the response still receives the error. This listener covers a rejected response, which is never read.
+      response.on("error", () => undefined); // Prevents an unhandled error if the response is discarded without being read. Code that reads the response still receives the error.
       resolve(response);
     };
     request.on("response", arrived);

@@ -45,8 +45,8 @@ export async function zipSpan(file: FileHandle): Promise<Span | undefined> {
   const [listLength, listStart] = [tail.readUInt32LE(at + 12), tail.readUInt32LE(at + 16)];
   const first = Buffer.alloc(4);
   await file.read(first, 0, 4, listStart);
-  // The offsets are correct if the central directory is at the recorded offset, or if the archive stores that offset elsewhere
-  // (zip64, over 4 GiB). Otherwise, bytes before the archive have shifted all offsets.
+  // Data in front of the archive shifts all its offsets. Detect this by checking whether the central directory is at its recorded
+  // offset. A zip64 archive (over 4 GiB) records that offset elsewhere, and is assumed not to be shifted.
   const isAtRecordedOffset = listStart === 0xffffffff || first.toString("latin1") === "PK\x01\x02";
   return { start: isAtRecordedOffset ? 0 : Math.max(0, record - listLength - listStart), end };
 }

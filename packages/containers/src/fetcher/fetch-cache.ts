@@ -50,8 +50,8 @@ export class FetchCache {
   }
 
   /**
-   * Returns the cached file for `key`. The first caller downloads it to `newFile` with `fill`, and later callers wait for that
-   * download. Cancelling one caller does not cancel the download for the others.
+   * Returns the cached file for `key`. On a cache miss, the first caller's `fill` downloads the file to `newFile`, and later
+   * callers wait for that download. If one caller cancels, the download continues for the others.
    */
   async read(
     key: string,
@@ -110,7 +110,10 @@ export class FetchCache {
     entry.size = size;
   }
 
-  /** Evicts unused files, least recently used first. Evicts nothing if even evicting all of them would not free enough space. */
+  /**
+   * Evicts unused files, least recently used first, until `bytes` fit into the cache. If all unused files together would not free
+   * enough space, none is evicted.
+   */
   async #evictFor(bytes: number): Promise<void> {
     const idle = [...this.#entries].filter(([, { readers }]) => readers === 0);
     const evictable = idle.reduce((total, [, { size }]) => total + size, 0);

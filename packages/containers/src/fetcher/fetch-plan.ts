@@ -62,8 +62,8 @@ function sourceOf(value: string): Result<FetchSource> {
 function nextOf(uri: FetchUri, source: FetchSource, destination: string): FetchPlan["next"] {
   if (uri.executable) return { kind: "chmod" };
   if (!uri.extract) return { kind: "keep" };
-  // Mesos recognizes an archive by its file name in the sandbox, as in `get?file=x.tgz`. Mesolite also checks the name in the URL
-  // path, as in `x.tgz?v=1`.
+  // Mesos recognizes an archive by the extension of the downloaded file's name, which works for `get?file=x.tgz`. Mesolite also
+  // checks the extension in the URL path, so that `x.tgz?v=1` is recognized too.
   const names = [destination];
   if (source.kind === "http" && uri.outputFile === undefined) names.push(nameOnServer(source.url));
   if (names.some((name) => /\.(tar|tgz|tar\.gz|tbz2|tar\.bz2|txz|tar\.xz|zip)$/.test(name))) return { kind: "unpack" };

@@ -51,9 +51,9 @@ const program = fileURLToPath(programBeside(import.meta.url, "fetch-program"));
  */
 const maxConcurrent = 32;
 /**
- * How long a fetch holds its slot. After that it keeps running without one, so that a slow server delays only the tasks that
- * download from it. The number of fetchers can then exceed `maxConcurrent`, but they only use resources that their tasks do not
- * need yet.
+ * The longest time that a fetch counts toward `maxConcurrent`. After that, the fetch keeps running but frees its slot, so that a
+ * slow server delays only the tasks that download from it. More than `maxConcurrent` fetchers can then be running. This is
+ * acceptable, because each one uses resources that are allocated to its task, which has not started yet.
  */
 const maxHoldMs = 5000;
 /**
@@ -62,12 +62,13 @@ const maxHoldMs = 5000;
  */
 const nodeFlags = ["--max-old-space-size=256", "--max-semi-space-size=1"];
 /**
- * A fetcher process that sends no message for this long is killed. Even if it is only slow because the host is overloaded,
- * killing it helps the host.
+ * How long a fetcher process may go without sending a message before it is killed. The process may merely be slow because the
+ * host is overloaded, but in that case killing it reduces the load.
  */
 const maxSilenceMs = 120_000;
 /**
- * How long to wait for the final message after the process has exited. A process that exited before connecting never sends one.
+ * How long to wait for a fetcher process's final message after the process has exited. The timeout is needed because a process
+ * that exited before connecting to the agent never sends that message.
  */
 const finalMessageTimeoutMs = 1000;
 /**
@@ -102,8 +103,8 @@ export class FetchProcesses {
   #listen(): void {
     if (this.#server.listening) return;
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
-    // Address the socket through a descriptor of the directory, because the directory's path may exceed the 107-character limit
-    // of a socket address.
+    // A socket address is limited to 107 characters, and the directory's path may be longer. Use the directory's short path in
+    // /proc/self/fd instead.
     this.#directoryFd ??= openSync(this.#directory, constants.O_RDONLY | constants.O_DIRECTORY);
     this.#server.listen(`/proc/self/fd/${this.#directoryFd}/agent`).unref();
   }

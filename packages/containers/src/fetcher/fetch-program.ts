@@ -1,9 +1,9 @@
 /**
- * The fetcher process. One runs for each task that has URIs, and one for each download into the cache, so that malicious servers
- * and archives cannot affect the agent. It loads its code with the agent's privileges, and drops them before it opens any URL,
- * path or archive.
+ * The fetcher process. Fetching runs outside the agent, so that malicious servers and archives cannot affect the agent. There is
+ * one process for each task that has URIs, and one for each download into the cache. The process starts with the agent's
+ * privileges in order to load its code, and drops them before it opens any URL, path or archive.
  *
- * Arguments: the agent's socket, and the id by which the agent knows this process.
+ * Arguments: the path of the agent's socket, and the id that the agent assigned to this process.
  */
 import { constants, openSync, writeSync } from "node:fs";
 import { connect, setDefaultAutoSelectFamilyAttemptTimeout } from "node:net";

@@ -76,7 +76,7 @@ export class Fetcher {
     try {
       this.#makeDirectory();
     } catch (error) {
-      if (!isOutOfSpace(error)) throw error; // The agent must be able to start on a full disk. Each download into the cache retries creating the directory.
+      if (!isOutOfSpace(error)) throw error; // Ignore a full disk, so that the agent can still start. Every download into the cache tries again to create the directory.
     }
     this.#processes = new FetchProcesses(runner, `${options.runtimeDir}/fetch-${ownerTag(options.owner)}`, log);
   }

@@ -1,7 +1,7 @@
 /**
- * An isolator separates, limits or measures one aspect of a container, under both containerizers. Each isolator has its own
- * directory next to this file, and a row in `table.ts` that maps --isolation names to it. An isolator changes a launch by
- * returning a part of the launch plan. All methods are optional.
+ * An isolator isolates, limits or measures one aspect of a container. Both containerizers (process and Docker) use isolators.
+ * Each isolator has its own directory next to this file, and a row in `table.ts` that lists its --isolation names. To affect a
+ * launch, an isolator returns a partial launch plan. All methods are optional.
  */
 import {
   type ContainerResources,
@@ -15,7 +15,7 @@ import { emptyPlan, extendPlan, type LaunchPlan, type Limits } from "../launch-p
 import type { SystemUser } from "../process/system-user.ts";
 import type { Sandbox } from "../sandbox/create-sandbox.ts";
 
-/** A container that is about to start. Its sandbox exists, and so does the cgroup of a process container. */
+/** A container that is about to start. Its sandbox already exists. For a process container, its cgroup exists too. */
 export interface PreparedContainer {
   readonly spec: ContainerSpec;
   readonly sandbox: Sandbox;
@@ -56,8 +56,8 @@ export interface Isolator {
    */
   limitation?(containerId: string): Limitation | undefined;
   /**
-   * Polled together with `limitation`. If the container was throttled, returns a notice that is sent to the framework and written
-   * to the sandbox. An isolator must return notices only rarely.
+   * Polled together with `limitation`. If the container was throttled, returns a notice, which is sent to the framework and
+   * written to the sandbox. The isolator itself must limit how often it returns a notice.
    */
   throttleNotice?(containerId: string): string | undefined;
   /** Returns this isolator's part of the container's statistics. */
@@ -65,8 +65,9 @@ export interface Isolator {
   /** Called when all processes of the container are gone. Also called for failed launches, and for ids that were never prepared. */
   release?(containerId: string): Promise<void> | void;
   /**
-   * Called instead of `prepare` and `started` for a container that survived an agent restart. Returns its limits, because an update may have
-   * been lost in the restart. Docker containers keep the limits that the engine has stored.
+   * Called instead of `prepare` and `started` for a container that survived an agent restart. Returns the container's limits so
+   * that they are applied again, in case the restart interrupted an update. Docker containers keep the limits that the engine has
+   * stored.
    */
   recover?(spec: ContainerSpec, container: RunningContainer): Promise<Limits | void> | Limits | void;
 }

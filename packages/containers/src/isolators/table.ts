@@ -19,8 +19,8 @@ export interface IsolatorOptions {
   /** Each containerizer has its own instance of every isolator. The default is "mesos". */
   readonly containerizer?: ContainerSpec["containerizer"];
   /**
-   * The cgroups of process containers. Undefined for Docker, if cgroups are unavailable, or if --isolation names no cgroup
-   * isolator.
+   * The cgroups of process containers. Undefined in three cases: the containerizer is Docker, cgroups are unavailable, or
+   * --isolation names no cgroup isolator.
    */
   readonly cgroups?: Cgroups | undefined;
   /** `--cgroups_hierarchy` */
@@ -89,7 +89,8 @@ const table: readonly Row[] = [
     controller: "pids",
     make: (options) => (canLimit(options) ? pidsIsolator(options.cgroups, options.pidsLimit, options.hierarchy) : undefined),
   },
-  // These names need no isolator, because their settings apply to every container that requests them. See `linux-args.ts`.
+  // These names are accepted but create no isolator. Capabilities and rlimits are always applied to any container that requests
+  // them. See `linux-args.ts`.
   { names: ["linux/capabilities", "posix/rlimits"], always: true, make: () => undefined },
   { names: diskNames, make: (options) => options.disk && (isDocker(options) ? dockerDiskIsolator : diskIsolator)(options.disk) },
   { names: ["posix/cpu", "posix/mem", "posix", "process"], always: true, make: ({ cgroups }) => processesIsolator(cgroups) },

@@ -1,8 +1,9 @@
 /**
- * The log writer: one process per agent that copies the output of all its containers into their sandboxes. It keeps running while the agent
- * is down, and exits with status 0 when it has neither an agent nor a running container. See docs/internals/adr/0015-one-log-writer-per-agent.md.
+ * The log writer: one process per agent that copies the output of all the agent's containers into their sandboxes. It keeps
+ * running while the agent is down. It exits with status 0 when no agent is connected and no container is running. See
+ * docs/internals/adr/0015-one-log-writer-per-agent.md.
  *
- * Argument: the job directory. The shell that starts this program holds a lock on it (writer-connection.ts).
+ * Argument: the job directory. The shell that starts this program holds a lock on that directory (writer-connection.ts).
  */
 import { openSync, rmSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
@@ -11,8 +12,8 @@ import { LogWriter } from "./log-writer.ts";
 import { heartbeatIntervalMs, maxMessageLength, socketName, type WriterMessage, type WriterRequest } from "./writer-protocol.ts";
 
 /**
- * The number of scans for which an idle writer keeps running. It waits for the first agent to connect, or for a launch that was
- * in progress when an agent died.
+ * How many scans an idle log writer waits before it exits, if work may still arrive. This is the case if no agent has connected
+ * yet, or if an agent died in the middle of a launch.
  */
 const graceScans = 3;
 /** The maximum number of warnings that are kept while no agent is connected. They are sent to the next agent that connects. */
@@ -26,8 +27,8 @@ let hasHadAgent = false;
 let hasReportedSocketError = false;
 let idleScans = 0;
 
-// The socket is addressed through a descriptor of the directory, because the directory's path may exceed the 107-byte limit of a
-// socket address.
+// A socket address is limited to 107 bytes, and the directory's path may be longer. Use the directory's short path in
+// /proc/self/fd instead.
 const socketPath = `/proc/self/fd/${openSync(directory, "r")}/${socketName}`;
 const server = createServer({ allowHalfOpen: true }, serve);
 // Without a socket the writer still copies output, so tasks do not block.
@@ -44,8 +45,9 @@ setInterval(() => {
 }, heartbeatIntervalMs);
 
 /**
- * Replaces the old socket file and starts listening. The file is deliberately left in place at exit. If the disk has run out of
- * inodes, removing it here frees the inode that the new socket needs.
+ * Replaces the old socket file and starts listening. The writer deliberately leaves its socket file behind when it exits, to keep
+ * an inode reserved. Removing the file here frees that inode, so the new socket can be created even if the disk has no other free
+ * inodes.
  */
 function listen(): void {
   rmSync(socketPath, { force: true });
@@ -58,8 +60,8 @@ function serve(agent: Socket): void {
   for (const message of unsentWarnings.splice(0)) warn(message);
   const onDisconnect = (): void => {
     if (!agents.delete(agent)) return;
-    // Scan before closing the socket, because the scan makes an idle writer exit. An agent that is shutting down waits for the
-    // socket to close, and therefore also waits for that exit.
+    // An agent that is shutting down waits for this socket to close. Scan first, because the scan makes the writer exit if it is
+    // idle. That way, an idle writer is gone by the time the agent stops waiting.
     scan();
     agent.destroy();
   };

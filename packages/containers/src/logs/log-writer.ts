@@ -17,7 +17,10 @@ interface OpenJob {
   readonly isDocker: boolean;
 }
 
-/** The maximum size of `#unreported`. Beyond it, dropped output is reported only in the agent's log. */
+/**
+ * The maximum number of entries in `#unreported`. If it is full, dropped output is reported only in the agent's log and not in
+ * the task's log file.
+ */
 const maxUnreportedFiles = 1000;
 const unlimited = { maxBytes: Number.POSITIVE_INFINITY, rotatedFiles: 0 };
 
@@ -26,11 +29,13 @@ export class LogWriter {
   readonly #warn: (message: string) => void;
   readonly #open = new Map<string, OpenJob>();
   /**
-   * The log files of finished jobs that still need a line about dropped output, because the disk was full. Each is mapped to its
-   * sandbox.
+   * Log files of finished jobs that lost output because the disk was full, and to which a line that reports the loss must still
+   * be written. The values are their sandbox directories.
    */
   readonly #unreported = new Map<RotatingFile, string>();
-  /** Containers whose job could not be opened. The warning is sent once, although every scan retries. */
+  /**
+   * Containers whose job could not be opened. Every scan retries them, and this set ensures that the warning is sent only once.
+   */
   readonly #failing = new Set<string>();
 
   constructor(directory: string, warn: (message: string) => void) {
@@ -50,7 +55,8 @@ export class LogWriter {
     const names = existsSync(this.#directory) ? readdirSync(this.#directory) : [];
     const active = new Set(names.map(parseJobName).flatMap((job) => (job && job.state !== "closed" ? [job.containerId] : [])));
     for (const [containerId, { source, files, isDocker }] of this.#open) {
-      // A missing job file means that the runtime directory was deleted. The next agent adopts the container with a new writer.
+      // If a Docker container's job file is missing, the runtime directory was deleted. Stop copying, because the next agent will
+      // start a new log writer for that container.
       if (isDocker && !active.has(containerId)) source.close();
       for (const stream of logStreams) files[stream].reportDropped();
     }

@@ -13,8 +13,8 @@ const buffer = Buffer.allocUnsafe(64 * 1024);
  */
 const maxFlushReads = 32;
 /**
- * If a write takes longer than this, because of a rotation or a slow disk, reading from that pipe pauses so that the other pipes
- * are served.
+ * The time limit for writing one chunk of a pipe's output. A write can take longer because of a log rotation or a slow disk.
+ * Reading from that pipe then pauses, so that the other pipes are served.
  */
 const maxTurnMs = 1;
 
@@ -45,7 +45,8 @@ function copyPipes(fds: Readonly<Record<LogStream, number>>, files: LogFiles): O
     drain();
     for (const stream of logStreams) sockets[stream].destroy();
   };
-  // Only stdout reliably reports EOF. The kernel reports none for a FIFO that had no writer when it was opened.
+  // Only stdout is watched for EOF. The stderr FIFO may have had no writer left when it was opened, and the kernel never reports
+  // EOF in that case.
   const ended = new Promise<void>((resolve) => sockets.stdout.once("close", () => resolve())).then(close);
   return { ready: Promise.resolve(), ended, flush: async () => drain(), close };
 }

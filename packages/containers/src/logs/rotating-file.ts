@@ -106,8 +106,8 @@ export class RotatingFile {
   }
 
   /**
-   * Returns how many of `bytes` go into the current file. The file is cut at the end of a line, unless that would leave it less
-   * than half full.
+   * Returns how much of `bytes` to write to the current file before rotating it. The split is made at the end of a line, unless
+   * that would leave the file less than half full.
    */
   #fittingBytes(bytes: Buffer, fd: number, size: number): number {
     const { maxBytes } = this.#limits;
@@ -131,7 +131,8 @@ export class RotatingFile {
     const found = lstatSync(path, { throwIfNoEntry: false });
     const position = found?.isFile() ? index.findIndex(({ inode }) => inode === found.ino) : -1;
     if (found && position === 1) {
-      // The last rotation was interrupted after it wrote the index. Repeating it moves only the files that have not moved yet.
+      // The last rotation was interrupted after it wrote the index, so run it again. This is safe, because it moves only the
+      // files that have not been moved yet.
       this.#index = index.slice(1);
       return this.#rotate(directory, found.size);
     }
@@ -140,15 +141,15 @@ export class RotatingFile {
       this.#index = position === 0 ? index : [{ inode: fstatSync(fd).ino, offset: 0 }];
       return (this.#fd = fd);
     }
-    // The file is missing or unsafe, so start a new one. If the old file's size is unknown, assume the maximum size. The new file
-    // then starts after any offset that a reader can have reached.
+    // The file is missing or unsafe to write to, so start a new one. If the old file's size is unknown, assume the maximum size.
+    // This ensures that the new file's start offset in the stream is not below any offset that a reader has already reached.
     this.#index = index;
     return this.#rotate(directory, found && position === 0 ? found.size : this.#limits.maxBytes);
   }
 
   /**
-   * Starts a new current file and returns its descriptor. In the index, the new file starts `size` bytes after the start of the
-   * previous file.
+   * Starts a new current file and returns its descriptor.
+   * @param size the size of the previous file, from which the new file's start offset in the index is computed
    */
   #rotate(directory: string, size: number): number {
     const { rotatedFiles } = this.#limits;
@@ -231,7 +232,10 @@ function endsWithNewline(fd: number, size: number): boolean {
   return readSync(fd, last, 0, 1, size - 1) === 1 && last[0] === newline;
 }
 
-/** A hard link keeps the old name valid until the new file replaces it, so readers never find `stdout` missing. */
+/**
+ * Gives a log file its rotated name, with a hard link if possible. Unlike a rename, a link keeps the old name valid until the new
+ * file replaces it, so readers never find `stdout` missing.
+ */
 function linkOrRename(from: string, to: string): void {
   try {
     linkSync(from, to);

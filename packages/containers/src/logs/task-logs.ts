@@ -30,7 +30,7 @@ export class TaskLogs {
   readonly #log: (message: string) => void;
   readonly #writer: WriterConnection;
   readonly #spares: SpareFifos;
-  /** Containers that have a job file. Requests about other containers do nothing, and do not start a writer. */
+  /** The containers that have a job file. A request for any other container is ignored, and does not start the log writer. */
   readonly #jobs: Set<string>;
 
   constructor(

@@ -32,9 +32,9 @@ export interface WriterConnectionOptions {
 const program = fileURLToPath(programBeside(import.meta.url, "log-writer-program"));
 
 /**
- * A shell script that restarts the writer after a crash, even while the agent is down. It takes a lock, which the Node process
- * inherits, so that each directory has only one writer. SIGPIPE is ignored because stderr is a pipe to an agent that may have
- * exited.
+ * A shell script that restarts the log writer after a crash, even while the agent is down. The script locks the job directory, so
+ * that each directory has only one writer. The Node process inherits that lock. SIGPIPE is ignored, because stderr is a pipe to
+ * the agent, which may have exited.
  */
 const restartLoop = `directory=$1 node=$2 program=$3
 shift 3
@@ -49,8 +49,8 @@ done`;
 
 const connectRetryMs = 20;
 /**
- * The number of failed connection attempts after which the writer is started again. The previous start may have had no effect,
- * because an exiting writer still held the lock.
+ * The number of failed connection attempts after which the agent tries again to start the log writer. The first start can have no
+ * effect if an old writer was still exiting and held the lock.
  */
 const attemptsPerStart = 50;
 /** Requests fail after this many missed heartbeats, so that a hung writer cannot delay status updates forever. */
@@ -149,7 +149,10 @@ export class WriterConnection {
     this.#pending.delete(message.requestId);
   }
 
-  /** Counts intervals instead of elapsed time, so that suspending the agent does not cause a timeout. */
+  /**
+   * The timeout counts missed heartbeat intervals instead of elapsed time, so that it does not expire just because the agent was
+   * suspended.
+   */
   #onMissedHeartbeat(): void {
     if (!this.#socket && !this.#connecting) return;
     if (++this.#missedHeartbeats !== maxMissedHeartbeats) return;
@@ -195,7 +198,10 @@ function reserveSocketInode(directory: string): void {
   }
 }
 
-/** Connects through a descriptor of the directory, because a socket address has at most 107 bytes. */
+/**
+ * Connects to the socket in `directory`. Uses the directory's short path in /proc/self/fd, because a socket address is limited to
+ * 107 bytes.
+ */
 async function connectIn(directory: string): Promise<Socket> {
   const fd = openSync(directory, "r");
   try {

@@ -1,7 +1,7 @@
 /**
- * Manages what operators and executors launch through the agent API: containers nested in task containers, standalone containers,
- * and sessions. Only this class tracks them. They are stopped when their parent container exits. Sessions also end when the agent
- * exits.
+ * Manages the containers and sessions that operators and executors launch through the agent API. These containers are either
+ * standalone or nested in a task's container. No other part of the agent tracks them. Nested containers and sessions are stopped
+ * when their parent container exits. Sessions also end when the agent exits.
  */
 import { rm } from "node:fs/promises";
 import { constants } from "node:os";
@@ -52,8 +52,8 @@ export const maxSessions = 100;
 const maxExited = 1000;
 
 /**
- * The number of chunks (up to 64 KiB each) buffered for a watcher. A slower watcher is disconnected, so that it cannot block the
- * session.
+ * The maximum number of output chunks (up to 64 KiB each) that are buffered for a client that watches a session. A client that
+ * falls further behind is disconnected, so that it cannot block the session.
  */
 const maxWatcherChunks = 64;
 
@@ -124,7 +124,10 @@ export class NestedContainers {
     return this.running().flatMap(({ parent, spec }) => (parent === undefined && spec ? [spec.sandboxDir] : []));
   }
 
-  /** A standalone container may reuse the id and the sandbox of one that has exited, because operators choose meaningful ids. */
+  /**
+   * Launches a nested or standalone container. A standalone container may reuse the id and the sandbox of an exited container,
+   * because operators choose these ids themselves and may want to keep them.
+   */
   async launch(spec: ContainerSpec): Promise<Result<undefined, NestingError>> {
     const { containerId } = spec;
     const former = this.#entries.get(containerId);
@@ -230,8 +233,8 @@ export class NestedContainers {
   }
 
   /**
-   * Waits for any of the agent's containers to exit.
-   * @param isKnown whether the agent runs the container for a task
+   * Waits for a container to exit. Works for any container on this agent, including task containers.
+   * @param isKnown true if the container is one of the agent's task containers
    * @returns undefined if the container is unknown, or if `signal` aborts first
    */
   async wait(containerId: string, isKnown: boolean, signal: AbortSignal): Promise<Termination | undefined> {
@@ -273,8 +276,8 @@ export class NestedContainers {
 
   /**
    * Removes a container's sandbox and record. Returns false if the container is still running.
-   * @param standaloneDir the sandbox of a standalone container. It is kept until it is explicitly removed, even after the exit
-   * has been forgotten.
+   * @param standaloneDir the sandbox path, if the container is standalone. It is needed because the sandbox stays on disk until
+   * it is removed here, even if the container's record has already been dropped.
    */
   async remove(containerId: string, standaloneDir: string | undefined): Promise<boolean> {
     const entry = this.#entries.get(containerId);

@@ -18,8 +18,8 @@ export interface NestedRecord {
 }
 
 /**
- * The placeholder for a limit of Infinity, which JSON cannot represent. It contains a NUL, so it cannot collide with a string in
- * a spec.
+ * The placeholder for a limit of Infinity, which JSON cannot represent. It contains a NUL character, so that it cannot be
+ * confused with a real string in a container spec.
  */
 const infinityText = "\u0000Infinity";
 

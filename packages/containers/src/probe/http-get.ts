@@ -60,7 +60,8 @@ export async function httpGet(url: URL, signal: AbortSignal, { keepBytes, readTo
       if (bytes >= keepBytes && !readToEnd) break; // Leaving the loop closes the connection.
       if (bytes > fullSpeedBytes) await sleep(1);
     }
-    // A body without a length ends when its connection closes. Without this check, an aborted body could look complete.
+    // A body without a Content-Length ends when its connection closes, and an abort also closes the connection. Without this
+    // check, an aborted body could look complete.
     signal.throwIfAborted();
   } catch (error) {
     throw new BodyError(status, error);

@@ -14,8 +14,8 @@ import type { ProcessContainer } from "./process-container.ts";
 import type { ScriptRunner } from "./script-runner.ts";
 
 /**
- * Returns the context for running a check or a session in a container. The command gets the container's privileges and
- * namespaces, counts against its limits, and is killed with it.
+ * Returns the context for running a check or a session in a container. The command runs with the container's privileges and
+ * namespaces, and counts against the container's limits. It is killed when the container is killed.
  */
 export function contextIn(container: ProcessContainer, runner: ScriptRunner, cgroups: Cgroups | undefined): ProcessContext {
   const { containerId, user, readOnly, linux, plan, pid } = container;

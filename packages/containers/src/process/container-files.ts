@@ -1,8 +1,9 @@
 /**
  * The runtime directory of process containers. `<runtime dir>/containers/<container id>/` contains `owner`, `launch.<n>` (the
- * script of launch n) and `record.<n>` (its outcome, see record.ts). A script starts its command only if it can create its
- * record, which is called claiming the launch. The agent can therefore prevent any further start by creating the missing record
- * of every script itself.
+ * script of launch n) and `record.<n>` (its outcome, see record.ts).
+ *
+ * A script starts its command only if it succeeds in creating its record file. This is called claiming the launch. To prevent a
+ * script from starting its command, the agent creates the record file first.
  */
 import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, unlinkSync, writeFileSync } from "node:fs";
 import { rm, rmdir } from "node:fs/promises";
@@ -53,8 +54,8 @@ export class ContainerFiles {
   }
 
   /**
-   * Returns false if the host has rebooted since the container was created. In that case, the pids in the container's records
-   * refer to other processes, and the shutdown may have killed the task.
+   * Returns false if the host has rebooted since the container was created. In that case, the container's records cannot be
+   * trusted: their pids now belong to other processes, and the task may have been killed by the shutdown.
    */
   isOfThisBoot(containerId: string): boolean {
     return (this.#originOf(containerId).boot ?? this.#bootId) === this.#bootId;
@@ -151,8 +152,8 @@ export class ContainerFiles {
   }
 
   /**
-   * Removes the container's files synchronously, and its directory on another thread. ext4 blocks rmdir during a journal commit,
-   * so a synchronous rmdir would stall an agent that runs many short tasks for a third of the time.
+   * Removes the container's files synchronously, and its directory on another thread. ext4 blocks rmdir during a journal commit.
+   * With a synchronous rmdir, an agent that runs many short tasks would be blocked about a third of the time.
    */
   async remove(containerId: string): Promise<void> {
     const directory = this.directory(containerId);

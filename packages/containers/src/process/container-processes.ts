@@ -26,8 +26,8 @@ function sharedTable(): Promise<readonly ProcessEntry[]> {
 }
 
 /**
- * Signals the command that one of our `/bin/sh` processes, such as a container's supervisor, has started. If the command has a
- * terminal, it is a descendant of the `script` program.
+ * Sends a signal to a command. `pid` is the agent's `/bin/sh` process that started the command, such as a container's supervisor.
+ * If the command has a terminal, the `script` program sits between that shell and the command.
  * @returns an error message if the signal could not be delivered
  */
 export async function signalCommand(
@@ -53,8 +53,8 @@ export async function membersOf(container: ContainerIdentity, cgroups: Cgroups |
   const inCgroup = cgroups?.pids(container.containerId);
   if (inCgroup) return inCgroup.filter((pid) => pid !== container.pid);
   if (container.pid <= 0) return []; // Session 0 contains the kernel threads.
-  // The kernel does not reuse a pid while a session with that id has members. If an unrelated process has the supervisor's pid,
-  // all members have therefore exited.
+  // The supervisor's pid is also the id of the container's session, and the kernel does not reuse a pid while a session with that
+  // id has processes. If an unrelated process now has this pid, all of the container's processes must have exited.
   const leader = readProcess(container.pid);
   if (leader && leader.state !== "Z" && !isSupervisor(container)) return [];
   const table = await sharedTable();
@@ -62,9 +62,9 @@ export async function membersOf(container: ContainerIdentity, cgroups: Cgroups |
 }
 
 /**
- * Whether a supervisor's session may still contain processes of its container, after the supervisor exited at `endedSec` while no
- * agent was watching. This is the case only if a member of the session started before that exit. Otherwise, the session id has
- * been reused.
+ * Whether a container may still have processes in its supervisor's session. Used if the supervisor exited (at `endedSec`) while
+ * the agent was down. If every process in the session started after that exit, the session id has been reused, and the processes
+ * do not belong to the container.
  */
 export async function mayHaveSession(pid: number, endedSec: number): Promise<boolean> {
   return (await sharedTable()).some((entry) => entry.session === pid && entry.startSec <= endedSec);
@@ -85,14 +85,15 @@ export async function signalMembers(
 ): Promise<void> {
   if (signal === "SIGKILL") return killMembers(container, cgroups);
   for (const pid of await membersOf(container, cgroups))
-    // Do not signal the `script` program, which would kill the command two seconds later regardless of the task's grace period.
+    // Do not signal the `script` program, which provides the terminal. It would kill the command two seconds later, regardless of
+    // the task's grace period.
     if (!container.hasTerminal || !holdsTerminal(pid)) signalProcess(pid, signal);
 }
 
 /**
- * Sends SIGKILL until no process is left. The first rounds are enough for ordinary process trees. Later rounds freeze the cgroup,
- * to stop a process that forks faster than it can be killed. Returns after a few seconds regardless, because a process in
- * uninterruptible sleep dies only when the kernel allows it.
+ * Sends SIGKILL to the container's processes in rounds, until none is left. The first rounds are enough for ordinary process
+ * trees. Later rounds also freeze the cgroup, to stop processes that fork faster than they can be killed. Returns after a few
+ * seconds even if processes remain, because a process in uninterruptible sleep cannot be killed.
  */
 export async function killMembers(container: ContainerIdentity, cgroups: Cgroups | undefined): Promise<void> {
   for (let round = 0; round < 12; round++) {

@@ -1,6 +1,7 @@
 /**
- * The FIFO through which supervisors and tools report events. Both sides open it read-write, so opening never blocks. Events
- * written while no agent is running are lost, which is safe because the record on disk is written first.
+ * The FIFO through which supervisors and tools report events to the agent. Both sides open it read-write, so opening never
+ * blocks. Events are lost while no agent is running. This is safe, because a supervisor writes its record to disk before it sends
+ * an event.
  */
 import { execFileSync } from "node:child_process";
 import { constants, lstatSync, openSync, rmSync } from "node:fs";

@@ -10,9 +10,9 @@ const stringOverheadBytes = 9;
 const reservedBytes = 4096;
 
 /**
- * Returns an error message if the command and its variables exceed the limits.
- * @param carrierBytes the length of the temporary name that each variable has while the user is being switched, or 0 if there is
- * no switch
+ * Returns an error message if the command and its environment variables exceed the limits.
+ * @param carrierBytes the length of a temporary variable name. When a command runs as another user, its variables are passed
+ * under such names (see launch-script.ts). Pass 0 if the user is not switched.
  */
 export function execLimitProblem(
   args: readonly string[],

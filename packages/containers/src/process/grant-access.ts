@@ -16,7 +16,8 @@ export async function grantAccess(
   const groups = user && needsParentGroup(spec, user) ? [shareDirectory(parentSandbox(sandboxDir), 0o050)] : [];
   const made = await makeSharedVolumes(sandboxDir, volumes, user);
   if (!made.ok) return made;
-  // A pod's parent container runs no command. Its volumes are handed to the pod's containers instead.
+  // A pod's parent container runs no command, so it does not take ownership of its volumes. The containers nested in it do that
+  // instead.
   const isOwner = command.kind !== "none" && process.getuid?.() === 0;
   const owned = await (isOwner ? ownVolumes(volumes, user ?? { uid: 0, gid: 0 }, signal) : closeVolumes(volumes));
   if (!owned.ok) return owned;
@@ -37,8 +38,9 @@ export function withGrantedGroups(spec: ContainerSpec, user: SystemUser): System
 }
 
 /**
- * Whether the user needs a supplementary group to enter the parent's sandbox, because another user owns it. A container that was
- * launched through the agent API gets that group only if it has a shared volume there.
+ * Whether the user needs a supplementary group to enter the parent container's sandbox. This is the case if another user owns
+ * that sandbox. As an exception, a container that was launched through the agent API gets the group only if it uses a shared
+ * volume in that sandbox.
  */
 function needsParentGroup({ parent, taskId, containerId, volumes, sandboxDir }: ContainerSpec, user: SystemUser): boolean {
   if (parent === undefined || (taskId === containerId && !volumes.some(({ isShared }) => isShared))) return false;

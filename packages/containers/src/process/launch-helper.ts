@@ -1,8 +1,8 @@
 /**
  * The launch helper, which starts supervisors. `spawn()` blocks Node for a time proportional to its heap size (131 ms at 1.6 GB).
- * The agent therefore spawns one `/bin/sh` early, while its heap is small, and sends it a script path for every launch. The
- * helper is a shell instead of a second Node process because a shell forks in a fraction of a millisecond and needs 1 MB instead
- * of 40.
+ * The agent therefore spawns one `/bin/sh` early, while the heap is small, and sends that shell a script path for every launch. A
+ * shell is cheaper than a second Node process: it forks in a fraction of a millisecond, and needs 1 MB of memory instead of 40
+ * MB.
  *
  * The helper exits when its stdin closes, which happens when the agent exits. If the helper dies, it is restarted and `onLost` is
  * called, because the old helper may not have read all the launches that were sent to it.
@@ -24,7 +24,8 @@ const reasons: Readonly<Record<number, string>> = {
 };
 
 /**
- * The restart backoff doubles while helpers keep dying soon after they start. This limits the cost on a host that cannot fork.
+ * The initial delay before the helper is restarted. The delay doubles each time a helper dies soon after starting, which limits
+ * the cost of retries on a host that cannot fork.
  */
 const firstRestartMs = 50;
 const maxRestartMs = 5000;

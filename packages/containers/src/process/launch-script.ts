@@ -1,10 +1,11 @@
 /**
- * Generates the script that a container's supervisor runs. A supervisor is a small `/bin/sh` in its own session. It claims the
- * launch, joins the cgroups, starts the command and records its exit status, all without the agent, which may have died by then.
+ * Generates the script that a container's supervisor runs. A supervisor is a small `/bin/sh` process in its own session. It
+ * claims the launch by creating the record file, joins the cgroups, starts the command and records its exit status. None of this
+ * depends on the agent, which may have died in the meantime.
  *
- * Everything that it writes goes to one record file (see record.ts). The file's disk block is allocated by the claim, so a full
- * disk cannot lose an exit status. After writing the record, the supervisor notifies the agent through a FIFO opened read-write,
- * which never blocks or fails when there is no reader.
+ * The supervisor writes only to the record file (see record.ts). The first write allocates the file's disk block, so the exit
+ * status can be recorded even if the disk fills up later. The supervisor then notifies the agent through a FIFO. It opens the
+ * FIFO read-write, so that it neither blocks nor fails if there is no reader.
  */
 import { defaultPath, type Environment, type LinuxSettings, type RunnableCommand, type WithSecrets } from "@mesolite/base";
 import type { LogPipes } from "../logs/writer-protocol.ts";
@@ -65,8 +66,8 @@ export function launchScript(script: LaunchScript): string {
   const fail = (what: string): string => `echo failed ${what} >> ${record}; echo "failed ${id}" 1<> ${pipe}; exit 1`;
   const pipes = script.logPipes && pipeLines(script.logPipes);
   const claim = [
-    // With noclobber, the redirection uses O_EXCL. Either this shell or a recovering agent creates the record first, and thereby
-    // claims the launch.
+    // With noclobber (`set -C`), the redirection fails if the record file exists. Both this shell and a recovering agent may try
+    // to create the file, and the one that succeeds has claimed the launch.
     "set -C",
     `echo "pid $$" > ${record} || exit 0`,
     "set +C",
@@ -87,8 +88,8 @@ export function launchScript(script: LaunchScript): string {
     ...(typed === undefined ? [] : [`[ -p ${typed} ] || mkfifo -m 600 ${typed}`, `exec 0<> ${typed}`]),
     "(",
     ...(pipes?.redirect ?? []),
-    // The child process reports "started" itself, because it is only safe to signal it from this point on. Before that, it may
-    // still have the supervisor's signal handlers.
+    // The agent may signal the command as soon as it receives "started". The child process therefore sends that event itself,
+    // just before the exec. Any earlier, it might still have the supervisor's signal handlers.
     commandText({ ...script, keepsInput: typed !== undefined }, `echo "started ${id} $$" 1<> ${pipe}`),
     ")",
     "status=$?",
@@ -136,11 +137,12 @@ function textAsAgent(text: CommandText, last: string | undefined): string {
 }
 
 /**
- * Returns shell code that runs the command as another user. Until setpriv has switched users, the shell has the agent's
- * privileges. The shell therefore opens nothing in the sandbox, where the user may have placed a symlink. It also passes the
- * task's variables under temporary names, because setpriv itself would honor variables such as LD_PRELOAD. Only the names are
- * passed as arguments, because any user can read arguments. Each name is a separate argument, because one argument is limited to
- * 128 KiB.
+ * Returns shell code that runs the command as another user. The shell has the agent's privileges until setpriv has switched
+ * users, which requires two precautions. First, the shell opens no file in the sandbox, where the user may have placed a symlink.
+ * Second, the task's variables are exported under temporary names, so that variables such as LD_PRELOAD cannot affect setpriv.
+ *
+ * The real names are passed as arguments, but the values are not, because any user can read a process's arguments. Each name is a
+ * separate argument, because one argument is limited to 128 KiB.
  */
 function textAsUser(text: CommandText, user: SystemUser, last: string | undefined): string {
   const names = exportedNames(text);
@@ -172,7 +174,8 @@ function exportedNames(text: CommandText): readonly string[] {
 }
 
 function isExported(name: string, { secretVariables }: WithSecrets): boolean {
-  // A secret is exported even if bash would overwrite the variable, because passing it to `env` would expose it as an argument.
+  // Variables that bash would overwrite are normally passed as arguments to `env`. Secrets are exported anyway, because any user
+  // can read a process's arguments.
   return isPlainName(name) && (!bashNames.has(name) || secretVariables?.includes(name) === true);
 }
 
@@ -191,8 +194,8 @@ function envArgs(names: readonly string[], environment: Environment): readonly s
 }
 
 /**
- * Returns an unquoted `env` prefix for a command that is started through a second shell. The prefix restores the variables that
- * this shell changes.
+ * Returns the `env` arguments (unquoted) to put in front of a command that is started through a second shell. They restore the
+ * variables that the second shell changes.
  */
 export function restoreEnvArgs(text: Pick<CommandText, "environment" | "secretVariables">): readonly string[] {
   const names = Object.keys(text.environment).filter((name) => isShellName(name) && !isExported(name, text));

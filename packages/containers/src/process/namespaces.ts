@@ -1,7 +1,7 @@
 /**
- * How a container's view of the host differs from that of other processes: directories that are bind-mounted read-only onto
- * themselves, and private shared memory. This requires a mount namespace. All paths and symlinks still resolve as they do on the
- * host.
+ * Describes how a container's view of the host differs from that of other processes. Some directories can be read-only
+ * (bind-mounted onto themselves), and shared memory can be private. Both require a mount namespace. All paths and symlinks still
+ * resolve as they do on the host.
  */
 import type { ContainerVolume, LinuxSettings } from "@mesolite/base";
 import { type BindMount, type NamespaceType, namespaceTypes } from "../launch-plan.ts";
@@ -19,8 +19,8 @@ export interface CommandView {
 const none: readonly string[] = [];
 
 /**
- * Returns the directories to mount read-only. Only persistent volumes qualify. If a task specifies a host path itself, it could
- * swap the target of that path while it is being mounted.
+ * Returns the directories to mount read-only. Only persistent volumes qualify. A host path that the task specifies is unsafe to
+ * mount, because the task could change what the path points to during the mount.
  */
 export function readOnlyDirectories(volumes: readonly ContainerVolume[]): readonly string[] {
   const found = volumes.flatMap(({ hostPath, isPersistent, readOnly }) =>
@@ -31,8 +31,9 @@ export function readOnlyDirectories(volumes: readonly ContainerVolume[]): readon
 
 /**
  * Returns script lines that run `before`, and then re-execute the script in the container's namespaces under the same pid.
- * @param failed shell code to run if the host does not permit this. It must exit the shell.
- * @param holder a process that is already in those namespaces, so that they can be joined
+ * @param failed shell code to run if the host does not permit the namespaces. It must exit the shell.
+ * @param holder the pid of a process that is already in the container's namespaces. If given, the script joins that process's
+ * namespaces.
  */
 export function inNamespaces(
   { readOnly, ipc, plan }: CommandView,

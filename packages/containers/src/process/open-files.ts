@@ -32,9 +32,9 @@ export function originalOpenFiles(env: NodeJS.ProcessEnv = process.env): string 
 }
 
 /**
- * Infers the original soft limit from the limits of a process and its ancestors, nearest first. An unchanged hard limit suggests
- * that no limits were set explicitly between two processes. Among those ancestors, the lowest soft limit is therefore the value
- * from before a Node process (such as npm) raised it.
+ * Infers the original soft limit, before any Node process (such as npm) raised it. `limits` lists the limits of this process and
+ * its ancestors, nearest first. The search stops at the first ancestor with a different hard limit, because that suggests that
+ * the limits were set explicitly at that point. The lowest soft limit found before that ancestor is taken as the original.
  */
 export function inheritedSoft(limits: readonly Limits[]): number | undefined {
   const [own] = limits;

@@ -25,8 +25,8 @@ export interface ProcessContainer {
   /** The nested containers, including those that have exited. */
   nested: Set<ProcessContainer> | undefined;
   /**
-   * For a container without a command, the signal that it was killed with. The container exits when its last nested container
-   * exits.
+   * The signal that was sent to kill the container. Set only for a container without a command, which then exits as soon as its
+   * last nested container has exited.
    */
   killedWith: ContainerSignal | undefined;
   /** The supervisor's pid. It is 0 during the launch, and for a held container. */

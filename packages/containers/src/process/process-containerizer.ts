@@ -1,6 +1,6 @@
 /**
- * Runs tasks as host processes, with or without cgroups, like the "mesos" containerizer of Mesos. Each running command costs one
- * extra small shell (launch-script.ts), and keeps running if the agent or the launch helper exits.
+ * Runs tasks as host processes, with or without cgroups, like the "mesos" containerizer of Mesos. Each command runs under a small
+ * supervisor shell (launch-script.ts), and keeps running if the agent or the launch helper exits.
  */
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { availableParallelism, constants } from "node:os";
@@ -76,7 +76,8 @@ export class ProcessContainerizer implements Containerizer {
   readonly #monitor: ContainerMonitor;
 
   /**
-   * @param launching shared with other containerizers. Its owner closes it after closing this containerizer.
+   * @param launching the launch services, which are shared with other containerizers. The caller must close them after closing
+   * this containerizer.
    * @throws if the runtime directory is not writable
    */
   constructor(options: ProcessContainerizerOptions, launching: Launching) {
@@ -148,8 +149,8 @@ export class ProcessContainerizer implements Containerizer {
   }
 
   /**
-   * Whether a container id is already in use on this host. Random ids never collide, but API clients choose their own ids, and
-   * agents may share a runtime directory or cgroups.
+   * Whether a container id is already in use on this host. Generated ids are random and never collide, but API clients can choose
+   * their own ids. The id may also be in use by another agent that shares this runtime directory or these cgroups.
    */
   #isTaken(containerId: string): boolean {
     return this.#files.exists(containerId) || this.#options.cgroups?.exists(containerId) === true;
@@ -304,8 +305,8 @@ export class ProcessContainerizer implements Containerizer {
     const exit: Exit = record?.kind === "ended" ? record.exit : { kind: "unknown" };
     await killMembers(container, this.#options.cgroups);
     await this.#dependencies.logs.remove(containerId);
-    // Kill the supervisor if it is still running. The log job is gone, so it could wait forever for the log writer to open its
-    // FIFO.
+    // Kill the supervisor if it is still running. Before it exits, a supervisor waits for the log writer to open its FIFO. The
+    // log job has been removed, so it could wait forever.
     if (isSupervisor(container)) signalProcess(container.pid, "SIGKILL");
     await this.#sessions.close(containerId);
     const limitation = container.limitation ?? this.#monitor.limitationOf(container);

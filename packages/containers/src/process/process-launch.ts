@@ -32,8 +32,8 @@ export interface LaunchDependencies {
   readonly switchUser: boolean;
   readonly outlivingCgroups: readonly string[];
   /**
-   * Limits the concurrency of all launch steps except fetching, so that the first of a thousand tasks does not wait for the last
-   * one's sandbox.
+   * Limits how many launches run concurrently, excluding their fetch step. Without the limit, the first of a thousand tasks would
+   * not start until the sandboxes of all the others had been created.
    */
   readonly limitConcurrency: LimitFunction;
 }
@@ -41,8 +41,8 @@ export interface LaunchDependencies {
 const killedBefore = "the container was killed before it started";
 
 /**
- * If the launch helper starts no script for this long, it is assumed to be stuck, for example on a host that cannot fork. Time
- * spent waiting behind other launches does not count toward the timeout.
+ * The timeout after which the launch helper is assumed to be stuck, for example on a host that cannot fork. It expires only if
+ * the helper starts no script at all for this long, so a launch does not time out merely because it is queued behind others.
  */
 const helperTimeoutMs = 60_000;
 
@@ -221,9 +221,9 @@ async function outcomeOf(
 const pollIntervalMs = 1000;
 
 /**
- * Detects a supervisor that was killed after claiming the launch, and therefore never reports. This waits for two polls, because
- * the supervisor's last message may still be in transit, and then kills any processes that the supervisor started. After `stop`
- * is called, the `lost` promise no longer resolves.
+ * Detects a supervisor that was killed after it claimed the launch, and that will therefore never report to the agent. The
+ * supervisor must be missing in two consecutive polls, because its last message may still be in transit. Any processes that it
+ * started are then killed, and `lost` resolves. Calling `stop` ends the polling.
  */
 function watchSupervisor(
   { containerId, launch }: ProcessContainer,

@@ -12,16 +12,16 @@ export type Found = {
 };
 
 /**
- * Determines a container's state after an agent restart. Launches that have not started are blocked first, so that the result
- * cannot become stale.
+ * Determines a container's state after an agent restart. Any pending launch is first prevented from starting, so that the state
+ * cannot change after it has been read.
  */
 export async function findContainer(
   spec: Pick<ContainerSpec, "containerId" | "sandboxDir">,
   files: ContainerFiles,
 ): Promise<Found> {
   const { containerId } = spec;
-  // The runtime directory is created before the sandbox. If only the sandbox exists, the runtime state was lost and the container
-  // may have run.
+  // A launch creates the container's runtime directory before its sandbox. A sandbox without a runtime directory therefore means
+  // that the runtime state was lost, and the container may have run.
   if (!files.exists(containerId)) return { recovered: { kind: existsSync(spec.sandboxDir) ? "gone" : "neverStarted" } };
   if (!files.isOfThisBoot(containerId)) return { recovered: { kind: "gone" } };
   for (const launch of files.launches(containerId)) {

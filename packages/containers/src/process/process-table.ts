@@ -1,6 +1,6 @@
 /**
- * Finds a container's processes in /proc: those in its supervisor's session, and their descendants. A process that left the
- * session *and* lost its parent is missed. Only cgroups can find it.
+ * Finds a container's processes in /proc: the processes in its supervisor's session, and their descendants. This misses a process
+ * that has both left the session and lost its parent. Such a process can be found only with cgroups.
  */
 import { readFileSync, readdirSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";

@@ -30,7 +30,7 @@ export async function release(
  */
 export async function killProcesses(container: ContainerIdentity, cgroups: Cgroups | undefined): Promise<void> {
   await killMembers(container, cgroups);
-  // Wait at most ten seconds, because a supervisor in uninterruptible sleep dies only when the kernel allows it.
+  // Wait at most ten seconds, because a supervisor in uninterruptible sleep cannot be killed.
   for (let waitedMs = 0; waitedMs < 10_000 && isSupervisor(container); waitedMs += 5) {
     if (waitedMs >= 500) signalProcess(container.pid, "SIGKILL");
     await sleep(5);

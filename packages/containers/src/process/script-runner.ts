@@ -1,7 +1,7 @@
 /**
  * Runs shell scripts in their own sessions through the launch helper, and receives their events through the event pipe. There are
- * two kinds of script. Supervisors outlive the agent and write a record to disk. Tools, such as a fetch or one health check, do
- * neither.
+ * two kinds of script. A supervisor runs a container's command, outlives the agent, and writes a record to disk. A tool runs a
+ * short job, such as a fetch or one health check. It does not outlive the agent and writes no record.
  *
  * Every script first creates a claim file with O_EXCL, so it runs at most once. It is therefore safe to resubmit a script to a
  * new helper after the old helper has died.
@@ -58,7 +58,10 @@ interface RunningTool {
 
 /** How much output to keep from a tool without log files. Enough for the last few lines. */
 const keptOutputBytes = 4096;
-/** How long to wait for a tool's output after it has exited. A process that it left behind may keep the pipe open forever. */
+/**
+ * How long to wait for a tool's remaining output after the tool has exited. A child process that it left behind may keep the pipe
+ * open forever.
+ */
 const outputTimeoutMs = 500;
 
 /** The delay before retrying a failed attempt to kill a tool. */
@@ -269,8 +272,8 @@ function toolScript(tool: Tool, id: string, file: string, pipe: string): string 
     ")",
     `echo "toolEnded ${id} $?" 1<> ${shellQuote(pipe)}`,
   ];
-  // The left side of the pipeline reports the exit, because the right side waits for any leftover process that keeps the output
-  // open.
+  // The exit is reported from the left side of the pipeline. The right side (`tail`) may finish much later, because it waits
+  // until every leftover process has closed the output.
   const runAndKeep = [
     "{",
     outlive, // Each side of the pipeline is a separate shell, and needs its own trap.

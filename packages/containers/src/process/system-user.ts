@@ -30,16 +30,16 @@ export async function taskUser(name: string | undefined, switchUser: boolean): P
 }
 
 /**
- * Returns the user that owns the sandbox of a Docker container and fetches its URIs. The group in `uid:gid` applies only inside
- * the container.
+ * Returns the host user that owns the sandbox of a Docker container and fetches its URIs. If `name` has the form `uid:gid`, the
+ * group is ignored here, because it applies only inside the container.
  */
 export function sandboxUser(name: string | undefined, switchUser: boolean): Promise<Result<SystemUser | undefined>> {
   return taskUser(name?.replace(/^(\d+):\d+$/, "$1"), switchUser);
 }
 
 /**
- * Returns the user to pass to the Docker Engine. A name is resolved on the host, because an image could map it to any id.
- * Numbers, and names unknown to the host, are returned unchanged.
+ * Returns the user to pass to the Docker Engine. A user name is resolved to ids on the host, because an image could map the name
+ * to any id. Numeric ids and names that the host does not know are returned unchanged.
  */
 export async function engineUser(name: string | undefined): Promise<string | undefined> {
   if (name === undefined || numericUser.test(name)) return name;

@@ -1,7 +1,7 @@
 /**
- * Lets containers of different users share a directory that is closed to all other users. The directory gets its own group id,
- * and the containers get that id as a supplementary group. The id is stored only as the directory's group, so it survives agent
- * restarts.
+ * Lets containers that run as different users share a directory, while all other users are kept out. The directory is assigned a
+ * unique group id, called its access group, and each container gets that id as a supplementary group. The id is stored nowhere
+ * except in the directory's ownership, which survives agent restarts.
  */
 import { randomInt } from "node:crypto";
 import { chmodSync, chownSync, statSync } from "node:fs";
@@ -17,16 +17,18 @@ export function isAccessGroup(gid: number): boolean {
 }
 
 /**
- * Adds `modeBits` for the directory's access group. Synchronous, so that concurrent launches agree on the id.
+ * Grants the permissions in `modeBits` to the directory's access group, and assigns that group first if necessary. This is
+ * synchronous, so that concurrent launches cannot assign different groups.
  * @param directory a stable path, see `withDirectory`
- * @returns the group that a container must join
+ * @returns the id of the group that a container must join
  */
 export function shareDirectory(directory: string, modeBits: number): number {
   const before = statSync(directory);
   try {
     if (!isAccessGroup(before.gid)) chownSync(directory, -1, randomInt(accessGroups.first, accessGroups.end));
   } catch (error) {
-    // The agent is not root, or its user namespace lacks these ids. The directory's current group is used instead.
+    // The group cannot be changed if the agent is not root, or if its user namespace does not map these group ids. The
+    // directory's current group is then used instead.
     if (!["EPERM", "EINVAL"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
   }
   changeMode(directory, (mode) => mode | modeBits);

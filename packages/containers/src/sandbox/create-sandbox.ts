@@ -18,8 +18,8 @@ const sandboxMode = 0o750;
 /** Creates the directory, owned by `user`, and its parents. An existing sandbox is kept. */
 export async function createSandbox(directory: string, user: SystemUser | undefined): Promise<Sandbox> {
   await makeDirectories(directory);
-  // These calls are synchronous because they take only microseconds. Their async versions would take as long as creating all the
-  // directories.
+  // These calls are synchronous because they take only microseconds. Their async versions would add as much time as it takes to
+  // create all of the sandbox's directories.
   chmodSync(directory, sandboxMode);
   if (user) chownSync(directory, user.uid, user.gid);
   await linkLatest(directory);
@@ -27,8 +27,8 @@ export async function createSandbox(directory: string, user: SystemUser | undefi
 }
 
 /**
- * Creates the sandbox and its two parent directories, which is all that a new executor needs. This is faster than `recursive`,
- * which would try the innermost directory first, fail, and backtrack.
+ * Creates the sandbox and its two parent directories, from the outermost inward. For a new executor, only these three are
+ * missing. This is faster than a recursive mkdir, which would try the innermost directory first, fail, and backtrack.
  */
 async function makeDirectories(sandbox: string): Promise<void> {
   const runs = dirname(sandbox);
@@ -58,8 +58,8 @@ export async function openLogs(sandbox: Sandbox, user: SystemUser | undefined): 
         closeSync(fd);
       }
     };
-    // If file creation is slow, another thread creates the file. The synchronous call then only opens the existing file, which is
-    // fast.
+    // If the file system is currently slow, the file is first created asynchronously. `create` then only has to open an existing
+    // file, which is fast.
     await makeEntry(create, async () => (await open(path, flags, 0o644)).close().then(create));
   }
 }

@@ -10,7 +10,10 @@ export interface Owner {
   readonly gid: number;
 }
 
-/** Linux's O_PATH, which Node does not export. It needs no read permission, and opening a FIFO or a device has no effect. */
+/**
+ * Linux's O_PATH flag, which Node does not export. Opening a file with this flag needs no read permission, and has no side
+ * effects on a FIFO or a device.
+ */
 const pathOnly = 0o10000000;
 
 /** Opens an entry of any type. For a symlink, opens the link itself. */

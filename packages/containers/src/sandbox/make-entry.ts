@@ -1,15 +1,19 @@
 /** Creates the files, directories and symlinks of a launch, synchronously while that is fast. */
 
-/** A synchronous call that takes longer than this counts as slow. On a healthy host, no such call takes this long. */
+/**
+ * The duration above which a synchronous file system call counts as slow. On a healthy host, creating a file or directory never
+ * takes this long.
+ */
 const slowMs = 4;
 const asyncPeriodMs = 1000;
 
 export type MakeEntry = (createSync: () => void, createAsync: () => Promise<unknown>) => Promise<void>;
 
 /**
- * Chooses between synchronous and asynchronous creation. The synchronous call is normally faster: creating a directory takes
- * about 20 µs, while awaiting a promise takes an event loop iteration, which is slow during a thousand concurrent launches. After
- * many removals, however, ext4 needs 8 ms per entry. After such a slow call, the async version is used for one second.
+ * Returns a function that creates a file or directory either synchronously or asynchronously, whichever is currently better. The
+ * synchronous call is normally faster. It takes about 20 µs, whereas an async call must wait for the next event loop iteration,
+ * which is slow during a thousand concurrent launches. However, ext4 needs 8 ms per creation after many files were removed. When
+ * a call is that slow, the async version is used for the next second.
  * @param nowMs a monotonic clock
  */
 export function adaptiveMakeEntry(nowMs: () => number): MakeEntry {

@@ -21,8 +21,8 @@ function restrict(directory: string, keepsTraversal: boolean): void {
 }
 
 /**
- * Restricts access to the volumes that no other container uses. Fails if a volume is missing, because a task must not restart
- * with an empty directory in place of its data.
+ * Restricts access to each volume that is not shared with another container. Fails if a volume is missing, because a task must
+ * not restart with an empty directory in place of its data.
  */
 export function closeVolumes(volumes: readonly ContainerVolume[]): Promise<Result<void>> {
   return forEachPersistent(volumes, (directory, { isPersistent, readOnly, otherUsers }) => {
@@ -45,8 +45,9 @@ export async function shareVolumes(volumes: readonly ContainerVolume[], canOwn =
 }
 
 /**
- * Makes the container's user the owner of the writable volumes, including their content. The content keeps its owner if
- * containers of other users also write to the volume, or if the user is root, which has access anyway.
+ * Makes the container's user the owner of its writable volumes, including the files in them. The files keep their current owner
+ * in two cases: if containers of other users also write to the volume, or if the container's user is root, which has access
+ * anyway.
  */
 export function ownVolumes(volumes: readonly ContainerVolume[], owner: Owner, signal: AbortSignal): Promise<Result<void>> {
   return forEachPersistent(volumes, async (directory, { readOnly, otherUsers }) => {
@@ -58,10 +59,10 @@ export function ownVolumes(volumes: readonly ContainerVolume[], owner: Owner, si
 }
 
 /**
- * Lets other users traverse the volumes of a Docker container that starts as root, because it may then switch to a user of its
- * image, as PostgreSQL and nginx do. If the container has already made such a user the owner of a volume, that volume keeps its
- * mode.
- * @param frameworkUid the user that earlier releases made the owner of the volume
+ * Lets other users traverse the volumes of a Docker container that starts as root. Such a container may later switch to a user
+ * from its image, as PostgreSQL and nginx do. If the container has already made that user the owner of a volume, the volume's
+ * mode is left unchanged.
+ * @param frameworkUid the uid that earlier Mesolite releases set as the owner of volumes
  */
 export function allowTraversal(volumes: readonly ContainerVolume[], frameworkUid = 0): Promise<Result<void>> {
   return forEachPersistent(volumes, (directory, { readOnly, otherUsers }) => {

@@ -2,15 +2,18 @@ import { readFileSync } from "node:fs";
 import { chown, lstat, opendir, stat } from "node:fs/promises";
 import { openEntry, type Owner, pathOf } from "./directory-handle.ts";
 
-/** The maximum directory depth, because each level holds two file descriptors open. Deeper entries keep their owner. */
+/**
+ * The maximum directory depth to descend to. There is a limit because each level keeps two file descriptors open. Deeper entries
+ * keep their owner.
+ */
 const maxDepth = 100;
 /** How many entries of the top directory are examined to find out whether a transfer is needed. */
 const maxSampledEntries = 100;
 
 /**
- * Recursively changes a directory's owner to `owner`, unless the directory and its direct entries already belong to that user. A
- * directory is changed after its content, so the next call repeats an interrupted transfer. Symlinks are not followed, and other
- * file systems are skipped.
+ * Recursively changes a directory's owner to `owner`. Does nothing if the directory and its direct entries already belong to that
+ * user. Each directory is changed after its content, so an interrupted transfer is detected and repeated by the next call.
+ * Symlinks are not followed, and other file systems are skipped.
  * @param directory a stable path, see `withDirectory`
  * @param keepsGroup whether the group of `directory` itself stays unchanged
  */
@@ -26,8 +29,8 @@ interface Transfer {
   readonly signal: AbortSignal;
   readonly dev: number;
   /**
-   * Whether the kernel protects hard links. Without that protection, a task could have linked to any file on the same file
-   * system.
+   * Whether the kernel restricts hard links (fs.protected_hardlinks). If it does not, a task could have created a hard link to
+   * any file on the same file system.
    */
   readonly trustsHardLinks: boolean;
 }

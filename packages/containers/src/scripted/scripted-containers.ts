@@ -30,8 +30,8 @@ interface ScriptedContainer {
   readonly spec: ContainerSpec;
   resources: ContainerResources;
   /**
-   * For a container without a command, the signal that it was killed with. The container exits when its last nested container
-   * exits.
+   * The signal that was sent to kill the container. Set only for a container without a command, which then exits as soon as its
+   * last nested container has exited.
    */
   killedWith?: ContainerSignal;
   readonly script: Script;

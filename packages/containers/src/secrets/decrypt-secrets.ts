@@ -21,7 +21,10 @@ export interface SecretOptions {
   readonly switchUser: boolean;
 }
 
-/** Wraps a containerizer so that secrets are decrypted at the last moment. No earlier component needs the plaintext. */
+/**
+ * Wraps a containerizer so that secrets are decrypted only just before they are used. The rest of the agent never needs the
+ * plaintext.
+ */
 export function withDecryptedSecrets(inner: Containerizer, options: SecretOptions): Containerizer {
   const files = new SecretFiles(options.directory);
   return {

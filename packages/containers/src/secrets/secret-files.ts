@@ -1,7 +1,10 @@
 import { chownSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import type { SystemUser } from "../process/system-user.ts";
 
-/** Stores secret files outside all sandboxes, which API clients can browse. The files are removed with their container. */
+/**
+ * Stores secret files. They are kept outside the sandboxes, because API clients can browse a sandbox. The files are removed with
+ * their container.
+ */
 export class SecretFiles {
   readonly #root: string;
 
@@ -12,8 +15,8 @@ export class SecretFiles {
   }
 
   /**
-   * @param reader the user whose processes read the file by its path, or undefined for the agent's user. With "container", the
-   * file is mounted into a container whose users are unknown here, so any user inside may read it.
+   * @param reader the user that may read the file, or undefined for the agent's user. Pass "container" if the file is mounted
+   * into a container. The users of that container are not known here, so all of them may read the file.
    */
   write(containerId: string, index: number, value: Uint8Array, reader: SystemUser | undefined | "container"): string {
     const directory = `${this.#root}/${containerId}`;

@@ -1,6 +1,7 @@
 /**
- * Runs a command on a pseudo-terminal. Node cannot create one, and the installation compiles no native code, so this uses
- * `script` from util-linux. Launches already depend on that package for setsid and setpriv.
+ * Runs a command on a pseudo-terminal. Node cannot create pseudo-terminals, and Mesolite compiles no native code during
+ * installation, so this uses the `script` program from util-linux. Launches already depend on that package for setsid and
+ * setpriv.
  */
 import type { Environment, RunnableCommand, TerminalSize, WithSecrets } from "@mesolite/base";
 import { commandArgs, restoreEnvArgs } from "../process/launch-script.ts";
@@ -27,7 +28,7 @@ export function onTerminal(text: Text, { rows, columns }: TerminalSize): Text {
   const { command, environment, secretVariables } = text;
   const { SHELL } = environment;
   const inner = [
-    // `script` runs the command in the shell that SHELL names, so the task's own value is restored here.
+    // SHELL is overridden for `script`, which uses it to choose the shell that runs the command. Restore the task's own value.
     SHELL === undefined ? "unset SHELL" : `SHELL=${shellQuote(SHELL)}`,
     ...(rows > 0 && columns > 0 ? [`stty rows ${rows} columns ${columns} 2> /dev/null`] : []),
     ["exec", ...restoreEnvArgs(text).map(shellQuote), ...commandArgs(command)].join(" "),

@@ -1,6 +1,6 @@
 /**
- * Sessions in process containers. A session is a tool run by the launch helper, whose standard streams are FIFOs that the agent
- * holds open.
+ * Interactive sessions in process containers. The launch helper runs each session's command. The command's stdin, stdout and
+ * stderr are FIFOs that the agent holds open.
  */
 import { randomUUID } from "node:crypto";
 import { constants as files, closeSync, openSync, rmSync } from "node:fs";
@@ -53,7 +53,8 @@ export async function openProcessSession(spec: SessionSpec, context: ProcessCont
     for (const name of Object.values(streams)) rmSync(name, { force: true });
   };
   try {
-    // World-accessible, so that the command's user can reopen /dev/stderr. Only the agent can enter the directory.
+    // The FIFOs are world-accessible, so that the command can reopen /dev/stderr as any user. This is safe, because only the
+    // agent can enter their directory.
     await runAsAgent(runner, ["mkfifo", "-m", "666", ...Object.values(streams)]);
     const { terminal } = spec;
     const text = { ...spec, command: withPlainErrors(spec) };
@@ -66,8 +67,8 @@ export async function openProcessSession(spec: SessionSpec, context: ProcessCont
 }
 
 /**
- * Wraps the command in a second shell. A shell's "not found" error names the script that it is running, and the wrapper keeps the
- * path of the agent's script out of that message.
+ * Wraps the command in a second shell. If the command does not exist, a shell's "not found" error includes the path of the script
+ * that the shell is running. With the wrapper, the user does not see the path of the agent's internal script.
  */
 function withPlainErrors(spec: SessionSpec): RunnableCommand {
   const { command } = spec;
@@ -149,8 +150,8 @@ function openEnds({ stdin, stdout, stderr }: Required<Tool>["streams"]): Record<
 }
 
 /**
- * Closes the output streams, which a process outside the session may keep open forever. A stream that a slow reader has paused is
- * not closed yet, because it may still have data.
+ * Closes the output streams, because a process that left the session may keep them open forever. If a stream is paused because
+ * its reader is slow, it may still have data, so it is closed only after it has resumed.
  */
 async function endWhenRead(streams: readonly Socket[]): Promise<void> {
   while (streams.some(({ destroyed }) => !destroyed)) {

@@ -1,4 +1,7 @@
-/** The terminal of a process container that requested one. `script` reads the input from a FIFO that it keeps open itself. */
+/**
+ * Opens the terminal input of a process container that was launched with a terminal. The input is written to a FIFO, which the
+ * `script` program reads and keeps open.
+ */
 import { constants, openSync } from "node:fs";
 import { Socket } from "node:net";
 import { err, ok, type Result } from "@mesolite/base";

@@ -26,8 +26,8 @@ export interface Session {
   /** The size is set before any later input is delivered. Ignored without a terminal. */
   resize(size: TerminalSize): void;
   /**
-   * The command's exit status in shell convention, which is 128 + the signal number if a signal killed it. Once this resolves,
-   * all its output is available.
+   * The command's exit status. As in a shell, it is 128 + the signal number if a signal killed the command. When this promise
+   * resolves, all of the command's output is available.
    */
   readonly ended: Promise<number>;
   /**

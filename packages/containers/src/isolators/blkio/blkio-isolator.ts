@@ -1,7 +1,7 @@
 /**
- * Measures a container's disk I/O. With cgroup v2, it also applies the operator's I/O limit and, if the I/O scheduler supports
- * weights, sets a weight proportional to the container's cpus. With cgroup v1 it sets no limit or weight, because v1 cannot
- * attribute buffered writes to a cgroup.
+ * Measures a container's disk I/O. With cgroup v2, it also applies the operator's I/O limit, and sets an I/O weight proportional
+ * to the container's cpus if the I/O scheduler supports weights. With cgroup v1 it only measures, because v1 cannot attribute
+ * buffered writes to a cgroup.
  */
 import { type ContainerResources, ok } from "@mesolite/base";
 import { cpuWeight } from "../../cgroup/cgroup-limits.ts";

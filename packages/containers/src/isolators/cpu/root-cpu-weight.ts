@@ -1,7 +1,7 @@
 /**
- * Sets the CPU weight of the cgroup that contains all tasks. Tasks as a group compete for CPU with everything else on the host,
- * and by default a cgroup has the weight of one busy process, however many processes it contains. As in Kubernetes, this cgroup
- * therefore gets the weight of all CPUs that the agent offers. Mesos leaves its weight at one CPU.
+ * Sets the CPU weight of the cgroup that contains all tasks. This cgroup competes for CPU with everything else on the host. By
+ * default, it would have the same weight as a single busy process, no matter how many tasks it contains. It is therefore given
+ * the combined weight of all CPUs that the agent offers, as in Kubernetes. Mesos keeps the default weight.
  */
 import { existsSync } from "node:fs";
 import { kernelCgroupFiles } from "../../cgroup/cgroups.ts";

@@ -21,8 +21,8 @@ export function diskIsolator(watch: DiskWatch): Isolator {
 }
 
 /**
- * Every Docker container has a writable layer, so nested containers are measured as well. A container's disk limit does not
- * change after it has started.
+ * The disk isolator for Docker containers. It also measures nested containers, because each has its own writable layer. A
+ * container's disk limit does not change after the container has started.
  */
 export function dockerDiskIsolator(watch: DiskWatch): Isolator {
   return {

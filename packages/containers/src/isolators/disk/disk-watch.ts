@@ -40,7 +40,7 @@ interface Entry extends Measured {
 const mib = 2 ** 20;
 const none = (): Promise<number> => Promise.resolve(0);
 const tickMs = 500;
-/** How long to wait after a failed measurement, because the host may be temporarily unable to start processes. */
+/** How long to wait before retrying after a failed measurement. The host may be temporarily unable to start processes. */
 const failureBackoffMs = 5000;
 
 export class DiskWatch {
@@ -113,8 +113,8 @@ export class DiskWatch {
   }
 
   /**
-   * Returns the exceeded limit for which the container must be killed. Returns undefined if it is within its limits or they are
-   * not enforced.
+   * Returns the disk limit that the container has exceeded, in which case the container must be killed. Returns undefined if the
+   * container is within its limits, or if limits are not enforced.
    */
   limitation(containerId: string): Limitation | undefined {
     const own = this.#limitationOf(containerId, "Disk");

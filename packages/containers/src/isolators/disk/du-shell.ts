@@ -1,7 +1,7 @@
 /**
- * Measures directories with `du` in a small, long-lived shell. Spawning blocks Node for a time proportional to its heap size, so
- * the shell is started once, early. Results come through a pipe instead of a file, because they matter most when the disk is
- * full.
+ * Measures directories by running `du` from a small, long-lived shell. The shell is started once and early, because spawning a
+ * process blocks Node for a time proportional to its heap size. The shell returns its results through a pipe instead of a file,
+ * so that measuring still works when the disk is full.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { systemPath } from "../../process/system-program.ts";
@@ -14,8 +14,8 @@ import { shellQuote } from "../../process/shell-quote.ts";
 const program = `while IFS= read -r line; do eval "set -- $line"; du -skx -- "$@" 2> /dev/null; echo; done`;
 
 /**
- * Runs `du` at a lower I/O and CPU priority than tasks. At the very lowest priority, a task that is filling the disk would starve
- * the measurement.
+ * Runs `du` at a lower I/O and CPU priority than tasks. The lowest possible priority is not used, because a task that is filling
+ * the disk could then starve `du`.
  */
 const atLowPriority = 'exec ionice -c 2 -n 7 -t nice -n 10 /bin/sh -c "$0"';
 

@@ -1,5 +1,6 @@
 /**
- * Pure functions that schedule sandbox measurements. The work stays limited regardless of the number and size of the sandboxes.
+ * Pure functions that decide when to measure the disk usage of each sandbox. They keep the cost of measuring bounded, regardless
+ * of the number and size of the sandboxes.
  */
 
 export interface Measured {
@@ -9,13 +10,16 @@ export interface Measured {
   readonly usedBytes: number | undefined;
   readonly measuredAtMs: number;
   readonly dueMs: number;
-  /** The duration of the last measurement. The duration of a batch is divided equally among its members. */
+  /**
+   * How long the last measurement took. If several directories were measured in one batch, each is charged an equal part of the
+   * batch's duration.
+   */
   readonly costMs: number;
 }
 
 /**
- * Quick measurements are batched and slow ones run one at a time, so a sandbox with millions of files delays only other slow
- * sandboxes.
+ * Measurements run in two independent queues. The quick queue measures directories in batches, and the slow queue measures one at
+ * a time. A sandbox with millions of files therefore delays only other slow sandboxes.
  */
 export type Lane = "quick" | "slow";
 
@@ -26,8 +30,8 @@ const slowMs = 1000;
  */
 const maxBatchSize = 100;
 /**
- * The minimum pause after measuring a sandbox, as a multiple of the time that the measurement took. Each sandbox is therefore
- * being measured at most one tenth of the time.
+ * The minimum pause after measuring a sandbox, as a multiple of the measurement's duration. With a value of 9, at most 10% of the
+ * time is spent measuring any one sandbox.
  */
 const idlePerCost = 9;
 const minWaitMs = 1000;
@@ -67,8 +71,8 @@ export function afterMeasuring(
 }
 
 /**
- * Returns half the time until the sandbox reaches its limit at its current growth rate. The regular interval alone is not enough,
- * because a task can fill a disk within one interval.
+ * Estimates when the sandbox will reach its limit at its current growth rate, and returns half of the remaining time. Measuring
+ * only at the regular interval is not enough, because a task can fill a disk within one interval.
  */
 function halfTimeLeftMs({ limitBytes, usedBytes = 0, measuredAtMs }: Measured, nowBytes: number, nowMs: number): number {
   const bytesPerMs = (nowBytes - usedBytes) / Math.max(1, nowMs - measuredAtMs);

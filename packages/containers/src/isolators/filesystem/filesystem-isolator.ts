@@ -54,7 +54,8 @@ function linkCommand(volume: ContainerVolume, sandbox: string): Result<string | 
   if (path === undefined)
     return err(`volume ${containerPath} is outside the sandbox; use a relative container path, or an image`);
   const link = shellQuote(`.${path.slice(sandbox.length)}`.replace(/\/$/, ""));
-  // Fail if the path exists. The task would mistake it for the persistent volume, and its data would be lost with the sandbox.
+  // Fail if something already exists at the link's path. Otherwise, the task would write there instead of to the persistent
+  // volume, and its data would be deleted with the sandbox.
   if (volume.isPersistent)
     return ok(`[ ! -e ${link} ] && [ ! -L ${link} ] && mkdir -p "$(dirname ${link})" && ln -s ${shellQuote(target)} ${link}`);
   return ok(`[ -e ${link} ] || [ -L ${link} ] || { mkdir -p "$(dirname ${link})" && ln -s ${shellQuote(target)} ${link}; }`);

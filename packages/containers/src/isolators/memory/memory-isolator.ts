@@ -23,7 +23,7 @@ function limitsOf({ memMiB, memLimitMiB }: ContainerResources): Limits {
 export function memoryIsolator(cgroups: Cgroups | undefined, oomKills: OomKills = kernelOomKills): Isolator {
   if (!cgroups) return limiting;
   const files = { ...memoryLimitFiles[cgroups.version], ...(cgroups.version === 2 ? filesV2 : filesV1) };
-  if (cgroups.version === 1) oomKills(); // Reading a long kernel log takes a second, so start now in order to finish before the first container exits.
+  if (cgroups.version === 1) oomKills(); // Start reading the kernel log now, so that it has been read by the time the first container exits. A long log takes about a second to read.
   const read = (id: string, file: string) => cgroups.read(id, "memory", file);
   return {
     ...limiting,
@@ -61,9 +61,10 @@ const filesV1: MemoryFiles = {
   maxUsage: "memory.max_usage_in_bytes",
   anonymous: "total_rss",
   /**
-   * `oom_kill` counts all OOM victims, including those killed because the whole host ran out of memory. A nonzero
-   * `memory.failcnt` shows that the container has reached its limit, but page cache alone may have caused that earlier. If both
-   * are nonzero, the kernel log therefore decides, provided that it lists every victim.
+   * The cgroup v1 counters alone cannot show this. `oom_kill` also counts processes that were killed because the whole host ran
+   * out of memory. A nonzero `memory.failcnt` means that the container reached its limit at some point, but page cache alone can
+   * cause that. If both counters are nonzero, the kernel log is checked for the cause. If the log does not list every killed
+   * process, the container's limit is assumed to be the cause.
    */
   wasKilled(cgroups, id, oomKills) {
     const inside = [id, ...cgroups.nestedIn(id)];
@@ -79,8 +80,8 @@ const filesV2: MemoryFiles = {
   maxUsage: "memory.peak", // Since Linux 5.19.
   anonymous: "anon",
   /**
-   * `oom_kill` has the same meaning as in v1. `oom` counts how often a limit invoked the OOM killer. In memory.events.local
-   * (Linux 5.2 and later), it counts only this cgroup's own limit.
+   * `oom_kill` counts the killed processes, as in cgroup v1. `oom` counts how often a memory limit triggered the OOM killer. It
+   * is read from memory.events.local if possible (Linux 5.2 and later), because that file counts only this cgroup's own limit.
    */
   wasKilled(cgroups, id) {
     const events = parseCounters(cgroups.read(id, "memory", "memory.events"));

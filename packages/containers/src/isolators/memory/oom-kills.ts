@@ -15,7 +15,8 @@ export interface OomKill {
 export type OomKills = () => readonly OomKill[];
 
 /**
- * How many log records are read before a pause. This takes about 10 ms. A typical log buffer (1 MiB) holds up to 10,000 records.
+ * How many kernel log records are read in one batch before pausing. A batch takes about 10 ms. A typical log buffer (1 MiB) holds
+ * up to 10,000 records.
  */
 const maxRecordsPerBatch = 1_000;
 const pauseMs = 50;

@@ -49,7 +49,7 @@ export async function acquireLink(options: LinkOptions, flags: LinkFlags): Promi
   if (taken.ok) return ok({ options, link, tables, cgroupVersion, minors: own?.minors ?? {}, file });
   if (own) return taken;
   await releaseLink(options);
-  file.remove(); // Remove the record even if the cleanup failed. If the agent cannot remove something, it cannot have installed it either.
+  file.remove(); // Remove the record even if the cleanup failed. An agent that is unable to remove the rules was also unable to install them.
   return taken;
 }
 
@@ -60,8 +60,8 @@ export async function reinstall({ link, tables, cgroupVersion }: ManagedLink): P
 }
 
 /**
- * Removes the bandwidth isolation that an earlier run installed. Removing the qdisc restores the kernel's default qdisc. That is
- * always the original state, because the agent never replaces any other qdisc.
+ * Removes the bandwidth isolation that an earlier run of the agent installed. Removing our qdisc brings back the kernel's default
+ * qdisc. This always restores the original state, because the agent installs its qdisc only in place of the default one.
  */
 export async function releaseLink(options: LinkOptions): Promise<Result<string | undefined>> {
   const file = new LinkFile(options.runtimeDir, options.tag);
@@ -175,8 +175,9 @@ export function groupName(hierarchy: string, path: string): string {
 }
 
 /**
- * Mounts net_cls if necessary, as Mesos does for the hierarchies that it needs. The agent never unmounts it, because Docker also
- * puts containers into it. While that hierarchy exists but is not mounted, Docker cannot measure or limit any container.
+ * Mounts the net_cls cgroup hierarchy if it is not mounted yet, as Mesos does with the hierarchies that it needs. The agent never
+ * unmounts it, because Docker starts placing its own containers in it too. After an unmount, the hierarchy would still exist, and
+ * Docker could no longer measure or limit any container.
  */
 function mountNetCls(hierarchy: string): Result<void> {
   const directory = `${hierarchy}/net_cls`;
@@ -216,8 +217,8 @@ function emptyGroup(group: string, target: string): void {
 }
 
 /**
- * How many times processes are moved into a cgroup. One round is not enough, because a child that is forked while its parent is
- * being moved stays in the old cgroup.
+ * The maximum number of passes for moving a container's processes into a cgroup. One pass is not enough: if a process forks while
+ * it is being moved, its child stays in the old cgroup.
  */
 const maxRounds = 5;
 

@@ -28,8 +28,9 @@ const minCpus = 0.01;
 export const bytesPerMbit = 125_000;
 
 /**
+ * Computes each container's guaranteed bandwidth.
  * @param speed the link speed in bytes per second
- * @returns the guarantees in bytes per second, by container id. Their sum is at most the speed minus the host's share.
+ * @returns the guaranteed rates in bytes per second, by container id. Their sum is at most the link speed minus the host's share.
  */
 export function guarantees(speed: number, sharers: readonly Sharer[]): ReadonlyMap<string, number> {
   const whole = speed * (1 - hostFraction);

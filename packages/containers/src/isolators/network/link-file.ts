@@ -1,6 +1,7 @@
 /**
  * Stores the bandwidth isolation state in the agent's runtime directory. After a crash, the agent uses this record to recognize
- * its own qdisc and to map classes to containers. An agent that starts without `network/bandwidth` uses the record to clean up.
+ * its own qdisc and to map traffic classes to containers. If the agent is restarted without the `network/bandwidth` isolator, it
+ * uses the record to remove what was installed.
  */
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 

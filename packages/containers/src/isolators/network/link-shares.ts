@@ -54,29 +54,35 @@ interface Member extends Sharer {
 }
 
 /**
- * The interval for polling per-container ingress on a busy link. The first poll only sets a baseline, so the second one follows
- * sooner.
+ * The interval for polling each container's inbound traffic while the link is busy. The first poll only records a baseline, so
+ * the second poll follows after the shorter `secondPollDelayMs`.
  */
 const pollIntervalMs = 1000;
 const secondPollDelayMs = 300;
 /** The interval for polling the total traffic of a quiet link. Reading that kernel file takes only microseconds. */
 const quietPollIntervalMs = 250;
-/** Even on a quiet link, check once in this many polls (every 10 s) that the qdisc and the tables still exist. */
+/**
+ * The number of polls of a quiet link between two checks that the qdisc and the nftables tables still exist. This amounts to one
+ * check every 10 s.
+ */
 const quietPollsPerCheck = 40;
-/** Above this fraction of its speed, the link is congested and senders have to wait for each other. */
+/**
+ * The fraction of the link speed above which the link counts as congested, which means that senders have to wait for each other.
+ */
 const congestedFraction = 0.9;
 /** The number of polls for which a container must have been throttled before it gets a notice. */
 const minThrottledPolls = 10;
 /**
- * The pause after each batch is `pauseFactor` times the batch's duration, so that the tools use at most 2% of a CPU even during a
- * thousand launches. The pause has a minimum, and a maximum so that new containers still get their share on a slow or busy host.
+ * The pause between two batches of `tc` and `nft` changes. It is `pauseFactor` times the duration of the last batch, which keeps
+ * these tools below 2% of a CPU even during a thousand launches. The pause is clamped between `minPauseMs` and `maxPauseMs`. The
+ * maximum ensures that new containers still get their bandwidth share promptly on a slow or busy host.
  */
 const minPauseMs = 200;
 const pauseFactor = 50;
 const maxPauseMs = 2000;
 /** The backoff before a failed batch is retried. */
 const retryDelayMs = 10_000;
-/** The classes of exited containers are harmless, so they are removed only when this many have accumulated. */
+/** How many traffic classes of exited containers accumulate before they are removed together. Leftover classes are harmless. */
 const deadClassBatchSize = 100;
 
 export class LinkShares {
@@ -86,16 +92,16 @@ export class LinkShares {
   readonly #members = new Map<string, Member>();
   readonly #numbers: ClassNumbers;
   /**
-   * The state applied so far: the `tc` command of each class, the marks by which `nft` identifies containers, and the ingress
-   * limits.
+   * The state that has been applied to the kernel so far: each traffic class's `tc` command, the marks that identify each
+   * container's packets in `nft`, and the ingress limits.
    */
   readonly #classes = new Map<number, string>();
   readonly #marks = new Map<string, number>();
   #ingressLimits: ReadonlyMap<number, number> = new Map();
   #demands: ReadonlyMap<string, Demand> = new Map();
   /**
-   * For each throttled container: the number of polls in which it was throttled (`polls`), and the value of that count when it
-   * last got a notice (`reportedPolls`).
+   * For each throttled container, `polls` counts the polls in which it was throttled. `reportedPolls` is the value that `polls`
+   * had when the container last got a throttling notice.
    */
   readonly #throttledFor = new Map<
     string,
@@ -104,8 +110,8 @@ export class LinkShares {
   /** Whether the next batch must rebuild all `nft` rules. */
   #needsRebuild = true;
   /**
-   * No changes are applied until all containers have been recovered after a restart, because a partial view would remove their
-   * existing rules.
+   * Whether all containers have been recovered after a restart. No changes are applied before then, because they would remove the
+   * rules of containers that have not been recovered yet.
    */
   #isReady = false;
   #isDirty = false;
@@ -144,7 +150,8 @@ export class LinkShares {
   }
 
   /**
-   * @param marks identify the container's packets. Empty if its cgroup stores the class.
+   * @param marks the marks that identify the container's packets. Empty if the traffic class is stored in the container's cgroup
+   * instead.
    * @param isOld whether the container was running before this agent started
    */
   add(sharer: Sharer, marks: readonly Mark[], isOld = false): void {
@@ -285,8 +292,8 @@ export class LinkShares {
   }
 
   /**
-   * @param deadMinors if defined, all rules are rebuilt and these classes' counters are removed. Otherwise only the changes are
-   * returned.
+   * Returns the `nft` commands that bring the rules up to date. By default, these cover only what has changed.
+   * @param deadMinors the traffic classes whose counters must be removed. If this is defined, all rules are rebuilt.
    */
   #ruleChanges(deadMinors: readonly number[] | undefined): string {
     const { tables, link, cgroupVersion } = this.#managed;

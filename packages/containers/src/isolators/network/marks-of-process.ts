@@ -35,8 +35,8 @@ export function marksOfProcess(pid: number, minor: number, location: CgroupLocat
 }
 
 /**
- * Stores the traffic class in the container's net_cls cgroup. Docker creates that cgroup, unless the container was started before
- * net_cls was mounted.
+ * Stores the traffic class in the container's net_cls cgroup. Docker normally creates that cgroup. If the container was started
+ * before net_cls was mounted, this function creates it instead.
  */
 function markNetCls(groups: string, minor: number, { hierarchy, own }: CgroupLocation): void {
   const group = groupOf(groups, "net_cls");

@@ -1,8 +1,8 @@
 /**
  * Decides which containers to throttle on ingress, and to what rate. A host cannot delay inbound traffic. It can only drop
- * packets above a rate, which makes the senders slow down. This code therefore estimates each container's demand, and throttles
- * only those that take more than the others leave unused. It runs about once per second, using the traffic received since the
- * previous poll.
+ * packets above a given rate, which makes the senders slow down. This code estimates each container's demand, and throttles a
+ * container only if it takes bandwidth that other containers need. It runs about once per second, using the traffic received
+ * since the previous poll.
  *
  * Rates are in bytes per second.
  */
@@ -30,7 +30,8 @@ export interface Demand {
 
 export interface IngressSample {
   /**
-   * The link speed and, in `arrived`, the total inbound rate, which includes container traffic, host traffic and dropped packets.
+   * `speed` is the link speed. `arrived` is the total inbound rate, which includes container traffic, host traffic and dropped
+   * packets.
    */
   readonly speed: number;
   readonly arrived: number;
@@ -39,34 +40,38 @@ export interface IngressSample {
 
 /** Below this utilization, the link is not congested. */
 const busyFraction = 0.7;
-/** A saturated link measures slightly below its nominal speed, because of headers and inter-frame gaps. */
+/**
+ * The fraction of the nominal link speed that is usable. Even a saturated link measures slightly below its nominal speed, because
+ * of headers and inter-frame gaps.
+ */
 const usableFraction = 0.95;
 /**
- * The minimum fraction of the link that containers get together, no matter how much unthrottled traffic the host itself receives.
+ * The minimum fraction of the link that is divided among containers. It applies no matter how much traffic the host itself
+ * receives, which is never throttled.
  */
 const minContainerFraction = 0.5;
 /** A container that uses this fraction of its allocation is assumed to want more. */
 const saturatedFraction = 0.85;
 /**
- * The headroom that a container gets above its measured rate. Without headroom, its traffic could not grow and reveal a higher
- * demand.
+ * The factor by which a container's allocation exceeds its measured rate. Without this headroom, its traffic could never grow,
+ * and a higher demand would go unnoticed.
  */
 const growth = 1.25;
 const slackFraction = 0.02;
 /**
- * A container keeps an unused allocation for this many polls, because connections take seconds to ramp up. After that, the
- * allocation shrinks gradually.
+ * The number of polls for which a container keeps bandwidth that it does not use. This is needed because connections take seconds
+ * to ramp up. After that, its allocation shrinks gradually.
  */
 const gracePolls = 5;
 const decayFactor = 0.8;
 /**
- * The minimum relative change for which an ingress limit is replaced. Each replacement lets one second's worth of traffic through
- * unthrottled.
+ * An ingress limit is updated only if it changes by more than this fraction. Updates should be rare, because each one lets one
+ * second's worth of traffic through unthrottled.
  */
 const minLimitChange = 0.15;
 /**
- * The smallest fraction of dropped traffic that counts as real drops. A smaller value can be a measurement error, because the
- * counters before and after drops are not read atomically.
+ * A container counts as losing packets only if at least this fraction of its traffic was dropped. A smaller fraction can be a
+ * measurement error, because the two counters (before and after dropping) are not read at the same instant.
  */
 const certainlyDropped = 0.05;
 /** A container that receives less than this fraction of its share is idle, and needs no headroom. */
@@ -91,8 +96,8 @@ export function updateDemands(before: ReadonlyMap<string, Demand>, sample: Ingre
     receivers.map((one, i) => {
       const [gets = 0, wanted = 0] = [parts[i], wants[i]];
       const throttledTo = before.get(one.id)?.throttledTo;
-      // A throttled container stays throttled as long as any other container receives traffic. Without the throttle, it would
-      // crowd out the others, and their higher demand could not be measured.
+      // A throttled container stays throttled as long as any other container receives traffic. If the throttle were lifted, the
+      // container would crowd out the others, and it would be impossible to measure whether they need more bandwidth.
       const [flags, count = 0] = throttledTo === undefined ? [squeezed, squeezedCount] : [active, activeCount];
       const harms = count > (flags[i] === true ? 1 : 0);
       const satisfiedPolls = wanted === Infinity ? 0 : (before.get(one.id)?.satisfiedPolls ?? 0) + 1;

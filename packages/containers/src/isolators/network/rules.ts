@@ -1,14 +1,16 @@
 /**
  * Generates the commands that `tc` and `nft` read from stdin.
  *
- * Egress: the link's qdisc is HTB, with one class per container. nftables sets each packet's priority to its sender's class, and
- * HTB classifies by that priority. Ingress: nftables sets the receiver's class in the same way, counts the packet, and drops
- * traffic above the rate of a throttled container.
+ * Egress: the link's qdisc is HTB, with one traffic class per container. nftables sets each packet's priority to the class of the
+ * sending container, and HTB classifies by that priority. Ingress: nftables tags each packet with the class of the receiving
+ * container in the same way, and counts it. If that container is throttled, packets above its rate are dropped.
  *
- * An nftables map translates the cgroup of a packet's socket to a class. The map's key is the cgroup in cgroup v2, and
- * net_cls.classid in v1. That classid already equals the class, but the map is still needed, because nftables 1.1 treats the two
- * as different types. A container with its own network namespace, as on Docker's bridge, is identified by its IP address instead,
- * because the host only forwards its packets.
+ * To find a packet's class, nftables looks up the cgroup of the packet's socket in a map. With cgroup v2, the map's key is the
+ * cgroup itself. With v1, the key is net_cls.classid. That value already equals the class, but nftables 1.1 treats the two as
+ * different types, so the map is still needed.
+ *
+ * A container with its own network namespace, as on Docker's bridge, is identified by its IP address instead, because the host
+ * only forwards its packets.
  */
 
 /**
@@ -90,12 +92,14 @@ export function removeClassText(link: Link, minor: number): string {
 }
 
 /**
- * HTB lends spare bandwidth one quantum at a time. The quantum is proportional to the share, but at least one packet and at most
- * the largest value that HTB accepts without a warning.
+ * The bounds of a class's HTB quantum, which is the number of bytes that the class may borrow at a time from spare bandwidth. The
+ * quantum is proportional to the class's share. The minimum fits one packet, and the maximum is the largest value that HTB
+ * accepts without a warning.
  */
 const quantum = { min: 3000, max: 200_000 } as const;
 /**
- * The length of a class's burst, in seconds at its ceiling rate. With much shorter bursts, a class cannot saturate a fast link.
+ * The burst size of a traffic class, expressed as seconds of sending at its ceiling rate. With much smaller bursts, a class
+ * cannot saturate a fast link.
  */
 const burstSecs = 0.001;
 const minBurst = 20_000;
@@ -114,8 +118,8 @@ function ratesText(rate: number, ceiling: number, whole: number, burst = 0): str
  */
 const priorities = { classify: 10, hold: 11, count: 12 } as const;
 /**
- * The depths at which containers appear in the cgroup v2 tree: `mesos/ID`, `docker/ID` and `system.slice/docker-ID.scope`, plus
- * two deeper levels.
+ * The depths in the cgroup v2 tree at which a container's cgroup is looked up. Depth 2 covers `mesos/ID`, `docker/ID` and
+ * `system.slice/docker-ID.scope`. Depths 3 and 4 cover more deeply nested layouts.
  */
 const levels = [2, 3, 4] as const;
 
@@ -202,8 +206,8 @@ export function removeAddressText({ known }: Tables, address: string): string {
 }
 
 /**
- * Flushes all marks before they are added again. The marks of deleted cgroups cannot be removed individually, because they can no
- * longer be named.
+ * Returns the commands that remove all marks, after which the current marks must be added again. The mark of a deleted cgroup
+ * cannot be removed individually, because nft can no longer resolve the cgroup's path.
  */
 export function forgetMarksText({ known }: Tables, version: 1 | 2): string {
   const maps = [version === 1 ? "classids" : "groups", "addresses4", "addresses6"];
@@ -232,8 +236,8 @@ function addressMap(address: string): string {
 const ingressBurst = 131_072;
 
 /**
- * @param isNew whether the container is not currently throttled
- * @param rate in bytes per second; undefined removes the limit
+ * @param isNew true if the container has no ingress limit yet
+ * @param rate the limit in bytes per second, or undefined to remove the limit
  */
 export function ingressLimitText({ held }: Tables, minor: number, isNew: boolean, rate: number | undefined): string {
   const chain = `c${minor.toString(16)}`;

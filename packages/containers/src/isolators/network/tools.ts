@@ -8,7 +8,7 @@ const packages: Readonly<Record<Tool, string>> = { tc: "iproute2", nft: "nftable
 
 /** A daemon's PATH often lacks /sbin. */
 const env = { PATH: `${process.env["PATH"] ?? ""}:/usr/sbin:/sbin`, LC_ALL: "C" };
-/** Both tools normally take milliseconds. The timeout keeps a hung one from blocking later batches forever. */
+/** `tc` and `nft` normally take milliseconds. The timeout keeps a hung process from blocking all later changes forever. */
 const options = { env, timeout: 30_000, maxBuffer: 64 * 2 ** 20 };
 
 /** @returns the tool's stdout, or the line of its stderr that explains the failure */

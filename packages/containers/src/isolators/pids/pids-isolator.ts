@@ -29,8 +29,8 @@ export function pidsIsolator(cgroups: Cgroups | undefined, limit: number, hierar
   function rejectedForks(id: string): number {
     const file = eventFiles.get(id);
     if (!cgroups) return file === undefined ? 0 : rejectionsIn(readText(file));
-    // With cgroup v1 or a kernel before 6.11, a rejected fork is counted in the cgroup of the forking process. With cgroup v2,
-    // that is the `leaf` cgroup.
+    // With cgroup v1 or a kernel before 6.11, a rejected fork is counted in the cgroup of the forking process, not in the cgroup
+    // that has the limit. With cgroup v2, processes run in the `leaf` cgroup, so its counter is read too.
     const names = cgroups.version === 2 ? ["pids.events", "leaf/pids.events"] : ["pids.events"];
     return Math.max(...names.map((name) => rejectionsIn(cgroups.read(id, "pids", name))));
   }

@@ -5,8 +5,8 @@ import type { Cgroups } from "../../cgroup/cgroups.ts";
 import type { Isolator } from "../isolator.ts";
 
 /**
- * @param cgroups used to skip containers that have a cgroup, because cgroup statistics are more accurate and cheaper to read. A
- * container from an earlier agent may have no cgroup.
+ * @param cgroups used to skip containers that have a cgroup, because their cgroup's statistics are more accurate and cheaper to
+ * read. Even if cgroups are enabled, a container that an earlier agent started may not have one.
  */
 export function processesIsolator(cgroups: Cgroups | undefined): Isolator {
   return {
