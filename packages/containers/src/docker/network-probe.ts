@@ -16,7 +16,7 @@ import type { DockerContainer } from "./docker-container.ts";
 type NetworkProbe = Exclude<CheckProbe, { kind: "command" }>;
 
 /**
- * The head start of the probe from outside the container. If that probe has not finished by then, a second probe starts inside
+ * The head start of the probe from outside the container. If that probe has not succeeded by then, a second probe starts inside
  * the container's network namespace.
  */
 const headStartMs = 1_000;
