@@ -93,8 +93,8 @@ function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void
     if (instance.goal === "Decommissioned") decommission(turn, instance);
     if (instance.goal === "Stopped") retire(turn, instance);
     if (instance.condition === "Running") watchHealth(turn, instance);
-    // If the store was restored from an older copy, an agent may already have volumes under this instance's ID. Replace the
-    // instance, so that a second set of volumes is not created under the same ID.
+    // If the store was restored from an older copy, an instance that appears unplaced may already have volumes on an agent.
+    // Replace it with an instance that has a new ID, so that a second set of volumes is not created under the same ID.
     const isUnplaced = isScheduled(instance) && !instance.reservation;
     if (isUnplaced && isResident(state.root.apps.get(instance.appId) ?? {})) expungeInstance(turn, instance);
   }

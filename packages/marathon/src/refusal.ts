@@ -3,7 +3,7 @@ import type { Refused, Violation } from "./runspec/failure.ts";
 
 /** Why a request is rejected. */
 export type Refusal =
-  /** The kind determines the HTTP status. Without `code`, the most general code of the kind applies. */
+  /** `kind` determines the HTTP status. If `code` is absent, the response uses the most general error code for that kind. */
   | {
       readonly kind: "badRequest" | "unprocessable" | "notFound" | "conflict";
       readonly message: string;

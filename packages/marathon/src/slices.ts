@@ -1,7 +1,7 @@
 /**
- * Work that takes too long to do without handling other events. The generator yields the amount of work done, measured in apps.
- * The caller pauses it after {@link appsPerSlice} apps and resumes it later. Other events are handled between slices, so the work
- * may only read state that those events do not change.
+ * A long computation that is split into slices, so that other events can be handled in between. The generator yields the amount
+ * of work done, where one unit is the work for one app. The caller pauses the generator after {@link appsPerSlice} units and
+ * resumes it later. The computation may only read state that the events in between do not change.
  */
 export type Sliced<T> = Generator<number, T, undefined>;
 

@@ -20,8 +20,8 @@ export const storeKeys = {
   retainedVolumes: (instanceId: string): string => `retained-volumes/${instanceId}`,
   volumeDeletion: (instanceId: string): string => `volume-deletions/${instanceId}`,
   /**
-   * The prefix of legacy records. Release 3a85261 stored the reservations to destroy here, even if no client had asked to destroy
-   * them.
+   * The key prefix of legacy records. Under this prefix, release 3a85261 stored reservations that it intended to destroy,
+   * including some that no client had deleted.
    */
   legacyReleases: "releases/",
   deployment: (id: string): string => `deployments/${id}`,

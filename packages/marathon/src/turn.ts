@@ -39,8 +39,8 @@ function appIn({ appId, runSpecId, jobId }: EventSubject): string | undefined {
 }
 
 /**
- * The context in which the core handles one event, which is called a step. It collects the effects of the step and limits how
- * much work the step does.
+ * The context in which the core handles one event. Handling one event is called a step. The context collects the effects of the
+ * step and limits how much work the step does.
  */
 export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
   readonly state: MarathonState;
@@ -83,7 +83,7 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
     this.#records.set(key, record);
   }
 
-  /** Defers the processing of all apps that this event affects, because handling the event has already taken enough work. */
+  /** Defers the processing of all apps that this event affects. Called when the event has already taken too much work. */
   leaveAppsUnsettled(): void {
     this.#settlesApps = false;
   }
@@ -98,8 +98,8 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
   }
 
   /**
-   * Returns the affected apps to process next. Apps beyond the limit for one event are deferred. Large apps are deferred too, so
-   * that they are processed once for a whole batch of updates.
+   * Returns the affected apps that should be processed now. Only a limited number of apps is processed per event, and the rest
+   * are deferred. Large apps are deferred too, so that a burst of status updates causes them to be processed only once.
    */
   takeTouched(): string[] {
     const { unsettledApps, instances } = this.state;
@@ -132,7 +132,10 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
     this.effects.push({ kind: "publish", eventType, json, about: appId === undefined ? [] : [appId] });
   }
 
-  /** Like `publish`, but serializes the event only if there is a subscriber. The fields must be short for any input. */
+  /**
+   * Like `publish`, but serializes the event only if there is a subscriber. Use this only for events that are always small,
+   * regardless of user input.
+   */
   publishSmall<T extends MarathonEventType>(eventType: T, fields: EventFields<T>, appId: string): void {
     this.effects.push({ kind: "publish", eventType, json: { fields, timestamp: this.timestamp }, about: [appId] });
   }

@@ -49,7 +49,10 @@ export function appInfoText(state: MarathonState, app: App, embed: ReadonlySet<A
 }
 
 const texts = new WeakMap<App, string>();
-/** The maximum length of a cached definition. Some definitions embed files of a megabyte, which would take too much memory. */
+/**
+ * The maximum length of a definition's JSON text in the cache. Some definitions embed files of a megabyte, and caching those
+ * would take too much memory.
+ */
 const maxCachedChars = 10_000;
 
 /** Returns the JSON text of the definition without its closing brace. */

@@ -48,7 +48,8 @@ export const applyDefinitions: Change = function* (now, _params, request) {
   const update = updateRoot(now, applyEdit(now, definitions, applied), {
     by: request,
     force: flag(request.query, "force"),
-    // Unrelated definitions get separate deployments, so that one app's deadline or canaries do not affect unrelated apps.
+    // Give unrelated definitions separate deployments. In a shared deployment, the deadline or the canaries of one app would also
+    // affect the other apps.
     partition: (after, appIds) => linkedApps(after, appIds, indexOf),
   });
   return yield* prepareWithResponse(update, (plan, turn) => {

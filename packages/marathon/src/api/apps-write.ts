@@ -154,8 +154,8 @@ export function resolveApp(now: ReadContext, sent: RawApp, options: ResolveOptio
   const counted = withoutInstances(now.state, sent, current, !partial);
   if (!counted.ok) return counted;
   const raw = counted.value;
-  // If the request replaces the whole definition, its `version` is assumed to be left over from an export and does not trigger a
-  // rollback.
+  // `version` triggers a rollback only in a partial update. In a request that replaces the whole definition, the field is assumed
+  // to be left over from an export.
   if (raw.version !== undefined && current && partial) {
     const others = Object.entries(raw).filter(([key, value]) => value !== undefined && key !== "id" && key !== "version");
     if (others.length > 0) return err(invalid([violation("/", "The 'version' field may only be combined with the 'id' field.")]));

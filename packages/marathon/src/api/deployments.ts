@@ -15,7 +15,10 @@ import { prepareWithResponse, refused } from "./change-responses.ts";
 import type { Change, Read, Write } from "./request.ts";
 import { waitsFor } from "./waits-for.ts";
 
-/** Mesolite's additional fields require `?embed=waitsFor`, because strict Marathon clients reject unknown keys. */
+/**
+ * Lists the deployments. Mesolite's additional fields are included only with `?embed=waitsFor`, because strict Marathon clients
+ * reject unknown keys.
+ */
 export const listDeployments: Read = (state, _params, request) => {
   const embedsWaitsFor = request.query["embed"]?.includes("waitsFor") === true;
   const canView = viewOf(state, request);
@@ -74,7 +77,10 @@ export const deleteDeployment: Change = function* (now, [id = ""], request) {
   return yield* prepareWithResponse(rollBackDeployment(now, deployment.plan, request));
 };
 
-/** Promotes the canaries of the app that `?app=` names, or else those of the current step. Apache Marathon has no such route. */
+/**
+ * Promotes the canaries of the app that is given in `?app=`. Without that parameter, promotes the canaries of the deployment's
+ * current step. Apache Marathon has no such route.
+ */
 export const promoteDeployment: Write = (turn, [id = ""], request) => {
   const { state } = turn;
   const deployment = state.deployments.get(id);

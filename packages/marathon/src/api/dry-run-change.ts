@@ -37,8 +37,8 @@ export interface DryRunResponse extends ApiResponse {
 }
 
 /**
- * Implements `?dryRun=true`: prepares the change as usual, but only reports what it would do. The dry run does not modify the
- * state and runs between the events that the core handles, so it does not block other changes.
+ * Implements `?dryRun=true`: prepares the change as usual, but only reports what the change would do. A dry run does not modify
+ * the state. It runs in the gaps between events, so it does not block other changes.
  */
 export function* dryRunChange(
   state: MarathonState,

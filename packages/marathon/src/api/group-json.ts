@@ -15,7 +15,10 @@ export interface GroupEmbed {
   readonly app: ReadonlySet<AppEmbed>;
 }
 
-/** Without any embed, the response includes apps, groups and pods. Otherwise it includes exactly what is listed. */
+/**
+ * Parses `?embed=` for a group. By default, the response includes apps, groups and pods. If the client lists embeds, the response
+ * includes exactly those.
+ */
 export function parseGroupEmbed(values: readonly string[]): GroupEmbed {
   const app = parseAppEmbed(values, ["group.apps.", "apps.", "app."]);
   const named = (name: string): boolean => values.includes(`group.${name}`);

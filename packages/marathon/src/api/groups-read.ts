@@ -20,7 +20,10 @@ export const getGroup: Read = (state, [path = "/"], request, nowMs) => {
   return { status: 200, body: groupPieces(state, visible.value, id, parseGroupEmbed(request.query["embed"] ?? []), nowMs) };
 };
 
-/** Returns the part of the root group that the caller may view, or an error if that part does not contain the group `id`. */
+/**
+ * Returns a copy of the group tree that has only what the caller may view. Returns an error if the group `id` is not in that
+ * copy.
+ */
 function visibleRootWith(
   state: MarathonState,
   root: Root | undefined,

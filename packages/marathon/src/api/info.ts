@@ -40,8 +40,8 @@ export const deleteLeader: Write = (turn, _params, request) => {
 export const listPlugins: Read = () => json<PluginList>({ plugins: [] });
 
 /**
- * A caller without permission to view the configuration still gets the other fields, because UIs and tools need the framework ID
- * to find Marathon's tasks.
+ * Returns information about this Marathon. A caller who may not view the configuration still gets all other fields, because UIs
+ * and tools need the framework ID to find Marathon's tasks.
  */
 export const getInfo: Read = (state, _params, request) => {
   const { config } = state;
@@ -88,8 +88,8 @@ function redacted(url: string): string {
 }
 
 /**
- * Includes the URL of the leading master, which third-party UIs use to link to task logs. `--mesos_leader_ui_url`, if set,
- * overrides that URL.
+ * Returns Marathon's configuration, including the URL of the leading master. Third-party UIs use that URL to link to task logs.
+ * `--mesos_leader_ui_url` overrides it.
  */
 function marathonConfig({ config, masterUrl }: MarathonState): Record<string, unknown> {
   return {

@@ -108,7 +108,10 @@ function historyJson(history: JobHistory): HistoryJson {
   };
 }
 
-/** `tasks` contains only IDs. `lastTask` adds the details of the last task, and `taskCount` the total number of tasks. */
+/**
+ * Renders a finished run. `tasks` contains only task IDs, `lastTask` has the details of the last task, and `taskCount` is the
+ * total number of tasks.
+ */
 function finishedJson({ id, createdAtMs, finishedAtMs, due, ends, tasks, taskCount }: FinishedRun): FinishedJobRun {
   const last = tasks.at(-1);
   return {

@@ -156,8 +156,9 @@ function checkDependencies(jobs: ReadonlyMap<string, Job>, job: Job): Result<Job
 }
 
 /**
- * Whether the caller may view and update a dependent job, and could therefore remove its dependency. Only such jobs block a
- * deletion, because the caller could not resolve a conflict with any other job.
+ * Whether the caller may edit a dependent job in order to remove its dependency. A job cannot be deleted while other jobs depend
+ * on it. However, dependent jobs that the caller may not edit are ignored, because the caller would have no way to resolve that
+ * conflict.
  */
 function canDetach(state: MarathonState, caller: Caller, { id }: Job): boolean {
   return (["view_apps", "update_apps"] as const).every((action) => !forbidden(state, caller, action, jobPath(id)));
@@ -210,7 +211,8 @@ export const deleteSchedule: Write = (turn, [id = "", scheduleId = ""]) =>
   });
 
 /**
- * Validates the whole job again, because the number of schedules is limited and schedules cannot be combined with dependencies.
+ * Replaces the schedules of a job. The whole job is validated again, because two rules apply to the job as a whole: it may have
+ * only a limited number of schedules, and it cannot have both schedules and dependencies.
  */
 function putSchedules(
   turn: Turn,

@@ -34,8 +34,8 @@ export function parseLabelSelector(input: string): Result<Predicate> {
 function readCondition(text: string): Predicate | undefined {
   const [, name, operator, operand = ""] = comparison.exec(text) ?? membership.exec(text) ?? [];
   if (name === undefined) return undefined;
-  // Intern the key by using it as a property name. Otherwise the JavaScript engine would read the whole string again each time it
-  // looks up the key in an app's labels.
+  // Intern the label key by using it once as a property name. Without interning, the JavaScript engine would scan the whole
+  // string again for every lookup in an app's labels.
   const [key = ""] = Object.keys({ [unescapeToken(name)]: true });
   if (operator === undefined) return (labels) => Object.hasOwn(labels, key);
   const isList = operator === "in" || operator === "notin";

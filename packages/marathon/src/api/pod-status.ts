@@ -114,8 +114,8 @@ function containerStatus(pod: Pod, run: ContainerRun, nowMs: number): ContainerS
 }
 
 /**
- * Returns the health condition of a container, which is unhealthy until its check has passed. Returns undefined for a container
- * that has not started yet or has exited with status 0.
+ * Returns the health condition of a container. A container counts as unhealthy until its health check has passed. Returns
+ * undefined for a container that has not started yet or has exited with status 0.
  */
 function healthCondition({
   isChecked,

@@ -73,8 +73,8 @@ function unusedOfferJson({ offer, mismatches, atMs }: UnusedOffer): UnusedOfferJ
 }
 
 /**
- * Returns the distinct reasons why an offer did not match. As in Marathon, a port mismatch is reported only if no check other
- * than the role check failed.
+ * Returns the distinct reasons why an offer did not match. As in Marathon, missing ports are reported only if the offer has no
+ * other problem, apart from a role mismatch.
  */
 function reasonsOf(mismatches: readonly Mismatch[]): MismatchReason[] {
   const reasons = [...new Set(mismatches.map(({ reason }) => reason))];

@@ -54,7 +54,7 @@ export type Write = (turn: Turn, params: Params, request: ApiRequestEvent) => Ap
 /** A handler that reports what a small write would do, for requests with `dryRun`. */
 export type Preview = (state: MarathonState, params: Params, request: ApiRequestEvent, nowMs: number) => ApiResponse;
 /**
- * A handler for a write that may take a long time. The write is prepared in slices from the state in `now`, and then applied
- * atomically.
+ * A handler for a write that may take a long time. The handler prepares the write in short slices of work, reading the state from
+ * `now`. The prepared write is then applied atomically.
  */
 export type Change = (now: ReadContext, params: Params, request: ApiRequestEvent) => Sliced<PreparedChange>;

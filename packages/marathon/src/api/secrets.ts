@@ -85,7 +85,8 @@ export const deleteSecret: Write = (turn, [name = ""], request) => {
   if (refusal) return refusalResponse(refusal);
   if (!state.secrets.has(name))
     return refusalResponse({ kind: "notFound", code: "secretNotFound", message: `Secret '${name}' does not exist` });
-  // Apps that the caller may not view also count as users of the secret, and are listed as "others".
+  // An app that uses the secret blocks the deletion even if the caller may not view that app. The error message lists such apps
+  // as "others".
   const users = usersBySecret(state, request, () => "others").get(name);
   if (users && !flag(request.query, "force")) {
     const shown = [...users.apps, ...users.jobs];
@@ -131,8 +132,8 @@ function usersBySecret(state: MarathonState, caller: Caller, hiddenName?: () => 
 }
 
 /**
- * Returns the definitions in use: the current ones, older ones that some instances still run, and those that a deployment in
- * progress would roll back to.
+ * Returns the app definitions that are in use: the current definitions, the older definitions of instances that are still
+ * running, and the rollback targets of deployments in progress.
  */
 function definitionsInUse(state: MarathonState): ReadonlySet<App> {
   const { root, instances, deployments } = state;

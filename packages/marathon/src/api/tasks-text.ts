@@ -29,8 +29,8 @@ function linesOf(state: MarathonState, app: App): string[] {
 }
 
 /**
- * A task of an older definition that lacks this port is listed with port 0. A container port is omitted until its address is
- * known.
+ * Returns the `host:port` of one port of an instance. If the task was launched from an older definition without this port, the
+ * port is reported as 0. For a port that is not mapped to the host, the result is empty until the container's address is known.
  */
 function endpointsOf(app: App, instance: Instance, isMapped: boolean, portIndex: number): readonly string[] {
   const address = instanceAddress(app, instance, undefined, portIndex);

@@ -14,8 +14,8 @@ import { nearestNames } from "@mesolite/base";
 import { definitionKind } from "../runspec/definition-kind.ts";
 
 /**
- * The fields that are allowed at one position in a document. Without `fields` and `items`, anything is allowed, as for scalar
- * values and objects with user-defined keys.
+ * The fields that are allowed at one position in a document. If neither `fields` nor `items` is set, anything is allowed. This is
+ * the case for scalar values and for objects with user-defined keys.
  */
 interface KnownFields {
   readonly fields?: ReadonlyMap<string, KnownFields>;
@@ -25,8 +25,8 @@ interface KnownFields {
 const anything: KnownFields = {};
 
 /**
- * Fields that Marathon adds to a definition in responses, or that it used to accept. They count as known, so that exporting an
- * app and submitting it again causes no warnings.
+ * Fields that appear only in Marathon's responses, and fields that only older versions accepted. They are treated as known
+ * fields, so that a user can export an app and submit it again without warnings.
  */
 const responseOnlyFields = [...Object.keys(appStatusSchema.fields), "storeUrls"].sort();
 
@@ -79,8 +79,8 @@ export function needsBody(method: string, path: string): boolean {
 }
 
 /**
- * Returns whether the body is a single app, pod or job. Groups and lists may contain thousands, and secrets have their own size
- * limit.
+ * Returns whether the body is a single app, pod or job, so that the size limit for one definition applies. A group or a list may
+ * contain thousands of definitions, and secrets have their own size limit.
  */
 export function isOneDefinition(method: string, path: string): boolean {
   const document = documentAt(method, path);
@@ -157,8 +157,8 @@ function advice(fields: ReadonlyMap<string, KnownFields>, name: string, whole: K
 }
 
 /**
- * Returns the path of the object where a misplaced field belongs, if exactly one object has a field of that name. An example of a
- * misplaced field is `image` at the top level of an app.
+ * Finds where a misplaced field belongs, such as `image` at the top level of an app. Returns the path of the object that has a
+ * field of that name, or undefined unless there is exactly one such object.
  */
 function parentOfField(name: string, whole: KnownFields): string | undefined {
   const places = [...parentsOfField(name, whole, "")];

@@ -11,8 +11,8 @@ import type { MarathonState } from "../state/marathon-state.ts";
 type Wait = InstanceWait["waitsFor"];
 
 /**
- * The maximum number of apps to list per deployment step, and of instances to list per app. The reported counts still include all
- * instances.
+ * The maximum number of apps to list per deployment step, and the maximum number of instances to list per app. The reported
+ * counts still include all instances.
  */
 const maxApps = 20;
 const maxInstances = 20;

@@ -10,8 +10,8 @@ export interface PendingBackup {
 }
 
 /**
- * Parses the backup or restore that DELETE /v2/leader requests. The files must be in the directory of --backup_location.
- * Otherwise a caller could read or write any file that Marathon's user can access.
+ * Parses the `backup` and `restore` parameters of DELETE /v2/leader. The files must be in the directory of --backup_location.
+ * Otherwise a caller could read or write any file that is accessible to the Marathon process.
  * @param location the path of --backup_location
  */
 export function readPendingBackup(query: Query, location: string | undefined): Result<PendingBackup | undefined> {

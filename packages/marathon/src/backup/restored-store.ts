@@ -7,9 +7,9 @@ import { storeKeys } from "../store-keys.ts";
 type Contents = ReadonlyMap<string, Uint8Array>;
 
 /**
- * Returns the contents of the store after a backup is restored over it. A restore rolls back definitions, but not the agents'
- * disks, so volumes that are not in the backup are retained. Volumes that are waiting to be deleted are still deleted, unless the
- * backup assigns them an owner.
+ * Returns the contents of the store after a backup is restored over it. A restore rolls back the definitions, but it cannot roll
+ * back the agents' disks. Volumes that the backup does not know are therefore recorded as retained. Pending volume deletions are
+ * kept, unless an instance in the backup owns those volumes.
  */
 export function restoredStore(current: Contents, backup: Contents, nowMs: number): Contents {
   const result = new Map(backup);

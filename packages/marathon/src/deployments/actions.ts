@@ -23,7 +23,10 @@ import { setTimer, type Turn } from "../turn.ts";
 import { canariesOf, heldUpdateOf } from "../versions/canaries.ts";
 import { recordDeployed, steadyMs } from "../versions/version-health.ts";
 
-/** A paused action has launched its canaries and replaces no more instances until its deployment is promoted. */
+/**
+ * The result of advancing an action. `paused` means that the action has launched its canaries, and will not replace any more
+ * instances until the deployment is promoted.
+ */
 type Progress = "done" | "inProgress" | "paused";
 
 /** Advances one deployment action. Level-triggered: it compares the current state with the target and applies the difference. */
@@ -42,18 +45,23 @@ export function advanceAction(turn: Turn, plan: DeploymentPlan, action: Deployme
 }
 
 /**
- * Replaces lost instances of an app while its update is waiting for an earlier deployment step. That step may be paused for days.
+ * Replaces the lost instances of an app whose update has not started yet, because the deployment is still at an earlier step. The
+ * replacement cannot wait for the update, since the earlier step may be paused for days.
  */
 export function keepStableScale(turn: Turn, appId: string): void {
   const app = turn.state.root.apps.get(appId);
   const held = heldUpdateOf(turn.state, appId);
   if (!app || held?.canaries !== 0 || turn.state.deployments.ofApp(appId).some(({ open }) => open.has(appId))) return;
-  // The update of this app may already have begun, because a deployment repeats its finished steps after a failover.
+  // After a failover, a deployment starts again from its first step, so the update of this app may in fact have begun already. Do
+  // nothing if the app has instances of the new definition.
   if (turn.state.instances.countWhere(appId, (instance) => isNew(app, instance)) > 0) return;
   fillWithStable(turn, app, held.stable, Math.min(app.instances, held.stable.instances));
 }
 
-/** Schedules instances of the stable definition until there are `wanted` old instances, within the app's capacity limit. */
+/**
+ * Schedules instances of the stable (pre-update) definition until the app has `wanted` old instances, without exceeding the app's
+ * capacity limit.
+ */
 function fillWithStable(turn: Turn, app: App, stable: App, wanted: number): void {
   const { instances } = turn.state;
   const old = instances.countWhere(app.id, (instance) => counts(instance) && !isNew(app, instance));
@@ -82,8 +90,9 @@ function stop(turn: Turn, appId: string): boolean {
 }
 
 /**
- * Retires inactive unreachable instances of an old definition when the action finishes. They do not block the deployment, but if
- * one of them became reachable again later, it would be kept instead of a new instance.
+ * Retires the old instances that are unreachable and already marked inactive. Called when the action finishes. These instances do
+ * not block the deployment. However, if one of them became reachable again later, Marathon would keep it and remove a new
+ * instance instead.
  * @returns false if some instances remain because the limit on kills per event has been reached
  */
 function retireReplaced(turn: Turn, app: App): boolean {
@@ -115,8 +124,8 @@ function scale(turn: Turn, app: App, preferred: ReadonlySet<string>): boolean {
 }
 
 /**
- * A new instance must pass the app's health checks, if any. An old instance may come from a definition without checks, so it
- * counts as healthy unless a check has failed.
+ * Whether a deployment may count an instance as healthy. A new instance must have passed the app's health checks, if there are
+ * any. An old instance may come from a definition without checks, so it counts as healthy unless a check has failed.
  */
 export function isHealthyForDeployment(app: App, instance: Instance): boolean {
   return isHealthy(instance, isNew(app, instance) && app.healthChecks.length > 0);
@@ -129,8 +138,9 @@ export function isHealthyForDeployment(app: App, instance: Instance): boolean {
 const minUptimeMs = 2_000;
 
 /**
- * Returns the time until an instance has run long enough to count as steady, or 0 if it already has. Only apps with a deadline or
- * canaries have this wait. It ensures that a crash at startup is detected while a rollback is still possible.
+ * Returns the time until an instance has run long enough to count as steady, or 0 if it already has. The wait ensures that a
+ * crash at startup is detected while a rollback is still possible. It applies only to apps with a deployment deadline or
+ * canaries.
  */
 export function steadyInMs(app: App, { sinceMs }: Instance, nowMs: number): number {
   return requiresSteadyInstances(app) ? Math.max(0, sinceMs + steadyMs - nowMs) : 0;
@@ -142,8 +152,8 @@ function isSteady(turn: Turn, app: App, instance: Instance, leftMs = steadyInMs(
 }
 
 /**
- * Whether a new instance has run long enough to replace an old one. The minimum uptime applies only if old instances are left and
- * the app has no health or readiness checks.
+ * Whether a new instance has run long enough to replace an old one. `minUptimeMs` applies only if the app still has old instances
+ * and has neither health checks nor readiness checks.
  */
 function isProven(turn: Turn, app: App, instance: Instance, hasOldInstances: boolean): boolean {
   const hasChecks = app.healthChecks.length + app.readinessChecks.length > 0;
@@ -157,8 +167,9 @@ function requiresSteadyInstances({ upgradeStrategy: { deadlineSeconds, canary } 
 
 /**
  * Performs a rolling update: replaces old instances with new ones within the limits of the upgrade strategy.
- * @param canaries how many instances to replace for now
- * @param stable the definition of all other instances; if absent, missing instances use the new definition
+ * @param canaries how many instances to replace before the update pauses
+ * @param stable the definition to use for the instances that are not canaries; if absent, missing instances are launched from the
+ * new definition
  */
 function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): boolean {
   const isFresh = (instance: Instance): boolean => isNew(app, instance);
@@ -191,7 +202,8 @@ function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): 
     },
     strategyOf(app),
   );
-  // The canaries of a cancelled deployment are replaced before the instances of the stable definition.
+  // Some old instances may be canaries that a cancelled deployment left behind. Replace those before the instances of the stable
+  // definition.
   const isStable = (instance: Instance): number => Number(stable !== undefined && isNew(stable, instance));
   const order = orderOfKills(turn, app, old).sort((a, b) => isStable(a) - isStable(b));
   // An unreachable instance with persistent volumes is not replaced, because a new instance on another agent would not have its
@@ -205,8 +217,8 @@ function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): 
 }
 
 /**
- * Retires unreachable instances with persistent volumes that exceed the app's instance count, because an update may also scale
- * down.
+ * If the app has more instances than it should, retires those that are unreachable and have persistent volumes. This is needed
+ * because an update may also reduce the instance count.
  */
 function trimLost(turn: Turn, app: App): void {
   const { instances } = turn.state;
@@ -226,9 +238,9 @@ function trimNew(turn: Turn, app: App, max: number): void {
 }
 
 /**
- * Retires instances that have no task yet if the app exceeds its instance limit. This happens when instances return from
- * unreachable agents after new instances were scheduled in their place. `replaceMoves` then chooses an old instance to kill, and
- * schedules a new instance once the old one is gone.
+ * Retires instances that have no task yet if the app exceeds its instance limit. The limit can be exceeded when an unreachable
+ * instance comes back after its replacement was scheduled. `replaceMoves` later continues the update: it chooses an old instance
+ * to kill, and schedules a new instance once the old one is gone.
  */
 function trimWaiting(turn: Turn, app: App): void {
   const maxInstances = maxConcurrentInstances(app);

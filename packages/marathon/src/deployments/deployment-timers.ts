@@ -13,7 +13,10 @@ export function watchDeadline(turn: Turn, plan: DeploymentPlan): void {
   setTimer(turn, deadlineTimer(plan), turn.nowMs + seconds * 1000, { kind: "deploymentOverdue", deploymentId: plan.id });
 }
 
-/** Called when apps have been detached from a deployment. The deadline is cleared if none of the remaining apps has one. */
+/**
+ * Updates the deadline timer after some apps were removed from a deployment. The timer is cleared if none of the remaining apps
+ * has a deadline.
+ */
 export function updateDeadline(turn: Turn, before: Deployment, after: Deployment): void {
   const isSame = deadlineSeconds(before.plan) === deadlineSeconds(after.plan) && isPaused(before) === isPaused(after);
   if (isSame) return;
@@ -31,7 +34,10 @@ export function deadlineSeconds({ change, isReturn }: DeploymentPlan): number | 
   return shortest;
 }
 
-/** Stops the deadline timer while all unfinished apps of the current step are paused, and restarts it afterwards. */
+/**
+ * Stops the deadline timer when the deployment pauses, and restarts the timer when the deployment resumes. A deployment is paused
+ * while all unfinished apps of its current step are waiting for promotion.
+ */
 export function watchPause(turn: Turn, deployment: Deployment, wasPaused: boolean): void {
   if (isPaused(deployment) === wasPaused) return;
   if (wasPaused) watchDeadline(turn, deployment.plan);

@@ -8,7 +8,10 @@ import { storeKeys } from "../store-keys.ts";
 
 /** The encoded values that an update writes to the store. */
 export interface EncodedUpdate {
-  /** The store operations that write each changed app and its new version, and that delete its evicted versions. */
+  /**
+   * The store operations for the changed apps. They write each app and its new version, and delete the old versions that exceed
+   * the version limit.
+   */
   readonly apps: readonly Put[];
   /** The stored versions that exceed `--zk_max_versions`, by app ID. */
   readonly evicted: ReadonlyMap<string, readonly string[]>;
@@ -18,8 +21,8 @@ export interface EncodedUpdate {
 
 /**
  * Encodes an update for the store. Each app is serialized only once, although it is stored under four keys: the app, its version,
- * the root version and the deployment. The last two values contain all changed apps, so they are assembled from chunks: with
- * 10,000 apps, each is 10 MB and would take 30 ms to encode in one call.
+ * the root version and the deployment. The root version and the deployment each contain all changed apps. With 10,000 apps, such
+ * a value is 10 MB and would take 30 ms to encode in one call, so it is assembled from chunks.
  */
 export function* encodeUpdate(
   plan: DeploymentPlan,
@@ -56,7 +59,10 @@ export function* encodeUpdate(
   return { apps, evicted, rootVersion, deployment };
 }
 
-/** Returns the oldest versions beyond the limit. The current version and those that a rollback needs are never evicted. */
+/**
+ * Returns the oldest versions, which must be deleted to stay within the limit `max`. The current version and the versions that
+ * are needed for a rollback are never returned.
+ */
 function surplusVersions(kept: ReadonlySet<string>, max: number, pinned: readonly (string | undefined)[]): readonly string[] {
   if (kept.size <= max) return [];
   return [...kept]

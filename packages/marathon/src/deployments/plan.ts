@@ -4,8 +4,8 @@ import { dependencyLayers } from "../runspec/dependency-graph.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
 
 /**
- * Plans the steps from one root group to the next: stop removed apps, start new apps with no instances, then scale or restart new
- * and changed apps in dependency order. Empty steps are omitted.
+ * Plans the steps from one root group to the next. The plan first stops the removed apps, then creates the new apps with zero
+ * instances, and finally scales or restarts the new and changed apps in dependency order. Empty steps are omitted.
  * @param mustRestart apps whose instances are replaced although their definition is unchanged
  */
 export function planDeployment(

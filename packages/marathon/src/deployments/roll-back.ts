@@ -16,7 +16,10 @@ const rolledBack: CancelReason = { code: "rolledBack", message: "rolled back on 
 
 type Requester = UpdateOptions["by"];
 
-/** Rolls back all apps of a deployment at a client's request. Apps that it created are removed; their volumes are retained. */
+/**
+ * Rolls back all apps of a deployment at a client's request. Apps that the deployment created are removed, but their volumes are
+ * retained.
+ */
 export function rollBackDeployment(now: ReadContext, plan: DeploymentPlan, by: Requester): Sliced<RootUpdate> {
   const target = (id: string, version: string): App | null =>
     (plan.isReturn ? undefined : lastWorking(now, plan, id, version)) ?? lastPromoted(plan, id);
@@ -24,8 +27,8 @@ export function rollBackDeployment(now: ReadContext, plan: DeploymentPlan, by: R
 }
 
 /**
- * Rolls back or cancels a deployment that has missed its deadline. An app without a working definition to return to, such as one
- * that the deployment created, is left unchanged so that the operator can inspect it.
+ * Rolls back or cancels a deployment that has missed its deadline. Some apps have no working definition to return to, for example
+ * because the deployment created them. These apps are left unchanged, so that the operator can inspect them.
  * @returns a function that applies the prepared change
  */
 export function* prepareOverdueRollback(now: ReadContext, deploymentId: string): Sliced<(turn: Turn) => void> {
@@ -73,7 +76,8 @@ function* revert(
     prepared,
     make: (turn) => {
       const result = make(turn);
-      // If no definition changes, the rollback does not conflict with the deployment, so the deployment must be cancelled here.
+      // A rollback normally cancels the deployment because both change the same apps. A rollback that modifies no app causes no
+      // such conflict, so cancel the deployment explicitly.
       if (result.ok) cancelIfActive(turn, plan.id, reason);
       return result;
     },
@@ -86,7 +90,7 @@ function cancelIfActive(turn: Turn, deploymentId: string, reason: CancelReason):
 }
 
 /**
- * Rolls back one app. A deployment that also changes other apps continues with those.
+ * Rolls back one app. If the app is part of a deployment with other apps, the deployment continues for the other apps.
  * @param wanted a stored version to return to; by default the last one that worked
  */
 export function rollBackApp(

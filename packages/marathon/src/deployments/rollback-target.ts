@@ -7,8 +7,8 @@ import { healthOf, healthyVersionsOf, isRunningWell } from "../versions/version-
 
 /**
  * Returns the last working definition of an app that a deployment updates. Usually this is the definition from before the
- * deployment. However, if the deployment replaced another failing deployment, that definition may never have worked. The result
- * is then an earlier definition with the current instance count.
+ * deployment. However, that definition may never have worked, because it may belong to an earlier deployment that was also
+ * failing. In that case the result is an older definition with the current instance count.
  * @param version the version to give the result if it differs from the stored definition
  * @returns undefined if no definition of the app has worked
  */
@@ -27,8 +27,8 @@ export function lastWorking(
     (one) => one.version !== after.version || before.version === after.version,
   );
   const isOnlyScaled = (app: App): boolean => app.versionInfo.lastConfigChangeAt === after.versionInfo.lastConfigChangeAt;
-  // If only the instance count changed, the previous count may come from another failing deployment, so use the last healthy
-  // version.
+  // If the deployment changed only the instance count, return to the last healthy version. The count in `before` is not reliable,
+  // because it may have been set by an earlier deployment that was also failing.
   if (healthy && isOnlyScaled(before) && isOnlyScaled(healthy)) return healthy;
   const stable = plan.proven?.[appId];
   // A definition with canaries counts as working only after its promotion, even if the canaries are healthy.
@@ -43,8 +43,8 @@ export function lastWorking(
 }
 
 /**
- * Returns the definition from before a deployment. If that definition had unpromoted canaries, returns the stable definition
- * instead.
+ * Returns the definition that an app had before a deployment. If that definition was itself still in its canary phase, returns
+ * the definition that the non-canary instances were running.
  */
 export function lastPromoted({ change, proven }: DeploymentPlan, appId: string): App | null {
   const before = change.apps[appId]?.before ?? null;
@@ -52,8 +52,9 @@ export function lastPromoted({ change, proven }: DeploymentPlan, appId: string):
 }
 
 /**
- * Returns the app's previous version, skipping plain restarts and versions that never worked. If the current definition never
- * worked and has been scaled since, the result keeps the current instance count.
+ * Returns the previous version of an app. Versions that only restarted the app and versions that never worked are skipped. If the
+ * current configuration never worked and the app was scaled after that configuration was deployed, the result keeps the current
+ * instance count.
  */
 export function previousWorking({ state }: ReadContext, app: App, version: string): App | undefined {
   const stored = [...(state.versions.get(app.id)?.values() ?? [])].sort((a, b) => (a.version < b.version ? 1 : -1));
@@ -67,7 +68,8 @@ export function previousWorking({ state }: ReadContext, app: App, version: strin
 }
 
 /**
- * Gives a stored definition a new version. It keeps its configuration version, so instances that still run it are not replaced.
+ * Returns a copy of a stored definition with a new `version`. The configuration version (`lastConfigChangeAt`) is unchanged, so
+ * instances that still run this definition are not replaced.
  */
 export function asVersion(app: App, version: string): App {
   return { ...app, version, versionInfo: { ...app.versionInfo, lastScalingAt: version } };

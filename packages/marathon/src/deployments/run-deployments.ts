@@ -43,8 +43,9 @@ export function resumeDeployments(turn: Turn): void {
 }
 
 /**
- * Starts readiness checks for instances that are already running. A restart action checks all instances that already have the new
- * definition, as they can in a rollback. A scale action checks only the instances that started at or after `sinceMs`.
+ * Starts readiness checks for instances that are already running. For a restart action, these are the instances that already have
+ * the new definition, which is possible in a rollback. For a scale action, they are the instances that started at or after
+ * `sinceMs`.
  */
 function checkReadinessOfRunning(turn: Turn, plan: DeploymentPlan, sinceMs = Infinity): void {
   const { root, instances } = turn.state;
@@ -74,8 +75,8 @@ export function cancelDeployment(turn: Turn, deployment: Deployment, reason: Can
 }
 
 /**
- * Removes the apps of the plan `successor` from a deployment. The deployment continues with its remaining apps, or is cancelled
- * if none remain.
+ * Removes from a deployment all apps that a newer plan (`successor`) also changes. The deployment continues with its remaining
+ * apps, or is cancelled if none remain.
  */
 export function detachApps(turn: Turn, deployment: Deployment, reason: CancelReason, successor: DeploymentPlan): void {
   const others = new Set(affectedApps(deployment.plan).filter((id) => !successor.change.apps[id]));
@@ -92,8 +93,8 @@ export function detachApps(turn: Turn, deployment: Deployment, reason: CancelRea
 }
 
 /**
- * Logs a deployment unless it affects no apps. Even a request that changes nothing creates a deployment, because the response and
- * the events need a deployment ID.
+ * Logs a message about a deployment, unless the deployment affects no apps. Such empty deployments exist because every request
+ * needs a deployment ID for its response and its events, even if it changes nothing.
  */
 function logChange(turn: Turn, plan: DeploymentPlan, what: string): void {
   if (affectedApps(plan).length > 0) log(turn, "info", `Deployment ${plan.id} of ${namesOf(plan)} ${what}`);
@@ -106,8 +107,8 @@ function namesOf(plan: DeploymentPlan): string {
 }
 
 /**
- * Removes a finished or cancelled deployment. The records of the apps that it deleted are removed too, unless those apps exist
- * again.
+ * Removes a finished or cancelled deployment. If the deployment deleted apps, their records are removed too, unless the apps have
+ * since been created again.
  */
 function remove(turn: Turn, deployment: Deployment, successor?: DeploymentPlan): void {
   const { plan } = deployment;
@@ -127,8 +128,8 @@ export function deploymentBusyWith(turn: Turn, appId: string): Deployment | unde
 }
 
 /**
- * Advances a deployment as far as the state of the touched apps allows. The apps of the next step are marked as touched and
- * evaluated later.
+ * Advances a deployment as far as possible, based on the apps whose state has changed (`touched`). If a new step begins, its apps
+ * are marked as touched, so that they are evaluated later.
  */
 export function advance(turn: Turn, deployment: Deployment, touched: readonly string[]): void {
   const next = advanceStep(turn, deployment, touched);

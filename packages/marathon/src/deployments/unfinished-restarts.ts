@@ -2,8 +2,8 @@ import { isBusyWith, type Deployment } from "../model/deployment.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
 
 /**
- * Returns the apps whose rolling update is interrupted by cancelling these deployments. The new deployment finishes those
- * updates. Apache Marathon leaves such an app running two configurations indefinitely.
+ * Returns the apps that are in the middle of a rolling update in one of the cancelled deployments. The new deployment finishes
+ * these updates. In Apache Marathon, such an app keeps running two configurations indefinitely.
  */
 export function unfinishedRestarts(cancelled: readonly Deployment[], target: Root): ReadonlySet<string> {
   const restarting = cancelled.flatMap((deployment) =>
@@ -15,7 +15,10 @@ export function unfinishedRestarts(cancelled: readonly Deployment[], target: Roo
   return new Set(restarting.filter((app) => target.apps.has(app)));
 }
 
-/** Adds these apps to a change so that the new deployment locks them too. Rolling the change back does not modify these apps. */
+/**
+ * Adds unchanged apps to a change, so that the new deployment locks them too. Each app is recorded with the same `before` and
+ * `after`, so a rollback of the change does not modify it.
+ */
 export function withApps(change: RootChange, apps: ReadonlySet<string>, target: Root): RootChange {
   const added = [...apps].flatMap((id) => {
     const app = target.apps.get(id);

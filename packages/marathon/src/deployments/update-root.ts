@@ -34,11 +34,13 @@ export interface UpdateOptions {
   /** Cancels conflicting deployments instead of rejecting the update. */
   readonly force: boolean;
   readonly toKill?: DeploymentPlan["toKill"];
-  /** The request is an explicit delete: the persistent volumes of the apps that it removes are destroyed instead of retained. */
+  /**
+   * Set if the request is an explicit delete. The persistent volumes of the removed apps are then destroyed instead of retained.
+   */
   readonly deletesVolumes?: true;
   /** Set when the change is a rollback. */
   readonly returnsBecause?: CancelReason | undefined;
-  /** Detaches this update's apps from conflicting deployments instead of cancelling those deployments. */
+  /** If set, a conflicting deployment is not cancelled. Only the apps of this update are removed from that deployment. */
   readonly detaches?: true;
   /** Divides the changed apps into sets that each get their own deployment. */
   readonly partition?: (after: Root, appIds: readonly string[]) => readonly ReadonlySet<string>[];
@@ -63,9 +65,10 @@ export function nextVersion({ state, nowMs }: ReadContext): string {
 }
 
 /**
- * All changes to app definitions go through this function. It edits a draft, assigns ports and versions, validates, plans and
- * encodes, all in slices. `make` then atomically checks for conflicts, stores the change and starts the deployment. Only one
- * update may be in progress, so that the root group cannot change before `make` is called.
+ * All changes to app definitions go through this function. It first prepares the change in short slices of work: it edits a
+ * draft, assigns ports and versions, validates the result, plans the deployment and encodes the records. The returned `make`
+ * function then atomically checks for conflicts, stores the change and starts the deployment. Only one update may be in progress,
+ * so that the root group cannot change before `make` is called.
  */
 export function* updateRoot(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<RootUpdate> {
   const prepared = yield* prepare(now, edit, options);
@@ -118,8 +121,8 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   yield changed;
   const after = rootOf(draft);
   yield changed;
-  // Some conflicting deployments may finish before the change is applied. The new deployment then has no work left for their
-  // apps.
+  // A deployment that conflicts now may finish before this change is applied. In that case the new deployment simply finds
+  // nothing left to do for the apps that it took over.
   const conflicting = conflictsOf(state, diff);
   const refusal =
     options.by === "marathon"
@@ -134,7 +137,8 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   ]);
   if (violations.length > 0) return err(invalid(violations));
   const restarting = unfinishedRestarts(conflicting, after);
-  // A rollback has no canaries, so it must not take over the update of an app that it leaves unchanged.
+  // A new deployment normally finishes the rolling updates that it interrupts. A rollback does so only for the apps that it
+  // changes, because it would replace all instances without pausing for canaries.
   const unfinished =
     options.detaches || options.returnsBecause !== undefined
       ? new Set([...restarting].filter((id) => diff.apps[id]))
@@ -178,7 +182,10 @@ function* partsOf(
   return parts;
 }
 
-/** The number of apps that count as one unit of work towards a slice's budget, in loops that do little work per app. */
+/**
+ * The number of apps that count as one unit of work in loops that do very little for each app. The units determine when a slice
+ * ends and other events are handled.
+ */
 const appsPerWorkUnit = 100;
 
 const emptyEncoding: EncodedUpdate = {
@@ -257,7 +264,8 @@ function versioned(old: App, app: App, version: string): App {
   // In a rollback, the restored definition keeps its original configuration version.
   const configVersion = app.versionInfo.lastConfigChangeAt;
   if (configVersion !== version && configVersion !== old.versionInfo.lastConfigChangeAt) return app;
-  // Do not restart the app if the two definitions differ only because different releases stored them in different formats.
+  // Restart the app only if its configuration really changed. Two definitions can also differ merely because different releases
+  // stored them in different formats.
   if (!isSameConfig(old, app) && !isSameConfig(inCurrentFormat(old), inCurrentFormat(app))) return app;
   if (old.instances === app.instances) return old;
   return { ...app, versionInfo: { lastScalingAt: version, lastConfigChangeAt: old.versionInfo.lastConfigChangeAt } };

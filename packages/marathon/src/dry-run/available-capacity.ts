@@ -8,8 +8,9 @@ export interface AvailableCapacity {
   readonly role: string;
   readonly agents: readonly AgentCapacity[];
   /**
-   * How much more the role may use across the cluster before it reaches its quota limit (`limitLeft`) or cuts into the guarantees
-   * of other roles (`headroomLeft`). Unlimited resources are absent.
+   * How much more the role may use across the cluster. `limitLeft` is the amount left until the role reaches its quota limit.
+   * `headroomLeft` is the amount left until it would use resources that are guaranteed to other roles. Resources without a limit
+   * are omitted.
    */
   readonly limitLeft: Amounts;
   readonly headroomLeft: Amounts;
@@ -39,7 +40,8 @@ export function simulatedAgentsOf(capacities: readonly AvailableCapacity[]): Sim
       const resources = unallocate(offer.resources ?? []);
       const known = sites.get(offer.agent_id.value);
       const own = (resource: Resource): boolean => role !== unreserved && reservedRole(resource) === role;
-      // Unreserved resources appear in the offer of every role, so only the role's reserved resources are added.
+      // If the agent was already seen for another role, add only the resources that are reserved for this role. The unreserved
+      // resources appear in the offer of every role and must not be counted twice.
       if (known) known.left = [...known.left, ...resources.filter(own)];
       else sites.set(offer.agent_id.value, { offer, total, left: resources });
     }

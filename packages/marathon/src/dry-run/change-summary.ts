@@ -16,7 +16,10 @@ import { warningsOf } from "./warnings.ts";
 /** The effects of a change that Marathon can determine without querying the master. */
 export interface ChangeSummary {
   readonly steps: readonly DeploymentStep[];
-  /** The deployments that lock an affected app. They cause the change to be rejected unless it is forced. */
+  /**
+   * The deployments in progress that hold a lock on one of the affected apps. If there are any, the change is rejected unless it
+   * is forced.
+   */
   readonly lockedBy: readonly string[];
   readonly apps: readonly AppPlan[];
   readonly groups: readonly GroupPlan[];

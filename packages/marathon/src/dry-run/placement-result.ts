@@ -14,8 +14,8 @@ export interface PlacementResult {
   /** The number of instances that could not be placed. */
   waiting: number;
   /**
-   * The waiting instances that can run only on the agent that holds their volumes, each with the reason why it cannot start
-   * there.
+   * The unplaced instances that must run on a specific agent because their volumes are there. Each entry says why the instance
+   * cannot start on that agent.
    */
   readonly atHome: Omit<WaitsForData, "kind">[];
   /** Set if quota or a missing secret blocks the launch, regardless of the agents. */

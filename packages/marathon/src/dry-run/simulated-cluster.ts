@@ -26,8 +26,8 @@ import type { PlacementResult } from "./placement-result.ts";
 import { type Budget, budgetOf, quotaShortfall, spend } from "./quota-budget.ts";
 
 /**
- * The maximum number of attempts to fit a task on an agent. This is about half a second of work, which is done in slices. No
- * placement is predicted for the instances that remain when the limit is reached.
+ * The maximum number of attempts to fit a task on an agent during one simulation. This many attempts take about half a second in
+ * total. Once the limit is reached, the simulation predicts no placement for the remaining instances.
  */
 const maxAttempts = 100_000;
 
@@ -130,7 +130,10 @@ export class SimulatedCluster {
     }
   }
 
-  /** Launches one instance on each matching agent that has none yet. Matching agents without enough capacity count as waiting. */
+  /**
+   * Launches one instance on each matching agent that has none yet. If a matching agent does not have enough capacity, its
+   * instance is counted as waiting.
+   */
   *cover(outcome: PlacementResult): Sliced<void> {
     const { app, placed } = outcome;
     const covered = new Set(placed.map(({ agent }) => agent?.agentId));
@@ -220,8 +223,8 @@ function growth(from: App | undefined, to: App): { readonly name: (typeof scalar
 }
 
 /**
- * Estimates the resources of an instance's task. They are treated as reserved only if the app does not accept unreserved
- * resources, because Marathon cannot tell otherwise.
+ * Estimates the resources of an instance's task. Marathon does not know whether a task uses reserved or unreserved resources. It
+ * assumes unreserved ones, unless the app does not accept them.
  */
 function resourcesOf(app: App, { task }: Instance): Resource[] {
   const isReserved = app.acceptedResourceRoles?.includes(unreserved) === false;

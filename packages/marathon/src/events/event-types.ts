@@ -50,8 +50,8 @@ export type JobEventType = (typeof jobEventTypes)[number];
 export interface PublishedEvent {
   readonly eventType: MarathonEventType;
   /**
-   * The event as one line of JSON. Small, frequent events store their fields instead, and `eventJson` serializes the fields only
-   * if there is a subscriber.
+   * The event as one line of JSON. For small, frequent events, this holds the unserialized fields instead, and `eventJson`
+   * serializes them only if there is a subscriber.
    */
   readonly json: string | { readonly fields: Readonly<Record<string, unknown>>; readonly timestamp: string };
   /** The IDs of the affected apps. Only subscribers that may view all of them receive the event. */

@@ -6,10 +6,10 @@ import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
 /**
- * Validates `instances` in a request for an app with `onEveryAgent`, where the number of agents determines the count. If the
- * client sends back the value that it read, the value is ignored. Any other value is rejected. An app that turns `onEveryAgent`
- * off keeps its current count.
- * @param isReplacement the request replaces the whole definition, so omitted fields are reset
+ * Validates the `instances` field of a request. An app with `onEveryAgent` cannot be scaled, because the number of agents
+ * determines its instance count. A client may send back the count that it read, which is ignored, but any other value is
+ * rejected. If the request turns `onEveryAgent` off, the app keeps its current count.
+ * @param isReplacement whether the request replaces the whole definition, so that omitted fields are reset
  */
 export function withoutInstances(
   state: MarathonState,

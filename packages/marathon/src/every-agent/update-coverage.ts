@@ -12,13 +12,14 @@ import { heldUpdateOf, nextSpec } from "../versions/canaries.ts";
 /** How long to collect offers after a REVIVE. All agents are offered within one or two seconds. */
 const discoveryMs = 3_000;
 /**
- * How long to collect offers if some were declined without being matched. The master offers those agents again after its default
- * filter of five seconds.
+ * How long to collect offers if Marathon had to decline some offers without examining them. The value allows for the master's
+ * default filter of five seconds, after which the master offers those agents again.
  */
 const extendedDiscoveryMs = 7_000;
 /**
- * How long to wait for an agent's offer before sending REVIVE. A REVIVE is usually unnecessary: when a task exits, its agent has
- * more free resources than Marathon last declined, so the master offers the agent again.
+ * How long to wait for an offer from an agent that needs an instance, before sending REVIVE. The offer usually arrives without a
+ * REVIVE. When a task exits, its agent has more free resources than in the offer that Marathon declined, so the decline filter no
+ * longer applies.
  */
 const reviveAfterMs = 5_000;
 /**
@@ -33,13 +34,14 @@ export function updateCoverage(turn: Turn, appId: string): void {
   const app = state.root.apps.get(appId);
   if (!app?.onEveryAgent) return void state.coverage.delete(appId);
   const known = state.coverage.get(appId);
-  // While an update is on hold, Marathon declines the agents that match only the new definition. The " held" suffix makes the
-  // version change when the hold ends, which restarts discovery so that those agents are offered again.
+  // While an update is on hold, Marathon declines offers from agents that match only the new definition. These agents must be
+  // offered again when the hold ends. The " held" suffix achieves this: the version changes when the suffix disappears, and a new
+  // version restarts agent discovery.
   const configVersion = `${app.versionInfo.lastConfigChangeAt}${isPlacementChangeHeld(turn, app) ? " held" : ""}`;
   const coverage = known?.configVersion === configVersion ? known : startDiscovery(turn, app, configVersion);
   if (state.instances.tallyOf(appId).scheduled > 0) {
-    // Apps with `onEveryAgent` keep no scheduled instances. Regardless of how the last task terminated, the agent's next offer
-    // creates a new instance.
+    // An app with `onEveryAgent` has no instances that wait for an offer, so remove them. A new instance is created when the
+    // agent's next offer arrives, regardless of how the last task terminated.
     for (const instance of state.instances.ofApp(appId)) if (isScheduled(instance)) expungeInstance(turn, instance);
   }
   waitForOffers(turn, app, coverage);
@@ -76,7 +78,10 @@ export function restartDiscovery(turn: Turn): void {
   }
 }
 
-/** Extends agent discovery because the offer queue overflowed and some offers were declined without matching. */
+/**
+ * Gives agent discovery more time. Called when the offer queue has overflowed, so that some offers were declined without being
+ * examined.
+ */
 export function extendDiscovery(turn: Turn): void {
   for (const [appId, coverage] of turn.state.coverage)
     if (turn.nowMs < coverage.discoveryEndMs) discoverUntil(turn, appId, coverage, turn.nowMs + extendedDiscoveryMs);
@@ -125,7 +130,10 @@ export function keepOnePerAgent(turn: Turn, { id }: App): void {
   }
 }
 
-/** Retires old instances that a cancelled deployment left on agents that no longer match the constraints. */
+/**
+ * Retires old instances whose agent does not satisfy the app's current constraints. A cancelled deployment can leave such
+ * instances behind.
+ */
 export function retireOnUnmatchedAgents(turn: Turn, app: App): void {
   const { instances, homeRegion } = turn.state;
   for (const instance of instances.ofApp(app.id)) {

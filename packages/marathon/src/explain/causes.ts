@@ -27,7 +27,7 @@ type Blocker = CauseOf<"waitsForDeployment">["blockers"][number];
 
 /**
  * Whether the cause is a lack of matching offers. For such causes, the explanation also includes the last offers and the master's
- * reasons.
+ * explanation of what it offers.
  */
 export function isOfferCause({ kind }: CauseData): boolean {
   return kind === "noOffers" || kind === "offersDoNotFit" || kind === "agentsWithoutInstance" || kind === "noAgentMatches";
@@ -48,7 +48,8 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
   const queued = queueCauses(state, waitingSpec(state, app), nowMs);
   const waitsForOffers = queued.some(isWaitingForOffers);
   const data = dataCauses(state, app, waitsForOffers, nowMs);
-  // If every waiting instance is tied to the agent with its volumes, offers from other agents are irrelevant.
+  // If all waiting instances must run on the agents that hold their volumes, omit the causes about offers. Offers from other
+  // agents would not help these instances.
   const others =
     waitsForOffers && !hasUnpinnedInstance(state, app) ? queued.filter((cause) => !isWaitingForOffers(cause)) : queued;
   return [...waiting, ...instanceCauses(state, app, nowMs), ...data, ...others, ...outdated(state, app)];
@@ -61,7 +62,10 @@ function outdated(state: MarathonState, app: App): CauseData[] {
   return instances > 0 ? [{ kind: "outdated", instances, appId: app.id }] : [];
 }
 
-/** Returns the definition that is waiting for an offer. While an update is paused, this may be the stable version. */
+/**
+ * Returns the definition whose instances are waiting for an offer. While an update is paused, this may be the definition from
+ * before the update.
+ */
 export function waitingSpec({ queue }: MarathonState, app: App): App {
   return queue.get(app.id)?.specs?.[0] ?? app;
 }
@@ -209,8 +213,9 @@ function replacedInMs(lost: readonly Instance[], nowMs: number): number | undefi
 }
 
 /**
- * Returns the app's last task failure as a cause. Failures of an older configuration are ignored, because they say nothing about
- * the current one. The exception is a recent failure of the older configuration's `beforeKill` command.
+ * Returns the app's last task failure as a cause. A failure of an older configuration is ignored, because it says nothing about
+ * the current configuration. The one exception is a `beforeKill` command that failed recently, which is reported for any
+ * configuration.
  */
 function failureOf({ failures, failureReasons, versions }: MarathonState, app: App, nowMs: number): TasksFail[] {
   const failure = failures.get(app.id);

@@ -8,8 +8,8 @@ export interface FactQuery {
   readonly frameworkId: string | undefined;
   readonly role: string;
   /**
-   * Present if the master must explain its offers. Contains the resources of one task and the IDs of the agents whose size to
-   * look up.
+   * Set if the explanation needs to know why the master sends no suitable offers. `needs` is the resources of one task, and
+   * `agentIds` lists the agents whose total resources must be fetched.
    */
   readonly offers: { readonly needs: Amounts; readonly agentIds: readonly string[] } | undefined;
   /** The agents whose status is needed. */
@@ -52,7 +52,10 @@ export function agentToLookUp(cause: CauseData): string | undefined {
   return isUnexplained || cause.kind === "ending" ? cause.agentId : undefined;
 }
 
-/** Returns the task whose stderr would explain the cause. Agents log failed health checks there, even during the grace period. */
+/**
+ * Returns the task whose stderr would explain the cause. Stderr also helps if the health of a task is unknown, because agents log
+ * failed health checks there even during the grace period.
+ */
 export function taskToLookUp(cause: CauseData): FactQuery["tasks"][number] | undefined {
   if (cause.kind !== "tasksFail" && (cause.kind !== "healthUnknown" || cause.failure !== undefined)) return undefined;
   const { taskId, agentId } = cause;

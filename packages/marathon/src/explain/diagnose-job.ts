@@ -10,7 +10,10 @@ import type { CauseData } from "./causes.ts";
 import { diagnoseApp, type Diagnosis } from "./diagnose.ts";
 import { jobHeadline } from "./messages.ts";
 
-/** Diagnoses an active run like an app. Without an active run, reports how the last run failed and what starts the next one. */
+/**
+ * Diagnoses a job. An active run is diagnosed in the same way as an app. If no run is active, the diagnosis reports how the last
+ * run failed and what will trigger the next run.
+ */
 export function diagnoseJob(state: MarathonState, job: Job, nowMs: number, mayView: (appId: string) => boolean): Diagnosis {
   const { id } = job;
   const active = state.jobs.runs.ofJob(id);

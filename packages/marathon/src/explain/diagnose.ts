@@ -14,7 +14,10 @@ import { type CauseData, causesOf, isOfferCause, waitingSpec } from "./causes.ts
 import { patchForAll } from "./patch-for-all.ts";
 import { parseUnknownField } from "./uncoded-text.ts";
 
-/** The diagnosis of an app or job from Marathon's own state. It is a snapshot, so it stays valid while facts are fetched. */
+/**
+ * The diagnosis of an app or job, based only on Marathon's own state. It is a snapshot, so it stays valid while the server
+ * fetches more facts from the master and the agents.
+ */
 export interface Diagnosis extends Omit<Explanation, "causes" | "agents" | "help" | "master" | "waitsForOffers"> {
   readonly causes: readonly CauseData[];
   readonly agents: readonly AgentMismatch[];
@@ -29,8 +32,7 @@ export interface AgentMismatch {
   /** The minimal set of changes that would have let a task use the offer. Empty if the task would fit now. */
   readonly changes: readonly FitChange[];
   /**
-   * A patch to the definition that would let all instances run. Present only if the app can be made to fit without changing the
-   * agent.
+   * A patch to the app definition that would let all instances run. Absent if the app can fit only after a change to the agent.
    */
   readonly patch?: Patch | undefined;
 }
@@ -61,8 +63,8 @@ export function diagnoseApp(state: MarathonState, app: App, nowMs: number, mayVi
 }
 
 /**
- * Reports probable typos, which Marathon otherwise ignores. For example, an app with one instance instead of three may have a
- * misspelled `instances`.
+ * Reports probable typos in a definition: unknown fields, and dependencies that do not exist. Marathon ignores both, so they are
+ * easy to miss. For example, a misspelled `instances` leaves an app with one instance instead of three.
  */
 function definitionCauses({ unknownFields, root }: MarathonState, { id, dependencies }: App): CauseData[] {
   const warnings = unknownFields.get(id)?.texts ?? [];
@@ -95,7 +97,8 @@ function unmatched(state: MarathonState, app: App, nowMs: number): AgentMismatch
 }
 
 /**
- * Sorts agents by closest match, and adjusts their patches to cover all instances of the app.
+ * Sorts the agents so that the closest match comes first. Also adjusts the patch that is suggested for each agent, so that all
+ * instances of the app would fit and not just the next one.
  * @param placed all placed instances, of any version
  */
 export function rankAgents(app: App, unmatched: readonly AgentMismatch[], placed: readonly PlacedInstance[]): AgentMismatch[] {
@@ -118,8 +121,8 @@ export function agentMismatchOf(
 }
 
 /**
- * Omits resource shortages if the app accepts none of the roles of the agent's resources. In that case, the shortages are only a
- * consequence of the role mismatch.
+ * Removes mismatches that are only a consequence of another one. If the app accepts none of the roles that the agent's resources
+ * are reserved for, the resulting resource shortages are omitted.
  */
 function causesAmong(mismatches: readonly Mismatch[]): readonly Mismatch[] {
   return mismatches.some(isForeignRoles) ? mismatches.filter((mismatch) => !isShortage(mismatch)) : mismatches;

@@ -40,8 +40,8 @@ function withFacts(cause: CauseData, { agents, stderr }: ClusterFacts): CauseDat
 }
 
 /**
- * Whether Marathon already knows, for every matching agent, why it has no instance. If so, any reasons that the master reports
- * concern other agents.
+ * Whether Marathon already knows why each matching agent has no instance of the app. In that case, any reasons that the master
+ * reports must be about other agents.
  */
 function explainsEveryAgent(causes: readonly CauseData[]): boolean {
   return causes.some(

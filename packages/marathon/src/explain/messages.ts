@@ -306,7 +306,9 @@ function scalarText(change: ChangeOf<"scalar">): string {
     : `lower ${fieldOf(resource)} to ${total} or less, and free that amount on the agent`;
 }
 
-/** @param patch contains the reduced amount that lets all instances fit, not just the next instance */
+/**
+ * @param patch has the amount at which all instances would fit, which may be lower than the amount for the next instance alone
+ */
 function lowerText({ resource, by, wanted }: ChangeOf<"scalar">, patch: Patch = {}): string {
   const field = fieldOf(resource);
   return `lower ${field} from ${wanted} to ${rounded(patch[field] ?? wanted - by)}`;
@@ -364,7 +366,7 @@ export function adviceText(advice: WithoutText<Advice>): string {
     case "freeResources":
       return `free ${amountsText(advice.amounts)} on ${advice.host}`;
     case "changeAgent": {
-      // The advice need not name an agent if only fixed ports are missing, because they can be made available on any agent.
+      // If only fixed ports are missing, do not name an agent, because the operator can make these ports available on any agent.
       const isAnyAgent = advice.changes.every((change) => change.kind === "ports" && change.missing.length > 0);
       return `${advice.changes.map(({ text }) => text).join("; and ")}${isAnyAgent ? "" : ` (${advice.host})`}`;
     }

@@ -18,8 +18,8 @@ type ScalarChange = Extract<FitChange, { kind: "scalar" }>;
 const unit: Readonly<Record<ScalarName, number>> = { cpus: 0.01, mem: 1, disk: 1, gpus: 1, network_bandwidth: 1 };
 
 /**
- * The smallest fraction of an app's requested resources to suggest. An app is unlikely to work with less, so below this fraction
- * the advice is to run fewer instances.
+ * The lower limit for suggested resource reductions, as a fraction of what the app requests. An app is unlikely to work with
+ * less. If a larger reduction would be needed, the advice is to run fewer instances.
  */
 const minFraction = 0.5;
 
@@ -63,9 +63,10 @@ export function fieldOf(resource: ScalarName): "cpus" | "mem" | "disk" | "gpus" 
 }
 
 /**
- * Returns the largest amount of a resource per instance at which all instances fit. An agent's capacity is its free resources
- * plus those that the app's own instances use. However, an update stops old instances only when more instances are ready than the
- * upgrade strategy requires, so the first new instances must fit into the free resources alone.
+ * Returns the largest per-instance amount of a resource that lets all instances fit. Two conditions must hold. First, all
+ * instances must fit into the agents' free resources plus the resources that the app already uses. Second, the first new
+ * instances must fit into the free resources alone, because an update cannot stop an old instance until enough other instances
+ * are ready.
  */
 function loweredAmount(
   app: App,

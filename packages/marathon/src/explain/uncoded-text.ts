@@ -1,6 +1,6 @@
 /**
- * The only module in which `explain` parses message text. These messages have no code, because they come from Mesos or Mesolite
- * agents of any version, from Docker, or from the store.
+ * Classifies messages that have no error code, because they come from Docker, from the store, or from Mesos or Mesolite agents of
+ * any version. This is the only module in which `explain` parses message text.
  */
 import type { Cause, TaskFailureKind } from "@mesolite/api";
 import { beforeKillFailed, beforeKillRuns } from "@mesolite/base";
@@ -49,8 +49,8 @@ export function isAgentLogLine(line: string): boolean {
 type UnknownField = Pick<Extract<Cause, { kind: "unknownField" }>, "path" | "suggestion" | "parent">;
 
 /**
- * Extracts the parameters of an unknown-field warning from its text. This is necessary because the store and recorded events,
- * whose formats are already released, contain only the text.
+ * Extracts the parameters of an unknown-field warning from its text. The store and the recorded events contain only the text, and
+ * their formats cannot change because they are already released.
  */
 export function parseUnknownField(warning: string): UnknownField {
   return {

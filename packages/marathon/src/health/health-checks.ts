@@ -10,8 +10,9 @@ import { applyHealth } from "./apply-health.ts";
 import { nextResult } from "./check-result.ts";
 
 /**
- * The maximum check interval during the grace period, until a check first succeeds. Without this limit, a deployment would wait a
- * whole interval (a minute by default) for a service that came up just after the first check.
+ * The maximum interval between health checks while a task is starting: during the grace period, until a check first succeeds.
+ * Without this limit, a service that came up just after the first check would delay its deployment by a whole interval, which is
+ * a minute by default.
  */
 const startingIntervalMs = 5_000;
 

@@ -5,15 +5,18 @@
 import { hasLiveTask, type Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 
-/** Yields the unused numbers in ascending order. The number of an inactive unreachable instance is free for its replacement. */
+/**
+ * Yields the unused instance numbers in ascending order. If an instance is unreachable and marked inactive, its number counts as
+ * unused, so that the replacement can take it.
+ */
 export function* freeNumbers(instances: readonly Instance[]): Generator<number, never> {
   const taken = new Set(instances.filter(({ condition }) => condition !== "UnreachableInactive").map(({ number }) => number));
   for (let number = 0; ; number++) if (!taken.has(number)) yield number;
 }
 
 /**
- * Returns the surplus instances that share a number, which happens when an unreachable instance returns after it was replaced.
- * For each number, the instance that has run longest is kept.
+ * Returns the instances that must be removed because another instance has the same number. Duplicates arise when an unreachable
+ * instance comes back after it was replaced. For each number, the instance that has run longest is kept.
  */
 export function duplicatesIn(instances: readonly Instance[]): readonly Instance[] {
   const first = new Map<number, Instance>();

@@ -50,8 +50,9 @@ export function sendKills(turn: Turn): void {
 const firstRetryMs = 1_000;
 
 /**
- * Returns how long to wait before retrying a KILL. The delay equals the time between subscribing to the master and sending the
- * KILL. Retries therefore happen 1, 2, 4, ... seconds after subscribing, and eventually every `killRetryTimeoutMs`.
+ * Returns how long to wait before retrying a KILL. This is an exponential backoff that starts when Marathon subscribes to the
+ * master: the delay equals the time from the subscription to the last KILL. Retries therefore happen 1, 2, 4, ... seconds after
+ * the subscription. The delay is capped at `killRetryTimeoutMs`.
  */
 function retryDelayMs({ state }: Turn, sentAtMs: number): number {
   return Math.min(Math.max(sentAtMs - state.kills.subscribedAtMs, firstRetryMs), state.config.killRetryTimeoutMs);
@@ -89,7 +90,10 @@ function resendKill(turn: Turn, id: string): void {
   if (!sendKill(turn, id)) inFlight.delete(id);
 }
 
-/** Returns false if the instance has no live task. The kill of an unknown task is sent once and not tracked. */
+/**
+ * Sends KILL for the live tasks of an instance, or returns false if it has none. `id` may also be the ID of a task that belongs
+ * to no instance. Such a kill is sent once and is not retried.
+ */
 function sendKill(turn: Turn, id: string): boolean {
   const { instances, kills } = turn.state;
   const instance = instances.get(id);

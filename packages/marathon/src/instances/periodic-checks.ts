@@ -68,8 +68,9 @@ export function checkUnreachable(turn: Turn): void {
 }
 
 /**
- * Returns the time at which an unreachable instance with persistent volumes is replaced by a new instance that does not have its
- * data. The volumes are kept for a later instance. Returns Infinity if the app waits indefinitely, as most resident apps do.
+ * Returns the time at which Marathon stops waiting for an unreachable instance with persistent volumes, and starts a new instance
+ * without the data. The old volumes are kept for a later instance. Returns Infinity if the app waits indefinitely, as most
+ * resident apps do.
  */
 export function escalatesAtMs({ root }: Pick<MarathonState, "root">, { appId, goal, reservation, task }: Instance): number {
   const residency = root.apps.get(appId)?.residency;

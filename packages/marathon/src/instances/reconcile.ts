@@ -24,8 +24,9 @@ export function reconcileUnconfirmed(turn: Turn): void {
 }
 
 /**
- * Reconciles the tasks of a lost agent. If the master was elected after the tasks were launched, it does not know about them and
- * reports only the loss of the agent. The next periodic reconciliation may be ten minutes away.
+ * Reconciles the tasks of a lost agent. A newly elected master may not know which tasks the agent was running, so it reports the
+ * loss of the agent but not the loss of the tasks. Without this call, Marathon would find out only at the next periodic
+ * reconciliation, up to ten minutes later.
  */
 export function reconcileAgent(turn: Turn, agentId: string): void {
   const isOnAgent = (instance: Instance): boolean => instance.agent?.agentId === agentId && hasLiveTask(instance);

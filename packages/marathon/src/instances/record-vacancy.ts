@@ -15,8 +15,8 @@ export function recordVacancy({ state, nowMs }: Turn, instance: Instance): void 
   const isLost = isUnreachable(instance);
   if (!app || !agent || !(isTerminal(condition) || isLost)) return;
   if (constraintMismatches(app, agent, [], state.homeRegion).length > 0) return;
-  // If the agent was unreachable and has returned, Marathon has already declined its offer. Backdate the vacancy, so that a new
-  // offer is requested immediately and deployments do not wait for the agent.
+  // An unreachable agent may have come back already, in which case Marathon has declined its offer. Record the agent as if its
+  // offer had already timed out. Marathon then requests a new offer immediately, and deployments do not wait for the agent.
   const sinceMs = isLost ? nowMs - offerTimeoutMs : nowMs;
   coverage.open.set(agent.agentId, { host: agent.host, sinceMs, isReviveRequested: false, isSilent: isLost });
 }

@@ -38,7 +38,8 @@ function hasChanged(before: Instance | undefined, next: Instance): boolean {
 }
 
 /**
- * Whether the instance is up. Killing counts as up, because the health check results may explain why the task is being killed.
+ * Whether the instance is running or being killed. An instance that is being killed keeps its health check results, because they
+ * may explain the kill.
  */
 function isUp({ condition }: Instance): boolean {
   return condition === "Running" || condition === "Killing";

@@ -7,8 +7,8 @@ import { storeKeys } from "../store-keys.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 
 /**
- * How long to request offers in order to clean up a reservation. This allows time for a REVIVE that is delayed by
- * `--min_revive_offers_interval`, and for some other roles to get their offers first.
+ * How long Marathon keeps requesting offers when it needs to clean up a reservation. The value allows for two delays:
+ * `--min_revive_offers_interval` may postpone the REVIVE, and the master may offer the agent to other roles first.
  */
 const cleanupWindowMs = 30_000;
 /** The shortest interval between two polls of the master's reservations. */
@@ -34,8 +34,8 @@ export function retain(turn: Turn, found: RetainedVolumes): void {
   const known = turn.state.volumes.retained.get(found.instanceId);
   const added = volumesExcept(found.volumes, known?.volumes);
   const volumes = [...volumesExcept(known?.volumes ?? [], found.volumes), ...found.volumes];
-  // When more volumes are discovered, keep the metadata of the existing record. The instance did not use the discovered volumes,
-  // and the existing record is more recent.
+  // If newly discovered volumes are added to an existing record, keep the metadata of that record. It describes the volumes that
+  // the instance really used, and is more recent than the discovered ones.
   const base = known && found.reason === "discovered" ? known : found;
   putRetained(turn, { ...base, agent: found.agent, role: found.role, volumes });
   turn.touchedApps.add(found.appId);
@@ -65,8 +65,9 @@ export function recordDeletion(turn: Turn, owner: InstanceVolumes, volumes: read
 }
 
 /**
- * Called when an instance is removed. Its volumes are retained unless a client has deleted them. No record is kept for a
- * reservation that no agent has confirmed. If such a reservation does exist, the next offer or poll discovers it.
+ * Called when an instance is removed. Records the instance's volumes as retained, unless a client has deleted them. Nothing is
+ * recorded if the agent never confirmed the reservation. If an unconfirmed reservation does exist, Marathon discovers it in the
+ * next offer or the next poll of the master.
  */
 export function releaseReservation(turn: Turn, instance: Instance): void {
   const record = retainedOf(instance, "appRemoved", turn.nowMs);

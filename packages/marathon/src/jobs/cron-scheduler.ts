@@ -14,12 +14,15 @@ import { startRun, setStartDeadline } from "./start-run.ts";
 const maxPerStep = 20;
 
 /**
- * The largest backward jump of the clock that schedules wait out. After a smaller jump, runs may be late but never run twice.
- * After a larger jump, the schedule restarts from the current time.
+ * The limit that decides how schedules react when the clock is set back. After a smaller jump, a schedule waits for the clock to
+ * catch up, so runs may be late but never happen twice. After a larger jump, the schedule restarts from the current time.
  */
 const maxAheadMs = 3_600_000;
 
-/** Starts tracking a job's schedules, or updates them after a change. A new or changed schedule has no runs due in the past. */
+/**
+ * Starts tracking a job's schedules, or updates them after a change. A new or changed schedule does not catch up on times that
+ * are already in the past.
+ */
 export function scheduleJob(turn: Turn, job: Job, before?: Job): void {
   const { jobs } = turn.state;
   const isSame = (schedule: Schedule): boolean => {
@@ -56,8 +59,8 @@ function nextOf({ state, nowMs }: Turn, { id }: Job, schedule: Schedule): number
 }
 
 /**
- * Resets a schedule's recorded progress if it lies far in the future. Otherwise a clock that briefly showed a date ten years
- * ahead would suspend the schedule for ten years.
+ * Resets the time up to which a schedule has been processed, if that time is far in the future. Without the reset, a clock that
+ * was briefly ten years ahead would suspend the schedule for ten years.
  */
 function resetFutureProgress(turn: Turn, job: Job, schedule: Schedule): void {
   const marks = marksOf(turn.state.jobs, job.id);
@@ -103,8 +106,8 @@ export function onCronTimer(turn: Turn): void {
 }
 
 /**
- * Starts the earliest due run that has not been handled. A new leader catches up, one run at a time, on the runs that became due
- * while there was no leader. It skips runs whose starting deadline has passed.
+ * Starts the oldest run of a schedule that is due and has not been handled yet. If runs became due while there was no leader, the
+ * new leader starts them one at a time. A run is skipped if its starting deadline has passed.
  */
 function startDue(turn: Turn, job: Job, schedule: Schedule): void {
   const { jobs } = turn.state;

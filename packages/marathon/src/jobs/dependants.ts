@@ -13,8 +13,8 @@ export function startDependants(turn: Turn, jobId: string): void {
 }
 
 /**
- * Whether a dependent job should start: for each of its other dependencies, the last finished run must have succeeded after the
- * dependent job last started. Active runs do not count.
+ * Whether a job should start now that one of its dependencies (`succeededId`) has succeeded. Each of the other dependencies must
+ * have succeeded since the job last started, and must not have failed after that success. Runs that are still active are ignored.
  */
 function isDue(state: JobState, job: Job, succeededId: string): boolean {
   const { lastStartAtMs = -Infinity } = marksOf(state, job.id);

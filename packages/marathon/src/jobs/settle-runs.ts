@@ -12,8 +12,8 @@ import { forgetRun, saveHistory, saveRun } from "./save-jobs.ts";
 import { setStartDeadline } from "./start-run.ts";
 
 /**
- * Updates the job runs that the current event has affected. All of them must be updated before any offer is used. Otherwise a
- * job's instance whose task has terminated would be relaunched as if it belonged to an app.
+ * Updates the job runs that the current event has affected. This must be done for all of them before any offer is used.
+ * Otherwise, if the task of a run has just terminated, Marathon would relaunch it like the task of an app.
  */
 export function settleRuns(turn: Turn): void {
   const { runs } = turn.state.jobs;
@@ -65,8 +65,8 @@ function endedTask({ nowMs }: Turn, { condition, task, agent }: Instance): Ended
 }
 
 /**
- * Reconstructs the task of an instance on an unreachable agent from the recorded failure, because the instance has already been
- * expunged.
+ * Returns the task of a run whose agent became unreachable. The instance has already been expunged, so the task is reconstructed
+ * from the last recorded failure.
  */
 function lostTask({ state, nowMs }: Turn, specId: string): EndedTask | undefined {
   const failure = state.failures.get(specId);

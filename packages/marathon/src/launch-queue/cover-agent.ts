@@ -24,7 +24,8 @@ export function coverAgent(turn: Turn, round: MatchRound, use: OfferUse): void {
     const existing = coveredOf(turn, round, appId).get(agentId);
     if (!existing) cover(turn, round, nextSpec(state, app), coverage, use);
     else if (coverage.open.delete(agentId)) turn.touchedApps.add(appId); // A duplicate instance was removed, but the agent still has one.
-    // The agent has returned. After a failover the master does not report whether the task still exists, so reconcile it.
+    // An offer from the agent of an unreachable instance shows that the agent is back. Reconcile the task, because after a
+    // failover the master does not report on its own whether the task still exists.
     if (existing && isUnreachable(existing)) reconcileInstances(turn, [existing]);
   }
 }

@@ -10,9 +10,9 @@ import { launchSpecs } from "./launchable-apps.ts";
 import { canLaunchMore, launch, moveToEnd, placedOf, type MatchRound, scheduledOf, useOf } from "./use-offer.ts";
 
 /**
- * Launches the instances of apps with `spread`. This runs before the other apps are matched against offers one by one, so that
- * each instance gets the best of all queued offers. Instances with persistent volumes still return to the agent that has their
- * data.
+ * Launches the instances of apps with `spread`. These apps are handled first and see all queued offers together, so that each
+ * instance gets the best offer. The other apps are matched afterwards, one offer at a time. Instances with persistent volumes
+ * still return to the agent that has their data.
  */
 export function launchSpread(turn: Turn, round: MatchRound, maxAttempts: number): void {
   for (const appId of [...round.candidates]) {

@@ -28,13 +28,16 @@ export function mayLaunch(turn: Turn, entry: QueueEntry, app: App): boolean {
 }
 
 function isUnblocked({ state, nowMs }: Turn, spec: App): boolean {
-  // The retry deadline of a job run may have passed although the timer that fails the run has not fired yet.
+  // Check the retry deadline of a job run here too, because the timer that fails the run may not have fired yet.
   const run = state.jobs.runs.get(spec.id)?.run;
   if (run && nowMs >= retryDeadlineMs(run)) return false;
   return delayLeftMs(state.queue.get(spec.id), spec, nowMs) === 0 && !unavailableSecrets(state, spec);
 }
 
-/** Returns the definitions that have scheduled instances while an update is on hold, with the stable definition first. */
+/**
+ * While an update is on hold, instances can be launched from both the stable and the new definition. Returns those of the two
+ * that have instances waiting for an offer, with the stable definition first.
+ */
 export function waitingSpecs(state: MarathonState, app: App): readonly App[] | undefined {
   const held = heldUpdateOf(state, app.id);
   if (!held) return undefined;
@@ -43,8 +46,8 @@ export function waitingSpecs(state: MarathonState, app: App): readonly App[] | u
 }
 
 /**
- * Returns the definitions of a launchable app to match against an offer. They are not taken from the queue entry, because the
- * entry may be stale.
+ * Returns the definitions of an app that should be matched against an offer. They are computed here, because the list in the
+ * app's queue entry may be stale.
  */
 export function launchSpecs(turn: Turn, app: App): readonly App[] {
   const held = heldUpdateOf(turn.state, app.id);

@@ -34,8 +34,9 @@ const maxAttemptsPerStep = 1_000;
 /** The capacity of the offer queue, like Marathon's --max_queued_offers. Further offers are declined without matching. */
 const maxQueuedOffers = 1_024;
 /**
- * How long to refuse declined offers for roles that need offers only to discover new agents. The master still offers new agents,
- * and agents with more free resources than were declined. With 10,000 agents, this duration results in three offers per second.
+ * The duration of the decline filter for a role that has nothing to launch and receives offers only to discover new agents. The
+ * filter does not apply to new agents, or to agents that have more free resources than in the declined offer. With 10,000 agents,
+ * this duration results in three offers per second.
  */
 const watchedRoleFilterMs = 3_600_000;
 
@@ -100,7 +101,7 @@ function decline(turn: Turn, offers: readonly Offer[], durationMs: number | unde
   turn.call({ type: "DECLINE", decline: { offer_ids: offers.map((offer) => offer.id), filters } });
 }
 
-/** @returns false if no app has matched so far and the remaining apps must be tried in the next batch */
+/** @returns false if the batch ran out of attempts before any app matched; the remaining apps are tried in the next batch */
 function useOffer(turn: Turn, round: MatchRound, offer: Offer): boolean {
   const { state } = turn;
   const use = useOf(turn, round, offer);
@@ -161,8 +162,8 @@ function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse): voi
 }
 
 /**
- * Yields the instances to try on an offer: first those whose persistent volumes are in it, then scheduled instances for as long
- * as they fit.
+ * Yields the instances to try on an offer. Instances whose persistent volumes are in the offer come first. They are followed by
+ * the other scheduled instances, until one of those does not fit.
  */
 function* launchCandidates(turn: Turn, round: MatchRound, app: App, { offer, pool }: OfferUse): Generator<LaunchCandidate> {
   if (isResident(app)) {

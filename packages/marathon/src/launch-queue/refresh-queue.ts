@@ -46,8 +46,8 @@ function versionsText(specs: readonly App[] | undefined): string | undefined {
 }
 
 /**
- * Updates the queue entry of an app with `onEveryAgent`, which counts the agents without an instance. If no agent matches, the
- * entry is kept because it records why the agents did not match.
+ * Updates the queue entry of an app with `onEveryAgent`. For such an app, the entry counts the agents that still need an
+ * instance. If no agent matches the app, the entry is kept because it records the reasons.
  */
 function refreshVacancies(turn: Turn, app: App, { open, full }: Coverage): void {
   const { state, nowMs } = turn;

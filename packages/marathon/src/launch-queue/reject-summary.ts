@@ -8,8 +8,8 @@ export function rejectFunnel(processed: number, declined: ReadonlyMap<MismatchRe
   return mismatchReasons.flatMap((reason) => {
     const step = { reason, declined: declined.get(reason) ?? 0, processed: left };
     left -= step.declined;
-    // Apache Marathon does not check network bandwidth and clients may not expect this entry, so omit it if no offer was
-    // declined.
+    // Omit the entry for network bandwidth if no offer was declined for that reason. Apache Marathon has no such check, so
+    // clients may not expect the entry.
     return step.declined === 0 && reason === "InsufficientNetworkBandwidth" ? [] : [step];
   });
 }

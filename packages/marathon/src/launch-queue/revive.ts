@@ -1,7 +1,7 @@
 /**
- * Requests and suppresses offers for each role: sends REVIVE (rate-limited) when there is something new to launch, and SUPPRESS
- * when there is nothing to launch. A role with `onEveryAgent` apps is never suppressed, so that it receives offers from new
- * agents. Its unused offers are declined with a long filter.
+ * Controls which roles receive offers. Sends a rate-limited REVIVE for roles that have something new to launch, and SUPPRESS for
+ * roles that have nothing to launch. A role with `onEveryAgent` apps is never suppressed, because it must receive offers from new
+ * agents. The offers that such a role does not use are declined with a long filter.
  */
 import { specOf } from "../state/spec-of.ts";
 import { setTimer, type Turn } from "../turn.ts";
@@ -93,8 +93,8 @@ function flushRevive(turn: Turn): void {
 }
 
 /**
- * Called when the revive interval has elapsed. Sends REVIVE for the pending roles, and repeats it once for the roles of the last
- * REVIVE.
+ * Called when the minimum interval between REVIVE calls has elapsed. Sends REVIVE for the roles that are waiting for one. The
+ * roles of the previous REVIVE are also revived a second time.
  */
 export function onReviveTimer(turn: Turn): void {
   const { revive, isSubscribed, subscribedRoles } = turn.state;

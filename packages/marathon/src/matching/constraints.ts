@@ -2,7 +2,10 @@ import { patternOf } from "@mesolite/base/pattern";
 import { formatScalar } from "@mesolite/resources";
 import { constraintValue, type Place } from "./constraint-value.ts";
 
-/** The values of a constraint's field on the agents that already have instances of the same configuration. */
+/**
+ * One entry for each placed instance of the same configuration: the value that the instance's agent has for the constraint's
+ * field.
+ */
 export type Placed = readonly (string | undefined)[];
 
 /**

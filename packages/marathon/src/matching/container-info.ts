@@ -68,7 +68,10 @@ function dockerNetwork(app: App): ContainerInfo_DockerInfo["network"] {
   return app.networks.some((network) => network.mode === "container/bridge") ? "BRIDGE" : "USER";
 }
 
-/** A mapping for both udp and tcp becomes two mappings. A container port of 0 is replaced by the host port. */
+/**
+ * Returns the port mappings with their actual ports. A mapping for both UDP and TCP is split into two mappings. A container port
+ * of 0 is replaced by the host port.
+ */
 function boundPorts(container: Container, place: TaskPlacement, network: string | undefined): readonly BoundPort[] {
   return (container.portMappings ?? []).flatMap((mapping, i) => {
     const hostPort = place.hostPorts[i];

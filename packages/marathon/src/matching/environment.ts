@@ -17,8 +17,8 @@ export interface TaskPlacement {
 const maxLabelLength = 512;
 
 /**
- * Returns the environment variables of a task. The app's own variables override those that Marathon adds. The prefix applies only
- * to HOST and PORT*.
+ * Returns the environment variables of a task. The app's own variables override the variables that Marathon adds. `prefix` is
+ * prepended only to HOST and PORT*.
  */
 export function environmentOf(
   app: App,
@@ -36,7 +36,8 @@ export function environmentOf(
 
 /**
  * Converts variables to a Mesos Environment.
- * @param own the definition's own variables; those that refer to secrets also override the variables that Marathon adds
+ * @param own the variables of the definition itself. If one of them refers to a secret, it overrides an entry of the same name in
+ * `variables`.
  */
 export function wireEnvironment(
   variables: Readonly<Record<string, string>>,

@@ -9,9 +9,9 @@ interface Group<T> {
 }
 
 /**
- * Chooses where the next instance of an app with `spread` runs. It picks the option whose value for the first field has the
- * fewest instances, and uses the remaining fields to break ties. It chooses among the available options and never waits for
- * better ones. A missing attribute counts as an empty value.
+ * Chooses where the next instance of an app with `spread` runs. The options are grouped by their value for the first `spread`
+ * field, and the group with the fewest instances wins. The remaining fields break ties. Only the options that are available now
+ * are considered: the choice never waits for a better one. A missing attribute counts as an empty value.
  */
 export class EvenChoice<T> {
   /** For each field, the number of instances by value. */

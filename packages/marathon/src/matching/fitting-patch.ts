@@ -9,8 +9,8 @@ import type { PlacedInstance } from "./placed-instances.ts";
 import { applyFit, type FitChange } from "./smallest-fit.ts";
 
 /**
- * Converts the changes that affect the app, rather than the agent, into a patch. Returns undefined if the patched app still does
- * not fit the offer.
+ * Converts suggested changes into a patch for the app definition. Changes to the agent are left out. Returns undefined if the
+ * patched app still does not fit the offer.
  */
 export function fittingPatch(
   app: App,

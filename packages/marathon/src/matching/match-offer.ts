@@ -38,7 +38,8 @@ export interface MatchContext {
 
 /**
  * Matches one task of an app against the remaining resources of an offer. On success, the matched resources are removed from
- * `pool`. An instance with a reservation has its own pool. The first task of a resident instance uses only unreserved resources.
+ * `pool`. If the instance already has a reservation, `pool` is the separate pool for that reservation. If a resident instance has
+ * no reservation yet, its task can use only unreserved resources.
  * @param placed the app's placed instances of the current configuration
  */
 export function matchOffer(
@@ -105,8 +106,8 @@ function refuse(mismatches: readonly Mismatch[]): MatchResult {
 }
 
 /**
- * As in Apache Marathon, a role mismatch is reported only together with a shortage, so an app that requests no resources matches
- * any offer.
+ * Reports a role mismatch if the app accepts none of the roles of the offered resources. As in Apache Marathon, this is reported
+ * only if there is also a resource shortage. An app that requests no resources therefore matches any offer.
  */
 function foreignRoles(pool: OfferPool, accepted: ReadonlySet<string>, found: readonly Mismatch[]): Mismatch[] {
   const held = pool.roles();
@@ -188,7 +189,7 @@ function shortfalls(app: App, pool: OfferPool, roles: ReadonlySet<string>, volum
     const wanted = wantedAmount(app, name) + (name === "disk" ? forVolumes : 0);
     const available = pool.available(name, roles);
     if (wanted > available) return [{ reason, wanted, available }];
-    // A new volume is created from unreserved disk, even if its instance has reserved more than its task needs.
+    // A new volume needs unreserved disk. Spare disk in the instance's existing reservation cannot be used for it.
     const free = name === "disk" && forVolumes > 0 ? pool.available(name, new Set([unreserved])) : Infinity;
     return forVolumes > free ? [{ reason, wanted: forVolumes, available: free }] : [];
   });

@@ -37,9 +37,9 @@ export function reservedRole(resource: Resource): string {
 
 /**
  * Tracks the remaining resources of an offer while tasks are matched against it. Reserved resources are used before unreserved
- * ones. Revocable resources, shared resources and persistent volumes are excluded, because they must be requested explicitly.
- * Resources that are reserved for an instance form a separate pool, which falls back to unreserved resources for everything
- * except ports.
+ * ones. Revocable resources, shared resources and persistent volumes are excluded, because they must be requested explicitly. The
+ * resources that are reserved for one instance form a separate pool. If that pool runs short, the instance may also use the
+ * offer's unreserved resources, except for ports.
  */
 export class OfferPool {
   /** The instance that the pool's resources are reserved for, if any. */

@@ -13,7 +13,7 @@ export interface PodPlacement {
 
 /**
  * Returns the environment variables of a pod container. The container's variables override the pod's, and both override the
- * variables that Marathon adds. The prefix applies only to HOST and the endpoint variables.
+ * variables that Marathon adds. `prefix` is prepended only to HOST and the endpoint variables.
  */
 export function podEnvironment(
   pod: Pod,

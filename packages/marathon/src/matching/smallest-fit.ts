@@ -18,14 +18,14 @@ interface Case {
 }
 
 /**
- * The mismatches for which a change can be suggested. `ForeignRoles` is excluded, because fixing the shortages that it causes
- * also fixes it. No change can move persistent data to another agent.
+ * The mismatches for which a change can be suggested. `ForeignRoles` needs no suggestion of its own: it always comes with
+ * resource shortages, and disappears when those are fixed. Nothing can be suggested for persistent data that is on another agent.
  */
 type FitMismatch = Exclude<Mismatch, ForeignRoles>;
 
 /**
- * The maximum number of passes. A few are enough, because each pass fixes all known mismatches and only a change of role reveals
- * new ones.
+ * The maximum number of passes in the search for changes. A few are enough: each pass fixes all known mismatches, and new
+ * mismatches appear only after a change of role.
  */
 const maxPasses = 4;
 
@@ -79,7 +79,10 @@ function isShort(mismatches: readonly Mismatch[]): boolean {
   return mismatches.some(isShortage);
 }
 
-/** Suggests accepting more roles if the offer has resources that the app's role may use but `acceptedResourceRoles` excludes. */
+/**
+ * Suggests adding roles to `acceptedResourceRoles` if that field is the only reason why the app cannot use some of the offered
+ * resources.
+ */
 function acceptRoles({ app, offer }: Case): Extract<FitChange, { kind: "acceptRoles" }> | undefined {
   const accepted = app.acceptedResourceRoles;
   if (accepted === undefined) return undefined;

@@ -176,8 +176,8 @@ function containerInfo(pod: Pod, { image, volumeMounts, tty, linuxInfo }: PodCon
 }
 
 /**
- * Returns the executor's ContainerInfo, with the networks and shared memory that all containers share. Returns undefined if the
- * pod uses the host's network and shared memory.
+ * Returns the ContainerInfo for a pod's executor. It defines the networks and the shared memory for all containers of the pod.
+ * Returns undefined if the pod uses the host's network and the host's shared memory.
  */
 function networkContainer(pod: Pod, hostPorts: Match["hostPorts"], bridgeName: string): ContainerInfo | undefined {
   const networks = pod.networks.filter(({ mode }) => mode !== "host");

@@ -96,8 +96,8 @@ function commandInfo(app: App, environment: Readonly<Record<string, string>>): C
     uris,
     user: app.user,
     shell: app.cmd !== undefined && args.length === 0,
-    // Only a job can have both `cmd` and `args`. As in Metronome, `cmd` is then the entry point if there is an image, and is
-    // ignored otherwise.
+    // Only a job can have both `cmd` and `args`. As in Metronome, a job with an image uses `cmd` as the entry point, and a job
+    // without an image ignores `cmd` if it has `args`.
     value: app.container?.docker ? app.cmd : (args[0] ?? app.cmd),
     arguments: args.length > 0 ? args : undefined,
   };

@@ -72,8 +72,8 @@ export function conditionOfAll(conditions: readonly Condition[]): Condition {
 }
 
 /**
- * Derives the health of an instance that was loaded from the store. Health results are not stored, but a pod needs no results if
- * all its containers with health checks have finished.
+ * Computes the health of an instance that was loaded from the store. Health check results are not stored, so health is normally
+ * unknown at this point. The exception is a pod in which every container with a health check has already finished.
  */
 export function withDerivedHealth(instance: Instance): Instance {
   const containers = instance.task?.containers;
@@ -81,7 +81,8 @@ export function withDerivedHealth(instance: Instance): Instance {
 }
 
 /**
- * A pod is unhealthy if any container is, and healthy if all checked containers are. Containers that exited with 0 are ignored.
+ * Combines the health of a pod's containers. The pod is unhealthy if any container is unhealthy. It is healthy if all containers
+ * with health checks are healthy. Containers that exited with status 0 are ignored.
  */
 function healthOfAll(containers: readonly ContainerRun[], ofInstance: Condition): boolean | undefined {
   const checked = containers.filter(({ isChecked }) => isChecked);

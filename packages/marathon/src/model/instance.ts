@@ -61,7 +61,10 @@ export interface Task {
   readonly hostPorts: readonly number[];
   readonly ipAddresses: readonly { readonly ipAddress: string; readonly protocol: "IPv4" | "IPv6" }[];
   readonly message?: string;
-  /** The agent's message about which limit throttles the task, and by how much. The task keeps running. */
+  /**
+   * Set while a resource limit throttles the task without killing it. This is the agent's message, which names the limit and the
+   * extent of the throttling.
+   */
   readonly heldBack?: string;
   readonly unreachableSinceMs?: number;
   readonly checkStatus?: CheckStatusInfo;
@@ -104,7 +107,10 @@ export function counts(instance: Instance): boolean {
   return instance.goal === "Running" && instance.condition !== "UnreachableInactive";
 }
 
-/** Whether the instance is being stopped and is reachable, so that its termination can be confirmed. */
+/**
+ * Whether the instance is being stopped and its agent is reachable. Only then can Marathon expect a confirmation that the task
+ * has terminated.
+ */
 export function isStopping(instance: Instance): boolean {
   return instance.goal !== "Running" && !isUnreachable(instance) && !isSuspended(instance);
 }
@@ -115,8 +121,8 @@ export function isSuspended(instance: Instance): boolean {
 }
 
 /**
- * Whether the instance is running and healthy. If the app has health checks, the instance must have passed them. Otherwise it
- * only must not be reported as unhealthy.
+ * Whether the instance is running and healthy. If the app has health checks, the instance must have passed them. Without health
+ * checks, the instance counts as healthy unless it was reported as unhealthy.
  */
 export function isHealthy(instance: Instance, hasHealthChecks: boolean): boolean {
   return instance.condition === "Running" && (hasHealthChecks ? instance.healthy === true : instance.healthy !== false);

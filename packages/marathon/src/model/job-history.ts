@@ -19,8 +19,8 @@ export interface FinishedRun extends Pick<JobRun, "id" | "createdAtMs" | "due" |
 }
 
 /**
- * The number of successful runs to keep, and also the number of failed runs. The whole history is rewritten after each run. It
- * takes only about 10 KB, because most runs have one task.
+ * The number of runs to keep in a job's history. The limit applies separately to successful and failed runs. The whole history is
+ * rewritten after each run, but it is only about 10 KB because most runs have one task.
  */
 export const maxStoredRuns = 20;
 

@@ -21,7 +21,10 @@ export function isShortage(mismatch: Mismatch): boolean {
   return "available" in mismatch;
 }
 
-/** Whether a mismatch may resolve by itself. An agent that offers no GPUs is assumed to have none. */
+/**
+ * Whether a mismatch may disappear without any intervention. A GPU shortage is considered permanent if the offer has no GPUs at
+ * all, because the agent is then assumed to have none.
+ */
 export function isTransient(mismatch: Mismatch): boolean {
   if (mismatch.reason === "InsufficientGpus") return mismatch.available > 0;
   return isShortage(mismatch) || mismatch.reason === "AgentMaintenance";

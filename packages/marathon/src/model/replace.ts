@@ -15,7 +15,10 @@ export interface ReplaceCounts {
   readonly newTotal: number;
   /** New instances that are running, healthy and ready. */
   readonly newReady: number;
-  /** Old instances that keep running next to the canaries, split by health. They count towards the capacity limits. */
+  /**
+   * The old instances that are not replaced until the canaries are promoted, counted by health. They count towards the capacity
+   * limits.
+   */
   readonly staying?: { readonly healthy: number; readonly unhealthy: number };
 }
 
@@ -39,8 +42,8 @@ export interface CapacityBounds {
 
 /**
  * Returns the minimum number of healthy instances and the maximum total number of instances during an update. If the two limits
- * are equal and that many instances are healthy, no instance could be started or killed. In that case the maximum is raised by
- * one or, for a resident app, the minimum is lowered by one.
+ * are equal and that many instances are healthy, the update would be stuck, because it could neither start nor kill an instance.
+ * To avoid this, the maximum is raised by one. For a resident app, the minimum is lowered by one instead.
  */
 export function capacityBounds(wanted: number, strategy: Strategy, healthy: number): CapacityBounds {
   const minHealthy = Math.ceil(wanted * strategy.minimumHealthCapacity);
@@ -63,17 +66,18 @@ export function strategyOf({ container, upgradeStrategy, instanceNumbers, onEver
 }
 
 /**
- * Returns the maximum number of instances that an app may have at the same time. Depending on the health of the instances, the
- * limit during an update may be one lower.
+ * Returns the maximum number of instances that an app may have at the same time. This is an upper bound: if some instances are
+ * unhealthy, `capacityBounds` may allow one instance fewer.
  */
 export function maxConcurrentInstances(app: Sizes & Pick<App, "instances">): number {
   return capacityBounds(app.instances, strategyOf(app), Infinity).maxCapacity;
 }
 
 /**
- * Decides how many instances to start and kill. Healthy old instances are killed only as long as the minimum number of healthy
- * instances remains. Unhealthy old instances are killed when a ready new instance replaces them, or when a new instance needs
- * their capacity. New instances are started until the total reaches the maximum, counting instances that are still being killed.
+ * Decides how many instances to start and kill, using three rules:
+ * - A healthy old instance is killed only if the app still has its minimum number of healthy instances afterwards.
+ * - An unhealthy old instance is killed when its replacement is ready, or when a new instance needs its capacity.
+ * - New instances are started until the total reaches the maximum. The total includes instances that are still being killed.
  */
 export function replaceMoves(counts: ReplaceCounts, strategy: Strategy): ReplaceMoves {
   const { wanted, oldHealthy, oldUnhealthy, oldDying, newTotal, newReady, staying = { healthy: 0, unhealthy: 0 } } = counts;
@@ -82,8 +86,8 @@ export function replaceMoves(counts: ReplaceCounts, strategy: Strategy): Replace
   const { minHealthy, maxCapacity } = capacityBounds(wanted + stay, strategy, healthy);
   const alive = stay + oldHealthy + oldUnhealthy + oldDying + newTotal;
   const start = clamp(Math.min(wanted - newTotal, maxCapacity - alive));
-  // An instance that failed one check may still be serving requests, so replace only as many instances at a time as the app could
-  // spare if all were healthy.
+  // Do not kill all unhealthy instances at once, because an instance that failed one check may still be serving requests. Replace
+  // only as many at a time as the upgrade strategy would allow if they were healthy.
   const spared = Math.max(1, wanted + stay - minHealthy) - (newTotal - newReady) - oldDying;
   const missingCapacity = Math.min(clamp(wanted - newTotal - start - oldDying), clamp(spared));
   const surplus = clamp(oldHealthy + oldUnhealthy + newReady - wanted);

@@ -17,8 +17,8 @@ export interface ReservedVolume {
   /** Absent in records of older releases and of Apache Marathon. */
   readonly sizeMiB?: number | undefined;
   /**
-   * Set if the volume was added to an already confirmed reservation and the agent has not yet reported a task that uses the
-   * volume. Such a volume may not exist.
+   * Set while it is unknown whether the volume was really created. This applies to a volume that was added to an already
+   * confirmed reservation, until the agent reports a task that uses the volume.
    */
   readonly isPending?: true | undefined;
 }
@@ -50,8 +50,8 @@ export function persistenceIdOf(appId: string, { containerPath, uuid }: Reserved
 }
 
 /**
- * The same label keys as in Apache Marathon. The value of `marathon_task_id` is the instance ID. Until Marathon 1.7 it was the ID
- * of the instance's first task.
+ * The keys of the reservation labels, which are the same as in Apache Marathon. Despite its name, `marathon_task_id` holds the
+ * instance ID. Until Marathon 1.7, it held the ID of the instance's first task.
  */
 const frameworkLabel = "marathon_framework_id";
 const instanceLabel = "marathon_task_id";

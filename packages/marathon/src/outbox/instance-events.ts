@@ -8,8 +8,8 @@ import type { Turn } from "../turn.ts";
 import { publishRunUpdated } from "./job-events.ts";
 
 /**
- * Publishes an instance event, except for job runs. Clients look up the app that such an event names, and a job run has no app.
- * Job runs have their own events.
+ * Publishes an instance event, unless the instance belongs to a job run. Clients look up the app ID in such an event, and the
+ * lookup would fail for a job run. Job runs have their own events.
  */
 function publish<T extends MarathonEventType>(turn: Turn, appId: string, eventType: T, fields: EventFields<T>): void {
   if (!isRunSpecId(appId)) turn.publishSmall(eventType, fields, appId);

@@ -1,5 +1,6 @@
 /**
- * Agents let Marathon read every sandbox, so Marathon limits each caller to the sandboxes of the apps that the caller may view.
+ * Authorizes access to files on agents. The agents allow Marathon to read every sandbox, so Marathon must enforce the ACLs
+ * itself: a caller may read a sandbox only with permission to view its app.
  */
 import { appIdOfTask, instanceIdOfImportedExecutor } from "../model/task-id.ts";
 import type { Forbidden } from "../refusal.ts";

@@ -33,8 +33,8 @@ export function forbiddenByPolicy(
 }
 
 /**
- * Returns the labels that a policy adds to the tasks of an app or pod. Without them, a setuid program in an image would bypass
- * the `users` rule.
+ * Returns the labels that a policy adds to the tasks of an app or pod. The label prevents a task from gaining privileges. Without
+ * it, a setuid program in an image could bypass the policy's `users` rule.
  */
 export function policyLabels({ acls }: MarathonConfig, id: string): Labels {
   const policy = appPolicyOf(acls, aclIdOf(id))?.policy;
@@ -60,7 +60,8 @@ function allows(rule: HostAccess["rule"], entry: string, value: string): boolean
     case "local_fetches":
       return matches(normalizePath(entry), normalizePath(value.replace(/^file:\/\/(localhost)?(?=\/)/i, "")));
     case "external_volumes":
-      // Wildcards match only simple names, because some drivers parse options from a name with special characters.
+      // A wildcard does not match a volume name with special characters, because some volume drivers parse mount options from
+      // such a name.
       return entry === value || (/^[\w.-]+$/.test(value) && matches(entry, value));
     case "docker_parameters":
       return matches(entry, entry.includes("=") ? value : value.slice(0, value.indexOf("=")));

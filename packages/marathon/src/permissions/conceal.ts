@@ -11,7 +11,10 @@ export interface Requester extends Caller {
   readonly body?: unknown;
 }
 
-/** Like `forbidden`, for an id that Marathon derived from the request, such as a member of a group or of a deployment. */
+/**
+ * Like `forbidden`, but for an ID that the caller may not know, such as a member of a group or an app in a deployment. The error
+ * does not reveal the ID to a caller who may not see it.
+ */
 export function forbiddenMember(
   state: AclState,
   requester: Requester,
@@ -40,9 +43,9 @@ function isInRequest({ path = "", body }: Requester, id: string): boolean {
 }
 
 /**
- * Rejects a request for an app that the caller may not view. This must happen before the stored definition is used, because
- * validation errors would reveal that definition. For an app that the caller may view, permissions are checked later, and only if
- * the request changes the app.
+ * Returns an error if the caller may neither view nor change an app. Call this before the stored definition is used, because
+ * validation errors would reveal that definition. If the caller may view the app, the permission to change it is checked later,
+ * and only if the request really changes the app.
  */
 export function forbiddenIfHidden(state: AclState, caller: Caller, id: string, isNew: boolean): Forbidden | undefined {
   const refusal = forbidden(state, caller, isNew ? "create_apps" : "update_apps", id);

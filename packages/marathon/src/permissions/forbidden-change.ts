@@ -19,7 +19,8 @@ export interface WantedChange extends RootChange {
 
 /**
  * Returns an error if the caller may not make this change to the group tree. The check is based on the resulting differences, not
- * on the kind of request: submitting a whole tree or rolling back to an old one requires permission for everything that changes.
+ * on the kind of request. For example, a caller who submits a whole tree or rolls back to an old tree needs permission for every
+ * app and group that changes.
  */
 export function forbiddenChange(
   state: MarathonState,
@@ -74,8 +75,8 @@ function actionOf(change: ChangeOf<unknown>): MarathonAction {
 }
 
 /**
- * Whether the change creates or removes a group that has default settings. Such a group exists only for its members and needs no
- * permission of its own.
+ * Whether the change creates or removes a group that has only default settings. Such a group is just a parent for its members, so
+ * creating or removing it needs no separate permission.
  */
 function isImplicitGroup({ config }: MarathonState, change: ChangeOf<GroupNode>): boolean {
   const group = change?.before ?? change?.after;

@@ -3,7 +3,7 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import { forbidden, type Caller } from "./permissions.ts";
 
 /**
- * Adding a dependency requires permission to view its target.
+ * Returns an error if the caller adds a dependency without permission to view the target of that dependency.
  * @param isGroup whether an ID refers to a group, in which case permission to view everything below the group is enough
  */
 export function forbiddenDependency(

@@ -64,8 +64,8 @@ function accessOfPod({ user, containers, volumes, networks, linuxInfo }: Pod): H
 }
 
 /**
- * The volume options that only set the size and file system of a volume. Other options, such as `device` of Docker's local
- * driver, can mount any path on the agent.
+ * The volume options that are always safe, because they only set the size and file system of a volume. Other options can be
+ * dangerous: for example, the `device` option of Docker's local driver can mount any path on the agent.
  */
 const harmlessVolumeOptions: ReadonlySet<string> = new Set(["size", "volumetype", "iops", "newfstype", "overwritefs"]);
 
@@ -85,8 +85,8 @@ function accessOfHostPath(path: string | undefined, isReadOnly: boolean, field: 
 }
 
 /**
- * Finds the URIs that refer to the agent's own disk. The agent trims whitespace from a URI, and treats it as a local file if it
- * has no scheme or the scheme `file`.
+ * Finds the fetch URIs that refer to the agent's own disk. This follows the agent's logic: after whitespace is trimmed, a URI is
+ * a local file if its scheme is `file` or it has no scheme.
  */
 function accessOfFetches(artifacts: readonly { readonly uri: string }[], field: string): HostAccess[] {
   return artifacts.flatMap(({ uri }, i) =>

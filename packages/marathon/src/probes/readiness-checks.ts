@@ -23,8 +23,8 @@ export function awaitReadiness(turn: Turn, instance: Instance, app = definitionO
 }
 
 /**
- * Discards readiness results when their deployment ends. Stale results would affect the next deployment, and would make load
- * balancers remove the instances that were not ready.
+ * Discards the readiness results of a deployment that has ended. Stale results would affect the next deployment. Load balancers
+ * would also keep excluding any instance whose last result was "not ready".
  */
 export function forgetReadiness({ state }: Turn, isOver: (appId: string) => boolean): void {
   const { readiness } = state.health;
@@ -86,7 +86,7 @@ export function isReady(state: MarathonState, app: App, instance: Instance): boo
 
 /**
  * Whether a deployment in progress is waiting for the instance to pass its readiness checks. Instances from earlier deployments
- * are not checked and do not block it.
+ * are not checked, so they never block the current deployment.
  */
 export function isAwaited(state: MarathonState, instance: Instance): boolean {
   if (!state.health.readiness.has(instance.id)) return false;

@@ -14,7 +14,10 @@ export function podToJson(pod: Pod): PodDefinition {
   return { ...withoutEmpty(pod), containers: pod.containers.map(withoutEmpty) };
 }
 
-/** Omits empty lists and maps. The caller must declare those fields as optional in its result type. */
+/**
+ * Returns a copy of an object without its empty lists and maps. The caller must declare those fields as optional in its result
+ * type.
+ */
 function withoutEmpty<T extends object>(json: T): T {
   const isEmpty = (value: unknown): boolean => typeof value === "object" && value !== null && Object.keys(value).length === 0;
   return Object.fromEntries(Object.entries(json).filter(([, value]) => !isEmpty(value))) as T;

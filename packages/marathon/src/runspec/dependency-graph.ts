@@ -87,8 +87,8 @@ function wantedBy({ groups }: Root, app: App): readonly string[] {
 }
 
 /**
- * A group gets its own node. With direct edges, thousands of apps that depend on a group of thousands would need millions of
- * edges.
+ * Returns the graph node for a group. Apps that depend on a group have one edge to this node, instead of an edge to each member.
+ * Otherwise the graph would need millions of edges when thousands of apps depend on a group with thousands of members.
  */
 function groupNode(id: string): string {
   return `*${id}`;
@@ -108,8 +108,8 @@ function needsOf(root: Root, wanted: ReadonlyMap<string, ReadonlySet<string>>): 
         const apps = members.get(id);
         if (!apps) return [];
         if (!isWithin(appId, id)) return [groupNode(id)];
-        // An app that depends on its own group depends on all other apps in that group. Two such apps always form a cycle, so for
-        // the second app an edge to the first is enough to detect it.
+        // An app that depends on its own group depends on all other apps in that group. If a second app in the group does the
+        // same, the two apps depend on each other. One edge from the second app to the first is enough to detect that cycle.
         const first = insiders.get(id);
         if (first !== undefined) return [first];
         insiders.set(id, appId);

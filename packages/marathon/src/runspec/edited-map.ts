@@ -6,8 +6,8 @@ interface Sides<V> {
 }
 
 /**
- * An editable copy of a map that tracks the modified keys, so that changing one app out of ten thousand needs only one
- * comparison. Read its contents through `whole`.
+ * An editable copy of a map. It tracks which keys were modified, so that only those entries need to be compared with the
+ * original, even in a map of ten thousand apps. Read its contents through `whole`.
  */
 export class EditedMap<V extends object | number> {
   readonly #before: ReadonlyMap<string, V>;
@@ -39,8 +39,8 @@ export class EditedMap<V extends object | number> {
   }
 
   /**
-   * Returns the entries whose values differ by reference, with deletions last. `null` means that the key does not exist on that
-   * side.
+   * Returns the changed entries, with deletions last. Values are compared by reference. `before` is null for a key that was
+   * added, and `after` is null for a key that was deleted.
    */
   changes(): Readonly<Record<string, Sides<V>>> {
     return (this.#changes ??= this.#compare());

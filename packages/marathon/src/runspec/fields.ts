@@ -3,7 +3,7 @@ import type { AnySchema, Fields, Infer, Parsed } from "@mesolite/api";
 
 type Table = AnySchema & { readonly fields: Fields };
 
-/** The fields whose parsed value is not a valid stored value, so that the normaliser has to convert them. */
+/** The fields that the normaliser must convert, because their type after parsing is not assignable to their stored type. */
 type Converted<Raw, Stored> = {
   [K in keyof Stored & keyof Raw]-?: NonNullable<Raw[K]> extends Stored[K] ? never : K;
 }[keyof Stored & keyof Raw];

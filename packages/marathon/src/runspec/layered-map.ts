@@ -1,6 +1,6 @@
 /**
- * The differences from the base map. A key that was removed and then set again is in `added`, because it moves to the end of the
- * iteration order.
+ * The changes that a `LayeredMap` has made to its base map. If a key is removed and then set again, it goes into `added` and not
+ * `replaced`, because it moves to the end of the iteration order.
  */
 interface Layer<K, V> {
   readonly replaced: Map<K, V>;
@@ -34,8 +34,8 @@ export class LayeredMap<K, V extends object | number> implements ReadonlyMap<K, 
   }
 
   /**
-   * Whether copying the layer is cheaper than building a new base. The amortized costs are equal when the layer size is about the
-   * square root of the total size.
+   * Whether the layer of changes is small enough that copying it is cheaper than merging it into a new base map. The break-even
+   * point is a layer size of about the square root of the total size.
    */
   #isThin(): boolean {
     const { replaced, removed, added } = this.#layer;

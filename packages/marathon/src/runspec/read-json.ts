@@ -106,10 +106,16 @@ function errorsOf(document: unknown, issue: Issue, path: readonly PropertyKey[])
   return ["error.unknown.enum.literal", `expected one of: ${issue.values.map(String).join(", ")}`];
 }
 
-/** The maximum length of an object in an error message. The object may be as large as the whole body. */
+/**
+ * The maximum length of a JSON object that is quoted in an error message. The limit is needed because the object may be as large
+ * as the whole request body.
+ */
 const maxShownLength = 1000;
 
-/** Returns both the message of Marathon 1.5 and later and the code of earlier versions, because clients match on either. */
+/**
+ * Returns the errors for a missing field: the message that Marathon 1.5 and later send, and the error code that earlier versions
+ * sent. Both are included, because clients may match on either.
+ */
 export function missingField(name: string, parent: unknown): readonly string[] {
   const object = JSON.stringify(parent);
   const shown = object.length > maxShownLength ? `${object.slice(0, maxShownLength)}…` : object;

@@ -3,8 +3,8 @@ import { servicePortsOf } from "./app/app-ports.ts";
 import { LayeredMap } from "./layered-map.ts";
 
 /**
- * Aggregates over all apps that every change needs. They are updated incrementally, because scanning ten thousand apps for each
- * change would be too slow.
+ * Totals over all apps, which are needed for every change to the root group. They are updated incrementally, because scanning ten
+ * thousand apps for each change would be too slow.
  */
 export interface RootTally {
   /** The number of apps and groups that have dependencies. */

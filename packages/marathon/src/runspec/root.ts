@@ -103,8 +103,8 @@ export function appsWithin(root: Pick<Root, "apps">, groupId: string): App[] {
 }
 
 /**
- * The differences between two roots, with enough information to undo the change. `null` means that the entry does not exist on
- * that side.
+ * The differences between two root groups, with enough information to undo the change. `before` is null for an entry that was
+ * added, and `after` is null for an entry that was removed.
  */
 export interface RootChange {
   readonly apps: Readonly<Record<string, { readonly before: App | null; readonly after: App | null }>>;
@@ -143,8 +143,8 @@ export function revertChange(draft: RootDraft, change: RootChange): void {
 }
 
 /**
- * Returns the groups that contain apps outside the change. A group that the change created is kept if another app has since been
- * added to it.
+ * Returns the groups that contain apps that are not part of the change. Reverting a change must keep these groups, even if the
+ * change created them.
  */
 function groupsInUse(draft: RootDraft, change: RootChange): ReadonlySet<string> {
   const groups = new Set<string>();

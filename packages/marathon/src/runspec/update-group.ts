@@ -11,8 +11,8 @@ import { newPod } from "./pod/read-pod.ts";
 import { byParent, ensureGroup, putApp, removeGroups, type RootDraft } from "./root.ts";
 
 /**
- * An update of the group tree in progress: the draft, and the members of each group. The member lists are accurate only for
- * groups that have not been updated yet.
+ * The state of an update to the group tree: the draft, and the members of each group. The member lists are not kept up to date,
+ * so they are accurate only for groups that the update has not reached yet.
  */
 interface TreeUpdate {
   readonly draft: RootDraft;
@@ -26,8 +26,8 @@ interface TreeUpdate {
 export type ReadApp = (raw: RawApp, id: string) => Result<RawApp, Refused>;
 
 /**
- * Applies a group's JSON to a draft. Each list in the JSON replaces the existing one, so apps and groups that it does not contain
- * are removed. Omitted fields are unchanged. Nested IDs may be relative to the group.
+ * Applies a group's JSON to a draft. Each list in the JSON replaces the existing list, so any apps and groups that are missing
+ * from the new list are removed. Omitted fields are unchanged. Nested IDs may be relative to the group.
  */
 export function* updateGroup(
   draft: RootDraft,

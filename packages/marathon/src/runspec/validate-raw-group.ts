@@ -2,9 +2,9 @@ import { nested, violation, type Violation } from "./failure.ts";
 import type { RawGroup } from "./read-group.ts";
 
 /**
- * `version` and `scaleBy` cannot be combined with any other field, not even `id`, because the intent would be ambiguous. For
- * example, a group that was fetched with GET and then edited still has its `version`. It is rejected instead of being rolled
- * back.
+ * Rejects a group that combines `version` or `scaleBy` with any other field, even `id`, because the intent would be ambiguous.
+ * For example, a user may fetch a group with GET, edit it, and submit it with its old `version`. That request is rejected instead
+ * of being treated as a rollback.
  */
 export function validateRawGroup(raw: RawGroup): readonly Violation[] {
   const given = Object.values(raw).filter((value) => value !== undefined).length;

@@ -12,9 +12,9 @@ import { validateApp, type ValidationRules } from "./app/validate-app.ts";
 import { validateResidentUpdate } from "./app/validate-resident.ts";
 
 /**
- * Validates the whole tree and each changed app. Violations that the previous version of an app already had are tolerated. If
- * only one app changed, error paths are relative to that app, as Marathon clients expect.
- * @param isVisible whether an error may name an app
+ * Validates the whole tree and each changed app. A violation is tolerated if the previous version of the app had it too. If only
+ * one app changed, error paths are relative to that app, as Marathon clients expect.
+ * @param isVisible whether the caller may view an app, so that an error message may include its ID
  */
 export function* validateRoot(
   before: Root,

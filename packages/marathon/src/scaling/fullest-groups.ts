@@ -2,9 +2,9 @@ import { constraintValueOfInstance } from "../matching/constraint-value.ts";
 import type { Instance } from "../model/instance.ts";
 
 /**
- * Selects `count` instances so that the remaining ones are spread as evenly as possible. Instances are grouped by their value for
- * each field. Each pick is the first instance in `ordered` that belongs to a largest group for every field, or simply the first
- * instance if none does.
+ * Selects `count` instances to remove, so that the remaining ones are spread as evenly as possible. For each field, the instances
+ * are grouped by their value for that field. Each round selects the first instance in `ordered` that is in one of the largest
+ * groups for every field. If there is no such instance, the first remaining instance is selected.
  */
 export function takeFromFullest(ordered: readonly Instance[], fields: readonly string[], count: number): readonly Instance[] {
   const [field] = fields;

@@ -40,8 +40,8 @@ function age(instance: Instance): number {
 }
 
 /**
- * Selects the instances to kill so that the rest are evenly spread over the app's GROUP_BY fields, or else over the first field
- * of its `spread`. Selecting in several batches gives the same result as selecting once, so a large selection can be split up.
+ * Selects the instances to kill so that the remaining ones are evenly spread over the app's GROUP_BY fields. An app without
+ * GROUP_BY uses the first field of its `spread` instead. A large selection can be split into batches without changing the result.
  * @param isDying identifies instances that are already being killed, which are selected before the others
  * @param preferred the IDs of instances to select first in any case
  */

@@ -16,7 +16,10 @@ export function nextDelayMs(
   return Math.min(delayMs, app.maxLaunchDelaySeconds * 1000);
 }
 
-/** Returns the backoff of the app's configuration. A backoff expires `maxLaunchDelaySeconds` after its delay has elapsed. */
+/**
+ * Returns the launch backoff for the app's current configuration, unless it has expired. A backoff expires when
+ * `maxLaunchDelaySeconds` have passed since the end of its delay.
+ */
 export function validBackoff(entry: QueueEntry, app: App, nowMs: number): Backoff | undefined {
   const configVersion = app.versionInfo.lastConfigChangeAt;
   const backoff = entry.backoff?.configVersion === configVersion ? entry.backoff : entry.stableBackoff;

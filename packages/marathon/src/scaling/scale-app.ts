@@ -24,8 +24,9 @@ export function scaleTo(turn: Turn, app: App, wanted: number, preferred?: Readon
 }
 
 /**
- * Resumes stopped instances on unreachable agents if the app needs more instances and the stopped ones have the most recent data.
- * The app then waits for those agents to return, because new instances on other agents would not have that data.
+ * When a resident app needs more instances, the most recent data may belong to a stopped instance on an unreachable agent. This
+ * function resumes such instances, so that the app waits for their agents to come back. A new instance on another agent would not
+ * have the data.
  */
 export function awaitLostData(turn: Turn, app: App, wanted = app.instances): void {
   if (!isResident(app)) return;
@@ -42,7 +43,8 @@ export function awaitLostData(turn: Turn, app: App, wanted = app.instances): voi
 }
 
 /**
- * The most recently stopped instance has the newest data. Among instances that were stopped together, reachable ones come first.
+ * Sorts instances so that the most recently stopped comes first, because it has the newest data. Among instances that were
+ * stopped together, reachable ones come first.
  */
 function freshestFirst(a: Instance, b: Instance): number {
   const stoppedAtMs = (instance: Instance): number => instance.stoppedAtMs ?? instance.sinceMs;
@@ -63,8 +65,8 @@ export function dormantOf({ state, nowMs }: ReadContext, app: App): readonly Ins
 }
 
 /**
- * Counts the instances that are still stopping and whose data will be reused, including those of an app that was removed and
- * recreated.
+ * Counts the instances that are still stopping and whose volumes the app will reuse afterwards. If the app was removed and
+ * created again, the instances of the removed app count too.
  */
 function returningOf({ state: { instances, volumes } }: Turn, app: App): number {
   const isReturning = (one: Instance): boolean =>
@@ -123,7 +125,9 @@ export function scheduleInstances(turn: Turn, app: App, count: number): void {
   if (now < count) turn.state.unsettledApps.add(app.id);
 }
 
-/** The instance's last task has terminated, so setting the goal to Running makes it wait for an offer. */
+/**
+ * Resumes a suspended instance. The instance has no live task, so it starts waiting for an offer as soon as its goal is Running.
+ */
 function resume(turn: Turn, app: App, instance: Instance): void {
   const { version: runSpecVersion, versionInfo, unreachableStrategy } = app;
   const isRetained = !turn.state.instances.get(instance.id);
@@ -141,7 +145,8 @@ function numberFor(siblings: readonly Instance[], previous: number | undefined):
 }
 
 /**
- * Sets every property, even if undefined. V8 copies an object quickly, but takes ten times as long if the copy adds a property.
+ * Creates an instance with all properties present, including those that are undefined. Instances are copied on every update, and
+ * in V8 a copy that adds a property takes ten times as long.
  */
 export function newInstance(turn: Turn, app: App): Instance {
   return {

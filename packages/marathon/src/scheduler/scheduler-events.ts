@@ -103,8 +103,9 @@ export function onDisconnected(turn: Turn): void {
 }
 
 /**
- * An error from the master is fatal. If the master has removed the framework, its ID and its tasks are gone, so after a restart
- * Marathon registers a new framework and relaunches everything. Instances with persistent volumes return to their agents.
+ * Handles an error from the master, which is always fatal. If the master has removed the framework, the framework ID and the
+ * tasks are gone. After its restart, Marathon then registers a new framework and relaunches everything. Instances with persistent
+ * volumes return to their agents.
  */
 function onError(turn: Turn, message: string): void {
   const isRemoved = /removed|completed/i.test(message);
@@ -128,9 +129,9 @@ function declineInverse(turn: Turn, offers: readonly { readonly id: { readonly v
 }
 
 /**
- * Handles a failed call. If the master rejected an ACCEPT, its tasks never existed and the instances are relaunched. If the call
- * may have arrived, the tasks are reconciled, either immediately or after the reconnect. If the master never responds,
- * --task_launch_confirm_timeout applies.
+ * Handles a failed call. If the master rejected an ACCEPT, the tasks never existed and their instances are relaunched. If it is
+ * unknown whether the ACCEPT arrived, the tasks are reconciled, either immediately or after the reconnect. If the master never
+ * reports on a task, the launch times out after `--task_launch_confirm_timeout`.
  */
 export function onCallFailed(turn: Turn, { call, outcome, message }: SchedulerCallFailedEvent): void {
   const isRefused = outcome === "refused";

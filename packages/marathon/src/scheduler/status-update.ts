@@ -49,8 +49,8 @@ function acknowledge(turn: Turn, status: TaskStatus): void {
 }
 
 /**
- * After a restore from a backup, an instance may have had more tasks than the store records. Advance its incarnation, so that its
- * next task does not reuse the ID of one of those tasks.
+ * Advances the incarnation number of an instance. After a restore from a backup, the instance may have launched tasks that the
+ * store does not know about, and its next task must not reuse one of their IDs.
  */
 function skipIncarnation(turn: Turn, instanceId: string, incarnation: number): void {
   const instance = turn.state.instances.get(instanceId);
@@ -78,8 +78,8 @@ function killStray(turn: Turn, taskId: string, condition: Condition): void {
 }
 
 /**
- * A task that was recorded as terminal, for example because the master did not know it, may turn out to be running. It is killed
- * so that it does not run next to its replacement.
+ * Applies a status update to a known instance. A task can turn out to be running after Marathon has recorded it as terminal, for
+ * example because the master did not know the task. Such a task is killed, so that it does not run alongside its replacement.
  */
 function updateKnown(turn: Turn, instance: Instance, own: Instance, status: TaskStatus): void {
   if (isTerminal(instance.condition) || isTerminal(own.condition))
@@ -119,7 +119,8 @@ function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus
       return expungeInstance(turn, publishing(turn, removed));
   }
   if (next.condition === "Unreachable" && shouldExpunge(turn, next)) return expungeInstance(turn, publishing(turn, next));
-  // An `onEveryAgent` instance cannot be replaced elsewhere, so it becomes inactive immediately unless the app sets a delay.
+  // Mark an unreachable `onEveryAgent` instance as inactive immediately, unless the app sets a delay. The usual delay avoids
+  // starting a replacement too early, but such an instance is never replaced on another agent.
   const isMissed = next.condition === "Unreachable" && turn.state.coverage.has(next.appId) && !isAwaited(next);
   putInstance(turn, isMissed ? { ...next, condition: "UnreachableInactive" } : next);
   // Kill an instance that was stopped while it was unreachable and is now reachable again.
@@ -141,8 +142,9 @@ function publishing(turn: Turn, instance: Instance): Instance {
 }
 
 /**
- * Whether to expunge an unreachable instance. An instance that was being killed is expunged too, because the kill cannot be
- * confirmed and a deployment may be waiting for it. Apache Marathon does the same when it retries the kill.
+ * Whether to expunge an unreachable instance. An instance that was being killed is expunged without waiting for its timeout: the
+ * agent cannot confirm the kill, and a deployment may be waiting for that confirmation. Apache Marathon does the same when it
+ * retries the kill.
  */
 function shouldExpunge({ state, nowMs }: Turn, instance: Instance): boolean {
   if (instance.goal === "Decommissioned") return true;

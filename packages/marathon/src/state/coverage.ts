@@ -60,8 +60,8 @@ export function shownApp(state: View, app: App): App {
 }
 
 /**
- * Returns the definition with the instance count that is achievable now, for use in deployments. Full and unresponsive agents are
- * excluded so that they do not block progress.
+ * Returns the definition that a deployment works with. For an `onEveryAgent` app, `instances` is set to the number of instances
+ * that can run now. Agents that are full or send no offers are not counted, so that they do not block the deployment.
  */
 export function sized(state: View, app: App): App {
   if (!app.onEveryAgent) return app;

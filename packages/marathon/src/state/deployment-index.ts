@@ -35,8 +35,8 @@ export class DeploymentIndex extends Map<string, Deployment> {
   }
 
   /**
-   * Returns the deployments that change this app, oldest first. The usual case of no deployments has a fast path, because listing
-   * apps calls this for every app.
+   * Returns the deployments that change this app, oldest first. This is called for every app when apps are listed, so there is a
+   * fast path for the usual case that the app has no deployment.
    */
   ofApp(appId: string): readonly Deployment[] {
     return this.hasApp(appId) ? this.ofApps([appId]) : [];

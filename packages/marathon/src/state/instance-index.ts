@@ -122,8 +122,8 @@ export class InstanceIndex {
   }
 
   /**
-   * Returns the roles of unreachable instances with persistent volumes. Their agent may return under a new ID and offer those
-   * volumes.
+   * Returns the roles of unreachable instances with persistent volumes. The agent of such an instance may come back under a new
+   * ID, and its volumes are then offered to that role.
    */
   awaitedRoles(): IterableIterator<string> {
     return this.#awaited.keys();

@@ -32,8 +32,8 @@ export function wallClockMs({ jobs }: { readonly jobs: Pick<JobState, "cron"> },
 }
 
 /**
- * The progress of a job's schedules. It is stored separately from the larger history, because it is written whenever a run
- * starts.
+ * Records how far each schedule of a job has been processed. This record is written whenever a run starts, so it is stored
+ * separately from the job's much larger history.
  */
 export interface JobMarks {
   readonly jobId: string;
@@ -80,8 +80,8 @@ export function recoverJobs(all: <T>(prefix: string) => T[], config: MarathonCon
 }
 
 export function specOfRun({ id, job, createdAtMs, role }: JobRun, config: MarathonConfig): App {
-  // Use the role that was chosen when the run began. The default accepted resource roles must be derived from that role, not from
-  // the current groups.
+  // Use the role that was chosen when the run began. The default for `acceptedResourceRoles` must also be based on that role,
+  // even if the job's group enforces a different role now.
   const withRole: MarathonConfig = { ...config, mesosRole: role ?? config.mesosRole, newGroupEnforceRole: "off" };
   return runSpecOf(job, runSpecId(job.id, id), withRole, timestampOf(createdAtMs));
 }

@@ -28,8 +28,8 @@ export interface MarathonState {
   /** Keyed by app ID. */
   readonly healthyVersions: Map<string, HealthyVersions>;
   /**
-   * The root version at which Marathon started recording `healthyVersions`. The health of configurations up to this version may
-   * be unknown.
+   * The version of the root group at the time when Marathon started to record `healthyVersions`. For a configuration with this
+   * version or an older one, it may be unknown whether it was ever healthy.
    */
   readonly healthRecordedAfter: string;
   /** The changes of the most recent root versions, oldest first. */
@@ -87,9 +87,15 @@ export interface RootVersion {
 /** The versions of an app that have been healthy. */
 export interface HealthyVersions {
   readonly appId: string;
-  /** Ordered by when each was last the current version. `configVersion` is the version's `lastConfigChangeAt`. */
+  /**
+   * The healthy versions, ordered by when each was last the current version of the app, oldest first. `configVersion` is the
+   * version's `lastConfigChangeAt`.
+   */
   readonly versions: readonly { readonly version: string; readonly configVersion: string }[];
-  /** If a task of this configuration exits before `untilMs`, the configuration's versions are removed from `versions`. */
+  /**
+   * A configuration whose health is still provisional. If one of its tasks exits before `untilMs`, all versions with this
+   * configuration are removed from `versions`.
+   */
   readonly probation?: { readonly configVersion: string; readonly untilMs: number } | undefined;
 }
 

@@ -12,7 +12,10 @@ export interface QueueEntry {
   readonly launchable: number;
   /** The configuration version of the most recently queued launches. */
   readonly configVersion: string;
-  /** The definitions that scheduled instances are launched from while an update is on hold, with the stable definition first. */
+  /**
+   * Set while an update is on hold. Lists the definitions that have instances waiting for an offer, with the stable (pre-update)
+   * definition first.
+   */
   readonly specs?: readonly App[] | undefined;
   readonly backoff?: Backoff;
   /** The backoff of the stable definition while an update is held. */

@@ -4,7 +4,10 @@ export interface ReviveState {
   readonly watched: Set<string>;
   /** Roles that need a REVIVE. */
   readonly due: Set<string>;
-  /** The roles of the last REVIVE. It is repeated once after the interval, in case offers were in flight when it was sent. */
+  /**
+   * The roles of the last REVIVE. They are revived once more after the minimum interval, in case offers were in flight when the
+   * first REVIVE was sent.
+   */
   readonly repeat: Set<string>;
   lastAtMs: number;
   /** Offers were declined because the launch tokens ran out. Revive as soon as a token is available. */

@@ -25,7 +25,10 @@ export interface RetainedVolumes extends InstanceVolumes {
   readonly reason: RetentionReason;
   /** The instance number, if the app had `instanceNumbers`. */
   readonly number?: number | undefined;
-  /** Greater than or equal to the incarnation of the last task, so that the next task gets a new ID. */
+  /**
+   * The incarnation number to continue from. It is at least that of the instance's last task, so that the next task gets a new
+   * ID.
+   */
   readonly incarnation: number;
   /** When the data was last in use. 0 means unknown, so that volumes with a known time are reused first. */
   readonly stoppedAtMs: number;
@@ -67,13 +70,16 @@ export interface VolumeState {
   readonly retained: RetainedIndex;
   readonly deletions: Map<string, VolumeDeletion>;
   /**
-   * Reservations that are waiting for an offer so that they can be unreserved or destroyed. Each entry expires, because
-   * requesting offers for one role delays the launches of all other roles. Not stored.
+   * Reservations that are waiting for an offer so that they can be unreserved or destroyed. The entries expire, because while
+   * Marathon requests offers for one role, the launches of all other roles are delayed. This map is not stored.
    */
   readonly cleanups: Map<string, { readonly role: string; readonly agentId: string; readonly untilMs: number }>;
   /** Reservations that were released after the last poll was sent. The result of that poll may still list them. */
   readonly releasedSincePoll: Set<string>;
-  /** UUIDs of volumes that the master did not list although their agent was connected. Only reported, never acted on. Not stored. */
+  /**
+   * UUIDs of volumes that the master did not list although their agent was connected. Marathon reports these volumes but takes no
+   * action. This set is not stored.
+   */
   readonly missing: Set<string>;
   /** The start of the polling backoff. The poll interval grows with the time since then. */
   pollSinceMs: number;

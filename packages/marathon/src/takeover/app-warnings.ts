@@ -18,8 +18,8 @@ export function warnAboutApps(present: OldRoot, apps: OldApps, warnings: ImportW
 }
 
 /**
- * Matches the fields that affect tasks. A violation in one of these fields means that new tasks would lack that setting. Other
- * violations matter only when a definition is submitted.
+ * Matches the paths of the fields that affect tasks. If such a field fails validation, new tasks would be launched without that
+ * setting. Validation errors in other fields matter only when a client submits the definition.
  */
 const partsOfTasks = /^\/(env|environment|container|containers|linuxInfo|networks|volumes)\b/;
 

@@ -2,7 +2,7 @@
 export interface ImportWarning {
   /**
    * - `ends`: running tasks that Mesolite's Marathon would kill, because it does not know them.
-   * - `lacks`: an app whose tasks keep running, but whose new tasks would lack something that it requests.
+   * - `lacks`: an app whose running tasks are unaffected, but whose new tasks would lack something that the app requests.
    * - `orphans`: persistent volumes that lose their owner.
    * - `lost`: data that cannot be imported, with no effect on running tasks.
    * - `differs`: behavior that will change.

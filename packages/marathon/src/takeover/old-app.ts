@@ -1,6 +1,6 @@
 /**
- * Reads an app from Apache Marathon's store. The app is converted to a client's request first, so that defaults and deprecated
- * fields are handled in one place.
+ * Reads an app from Apache Marathon's store. The stored app is first converted to the format of a client request, so that the
+ * usual code for requests can handle defaults and deprecated fields.
  */
 import { type CommandInfo, marathonStorage, type Port, type Resource } from "@mesolite/wire";
 import type { App, RawApp, RawCheck, RawHealthCheck, RawReadinessCheck } from "../runspec/app/app.ts";

@@ -13,8 +13,8 @@ interface StoredVersion {
 }
 
 /**
- * All stored versions of all apps and pods. Each is decoded on first use and then cached, because roots are compared by
- * reference.
+ * All stored versions of all apps and pods. Each version is decoded on first use and then cached. It must always be the same
+ * object, because the contents of root groups are compared by reference.
  */
 export class OldApps {
   /**

@@ -14,7 +14,7 @@ export function containerOf(old: marathonStorage.Container): RawContainer {
     docker: docker ? dockerOf(docker) : image && mesosImageOf(image),
     linuxInfo: old.linux_info && linuxInfoOf(old.linux_info),
     volumes: (old.volumes ?? []).map(volumeOf),
-    // An empty list is kept, because the app may have declared no mappings and must not get the default one.
+    // Keep an empty list as it is. An app that declared no port mappings must not get the default mapping.
     portMappings: docker?.network === undefined ? mappings : undefined,
   };
 }

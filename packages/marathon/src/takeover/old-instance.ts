@@ -51,8 +51,8 @@ export type OldInstance = z.infer<typeof oldInstanceSchema>;
 type OldTask = z.infer<typeof task>;
 
 /**
- * An imported instance without the fields that come from its app definition, because the definition may have changed since the
- * instance was launched.
+ * An imported instance, without the fields that depend on its app definition. These fields are omitted because the definition may
+ * have changed since the instance was launched.
  */
 export type ImportedInstance = Omit<Instance, "appId" | "role" | "configVersion" | "unreachableStrategy"> & {
   /** Stored since Marathon 1.9. */

@@ -26,8 +26,8 @@ interface ImportedInstances {
 }
 
 /**
- * Imports the instances of the imported apps. The volumes of all other instances are retained. Their running tasks are reported,
- * because the new Marathon would kill them.
+ * Imports the instances whose app was imported. For all other instances, the volumes are retained and any running tasks are
+ * reported in a warning, because the new Marathon would kill those tasks.
  */
 export function importInstances(nodes: readonly OldNode[], context: InstanceContext): ImportedInstances {
   const { frameworkId, root, warnings } = context;
@@ -93,8 +93,9 @@ function ofApp(read: ImportedInstance, app: App, { apps }: InstanceContext): Ins
 }
 
 /**
- * Returns the configuration version that an app version belongs to. Versions after the app's last configuration change differ
- * only in instance count, so they belong to the current configuration even if they are no longer stored.
+ * Returns the configuration version (`lastConfigChangeAt`) for one version of an app. A version that is newer than the app's last
+ * configuration change can differ only in its instance count. It therefore has the current configuration version, even if it is
+ * no longer stored.
  */
 function configVersionOf(version: string, app: App, apps: OldApps): string {
   const { lastConfigChangeAt } = app.versionInfo;

@@ -17,7 +17,7 @@ export interface OldReference {
 }
 
 /**
- * @param sameGroup maps equal groups to the same object, because roots are compared by reference
+ * @param sameGroup returns one shared object for all equal groups, because the contents of root groups are compared by reference
  * @throws WireError if the bytes are not a valid group
  */
 export function readOldRoot(bytes: Uint8Array, sameGroup: (group: GroupNode) => GroupNode): OldRoot {

@@ -42,7 +42,8 @@ export function heldUpdateOf(state: MarathonState, appId: string): HeldUpdate | 
   if (stable.versionInfo.lastConfigChangeAt === app.versionInfo.lastConfigChangeAt) return undefined;
   const canaries = open.has(appId) ? canariesOf(plan, sized(state, app)) : 0;
   if (canaries === undefined) return undefined;
-  // Launch the stable definition in the app's current role, because Marathon receives offers only for that role.
+  // Instances of the stable definition must be launched with the app's current role, because Marathon receives offers only for
+  // that role.
   const { role, acceptedResourceRoles } = app;
   return { canaries, stable: stable.role === role ? stable : { ...stable, role, acceptedResourceRoles } };
 }
@@ -54,7 +55,10 @@ export function launchedFrom(state: MarathonState, spec: App): (instance: Instan
   return (instance) => isNew(app, instance) === (spec === app);
 }
 
-/** The definition of the next instance of an app with `onEveryAgent`. Such an app has no scheduled instances. */
+/**
+ * Returns the definition from which the next instance of an `onEveryAgent` app is launched. It cannot be taken from a scheduled
+ * instance, because such an app has none.
+ */
 export function nextSpec(state: MarathonState, app: App): App {
   const held = heldUpdateOf(state, app.id);
   const isCanary = (instance: Instance): boolean => counts(instance) && isNew(app, instance);
@@ -62,8 +66,8 @@ export function nextSpec(state: MarathonState, app: App): App {
 }
 
 /**
- * Returns the state that a new plan inherits from the deployments that it cancels, so that a forced change neither promotes
- * canaries nor undoes a promotion.
+ * Returns the canary state that a new plan inherits from the deployments that it cancels. Without this state, a forced change
+ * could promote canaries or undo a promotion by accident.
  */
 export function inheritedRollouts(
   state: MarathonState,

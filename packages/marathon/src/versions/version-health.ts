@@ -7,7 +7,10 @@ import type { HealthyVersions, MarathonState } from "../state/marathon-state.ts"
 import { storeKeys } from "../store-keys.ts";
 import { setTimer, type Turn } from "../turn.ts";
 
-/** An instance counts as steady once it has run for this long. One that crashes at startup also reaches Running briefly. */
+/**
+ * How long an instance must run before it counts as steady. Reaching Running is not enough, because an instance that crashes at
+ * startup is also Running for a moment.
+ */
 export const steadyMs = 10_000;
 
 /** `unknown`: the version was never started, or it is older than the records. */
@@ -34,8 +37,9 @@ export function lastHealthy(state: HealthView, appId: string): App | undefined {
 }
 
 /**
- * Records a version as healthy when a deployment has brought up all instances of the app. Without health checks, instances count
- * as up almost immediately, so the record is removed again if a task fails within the next few seconds.
+ * Records a version as healthy when a deployment has brought up all instances of the app. Instances without health checks count
+ * as up almost immediately, even if they are about to crash. The record is therefore removed again if a task fails within the
+ * next few seconds.
  */
 export function recordDeployed(turn: Turn, app: App, wanted: number): void {
   const { state, nowMs } = turn;
@@ -45,8 +49,9 @@ export function recordDeployed(turn: Turn, app: App, wanted: number): void {
 }
 
 /**
- * Records a version as healthy although its deployment has not finished. This happens if the deployment was cancelled, the app
- * recovered later, or the cluster has no capacity for the remaining instances.
+ * Records the current version as healthy if its instances are running steadily, even though no deployment of that version has
+ * finished. This covers a deployment that was cancelled, an app that recovered later, and a cluster that has no capacity for the
+ * remaining instances.
  */
 export function recordIfSteady(turn: Turn, appId: string): void {
   const { state, nowMs } = turn;
@@ -67,8 +72,8 @@ export function recordIfSteady(turn: Turn, appId: string): void {
 }
 
 /**
- * Whether at least `wanted` instances of a definition are currently healthy and steady. This also covers a definition that was
- * replaced before it could be recorded as healthy.
+ * Whether at least `wanted` instances of a definition are currently healthy and steady. This can be true for a definition that is
+ * not recorded as healthy, because it was replaced before the record was made.
  */
 export function isRunningWell({ instances }: Pick<MarathonState, "instances">, app: App, wanted: number, nowMs: number): boolean {
   const isSteady = (instance: Instance): boolean => isHealthyOnVersion(app, instance) && instance.sinceMs + steadyMs <= nowMs;

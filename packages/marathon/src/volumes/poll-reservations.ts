@@ -1,8 +1,8 @@
 /**
- * Polls the master for Marathon's reservations. Offers alone cannot reveal all of them: Marathon receives offers only for the
- * roles of its apps, and after the store is restored from an older copy, it may not even know the roles of some reservations.
- * Polling also shows when an agent with a pending cleanup has returned, so Marathon need not request offers while it waits for
- * that agent.
+ * Polls the master for Marathon's reservations. Offers alone do not reveal all reservations, because Marathon receives offers
+ * only for the roles of its apps. After the store is restored from an older copy, Marathon may not even know which other roles
+ * have reservations. Polling has a second use. If a cleanup is pending on an absent agent, a poll shows when the agent is back,
+ * and Marathon does not have to request offers in the meantime.
  */
 import { hasMarker, noVolumesAttribute } from "@mesolite/resources";
 import { minPollIntervalMs, putDeletion, removeDeletion, requestCleanup, schedulePoll } from "../instances/volume-records.ts";
@@ -13,7 +13,10 @@ import { type InstanceVolumes, volumesOfInstance } from "../state/volume-state.t
 import type { Turn } from "../turn.ts";
 import { discoverVolumes, ownReservations, unwantedResources } from "./unowned-reservations.ts";
 
-/** How long a deletion record is kept. If the deleted volumes appear after the record has expired, they are retained. */
+/**
+ * How long the record of a volume deletion is kept, for completed and for pending deletions. If the volumes reappear after the
+ * record has expired, they are retained instead of destroyed.
+ */
 const doneDeletionTtlMs = 24 * 3600_000;
 const pendingDeletionTtlMs = 30 * 24 * 3600_000;
 
@@ -79,10 +82,10 @@ function checkDeletions(turn: Turn, listed: ReadonlySet<string>, activeAgents: R
 }
 
 /**
- * Finds the volumes that the master did not list. Volumes that were created or in use after the poll was sent may be absent from
- * its result without being lost.
- * @param holders the agent that lists each instance's reservation. An agent on the recorded host is taken to be the recorded
- * agent, even if it has a new ID.
+ * Finds the volumes that Marathon has a record of but the master did not list. A volume is skipped if it was created or in use
+ * after the poll was sent, because the poll may have missed it.
+ * @param holders the agent on which the master found each instance's reservation. If that agent has the host name in Marathon's
+ * record, it counts as the same agent, even if its ID has changed.
  */
 function findMissing(
   { state, nowMs }: Turn,

@@ -53,8 +53,9 @@ function volumesIn({ volumes }: OfferPool): readonly ReservedVolume[] {
 }
 
 /**
- * Marks unreachable instances as Gone if their volumes are offered. The master offers only unused volumes, so the tasks cannot be
- * running. This check is needed because no status update is sent for the tasks of an agent that returns under a new ID.
+ * Marks an unreachable instance as Gone if its volumes appear in an offer. The master offers only unused volumes, so the
+ * instance's task cannot be running. Marathon would not find this out otherwise: when an agent comes back under a new ID, no
+ * status updates are sent for its old tasks.
  */
 export function markGoneIfVolumesOffered(turn: Turn, offer: Offer): void {
   const { instances } = turn.state;

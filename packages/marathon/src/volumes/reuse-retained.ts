@@ -10,7 +10,10 @@ import type { Turn } from "../turn.ts";
 
 type Owners = Pick<MarathonState, "volumes" | "instances">;
 
-/** Returns the retained volumes that an app with the same ID can use, matched by container path. Size and type are ignored. */
+/**
+ * Returns the retained volumes that `app` can reuse. A volume is reusable if the app declares a volume with the same container
+ * path. Size and type are ignored.
+ */
 export function usableBy(app: App, { role, volumes }: RetainedVolumes): readonly ReservedVolume[] {
   const paths = localVolumesOf(app).map(({ containerPath }) => containerPath);
   // If two volumes have the same path, the later one was used most recently.
@@ -46,7 +49,10 @@ export function instanceOfRetained(app: App, kept: RetainedVolumes, nowMs: numbe
   };
 }
 
-/** Removes instances that would start on new volumes while retained ones are available. Their replacements get the retained volumes. */
+/**
+ * Makes an app use its retained volumes before it creates new ones. Unplaced instances that would get new volumes are removed,
+ * and their replacements get the retained volumes.
+ */
 export function preferRetained(turn: Turn, appId: string): void {
   const { state } = turn;
   const app = state.root.apps.get(appId);

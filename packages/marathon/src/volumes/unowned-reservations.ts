@@ -1,6 +1,6 @@
 /**
- * Handles this Marathon's reservations that no instance owns, which are recognized by their labels. Volumes that a client has
- * deleted are destroyed, all other volumes are retained, and the remaining resources are unreserved.
+ * Handles reservations that carry this Marathon's labels but belong to no instance. Volumes that a client has deleted are
+ * destroyed, all other volumes are retained, and the remaining resources are unreserved.
  */
 import { isPersistentVolume } from "@mesolite/resources";
 import type { Offer, Offer_Operation, Resource } from "@mesolite/wire";
@@ -34,8 +34,8 @@ export function ownReservations(state: MarathonState, resources: readonly Resour
 }
 
 /**
- * Whether a reservation belongs to this Marathon. Either the framework ID must match or the instance ID must be known, because
- * the framework ID changes when a master removes the framework.
+ * Whether a reservation belongs to this Marathon. Normally its label has Marathon's framework ID. However, the framework ID
+ * changes when a master removes the framework, so a reservation for a known instance ID counts too.
  */
 function isOwn({ frameworkId, instances, volumes }: MarathonState, { instanceId, frameworkId: label }: Holder): boolean {
   return (
@@ -64,8 +64,8 @@ export function discoverVolumes(turn: Turn, held: HeldResources, agent: AgentInf
   const complete = known?.agent.agentId === agent.agentId ? known.volumes.filter(({ sizeMiB }) => sizeMiB !== undefined) : [];
   if (volumesExcept(unowned, complete).length === 0) return;
   const record = { instanceId, appId: appIdOfTask(instanceId), frameworkId, role, agent, volumes: unowned, sinceMs: turn.nowMs };
-  // The last incarnation is unknown. The current time in minutes is certainly larger, so the next task does not reuse an earlier
-  // task ID.
+  // The number of the last incarnation is unknown. Use the current time in minutes, which is certainly larger, so that the next
+  // task does not reuse an earlier task ID.
   const incarnation = Math.floor(turn.nowMs / 60_000);
   retain(turn, { ...record, reason: "discovered", number, incarnation, stoppedAtMs: 0 });
 }

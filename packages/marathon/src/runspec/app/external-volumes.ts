@@ -9,8 +9,8 @@ import type { App, Container, Volume } from "./app.ts";
 type External = NonNullable<Volume["external"]>;
 
 /**
- * This `--enable_features` value declares that the agents run Apache Mesos, whose `docker/volume` isolator mounts such volumes
- * into Mesos containers.
+ * The `--enable_features` value that allows external volumes in Mesos containers. By setting it, the operator declares that the
+ * agents run Apache Mesos, whose `docker/volume` isolator mounts such volumes.
  */
 const feature = "external_volumes";
 

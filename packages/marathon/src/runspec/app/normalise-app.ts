@@ -86,8 +86,9 @@ export function isSingleInstance(labels: Readonly<Record<string, string>>): bool
 }
 
 /**
- * A single-instance app defaults to 0 for both capacities, the only values that are valid for it. Apache Marathon has no such
- * default and rejects a single-instance app that omits the strategy.
+ * Returns the default upgrade strategy. For a single-instance app, `minimumHealthCapacity` and `maximumOverCapacity` both default
+ * to 0, which is the only valid setting for such an app. Apache Marathon has no such default, and rejects a single-instance app
+ * that omits the strategy.
  */
 function defaultUpgradeStrategy(labels: App["labels"], container: App["container"]): App["upgradeStrategy"] {
   if (isSingleInstance(labels)) return { minimumHealthCapacity: 0, maximumOverCapacity: 0 };
@@ -103,8 +104,8 @@ function acceptedResourceRoles(raw: RawApp, defaults: AppDefaults): App["accepte
 }
 
 /**
- * The default `expungeAfterSeconds` for `onEveryAgent` apps. An instance is kept if its unreachable agent returns within this
- * time.
+ * The default `expungeAfterSeconds` for `onEveryAgent` apps. If an agent becomes unreachable and comes back within this time, its
+ * instance is kept.
  */
 const everyAgentExpungeSeconds = 3600;
 

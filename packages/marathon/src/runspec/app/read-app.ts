@@ -51,8 +51,8 @@ export function newApp(raw: RawApp, base: string, config: MarathonConfig, versio
 }
 
 /**
- * Returns a copy of an existing app with the given fields replaced. Setting a deprecated field also replaces the newer field that
- * superseded it. `version` becomes the version of the result.
+ * Returns a copy of an existing app with the given fields replaced. If the update sets a deprecated field, the existing value of
+ * its modern equivalent is replaced too. `version` becomes the version of the result.
  */
 export function updatedApp(existing: App, raw: RawApp, config: MarathonConfig, version: string, groups: Groups): App {
   const merged: Record<string, unknown> = { ...appToJson(existing), ...withoutAbsent(raw), id: existing.id };

@@ -35,8 +35,9 @@ export function normaliseResidency(raw: RawApp): App["residency"] {
 }
 
 /**
- * Returns the role of a resident app if neither the app nor Marathon has one, because resources cannot be reserved for the role
- * "*". The role is the first segment of the app's ID: the name of its top-level group or, for a top-level app, its own name.
+ * Returns the fallback role for a resident app. Resources cannot be reserved for the role "*", so the app needs a role even if
+ * neither its definition nor Marathon's configuration sets one. The fallback is the first segment of the app's ID, which is the
+ * name of its top-level group or of the top-level app itself.
  */
 export function residentRole(appId: string): string {
   return segmentsOf(appId)[0] ?? "*";

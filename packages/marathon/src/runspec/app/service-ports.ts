@@ -15,8 +15,8 @@ export interface PortsInUse {
 }
 
 /**
- * Replaces each service port of `app` that is 0 with a port that no other app uses. The port from the app's previous version is
- * preferred, and otherwise a random port is chosen.
+ * Assigns a port to each service port of `app` that is 0. The assigned port is one that no other app uses: the port from the
+ * app's previous version if possible, and otherwise a random port.
  * @param taken all service ports in use; the newly assigned ones are added
  * @returns an error message if the range is exhausted
  */
@@ -32,7 +32,7 @@ export function assignServicePorts(
   const assigned: number[] = [];
   for (const [index, wanted] of servicePortsOf(app).entries()) {
     if (wanted === 0 && app.requirePorts) {
-      assigned.push(0); // Leave the port at 0, so that the task gets any offered port. With `requirePorts`, an assigned service port would also be required as the host port.
+      assigned.push(0); // With `requirePorts`, the service port is also the required host port. Leave it at 0, so that the task can use any offered port.
       continue;
     }
     const port = wanted || keep(before[index], own, assigned, range) || free(taken, range, random);

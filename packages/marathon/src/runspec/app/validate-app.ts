@@ -57,8 +57,8 @@ export function validateIds(app: App): Violation[] {
 }
 
 /**
- * Returns the longest app ID that still yields valid task IDs. A task ID consists of the app ID without its first slash,
- * `.instance-UUID`, a container name, and a launch count of up to 8 digits.
+ * Returns the maximum length of an app ID, which follows from the length limit for task IDs. A task ID consists of the app ID
+ * without its first slash, `.instance-UUID`, a container name, and a launch count of up to 8 digits.
  */
 function maxIdLengthOf({ pod }: App): number {
   const nameLength = pod ? Math.max(...pod.containers.map(({ name }) => name.length), 0) : "_app".length;

@@ -19,7 +19,8 @@ function healthCheck(app: App, check: HealthCheck, path: string): Violation[] {
   const isCommand = check.protocol === "COMMAND";
   if (isCommand && !check.command) found.push(violation(`${path}/command`, "a COMMAND health check needs a command"));
   if (!isCommand && check.command) found.push(violation(`${path}/command`, "is allowed only in a COMMAND health check"));
-  // A check with a fixed port does not need the app to have ports. If it also has a port index, the index must still be valid.
+  // A health check with a fixed `port` is valid even if the app has no ports. However, if the check also sets `portIndex`, that
+  // index must be valid.
   const isElsewhere = check.port !== undefined && check.portIndex === undefined;
   if (!isCommand && !isElsewhere && (check.portIndex ?? 0) >= portsOf(app).length) {
     found.push(

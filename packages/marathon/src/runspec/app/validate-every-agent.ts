@@ -22,8 +22,8 @@ export const notScalable = violation(
 );
 
 /**
- * Whether a constraint depends on the placement of other instances. A unique host name is allowed, because `onEveryAgent` already
- * implies it.
+ * Whether a constraint depends on the placement of other instances. A UNIQUE constraint on the host name does not count, because
+ * `onEveryAgent` already implies it.
  */
 function dependsOnOtherInstances([field = "", operator = "", value]: readonly string[]): boolean {
   if (operator === "UNIQUE") return field !== "hostname" && field !== "@hostname";

@@ -2,8 +2,9 @@ import type { RawApp } from "./app.ts";
 import { violation, type Violation } from "../failure.ts";
 
 /**
- * Checks for conflicts between deprecated and current fields. This must run before normalization, which keeps only one of the
- * two. Equal contents are not a conflict, because Marathon before 1.5 returned both fields.
+ * Checks for conflicts between deprecated fields and their current equivalents. This must run before normalization, which merges
+ * each such pair into one field. A definition may set both fields to the same contents, because Marathon before 1.5 returned
+ * both.
  */
 export function validateRaw(raw: RawApp): readonly Violation[] {
   const fetched = raw.fetch?.map(({ uri }) => uri);

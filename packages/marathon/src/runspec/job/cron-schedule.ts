@@ -1,7 +1,7 @@
 /**
- * A cron expression in a time zone. On daylight saving transitions, fixed times behave as in crontab: a time in the skipped hour
- * is due immediately after the gap, and a time in the repeated hour is due once. Expressions with `*` or a step, such as every 15
- * minutes, keep their interval in elapsed time.
+ * A cron expression in a time zone. When daylight saving time starts or ends, fixed times behave as in crontab. If the clock
+ * skips the scheduled time, the job is due immediately after the jump. If the scheduled time occurs twice, the job is due only
+ * once. Expressions with `*` or a step, such as every 15 minutes, keep their interval in real elapsed time.
  */
 import { type NextTime, readCron } from "./read-cron.ts";
 
@@ -67,8 +67,8 @@ function isTimezone(name: string): boolean {
 interface CacheEntry {
   readonly patterns: readonly NextTime[];
   /**
-   * The last two results of `nextAfter`. Two are kept because jobs that share a schedule look up both its last due time and its
-   * next due time.
+   * The last two results of `nextAfter`. Jobs that share a schedule repeat the same two lookups, one for the last due time and
+   * one for the next due time.
    */
   gaps: readonly Gap[];
 }

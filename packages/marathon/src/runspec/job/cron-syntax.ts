@@ -16,13 +16,16 @@ const hour: Field = { name: "hour", min: 0, max: 23 };
 const day: Field = { name: "day", min: 1, max: 31 };
 const month: Field = { name: "month", min: 1, max: 12, names: "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC".split(" ") };
 const weekday: Field = { name: "dayOfWeek", min: 0, max: 6, names: "SUN MON TUE WED THU FRI SAT".split(" ") };
-/** `max` only limits how far to search when an expression is never due. An expression may still name a later year explicitly. */
+/**
+ * The year field. Unlike in the other fields, `max` is not a limit on valid values: an expression may name a later year. It only
+ * ends the search for the next due time of an expression that is never due.
+ */
 const year: Field = { name: "year", min: 1970, max: 2099 };
 const fields = [minute, hour, day, month, weekday, year];
 
 /**
- * Returns the fields of an expression, adding a year and rewriting `START/STEP` and ranges that wrap around. `L-n` is left
- * unchanged.
+ * Splits an expression into fields in the syntax of the cron library. Adds the year field if it is missing, and rewrites
+ * `START/STEP` and wrap-around ranges. `L-n` is left unchanged.
  * @throws RangeError if a value is out of range for its field
  */
 export function plainCronFields(cron: string): string[] {

@@ -16,8 +16,8 @@ const monthGroups: readonly { readonly days: number; readonly months: readonly n
 ];
 
 /**
- * The maximum number of Februaries to try when looking for one with a given number of days. Leap years are at most 8 years apart,
- * so if none of them matches, the expression's year field must exclude the years that would.
+ * The maximum number of years to search for a February with a given number of days (28 or 29). Leap years are at most 8 years
+ * apart. A search can therefore reach this limit only if the expression's year field excludes the suitable years.
  */
 const maxFebruaries = 16;
 

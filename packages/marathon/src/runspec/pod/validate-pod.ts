@@ -144,12 +144,15 @@ function validatePodLinuxInfo({ linuxInfo }: Pod): Violation[] {
   return validateLinuxInfo(linuxInfo, "/linuxInfo");
 }
 
-/** This `--enable_features` value declares that the agents run Apache Mesos with isolators for images and networks. */
+/**
+ * The `--enable_features` value by which the operator declares that the agents run Apache Mesos with isolators for images and
+ * networks.
+ */
 const isolation = "pod_isolation";
 
 /**
- * Mesolite agents run pod containers with images in Docker Engine, and other containers as host processes. This rejects pods that
- * neither method can start.
+ * Rejects pods that a Mesolite agent cannot start. Such an agent runs a container in Docker Engine if the container has an image,
+ * and as a host process otherwise.
  */
 function validateForMesoliteAgents(pod: Pod): Violation[] {
   const { containers, networks, linuxInfo } = pod;
