@@ -128,7 +128,7 @@ describe("mesolite up", () => {
     expect(same.status).not.toBe(0);
     expect(same.output).toContain(dir);
     const all = await runProgram("mesolite", ["up", ...flags().slice(2), "--dir", `${scratch.path}/other`]);
-    for (const port of ports) expect(all.output, "all that are taken").toContain(`:${port} already`);
+    for (const port of ports) expect(all.output, "all that are taken").toContain(`:${port} is already in use`);
     const [agentPort, marathonPort] = await freePorts(2);
     const taken = await runProgram("mesolite", [
       "up",

@@ -147,7 +147,7 @@ describe("elections", () => {
     const contend = (credentials?: string) =>
       new ZkElection({ sessions: sessionsOf(path, { credentials }), label: "json.info_" }).contend(bytes("x"), () => {});
     await expect(contend("bert:wrong")).rejects.toThrow(/ACL .*denies this operation to user "bert".*zk:\/\/ URL/);
-    await expect(contend()).rejects.toThrow(/does not allow clients without credentials/);
+    await expect(contend()).rejects.toThrow(/denies this operation to clients without credentials/);
     const refused = new ZkElection({ sessions: sessionsOf(path), label: "json.info_" });
     for (let attempt = 0; attempt < 2; attempt++) {
       await expect(refused.contend(bytes("x"), () => {})).rejects.toMatchObject({ name: "StoreError", fault: "io" });

@@ -238,7 +238,7 @@ test("values larger than a node are split into parts, and can shrink and be dele
   contents = await reopened();
   expect([...contents.keys()].sort()).toEqual(["small", "zeros"]);
   const tooLarge = { key: "too/large", value: new Uint8Array(65 * 2 ** 20) };
-  await expect(store.commit([tooLarge])).rejects.toThrow(/"too\/large" has 68157440 bytes/);
+  await expect(store.commit([tooLarge])).rejects.toThrow(/"too\/large" is 68157440 bytes/);
   await expect(store.commit([{ key: "\ud800", value: bytes("no text") }])).rejects.toMatchObject({ fault: "io" });
   await store.commit([{ key: "small", value: bytes("after") }]);
 });
