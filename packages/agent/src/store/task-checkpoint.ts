@@ -42,7 +42,7 @@ export function encodeTaskRun(run: TaskRun): Uint8Array {
   return encodeRecord(header, Task.encode(statusesOnly(run.task)));
 }
 
-/** Wraps the statuses in a Task message without the fields that the TaskInfo already has. */
+/** Returns a Task message that carries only the statuses. Its other fields are left empty, because the TaskInfo has them. */
 function statusesOnly(task: TaskRecord): Task {
   return {
     name: "",

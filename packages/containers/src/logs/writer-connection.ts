@@ -194,7 +194,8 @@ function reserveSocketInode(directory: string): void {
   try {
     closeSync(openSync(`${directory}/${socketName}`, "wx", 0o600));
   } catch {
-    // The socket exists, or the disk is already full. In the latter case, the writer starts listening as soon as there is space.
+    // Creating the file fails if the socket already exists, which is fine. It also fails if the disk is already full; the writer
+    // then starts listening as soon as there is space.
   }
 }
 

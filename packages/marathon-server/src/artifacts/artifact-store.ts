@@ -1,6 +1,6 @@
 /**
- * Stores the files that users upload for their apps in the directory of `--artifact_store`. Nothing outside it is read or
- * written.
+ * The artifact store holds files that users upload for their apps. It reads and writes only inside the `--artifact_store`
+ * directory.
  */
 import { randomUUID } from "node:crypto";
 import { constants } from "node:fs";

@@ -82,8 +82,8 @@ function blockersOf(
 }
 
 /**
- * @param use called with the import target and with a function that lists the Marathon instances running at the source path
- * (--zk)
+ * Opens the import target and passes it to `use`. The second argument of `use` lists the Marathon instances that are still
+ * registered in the source ZooKeeper path (--zk).
  */
 function withTarget<T>(
   { zk, to = zk, log }: ImportOptions,

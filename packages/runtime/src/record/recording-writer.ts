@@ -12,8 +12,8 @@ export interface RecordingLimits {
   /** A new segment is started when the current one reaches this size. */
   readonly segmentBytes: number;
   /**
-   * The size limit for all recordings in the directory. The oldest recordings are deleted first. After that, the current
-   * recording's oldest segments are deleted, up to a snapshot.
+   * The size limit for all recordings in the directory. The oldest recordings are deleted first. If that is not enough, the
+   * current recording's oldest segments are deleted too, but only those that precede a snapshot from which replay can start.
    */
   readonly totalBytes: number;
   /** The limit on text queued for writing. Above it, the disk is considered too slow and the recording stops. */

@@ -86,7 +86,7 @@ function expired(why: string): Greeted {
   return { kind: "over", code: "SessionExpired", why, state: { kind: "expired" } };
 }
 
-/** @param why completes "the server …" */
+/** @param why a phrase that is appended to the words "the server" to form the error message */
 export function loginFailed(why: string): Extract<Greeted, { kind: "over" }> {
   return { kind: "over", code: "AuthFailed", why: `the server ${why}`, state: { kind: "authFailed", why } };
 }
