@@ -31,7 +31,7 @@ test("the executor runs tasks, reconnects to its agent and exits on shutdown", a
     await agent.restart();
     const missing = agent.launch(task({ name: "page", data: `http://127.0.0.1:${port}/missing` }));
     const { message } = await missing.reaches("TASK_FAILED");
-    expect(message).toBe(`http://127.0.0.1:${port}/missing answers 404`);
+    expect(message).toBe(`http://127.0.0.1:${port}/missing returned 404`);
     await agent.shutdown();
     expect(await program.exited()).toBe(0);
   } finally {

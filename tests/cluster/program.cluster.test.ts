@@ -33,10 +33,10 @@ const planted = `data:text/javascript,${encodeURIComponent(`
 
 test.each(daemons)(
   "$name has its own process name and logs an uncaught exception as its last line",
-  async ({ name, flags, readyText: readyMessage, status }) => {
+  async ({ name, flags, readyText, status }) => {
     const program = start(name, flags, { env: { NODE_OPTIONS: `--import=${planted}` } });
     running.push(program);
-    await program.readyText(readyMessage);
+    await program.waitForOutput(readyText);
     expect(readFileSync(`/proc/${program.pid}/comm`, "utf8")).toBe(`${name}\n`);
     expect(readFileSync(`/proc/${program.pid}/cmdline`, "utf8")).toContain(`/${name} ${flags[0]}`);
     program.child.kill(name === "mesos-slave" ? "SIGHUP" : "SIGUSR2");
@@ -53,7 +53,7 @@ test("pidof, pgrep and ps find a daemon", async (context) => {
   need(context, "procps");
   const program = start("mesos-master", master);
   running.push(program);
-  await program.readyText("leads at");
+  await program.waitForOutput("leads at");
   const found = (command: string, ...args: string[]): string[] => execFileSync(command, args, { encoding: "utf8" }).split(/\s+/);
   expect(found("pidof", "mesos-master")).toContain(`${program.pid}`);
   expect(found("pgrep", "-x", "mesos-master")).toContain(`${program.pid}`);
@@ -63,16 +63,16 @@ test("pidof, pgrep and ps find a daemon", async (context) => {
 test("a daemon without a terminal ignores SIGHUP, as under nohup", async () => {
   const program = start("mesos-master", master);
   running.push(program);
-  await program.readyText("leads at");
+  await program.waitForOutput("leads at");
   program.child.kill("SIGHUP");
-  await program.readyText("SIGHUP is ignored");
+  await program.waitForOutput("SIGHUP is ignored");
   expect(await program.stop()).toBe(0);
 });
 
 test("log files are named after the command that started the daemon", async () => {
   const program = start("mesos-slave", [...agent, ...agentDirs, `--log_dir=${scratch.path}/log`]);
   running.push(program);
-  await program.readyText("agent listens at");
+  await program.waitForOutput("agent listens at");
   await expect.poll(() => readFileSync(`${scratch.path}/log/mesos-slave.INFO`, "utf8")).toContain("agent listens at");
   expect(readFileSync(`${scratch.path}/log/mesos-slave.WARNING`, "utf8")).not.toContain("agent listens at");
 });
