@@ -1,4 +1,4 @@
-// npm run chaos: runs the chaos test (tests/chaos) for longer and with more load than npm test does. Needs root, ZooKeeper and
+// npm run chaos: runs the chaos test (tests/chaos) for longer and with more load than test:slow does. Needs root, ZooKeeper and
 // iproute2.
 //
 //   npm run chaos -- --minutes 10 --seed 7

@@ -1,5 +1,5 @@
 // npm run examples: runs the commands in every example's README; `npm run examples -- hadoop` runs one example. It needs root,
-// takes half an hour, and downloads a gigabyte the first time. `npm test` includes short versions of some examples.
+// takes half an hour, and downloads a gigabyte the first time. `npm run test:slow` includes short versions of some examples.
 import { spawnSync } from "node:child_process";
 import { checkNode, ensureBuilt, ensureInstalled, root } from "./prepare.mjs";
 

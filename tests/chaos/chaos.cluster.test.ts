@@ -1,5 +1,6 @@
 // Runs three ZooKeeper servers, three masters, three Marathons and two agents under load, and kills, pauses and partitions them
 // at random. For the full run, use `npm run chaos -- --minutes 10 --seed N`.
+// @module-tag slow
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

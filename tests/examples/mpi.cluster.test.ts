@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, expect, test } from "vitest";
 import { need } from "../support/needs.ts";
 import { openPlayground, type Playground } from "./playground.ts";

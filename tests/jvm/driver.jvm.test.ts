@@ -1,4 +1,5 @@
 /** Tests Java frameworks written for libmesos, with Mesolite's driver ahead of their Mesos jar on the class path. */
+// @module-tag slow
 import { existsSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";

@@ -1,4 +1,5 @@
 /** Runs one Spark job. `npm run examples` runs more, from examples/spark. */
+// @module-tag slow
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { startCluster, type TestCluster } from "../support/cluster.ts";

@@ -1,4 +1,5 @@
 /** Tests `org.apache.mesos.state`, which Java frameworks use to store state in ZooKeeper. */
+// @module-tag slow
 import { writeFileSync } from "node:fs";
 import { ZooKeeper } from "@mesolite/zookeeper";
 import { afterAll, expect, test } from "vitest";

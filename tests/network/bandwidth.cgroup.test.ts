@@ -1,4 +1,5 @@
 /** Tests `--isolation=network/bandwidth` on an agent with a dedicated link that its tasks saturate. */
+// @module-tag slow
 import { existsSync, mkdirSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";

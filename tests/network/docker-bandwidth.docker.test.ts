@@ -1,4 +1,5 @@
 /** Tests `--isolation=network/bandwidth` for Docker containers on the host network and on a bridge. */
+// @module-tag slow
 import { execFileSync } from "node:child_process";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { importImage } from "../docker/image.ts";
