@@ -60,7 +60,9 @@ function prepareMachine() {
 function filesWithSlowTests() {
   return ["packages", "tests"]
     .flatMap((directory) => readdirSync(join(root, directory), { recursive: true }).map((path) => join(directory, path)))
-    .filter((path) => path.endsWith(".test.ts") && /"slow"\]|@module-tag slow/.test(readFileSync(join(root, path), "utf8")));
+    .filter(
+      (path) => path.endsWith(".test.ts") && /tags: \["slow"\]|@module-tag slow/.test(readFileSync(join(root, path), "utf8")),
+    );
 }
 
 /** @param isBeside run at low priority beside another project, and print the output at the end */

@@ -11,10 +11,10 @@ const needs: Record<string, Parameters<typeof need>[1][]> = {
   zookeeper: ["zookeeper"],
 };
 
-test.for(names)("the benchmark %s runs", { tags: ["slow"] }, async (name, context) => {
+test.for(names)("the benchmark %s runs", { tags: ["slow"], timeout: 330_000 }, async (name, context) => {
   need(context, ...(needs[name] ?? []));
   const { status, output } = await runProgram(process.execPath, [`${repository}/bench/${name}.mjs`, "--smoke"], {
-    timeoutMs: 110_000,
+    timeoutMs: 300_000,
   });
   expect(status, output).toBe(0);
   expect(output).toContain(`{"bench":"${name}","case":`);

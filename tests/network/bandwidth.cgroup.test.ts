@@ -150,7 +150,7 @@ test.each<[string, readonly string[], string, string]>([
     "another agent's queue",
     ["--eth0_name=e0", fast],
     "tc qdisc add dev e0 root handle 4d65: htb",
-    "another agent manages the queueing discipline of network interface e0",
+    "another agent manages the queueing discipline of e0",
   ],
   [
     "neither tc nor nft",
