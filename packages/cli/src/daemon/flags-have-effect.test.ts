@@ -40,7 +40,7 @@ test.each<[string, readonly FlagSpec[], readonly string[]]>([
   const flags = table.filter(({ name }) => !exceptions.has(name));
   const isRead = ({ name }: FlagSpec): boolean =>
     text.includes(`"${name}"`) ||
-    new RegExp(`[fF]lags\\.${name}\\b`).test(text) ||
+    new RegExp(`[fF]lags\\??\\.${name}\\b`).test(text) ||
     text.includes(`\`${name.replace(/egress|ingress/, "${direction}")}\``) || // One template reads both directions.
     coreSources.includes(`flags.get("${name}")`);
   const names = (wrong: readonly FlagSpec[]): readonly string[] => wrong.map(({ name }) => name);

@@ -64,9 +64,9 @@ it("caches results without confusing different start times", () => {
 });
 
 it.each([
-  ["0 0 30 2 *", "UTC", { cron: expect.stringMatching("never due") }],
-  ["0 0 31 4,6 *", "UTC", { cron: expect.stringMatching("never due") }],
-  ["0 0 1 1 * 2020", "UTC", { cron: expect.stringMatching("never due") }],
+  ["0 0 30 2 *", "UTC", { cron: expect.stringMatching("matches no date in the future") }],
+  ["0 0 31 4,6 *", "UTC", { cron: expect.stringMatching("matches no date in the future") }],
+  ["0 0 1 1 * 2020", "UTC", { cron: expect.stringMatching("matches no date in the future") }],
   ["0 0 * * *", "Mars/Olympus", { timezone: expect.stringMatching('"Mars/Olympus" is not a valid time zone') }],
   ["70 * * * *", "UTC", { cron: "Invalid value for minute: 70" }],
   ["* * * *", "UTC", { cron: expect.stringMatching("five fields") }],
@@ -80,9 +80,9 @@ it.each([
   ["0 25-2 * * *", "UTC", { cron: "Invalid value for hour: 25" }],
   ["0 0 5-0 * *", "UTC", { cron: "Invalid value for day: 0" }],
   ["0 22-2/0 * * *", "UTC", { cron: expect.stringContaining("stepping: 0") }],
-  ["0 0 L-31 * *", "UTC", { cron: expect.stringContaining("never due") }],
-  ["0 0 L-29 2 *", "UTC", { cron: expect.stringContaining("never due") }],
-  ["0 0 L-28 2 * 2027/2", "UTC", { cron: expect.stringContaining("never due") }],
+  ["0 0 L-31 * *", "UTC", { cron: expect.stringContaining("matches no date in the future") }],
+  ["0 0 L-29 2 *", "UTC", { cron: expect.stringContaining("matches no date in the future") }],
+  ["0 0 L-28 2 * 2027/2", "UTC", { cron: expect.stringContaining("matches no date in the future") }],
   ["0 0 L-2 13 *", "UTC", { cron: "Invalid value for month: 13" }],
   ["0 0 L-2, * *", "UTC", { cron: expect.any(String) }],
   ["0 0 2 * * 2027", "UTC", {}],
