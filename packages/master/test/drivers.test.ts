@@ -206,7 +206,11 @@ describe("a driver that subscribes", () => {
   const refusals: [string, (world: World) => void, RegExp][] = [
     ["an invalid role", (world) => world.newDriver({ role: "a b" }).subscribe(), /invalid role/],
     ["another id in the call", (world) => subscribeAs(world, "y"), /'framework_id' differs/],
-    ["an agent's address", (world) => world.newDriver({}, world.newAgent().register().pid).register(), /agent is registered/],
+    [
+      "an agent's address",
+      (world) => world.newDriver({}, world.newAgent().register().pid).register(),
+      /in use by a registered agent/,
+    ],
   ];
   test.each(refusals)("with %s gets an error message", (_, subscribe, expectedMessage) => {
     const world = new World();
