@@ -86,7 +86,7 @@ export function isSameChange(a: Plan, b: Plan): boolean {
  */
 export async function send({ method, path, query: own, body, isWhole }: Change, how?: "dryRun" | "force"): Promise<unknown> {
   const query = { ...own, ...(how && { [how]: true }), ...(isWhole && { partialUpdate: false }) };
-  return (await marathon.write(method, `/v2/${path}`, { query, body })).body;
+  return (await marathon.write(method, absolutePath(path), { query, body })).body;
 }
 
 /** Kills one instance, which Marathon then replaces. For a pod, all containers of the instance are killed. */
@@ -110,3 +110,8 @@ export async function previousInstanceCount(app: App): Promise<number> {
 
 /** Resets the launch backoff of an app whose tasks exited, so that it launches immediately. */
 export const resetDelay = (id: string): Promise<unknown> => marathon.queue.resetDelay(id);
+
+/** Resolves a change's path, which is relative to `/v2/`. Job paths begin with `../v1/`, and the client rejects `..` segments. */
+export function absolutePath(path: string): string {
+  return path.startsWith("../") ? path.slice("..".length) : `/v2/${path}`;
+}

@@ -2,7 +2,7 @@ import type { Violation } from "@mesolite/api";
 import { ClientError } from "@mesolite/client";
 import { errorText } from "../shared/http.ts";
 import { marathon } from "./client.ts";
-import type { Change } from "./change.ts";
+import { absolutePath, type Change } from "./change.ts";
 import { messages } from "./messages.ts";
 
 /** The result of validating a definition with Marathon. */
@@ -21,7 +21,11 @@ export interface Check {
 export async function checkDefinition({ method, path, body, isWhole }: Change): Promise<Check> {
   const query = { dryRun: true, partialUpdate: isWhole ? false : undefined };
   try {
-    const { warnings } = await marathon.write(method === "POST" ? "POST" : "PUT", `/v2/${path}`, { force: true, query, body });
+    const { warnings } = await marathon.write(method === "POST" ? "POST" : "PUT", absolutePath(path), {
+      force: true,
+      query,
+      body,
+    });
     return { details: [], problems: [], warnings };
   } catch (error) {
     if (!(error instanceof ClientError) || error.status < 400 || error.status >= 500) throw error;
