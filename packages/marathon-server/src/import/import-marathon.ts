@@ -19,7 +19,7 @@ export interface ImportOptions {
   readonly log: Log;
 }
 
-/** What the import found, before anything is written. */
+/** The result of reading the source data, before anything is written. */
 export interface Found {
   readonly takeover: Takeover;
   /** One message for each problem that blocks the import. */

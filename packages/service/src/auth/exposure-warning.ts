@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 
-/** What any client can do on a daemon that does not require authentication. */
+/** The actions that any client can take on a daemon that does not require authentication. */
 const risk = {
   master: "can run commands on the agents",
   agent: "can read task output and run commands in tasks",

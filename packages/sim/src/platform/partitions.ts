@@ -1,6 +1,6 @@
 import type { EventQueue } from "./event-queue.ts";
 
-/** What happens to connections when a partition heals: TCP either retransmits the pending data or has timed out. */
+/** The state of connections when a partition heals: TCP either retransmits the pending data or has timed out. */
 export type Healing = "resumes" | "breaks";
 
 /**

@@ -2,7 +2,7 @@ import type { Random } from "@mesolite/base";
 import { encodeUtf8, type ExecutorInfo, type Offer_Operation, type Resource, type TaskInfo } from "@mesolite/wire";
 import { executorCommand } from "../containers/executor-container.ts";
 
-/** What runs the tasks of a launch: the agent itself, a custom executor (v1 API or driver), or the default executor. */
+/** The executor of a launch: the agent itself, a custom executor (v1 API or driver), or the default executor. */
 export const launchKinds = ["commands", "stream", "driver", "streamGroup", "defaultGroup"] as const;
 export type LaunchKind = (typeof launchKinds)[number];
 
