@@ -33,7 +33,7 @@ export type LaunchOutcome =
   /** The command did not start and never will. `message` goes into the task's status. No exit is reported afterwards. */
   | { readonly kind: "failed"; readonly message: string; readonly reason: LaunchFailureReason };
 
-/** A Mesos TaskStatus reason. Only one is used. */
+/** The Mesos TaskStatus reason for a failed launch. */
 export type LaunchFailureReason = "REASON_CONTAINER_LAUNCH_FAILED";
 
 /** The steps before `started`, for logs and progress displays. Not every containerizer reports all of them. */

@@ -59,7 +59,8 @@ export interface Election {
 /** Follows the leader of a group without being a candidate. */
 export interface Membership {
   /**
-   * Calls `onChange` with the leader's data, or undefined if there is no leader, initially and after every change until `stop`.
+   * Calls `onChange` once initially, and then after every change until `stop` is called. The argument is the leader's data, or
+   * undefined if there is no leader.
    */
   watchLeader(onChange: (data: Uint8Array | undefined) => void): Promise<{ stop(): void }>;
 }

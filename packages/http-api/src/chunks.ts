@@ -20,7 +20,10 @@ export function* chunked(parts: Iterable<string>): Generator<string, void, undef
   if (pending !== "") yield pending;
 }
 
-/** Splits an iterable into slices. A string is returned unchanged, so that it is sent with a Content-Length. */
+/**
+ * Joins the strings of an iterable into slices (see `chunked`). A single string is returned unchanged, so that it is sent with a
+ * Content-Length.
+ */
 export function textBody(text: string | Iterable<string>): string | Iterable<string> {
   return typeof text === "string" ? text : chunked(text);
 }

@@ -19,8 +19,8 @@ export interface HttpReply {
 export type ContentFormat = "json" | "protobuf";
 
 /**
- * A file request that the server completes, because the core cannot access files. The v0 endpoints respond according to `query`,
- * and the v1 calls respond in `format`.
+ * A file request that the HTTP server must complete, because the core cannot access files. For a v0 endpoint, `query` determines
+ * the response. For a v1 call, `format` is the format of the response.
  */
 export type FilesResult =
   | {
@@ -55,8 +55,8 @@ export const mediaTypes: Readonly<Record<ContentFormat, string>> = {
 export const recordType = "application/recordio";
 
 /**
- * A Mesolite-specific response header of `/redirect`. It holds the leading master's PID, for agents that are not allowed to call
- * other endpoints.
+ * A Mesolite-specific response header of `/redirect` that contains the leading master's PID. Agents use it if they are not allowed
+ * to call other endpoints.
  */
 export const leaderPidHeader = "Mesolite-Leader";
 

@@ -42,8 +42,8 @@ export function placeOf(options: UpOptions, service: ServiceName, index = 0): Up
 }
 
 /**
- * Returns the overrides that make a daemon accept only requests for the cluster's own host names. They also ensure that a browser
- * can make changes only from the cluster's own web UI.
+ * Returns the start overrides that protect a daemon against requests from other sites. The daemon accepts requests only for the
+ * cluster's own host names, and a browser can make changes only from the cluster's own web UI.
  */
 export function overridesOf(options: UpOptions): StartOverrides {
   const addresses = allAddresses(options);

@@ -91,7 +91,7 @@ export class Supervisor<Ready> {
     const worker = this.#run();
     void (options.after ?? Promise.resolve()).then(
       () => send(worker, { kind: "start", lastExit: undefined }),
-      () => {}, // The dependency failed, so the caller will stop this component.
+      () => {}, // `after` was rejected, so the caller will stop this component.
     );
   }
 

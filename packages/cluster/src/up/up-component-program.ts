@@ -54,7 +54,7 @@ function report(message: FromComponent<ComponentReady>): void {
   port.postMessage(message);
 }
 
-/** Exits only this thread. */
+/** Reports the reason to the supervisor and exits this thread. In a worker thread, `process.exit` does not stop the process. */
 function exit(why: string, exitStatus = 1, code?: StartErrorCode): never {
   report({ kind: "ended", why, exitStatus, code });
   return process.exit(exitStatus);

@@ -31,8 +31,8 @@ export async function findPublicNodes(
   const { servers, path: base } = parsed.value;
   const places = daemon === "master" ? masterPaths : marathonPaths;
   const election = places.group === "" ? [base] : [base, `${base}/${places.group}`];
-  // ZooKeeper ACLs are not inherited, so also check a sample of the children: `writes` represents Mesolite's nodes, and `apps`
-  // represents the nodes of the original Marathon.
+  // ZooKeeper ACLs are not inherited, so also check two of the child nodes. `writes` is a sample of Mesolite's nodes, and `apps` is
+  // a sample of the nodes that the original Marathon created.
   const state = ["", "/writes", "/apps"].map((below) => `${base}/${places.state}${below}`);
   const client = new ZooKeeper({ servers, path: "/", credentials: undefined }, { ...security, requestTimeoutMs: timeoutMs });
   try {

@@ -25,7 +25,7 @@ export function changeLimits(cgroups: Cgroups, id: string, { cpu, memory, pids }
 
 /** @param quotaUs "none" removes the quota, and undefined leaves it unchanged */
 function writeCpu(cgroups: Cgroups, id: string, cpus: number, quotaUs: number | "none" | undefined): void {
-  if (cpus === 0) return; // A nested container without a share of its own.
+  if (cpus === 0) return; // 0 means a nested container that has no CPU share of its own.
   if (cgroups.version === 2) {
     cgroups.write(id, "cpu", "cpu.weight", String(cpuWeight(cpus)));
     if (quotaUs !== undefined) cgroups.write(id, "cpu", "cpu.max", `${quotaUs === "none" ? "max" : quotaUs} ${cfsPeriodUs}`);
@@ -46,7 +46,7 @@ export const memoryLimitFiles = {
 } as const;
 
 function writeMemory(cgroups: Cgroups, id: string, { memMiB, memLimitMiB = memMiB }: MemoryLimits): void {
-  if (memMiB === 0) return; // A nested container without a limit of its own.
+  if (memMiB === 0) return; // 0 means a nested container that has no memory limit of its own.
   const files = memoryLimitFiles[cgroups.version];
   cgroups.write(id, "memory", files.guaranteed, String(memoryBytes(memMiB)));
   cgroups.write(id, "memory", files.limit, memLimitMiB === Infinity ? files.noLimit : String(memoryBytes(memLimitMiB)));

@@ -96,7 +96,8 @@ export function cgroupsV1(
     nestedIn,
     freeze(id, frozen) {
       if (homeOf(id) === "freezer") write(id, "freezer", "freezer.state", frozen ? "FROZEN" : "THAWED");
-      // A container that is being killed needs no new processes, so the limit is never restored.
+      // Without the freezer, prevent forks by setting the process limit to 0. The limit is never restored, because a container that
+      // is being killed needs no new processes.
       else if (frozen) write(id, "pids", "pids.max", "0");
     },
     async remove(id) {

@@ -79,7 +79,8 @@ export const kernelCgroupFiles: CgroupFiles = {
   },
   directories(path) {
     try {
-      if (statSync(path).nlink === 2) return []; // A directory without subdirectories has two links: its name and its own ".".
+      // Skip the listing if there are no subdirectories. Such a directory has exactly two hard links: its name and its own ".".
+      if (statSync(path).nlink === 2) return [];
       const entries = readdirSync(path, { withFileTypes: true });
       return entries.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
     } catch (error) {

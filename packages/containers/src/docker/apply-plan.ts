@@ -25,7 +25,7 @@ export function applyPlan(body: ContainerBody, plan: LaunchPlan): Result<void> {
     const others = (HostConfig["Devices"] as readonly unknown[] | undefined) ?? [];
     HostConfig["Devices"] = [...others, { PathOnHost, PathInContainer, CgroupPermissions: "rwm" }];
   }
-  // The other network modes already have a namespace that is separate from the host's.
+  // Only the host network mode must be changed. The other modes already give the container a separate network namespace.
   if (plan.namespaces.network && HostConfig.NetworkMode === "host") HostConfig.NetworkMode = "none";
   if (plan.namespaces.ipc) HostConfig["IpcMode"] = "private";
   if (plan.namespaces.uts) HostConfig["UTSMode"] = "";

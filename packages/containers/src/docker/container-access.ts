@@ -47,7 +47,7 @@ export async function chownForContainer(
     return allowed.ok ? ok(sandboxOwner) : allowed;
   }
   if (!isRoot()) return ok(sandboxOwner);
-  // A group id from the image could match an unrelated group on the host, so it is not used.
+  // A new owner gets group 0. A group id from the image is not used, because it could match an unrelated group on the host.
   const owner = uid === sandboxOwner?.uid ? sandboxOwner : { uid, gid: 0 };
   if (owner !== sandboxOwner) await withDirectory(spec.sandboxDir, (directory) => transferOwnership(directory, owner, signal));
   const owned = await ownVolumes(volumes, owner, signal);
@@ -62,7 +62,7 @@ async function createMountSources(sandboxDir: string, volumes: readonly Containe
   for (const { hostPath } of volumes) {
     const source = hostPath === undefined ? "" : sourceOf(hostPath, volumes, sandboxDir);
     const base = bases.find((one) => source.startsWith(`${one}/`));
-    // The source may be a file. Other problems are reported by the engine.
+    // Ignore errors. The call fails if the source is an existing file, which is valid. The engine reports any other problem.
     if (base !== undefined) await makeBelow(base, relative(base, source).split("/"), owner, 0o755).catch(() => undefined);
   }
 }

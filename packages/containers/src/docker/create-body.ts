@@ -42,7 +42,8 @@ export function createBody(spec: ContainerSpec, docker: DockerSpec, settings: Do
     ...(spec.terminal && { Tty: true, OpenStdin: true }),
     HostConfig: {
       NetworkMode: networkMode(docker, spec.parent),
-      // In its own pid namespace the process would be pid 1, which only SIGKILL terminates.
+      // A container without a command uses the host's pid namespace. In its own namespace, its process would be pid 1, which only
+      // SIGKILL can terminate.
       ...(command.kind === "none" && { PidMode: "host" }),
       Privileged: docker.privileged,
       Binds: [],

@@ -32,7 +32,9 @@ export class DockerOutput implements OutputSource {
   readonly #source: DockerSource;
   readonly #files: LogFiles;
   readonly #flushTimeoutMs: number;
-  /** The period of output that is missing from the sandbox. Undefined while attached. */
+  /**
+   * Marks where the output that is missing from the sandbox begins. Undefined while the log writer is attached to the container.
+   */
   #gap: LogGap | undefined;
   #connection = new AbortController();
   #receivedBytes = 0;

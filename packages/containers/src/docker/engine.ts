@@ -145,7 +145,8 @@ export class Engine {
    * @throws EngineError if the status is 400 or above
    */
   async #bodyOf(response: IncomingMessage, signal: AbortSignal | undefined): Promise<AsyncIterable<Buffer>> {
-    response.on("error", () => undefined); // The response may fail before it has a reader. The reader still receives the error.
+    // Prevents an unhandled error if the response fails before it is read. Code that reads the response still receives the error.
+    response.on("error", () => undefined);
     const status = response.statusCode ?? 0;
     if (status < 400) return this.#chunksOf(response, signal);
     const errorBody = await within(

@@ -61,8 +61,8 @@ export async function fillGap(task: GapToFill): Promise<string> {
 
 async function copyLog({ engine, source, gap, live, write, signal }: GapToFill): Promise<void> {
   const untilMs = live ? Date.now() + settleMs : Number.POSITIVE_INFINITY;
-  // Some output is in both the log and the live stream. Wait until it has arrived on the stream, so that the duplicates can be
-  // detected.
+  // Some output is in both the log and the live stream. Wait until that output has arrived on the stream, so that the duplicates
+  // can be detected.
   if (live) await sleep(2 * settleMs, undefined, { signal });
   const query = {
     stdout: "1",

@@ -44,7 +44,7 @@ export class LogFrames {
     return entries;
   }
 
-  /** The remainder of an overlong line has no timestamp, so it reuses the previous one. */
+  /** Parses one line. The continuation of an overlong line has no timestamp, so it gets the timestamp of the previous line. */
   #lineEntry(bytes: Buffer): LogEntry {
     const space = bytes.indexOf(0x20);
     const timeMs = timeOf(bytes, space);

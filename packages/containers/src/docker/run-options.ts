@@ -265,7 +265,7 @@ function variableOf(value: string): readonly string[] {
 
 const addVariable: Setter = (body, value) => void body.Env.push(...variableOf(value));
 
-/** The file's variables go first, so that variables set elsewhere override them. */
+/** Inserts the variables of an env file at the front of the list, so that variables that are set elsewhere override them. */
 const addVariablesOfFile: Setter = (body, value) => {
   const lines = readPairsFile(value);
   return lines.ok ? void body.Env.unshift(...lines.value.flatMap(variableOf)) : lines.error;

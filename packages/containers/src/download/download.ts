@@ -17,7 +17,7 @@ export interface DownloadOptions extends HttpRequestOptions {
 
 /** The download does not fit in the cache. */
 export class CacheFullError extends Error {
-  readonly code = "NO_ROOM"; // `guardDisk` may report an error without a code as a full disk, so this error has one.
+  readonly code = "NO_ROOM"; // This error needs a code, because `guardDisk` may report any error without a code as a full disk.
 }
 
 /** The maximum number of redirects. curl's default is 50, but real servers need only a few. */
@@ -51,7 +51,7 @@ async function followRedirects(url: string, options: DownloadOptions): Promise<I
   for (let hop = 0; hop <= maxRedirects; hop++) {
     const response = await httpRequest(current, credentials, options);
     if (response.statusCode === 200) return response;
-    response.destroy(); // The body may be endless.
+    response.destroy(); // Do not read the body, because it may be endless.
     const { location } = response.headers;
     if (![301, 302, 303, 307, 308].includes(response.statusCode ?? 0) || location === undefined)
       throw new Error(`the server responded with status ${response.statusCode} instead of 200`);

@@ -26,7 +26,8 @@ const meanings: Readonly<Record<string, string>> = {
 /** Returns a one-line description for users, followed by the system's own message. */
 export function describeFetchError(error: unknown): string {
   const { code = "", message, errors } = error as NodeJS.ErrnoException & { readonly errors?: readonly unknown[] };
-  if (errors?.[0] !== undefined) return describeFetchError(errors[0]); // An AggregateError has one error per resolved address.
+  // An AggregateError contains one error for each IP address that was tried. Describe only the first.
+  if (errors?.[0] !== undefined) return describeFetchError(errors[0]);
   const meaning = code.startsWith("HPE_") ? "the response is not valid HTTP" : meanings[code];
   const detail = (message || code || String(error)).replaceAll(/\s+/g, " ");
   return meaning === undefined ? detail : `${meaning} (${detail})`;

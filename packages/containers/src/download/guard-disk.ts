@@ -32,7 +32,7 @@ export async function guardDisk<T>(work: (signal: AbortSignal) => Promise<T>): P
     return await work(stop.signal);
   } catch (error) {
     if (stop.signal.aborted) throw stop.signal.reason;
-    // Tools do not always report a full disk as the cause of their failure.
+    // Tools do not always say that they failed because the disk is full. If the error has no code, check the free space.
     const full = (error as NodeJS.ErrnoException).code === undefined && (await diskSpace()).freeBytes < reserve;
     throw full ? new Error(`the disk is full (${(error as Error).message})`, { cause: error }) : error;
   } finally {

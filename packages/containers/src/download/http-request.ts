@@ -98,7 +98,7 @@ function decoded(part: string): string {
   try {
     return decodeURIComponent(part);
   } catch {
-    return part; // The text contains a literal percent sign.
+    return part; // Decoding fails if the text contains a literal percent sign.
   }
 }
 

@@ -66,12 +66,12 @@ function either(variables: Variables, name: string): string | undefined {
   return variables[name] || variables[name.toUpperCase()] || undefined;
 }
 
-/** Proxy addresses are often written without a scheme. */
+/** Validates a proxy address and returns it as a URL. The scheme defaults to `http://`, because users often omit it. */
 function proxyUrl(text: string | undefined, warn: (message: string) => void): string | undefined {
   if (text === undefined) return undefined;
   const url = /^[a-z][a-z0-9+.-]*:\/\//i.test(text) ? text : `http://${text}`;
   if (/^https?:\/\//i.test(url) && URL.canParse(url)) return url;
-  const shown = url.replace(/\/\/.*@/, "//…@"); // The URL may contain a password.
+  const shown = url.replace(/\/\/.*@/, "//…@"); // Hide the credentials, which may include a password.
   warn(
     `Ignoring the proxy ${shown} from the environment: expected http://HOST:PORT or https://HOST:PORT; the fetcher connects directly`,
   );

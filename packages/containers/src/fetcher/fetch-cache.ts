@@ -94,7 +94,8 @@ export class FetchCache {
   #release(key: string, entry: Entry): void {
     entry.readers--;
     if (entry.readers > 0 || entry.stop === undefined) return;
-    if (this.#entries.get(key) === entry) this.#entries.delete(key); // The next reader starts a new download.
+    // Cancel the download, because no task is waiting for it. Remove the entry too, so that the next reader starts a new download.
+    if (this.#entries.get(key) === entry) this.#entries.delete(key);
     entry.stop.abort();
   }
 

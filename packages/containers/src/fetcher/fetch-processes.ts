@@ -96,7 +96,8 @@ export class FetchProcesses {
     try {
       this.#listen();
     } catch (error) {
-      if (!isOutOfSpace(error)) throw error; // The agent must be able to start on a full disk. Each fetch retries creating the socket.
+      // Ignore a full disk, so that the agent can still start. Each fetch tries again to create the socket.
+      if (!isOutOfSpace(error)) throw error;
     }
   }
 
@@ -244,7 +245,7 @@ function watchSilence(running: Running, onSilence: () => void): NodeJS.Timeout {
   }, pollIntervalMs).unref();
 }
 
-/** Passes on only those variables of the agent's environment that configure trusted certificates. */
+/** Returns the environment of a fetcher process: a PATH, and the agent's variables that configure trusted certificates. */
 function environment(): Environment {
   const { SSL_CERT_FILE, NODE_EXTRA_CA_CERTS } = process.env;
   return { PATH: systemPath(), ...(SSL_CERT_FILE && { SSL_CERT_FILE }), ...(NODE_EXTRA_CA_CERTS && { NODE_EXTRA_CA_CERTS }) };

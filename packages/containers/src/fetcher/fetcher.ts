@@ -42,10 +42,10 @@ export interface FetchRequest {
 }
 
 export interface FetchStatistics {
-  /** Counted per task, not per URI. Tasks without URIs are not counted. */
+  /** The number of successful fetches. All URIs of a task count as one fetch. Tasks without URIs are not counted. */
   readonly succeeded: number;
   readonly failed: number;
-  /** The cache's capacity and, in `cachedBytes`, its current usage. */
+  /** `cacheBytes` is the capacity of the cache, and `cachedBytes` is its current usage. */
   readonly cacheBytes: number;
   readonly cachedBytes: number;
 }
@@ -158,7 +158,7 @@ export class Fetcher {
   async #fill(item: FetchItem, { file, signal, onRoom }: CacheFill, user: SystemUser | undefined): Promise<FetchOutcome> {
     try {
       this.#makeDirectory();
-      await createFor(user, file); // The task's user cannot create files in this directory.
+      await createFor(user, file); // The agent creates the file, because the task's user cannot create files in this directory.
     } catch (error) {
       return { kind: "failed", error: `cannot write to the fetcher cache: ${describeFetchError(error)}` };
     }

@@ -12,8 +12,8 @@ import { LogWriter } from "./log-writer.ts";
 import { heartbeatIntervalMs, maxMessageLength, socketName, type WriterMessage, type WriterRequest } from "./writer-protocol.ts";
 
 /**
- * How many scans an idle log writer waits before it exits, if work may still arrive. This is the case if no agent has connected
- * yet, or if an agent died in the middle of a launch.
+ * How many scans an idle log writer waits before it exits, if work may still arrive. Work may still arrive if no agent has
+ * connected yet, or if an agent died in the middle of a launch.
  */
 const graceScans = 3;
 /** The maximum number of warnings that are kept while no agent is connected. They are sent to the next agent that connects. */
@@ -31,7 +31,7 @@ let idleScans = 0;
 // /proc/self/fd instead.
 const socketPath = `/proc/self/fd/${openSync(directory, "r")}/${socketName}`;
 const server = createServer({ allowHalfOpen: true }, serve);
-// Without a socket the writer still copies output, so tasks do not block.
+// A socket error is not fatal. The writer keeps copying output without its socket, so that tasks do not block.
 server.on("error", (error) => {
   if (!hasReportedSocketError) warn(`cannot accept connections from the agent: ${error.message}`);
   hasReportedSocketError = true;

@@ -29,8 +29,8 @@ export class LogWriter {
   readonly #warn: (message: string) => void;
   readonly #open = new Map<string, OpenJob>();
   /**
-   * Log files of finished jobs that lost output because the disk was full, and to which a line that reports the loss must still
-   * be written. The values are their sandbox directories.
+   * Maps log files of finished jobs to their sandbox directories. Each of these files lost output because the disk was full. The
+   * line that reports the loss has not been written to the file yet.
    */
   readonly #unreported = new Map<RotatingFile, string>();
   /**
@@ -84,7 +84,7 @@ export class LogWriter {
   }
 
   async #remove(containerId: string): Promise<void> {
-    // Open the job first, because its supervisor may be blocked until the FIFOs have a reader.
+    // Open the job first, because the container's supervisor may be blocked until the FIFOs have a reader.
     const job = this.#tryOpen(containerId);
     // Remove the job file last, so that the agent finds the job again if the writer dies during the removal.
     const paths = [...logStreams, ...jobStates].map((suffix) => jobPath(this.#directory, containerId, suffix));

@@ -13,8 +13,8 @@ const buffer = Buffer.allocUnsafe(64 * 1024);
  */
 const maxFlushReads = 32;
 /**
- * The time limit for writing one chunk of a pipe's output. A write can take longer because of a log rotation or a slow disk.
- * Reading from that pipe then pauses, so that the other pipes are served.
+ * If writing one chunk of a pipe's output takes longer than this, reading from that pipe pauses so that the other pipes are served.
+ * A log rotation or a slow disk can make a write this slow.
  */
 const maxTurnMs = 1;
 

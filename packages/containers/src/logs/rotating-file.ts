@@ -82,7 +82,7 @@ export class RotatingFile {
       const { fd, size } = this.#current();
       isAtLineStart = size === 0 ? this.#index.length === 1 : endsWithNewline(fd, size);
     } catch {
-      // The write that follows fails in the same way, and handles the error.
+      // Ignore the error. The caller's write will fail in the same way, and the error is handled there.
     }
     return Buffer.from(`${isAtLineStart ? "" : "\n"}mesolite: ${message}\n`);
   }

@@ -67,7 +67,7 @@ export class TaskLogs {
    */
   async add(spec: ContainerSpec, user: Owner | undefined, rotation: LogRotation | null, docker?: DockerSource): Promise<void> {
     const { containerId, sandboxDir } = spec;
-    await this.remove(containerId); // Clean up after an earlier attempt that never started.
+    await this.remove(containerId); // Remove any job that was left by an earlier launch attempt that never started.
     const { problem } = this.#writer;
     if (problem !== undefined) throw new Error(problem);
     const owner = user && { uid: user.uid, gid: user.gid };

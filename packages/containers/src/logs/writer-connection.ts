@@ -24,7 +24,7 @@ export interface WriterConnectionOptions {
   readonly directory: string;
   /** `cgroup.procs` files that the writer joins in order to outlive the agent's systemd unit: see `executorsSlice`. */
   readonly outlivingCgroups: readonly string[];
-  /** Whether a writer has work to do, and must be started again when it dies. */
+  /** Whether the log writer has work to do. If so, it must be restarted when it dies. */
   readonly isNeeded: () => boolean;
   readonly log: (message: string) => void;
 }

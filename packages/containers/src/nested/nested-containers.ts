@@ -73,7 +73,7 @@ export class NestedContainers {
     containerizer.onExit(({ containerId, exit, limitation }) => this.#ended(containerId, { exit, limitation }));
   }
 
-  /** Use instead of the containerizer's `onExit`. Reports only the containers that this class does not manage. */
+  /** Use this method instead of the containerizer's `onExit`. It omits the exits of the containers that this class manages. */
   onExit(listener: (exited: ContainerExited) => void): () => void {
     return this.#containerizer.onExit((exited) => {
       if (!this.#entries.has(exited.containerId)) listener(exited);
@@ -310,7 +310,7 @@ export class NestedContainers {
     try {
       this.#files.write(record);
     } catch {
-      // A failed write must not keep other listeners from receiving this exit.
+      // Ignore the error, so that the other listeners are still notified of this exit.
     }
   }
 

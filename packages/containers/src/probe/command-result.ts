@@ -1,6 +1,9 @@
 import { type CheckResult, oneLine } from "@mesolite/base";
 
-/** @param output the tail of the command's output. Most programs print their error on the last line. */
+/**
+ * Builds the result of a command check.
+ * @param output the end of the command's output. Only the end is needed, because most programs print their error on the last line.
+ */
 export function commandResult(exitCode: number, output: string): CheckResult {
   if (exitCode === 0) return { kind: "command", exitCode };
   const last = output

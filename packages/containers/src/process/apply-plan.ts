@@ -8,7 +8,7 @@ import { setLimits } from "../cgroup/cgroup-limits.ts";
 import type { Cgroups } from "../cgroup/cgroups.ts";
 import type { LaunchPlan } from "../launch-plan.ts";
 
-/** The part of a plan that checks and sessions also need. Devices have been converted to mounts. */
+/** The part of a launch plan that also applies to a container's health checks and sessions. The plan's devices are in `mounts`. */
 export type ProcessPlan = Pick<LaunchPlan, "env" | "mounts" | "namespaces" | "addresses">;
 
 /** Writes the limits. Returns the rest of the plan, or undefined if the rest is empty. */

@@ -97,7 +97,9 @@ export class ContainerFiles {
     writeFileSync(`${this.directory(containerId)}/plan.${launch}`, JSON.stringify(plan), { mode: 0o600 });
   }
 
-  /** Call only for a container that has started. Otherwise the file may be incomplete. */
+  /**
+   * Reads the saved launch plan. Call this only for a container that has started, because the file may be incomplete before then.
+   */
   readPlan(containerId: string, launch: string): ProcessPlan | undefined {
     const text = readText(`${this.directory(containerId)}/plan.${launch}`);
     return text === undefined ? undefined : (JSON.parse(text) as ProcessPlan);
@@ -110,7 +112,7 @@ export class ContainerFiles {
       return claim(record, voidRecord);
     } catch (error) {
       if (!isOutOfSpace(error)) throw error;
-      // The record exists but is empty, which also blocks the launch.
+      // The disk is full, so the record may have been created without any content. An empty record also blocks the launch.
       if (existsSync(record)) return this.readRecord(containerId, launch)?.kind === "claimed";
       // The disk has no free inode for the record. Delete the script, which is no longer needed, to free one.
       rmSync(this.scriptFile(containerId, launch), { force: true });
@@ -158,7 +160,7 @@ export class ContainerFiles {
   async remove(containerId: string): Promise<void> {
     const directory = this.directory(containerId);
     try {
-      // Remove `owner` last, because the other files could not be found without it.
+      // Remove the `owner` file last. Without that file, `list` would no longer find the directory to clean it up.
       const names = readdirSync(directory).sort((a, b) => Number(a === "owner") - Number(b === "owner"));
       for (const name of names) unlinkSync(`${directory}/${name}`);
       await rmdir(directory);

@@ -88,8 +88,8 @@ export function launchScript(script: LaunchScript): string {
     ...(typed === undefined ? [] : [`[ -p ${typed} ] || mkfifo -m 600 ${typed}`, `exec 0<> ${typed}`]),
     "(",
     ...(pipes?.redirect ?? []),
-    // The agent may signal the command as soon as it receives "started". The child process therefore sends that event itself,
-    // just before the exec. Any earlier, it might still have the supervisor's signal handlers.
+    // The agent may signal the command as soon as it receives "started". The child process therefore sends that event itself, just
+    // before the exec. If the event were sent earlier, the child might still have the supervisor's signal handlers.
     commandText({ ...script, keepsInput: typed !== undefined }, `echo "started ${id} $$" 1<> ${pipe}`),
     ")",
     "status=$?",
@@ -211,7 +211,10 @@ export function environmentText(text: CommandText): string {
   return `export ${assignments.join(" ")}`;
 }
 
-/** The file is unlinked before it is sourced, so that `rm` does not run with the task's variables. */
+/**
+ * Returns the script lines that export the command's variables. An environment file is deleted before it is sourced, so that `rm`
+ * does not run with the task's variables.
+ */
 function exportLines(text: CommandText): readonly string[] {
   if (text.environmentFile === undefined) return [environmentText(text)];
   const file = shellQuote(text.environmentFile);
@@ -221,7 +224,7 @@ function exportLines(text: CommandText): readonly string[] {
 /** The prefix of the temporary names that the task's variables have while the shell still has the agent's privileges. */
 const carrierPrefix = "mesolite_env_";
 
-/** Removes the variables that the shell exports on its own, because a command must see only the variables that it was given. */
+/** Removes the variables that the shell exports automatically. A command must see only the variables that it was given. */
 const unsetShellVariables = "unset PWD OLDPWD";
 
 function withPath(environment: Environment): Environment {
@@ -243,7 +246,7 @@ function relativeTo(directory: string, path: string): string {
   return path.startsWith(`${directory}/`) ? `.${path.slice(directory.length)}` : path;
 }
 
-/** `sh` cannot set argv[0], so the command always sees its file name there. */
+/** Returns the command as quoted shell words. `sh` cannot set argv[0], so argv[0] is always the command's file name. */
 export function commandArgs(command: CommandText["command"]): readonly string[] {
   if (command.kind === "shell") return ["/bin/sh", "-c", shellQuote(command.value)];
   return [command.file, ...command.argv.slice(1)].map(shellQuote);

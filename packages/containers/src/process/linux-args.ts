@@ -21,7 +21,10 @@ function userArgs({ uid, gid, groups }: SystemUser): readonly string[] {
   return [`--reuid=${uid}`, `--regid=${gid}`, ...others];
 }
 
-/** Root regains the whole bounding set on every exec, unless the noroot securebit is set. */
+/**
+ * Returns the `setpriv` arguments that set a command's capabilities. Root regains the whole bounding set on every exec. The noroot
+ * securebit is therefore set if root is to have fewer effective capabilities than the bounding set.
+ */
 function capabilityArgs({ effective, bounding }: NonNullable<LinuxSettings["capabilities"]>, uid: number): readonly string[] {
   const only = (names: readonly string[]): string => ["-all", ...names.map((name) => `+${name}`)].join(",");
   if (!effective) return [`--bounding-set=${only(bounding)}`];

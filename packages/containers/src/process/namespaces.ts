@@ -9,7 +9,7 @@ import type { ProcessPlan } from "./apply-plan.ts";
 import { shellQuote } from "./shell-quote.ts";
 
 export interface CommandView {
-  /** Must contain only paths that no one but the agent can modify. */
+  /** The directories to mount read-only. These paths must be modifiable only by the agent. See `readOnlyDirectories`. */
   readonly readOnly: readonly string[];
   readonly ipc?: LinuxSettings["ipc"];
   /** The mounts and namespaces that isolators add. */

@@ -16,7 +16,7 @@ export interface ProcessContainer {
   /** Directories that are read-only for the container's processes. */
   readonly readOnly: readonly string[];
   readonly linux: LinuxSettings | undefined;
-  /** Undefined if the isolators add nothing but limits. */
+  /** The launch plan without its limits. Undefined if the plan contains nothing else. */
   plan: ProcessPlan | undefined;
   cpus: number;
   cpuLimit: number | undefined;

@@ -143,7 +143,9 @@ export class ProcessContainerizer implements Containerizer {
       notifyStarted(this.#options.isolators, spec, running, this.#options.log);
       return { kind: "started", ...running, ...(ipAddresses.length > 0 && { networkInfo: { ipAddresses, labels: [] } }) };
     }
-    await removeState(spec.containerId, this.#cleanup); // If the helper runs the script after this, the script cannot create its record and exits.
+    // The launch helper may still run the script after the state has been removed. That is harmless, because the script then fails
+    // to create its record and exits.
+    await removeState(spec.containerId, this.#cleanup);
     this.#forget(spec.containerId);
     return failed(launched.error);
   }
@@ -310,7 +312,8 @@ export class ProcessContainerizer implements Containerizer {
     if (isSupervisor(container)) signalProcess(container.pid, "SIGKILL");
     await this.#sessions.close(containerId);
     const limitation = container.limitation ?? this.#monitor.limitationOf(container);
-    if (!limitation) this.#monitor.reportThrottling(container); // Throttling may be what made the command fail.
+    // Report any throttling, because it may have caused the command to fail.
+    if (!limitation) this.#monitor.reportThrottling(container);
     this.#events.emitExit({ containerId, exit, ...(limitation && { limitation }) });
     container.isExitReported = true;
     for (const notify of container.exitWaiters) notify();
@@ -390,7 +393,7 @@ export class ProcessContainerizer implements Containerizer {
   /** As in Mesos, kills the whole container, not only the process that the kernel chose. */
   #killForLimit(container: ProcessContainer): void {
     this.kill(container.containerId, "SIGKILL").catch((error: Error) => {
-      container.limitation = undefined; // The next poll detects the limitation again.
+      container.limitation = undefined; // Clear the limitation, so that the next poll detects it again and retries the kill.
       this.#monitor.logFailure(container, `it exceeded a limit, but cannot be killed yet: ${error.message}`);
     });
   }

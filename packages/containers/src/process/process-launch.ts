@@ -111,7 +111,7 @@ async function prepareLaunch(
   if (!granted.ok) return cancel.aborted ? err(killedBefore) : granted;
   const user = granted.value;
   container.user = user;
-  // A container that was launched through the agent API has its container id as its task id, and needs no `tasks/<task id>` link.
+  // A container that was launched through the agent API needs no `tasks/<task id>` link. Its task id equals its container id.
   if (parent !== undefined && spec.taskId !== containerId) await linkTask(spec.sandboxDir, spec.taskId);
   const note = await cannotSwitchNote(spec.user);
   for (const line of [...(note === undefined ? [] : [note]), ...rotation.value.warnings]) {

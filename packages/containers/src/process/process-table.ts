@@ -58,8 +58,8 @@ export function parseStat(text: string): ProcessEntry | undefined {
 }
 
 /**
- * Returns the members of `session`, the process with that pid, and all their descendants, in no particular order. Zombies are
- * excluded.
+ * Returns the pids of the processes in `session`, of the process whose pid equals `session`, and of all their descendants. The
+ * result is in no particular order and excludes zombies.
  */
 export function processTree(table: readonly ProcessEntry[], session: number): number[] {
   const found = new Set(table.filter((entry) => entry.session === session || entry.pid === session).map((entry) => entry.pid));

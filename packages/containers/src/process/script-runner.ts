@@ -22,7 +22,7 @@ export interface Tool extends CommandText {
   /** See `CommandView`. */
   readonly readOnly?: readonly string[];
   readonly plan?: ProcessPlan | undefined;
-  /** A process of the container whose namespaces the tool joins. */
+  /** The pid of a process in the container. The tool joins the namespaces of this process. */
   readonly namespacePid?: number;
   /** Whether to return the output on success too. */
   readonly wantsOutput?: boolean;
@@ -109,7 +109,7 @@ export class ScriptRunner {
     return this.#helper.pid;
   }
 
-  /** Kills tools that an earlier agent of the same owner left behind, and removes their files. */
+  /** Kills the tools that an earlier run of this agent left behind, and removes their files. */
   async clearTools(): Promise<void> {
     const mine = new Set([...this.#tools.keys()]);
     const left = readdirSync(this.#toolsDir).filter((name) => !mine.has(name.split(".")[0] ?? ""));
@@ -124,7 +124,9 @@ export class ScriptRunner {
     this.#helper.run(scriptFile);
   }
 
-  /** Keeps a supervisor from being resubmitted after the agent has claimed its launch. */
+  /**
+   * Prevents a supervisor's script from being resubmitted to a new launch helper. Call this after the agent has claimed the launch.
+   */
   forgetSupervisor(key: string): void {
     this.#unconfirmed.delete(key);
   }

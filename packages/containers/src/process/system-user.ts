@@ -1,6 +1,6 @@
 /**
- * The numeric ids of a system user. They are read from /etc, with a fallback to `id` for users that only a directory service
- * knows.
+ * Looks up the numeric ids of a system user in /etc. For users that exist only in a directory service, falls back to the `id`
+ * command.
  */
 import { execFile } from "node:child_process";
 import { readFileSync, statSync } from "node:fs";
@@ -71,8 +71,8 @@ const maxId = 2 ** 31 - 1;
 const noGroup = 65_534;
 
 /**
- * Resolves `uid` or `uid:gid`. Rejects ids that would bypass an ACL that forbids `root`, or that would grant membership in a host
- * group such as `disk` or `docker`.
+ * Resolves `uid` or `uid:gid`. Rejects user id 0, because it would bypass an ACL that forbids `root`. Also rejects ids that would
+ * grant membership in a host group such as `disk` or `docker`.
  */
 function findNumericUser(name: string): Result<SystemUser> {
   const [uid = 0, gid] = name.split(":").map(Number);

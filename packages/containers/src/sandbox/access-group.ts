@@ -35,7 +35,10 @@ export function shareDirectory(directory: string, modeBits: number): number {
   return statSync(directory).gid;
 }
 
-/** Leaves the mode unchanged if the agent is not root and a Docker container has taken ownership of the directory. */
+/**
+ * Changes a directory's mode. Does nothing if the agent is neither root nor the owner of the directory. That can happen after a
+ * Docker container has taken ownership of the directory.
+ */
 export function changeMode(directory: string, change: (mode: number) => number): void {
   const { mode, uid } = statSync(directory);
   const wanted = change(mode & 0o7777);

@@ -48,11 +48,11 @@ export async function makeBelow(base: string, names: readonly string[], owner: O
   if (name === undefined) return;
   const isNew = await mkdir(`${base}/${name}`, mode).then(
     () => true,
-    () => false, // Either the directory already exists, or opening it below reports the error.
+    () => false, // Ignore the error. If the directory does not already exist, `withDirectory` below reports the problem.
   );
   await withDirectory(`${base}/${name}`, async (directory) => {
     if (isNew && owner) await chown(directory, owner.uid, owner.gid);
-    if (isNew) await chmod(directory, mode); // mkdir applied the umask to the mode.
+    if (isNew) await chmod(directory, mode); // Set the mode again, because mkdir applied the umask to it.
     await makeBelow(directory, rest, owner, mode);
   });
 }

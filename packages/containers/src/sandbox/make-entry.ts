@@ -1,4 +1,4 @@
-/** Creates the files, directories and symlinks of a launch, synchronously while that is fast. */
+/** Creates the files, directories and symlinks of a launch. Uses synchronous calls as long as the file system is fast. */
 
 /**
  * The duration above which a synchronous file system call counts as slow. On a healthy host, creating a file or directory never

@@ -210,7 +210,7 @@ export class ScriptedHost {
   }
 
   #end(container: ScriptedContainer, exited: ContainerExited): void {
-    if (container.state.kind !== "running") return; // The container has already been stopped as a result of a nested container's exit.
+    if (container.state.kind !== "running") return; // The exit of a nested container may already have stopped this container.
     for (const { spec } of this.#nestedIn(container.spec.containerId)) this.#endNested(spec.containerId);
     container.state = { kind: "ended", exited };
     container.stop = () => {};

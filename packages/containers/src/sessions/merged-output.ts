@@ -5,8 +5,8 @@ import type { SessionOutput } from "./session.ts";
 const maxBufferedChunks = 4;
 
 /**
- * Merges stdout and stderr into one stream of labelled chunks, in order of arrival. It ends when both sources have ended, and
- * pauses them while it is not being read.
+ * Merges stdout and stderr into one stream of labelled chunks, in order of arrival. The merged stream ends when both sources have
+ * ended. The sources are paused while the merged stream is not being read.
  */
 export function mergedOutput(streams: Readonly<Partial<Record<SessionOutput["stream"], Readable>>>): Readable {
   const sources = Object.values(streams);

@@ -29,7 +29,7 @@ import type { Session } from "./session.ts";
 import { terminalWindow } from "./terminal-window.ts";
 import { writeTo } from "./write-to.ts";
 
-/** How long to wait for the end of the output. A process that left the session may keep it open forever. */
+/** How long to wait for the output to end. A process that has left the session may keep the output open forever. */
 const outputTimeoutMs = 500;
 
 export interface ProcessContext {
@@ -99,7 +99,7 @@ class ProcessSession implements Session {
     this.ended = runner.runTool({ ...tool, onStarted }, this.#closing.signal).then(async (outcome) => {
       stdin.destroy();
       remove();
-      // Kill leftover processes, which also closes the last writers of the output.
+      // Kill leftover processes, because they may still hold the output FIFOs open.
       if (outcome.kind === "ended") await killSession(await this.#started);
       void endWhenRead([stdout, stderr]);
       return outcome.kind === "ended" ? outcome.status : 128 + constants.signals.SIGKILL;

@@ -19,7 +19,7 @@ export interface LockTiming {
   readonly silentMs: number;
 }
 
-/** The timeout spans five intervals, so that a holder on a busy machine does not lose its lock. */
+/** `silentMs` is five times `touchMs`, so that a holder on a busy machine does not lose its lock. */
 const defaultTiming: LockTiming = { touchMs: 2_000, silentMs: 10_000 };
 
 /**
@@ -195,8 +195,8 @@ async function isElsewhere({ startTime: theirs, namespace = "?" }: Holder): Prom
 }
 
 /**
- * Watches the lock file and returns whether it is touched before the timeout. Does not compare clocks, because the file system
- * may be remote.
+ * Watches the lock file and returns whether its modification time changes before the timeout. The modification time is not compared
+ * with the local clock, because a remote file system may use a different clock.
  */
 async function isTouched(path: string, { touchMs, silentMs }: LockTiming): Promise<boolean> {
   const touchedMs = async (): Promise<number | undefined> => (await stat(path).catch(() => undefined))?.mtimeMs;

@@ -11,8 +11,8 @@ export interface EmbeddedStoreOptions {
   /** A directory that only this store uses. It is created if necessary. */
   readonly dir: string;
   /**
-   * The minimum log size for a compaction. The log must also be at least twice as large as the data was at the last compaction.
-   * Default 4 MiB.
+   * The log size at which compaction may start. The default is 4 MiB. Compaction also waits until the log is at least twice the
+   * size of the data at the last compaction.
    */
   readonly compactAtBytes?: number;
   /** The size of each of the two reserve files. Default 2 MiB. */

@@ -27,7 +27,7 @@ const sliceBytes = 256 * 1024;
 
 /**
  * Reads the newest snapshot and the logs that follow it.
- * @param before only read generations below this one; their logs must no longer be written to
+ * @param before only generations with a lower number are read. The store must have finished writing to their logs.
  * @throws StoreError "corrupt", with the file and offset
  */
 export async function readGenerations(disk: Disk, dir: string, before = Infinity): Promise<Recovered> {

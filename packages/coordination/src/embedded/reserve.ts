@@ -40,7 +40,7 @@ interface FullLog {
 
 export class Reserve {
   readonly fileBytes: number;
-  /** False until `refill` has succeeded, and again once a file has been used. */
+  /** Whether both reserve files are allocated. Set by a successful `refill`, and cleared when the store uses a reserve file. */
   isComplete = false;
   readonly #disk: Disk;
   readonly #dir: string;
@@ -70,7 +70,10 @@ export class Reserve {
     });
   }
 
-  /** Returns a log with room for a frame that did not fit on the disk, or undefined when the reserve is used up. */
+  /**
+   * Turns a reserve file into a log that can hold a frame of `frameBytes`. Called when the disk is too full for that frame. Returns
+   * undefined if the reserve is used up.
+   */
   takeLog({ generation, isReserveLog, seal }: FullLog, frameBytes: number): Promise<ReserveLog | undefined> {
     return this.#exclusively(async () => {
       const [name, another] = await this.#present();
@@ -90,7 +93,7 @@ export class Reserve {
     await this.#queue;
   }
 
-  /** Replaces the log by one frame with the same effect. The replaced file becomes a reserve file. */
+  /** Rewrites the log into a reserve file, as one frame with the last write of each key. The old log becomes a reserve file. */
   async #rewrite(path: string, generation: number, frameBytes: number): Promise<ReserveLog | undefined> {
     const logPath = `${this.#dir}/${logName(generation)}`;
     const net = await this.#netChanges(logPath, generation);

@@ -7,8 +7,8 @@ import { snapshotName } from "./read-generations.ts";
 const sliceBytes = 256 * 1024;
 
 /**
- * Writes the snapshot that precedes log `generation`, then removes the files that the snapshot replaces. Commits to that log
- * continue in the meantime.
+ * Writes the snapshot of all commits before `generation`, and then removes the files that the snapshot replaces. The store can keep
+ * committing to the log of `generation` in the meantime.
  */
 export async function writeSnapshot(
   disk: Disk,

@@ -69,7 +69,9 @@ export class Candidacy {
     if (this.#client) await withdraw(this.#options, this.#client);
   }
 
-  /** Registers and competes once per ZooKeeper session, until the candidate steps down. */
+  /**
+   * Registers the candidate and competes for leadership. Repeats this in each new ZooKeeper session until the candidate steps down.
+   */
   async #run(onRegistered: () => void, refused: (error: Error) => boolean): Promise<void> {
     const { sessions, group } = this.#options;
     while (!this.#isStopped && !sessions.closed) {
@@ -107,8 +109,8 @@ export class Candidacy {
     if (this.#isStopped) return;
     this.#registration = registration;
     const stopRisk = client.onSessionAtRisk(() => this.#leading && this.#stepDown());
-    // Check the candidates again after reconnecting. A candidate that became first in line while it was disconnected may not have
-    // taken over yet, because its session could have expired.
+    // Check the candidates again after reconnecting. A candidate that becomes first in line while it is disconnected does not take
+    // over, because its session could have expired. It must get another chance once it is connected again.
     const stopState = client.onState((state) => state.kind === "connected" && watch.refresh());
     try {
       await watch.run(async (candidates) => {

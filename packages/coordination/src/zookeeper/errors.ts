@@ -31,7 +31,7 @@ export function isSessionEnd(error: unknown): boolean {
   return isZooKeeperError(error, ...sessionEnded);
 }
 
-/** Whether the error can go away without operator action. A rejection because of an ACL, a quota or a size limit cannot. */
+/** Whether the error can go away without operator action. False if an ACL, a quota or a size limit caused the rejection. */
 export function isTransient(error: unknown): boolean {
   return isZooKeeperError(error, ...retryable, ...serverFailed, "OutcomeUnknown", "SessionExpired", "UnknownSession", "Closed");
 }

@@ -14,8 +14,8 @@ export interface FencedWriterOptions {
   /** Path of the leader's node. */
   readonly node: string;
   /**
-   * Returns the path of this process's election node while it is the leader. Once the leadership that `node` belongs to is lost,
-   * the result is undefined or a different path.
+   * Returns the path of this process's election node while the process is the leader. If the result is undefined or differs from
+   * `node`, this writer has lost leadership.
    */
   readonly fence: () => string | undefined;
 }

@@ -13,7 +13,7 @@ import { writesPath, zkStoreNames } from "./store-layout.ts";
 export async function makePrivate(writer: FencedWriter, client: ZooKeeper, root: string): Promise<readonly string[]> {
   const denied: string[] = [];
 
-  /** @returns the number of children to visit */
+  /** Removes public access from one node, and returns the number of its children. */
   const restrict = async (path: string): Promise<number> => {
     try {
       const { acl, stat } = await writer.retry(() => client.getAcl(path));

@@ -59,7 +59,7 @@ export async function withdraw(options: RegistrationOptions, client: ZooKeeper):
  * by the session ID, not by the node's data.
  */
 async function ownCandidates({ group, label }: RegistrationOptions, client: ZooKeeper): Promise<string[]> {
-  // The sync makes writes sent through another server visible on this one.
+  // Sync first, so that this server has all writes that the client sent through another server.
   await withRetry(() => client.sync(group));
   const candidates = rankCandidates(await withRetry(() => client.getChildren(group)));
   const own: string[] = [];

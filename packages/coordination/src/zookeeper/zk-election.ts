@@ -29,7 +29,7 @@ export class ZkElection implements Election {
    */
   #leaving: Promise<void> = Promise.resolve();
 
-  /** @throws StoreError "io" if the group would be ZooKeeper's root, which means that the address needs a path */
+  /** @throws StoreError "io" if the group is ZooKeeper's root node. The fix is to add a path to the zk:// address. */
   constructor(options: ZkElectionOptions) {
     const { sessions, label, group = sessions.path } = options;
     if (group === "/")

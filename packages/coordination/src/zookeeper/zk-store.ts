@@ -153,8 +153,8 @@ class ZkStore implements Store {
   }
 
   /**
-   * Moves as many commits from the queue to `batch` as fit into one multi, and at least one. A value that cannot be stored fails
-   * only its own commit.
+   * Moves commits from the queue to `batch`. Takes as many as fit into one multi, but always at least one. If a value cannot be
+   * stored, only the commit that contains it fails.
    */
   async #takeBatch(batch: Pending[]): Promise<void> {
     let changes = 0;

@@ -1,4 +1,4 @@
-/** Authenticates a request from the endpoint's realm and the `Authorization` header. */
+/** Authenticates a request. The inputs are the endpoint's realm and the request's `Authorization` header. */
 import type { Result } from "@mesolite/base";
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
 import { type HttpReply, textReply } from "../http-reply.ts";

@@ -13,8 +13,8 @@ export function appPolicyOf(
 }
 
 /**
- * Returns the app IDs and patterns that have no app policy although a group-limited principal (see `limitedGroups`) may deploy
- * there. Such a principal could deploy an app that accesses other groups' data on the agents.
+ * Returns the app IDs and patterns where a group-limited principal may deploy, but which no app policy covers. Such a principal
+ * could deploy an app that accesses other groups' data on the agents. See `limitedGroups`.
  */
 export function groupsWithoutPolicy(acls: Acls): readonly string[] {
   const found = cache.get(acls) ?? limitedGroups(acls).filter((pattern) => !appPolicyOf(acls, pattern));
@@ -52,7 +52,7 @@ export function limitedGroups(acls: Acls): readonly string[] {
   return [...found].sort();
 }
 
-/** The warning about the result of `groupsWithoutPolicy`. */
+/** Builds the warning for groups that have no app policy. See `groupsWithoutPolicy`. */
 export function missingPolicyText(groups: readonly string[]): string {
   return (
     `the ACLs limit principals to groups, but "app_policies" does not cover ${groups.join(", ")}. ` +

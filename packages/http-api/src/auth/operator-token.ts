@@ -49,7 +49,7 @@ function principalIn(claims: Claims, audience: string, nowSec: number): Result<s
   return typeof principal === "string" && principal !== "" ? ok(principal) : err("has no subject (sub)");
 }
 
-/** Returns the token's principal without verifying the token. Meant for the client that sends it. */
+/** Returns the token's principal without verifying the token. For use in clients only. */
 export function principalOfToken(token: string): string | undefined {
   const parsed = parseToken(token);
   const principal = parsed.ok ? parsed.value.claims?.["sub"] : undefined;

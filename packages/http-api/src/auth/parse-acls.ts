@@ -88,8 +88,8 @@ function entityOf(member: string, entity: unknown): Result<AclEntity> {
   const { type = "SOME", values } = entity;
   if (type === "SOME") return isStringArray(values) ? ok(values) : err(`"${member}": ${expected}`);
   if (type !== "ANY" && type !== "NONE") return err(`"${member}" has the invalid type ${JSON.stringify(type)}: ${expected}`);
-  // Reject values next to the type ANY or NONE. Apache Mesos would ignore them, which is probably not what the file's author
-  // intended.
+  // Reject a `values` list if the type is ANY or NONE. Apache Mesos would ignore the list, which is probably not what the file's
+  // author intended.
   if (values !== undefined && !(isStringArray(values) && values.length === 0))
     return err(`"${member}" cannot combine "type":"${type}" with a "values" list: ${expected}`);
   return ok(type);

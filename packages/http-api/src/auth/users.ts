@@ -1,4 +1,6 @@
-/** The default when no user is specified. An agent that can switch users runs as root. */
+/**
+ * The user that ACLs are checked against if no user is specified. It is root, because an agent that can switch users runs as root.
+ */
 const defaultUser = "root";
 
 /**

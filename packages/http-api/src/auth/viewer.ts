@@ -39,7 +39,7 @@ export class Viewer {
     return this.#acls === undefined || allowsAll(this.#acls, this.#principal, action);
   }
 
-  /** Returns the actions that the principal may not perform on any object, so that the web UI can hide them. */
+  /** Returns the actions that are denied to the principal on every object, so that the web UI can hide them. */
   lacks(): readonly AclAction[] {
     const acls = this.#acls;
     return acls ? aclActionNames.filter((action) => !allowsSome(acls, this.#principal, action)) : [];

@@ -16,7 +16,10 @@ export function blkioIsolator(cgroups: Cgroups, limit: string | undefined): Isol
     cgroups.version === 2
       ? transfersV2(read(id, "io.stat"))
       : transfersV1(withNested(id, "blkio.throttle.io_serviced"), withNested(id, "blkio.throttle.io_service_bytes"));
-  /** Kernels before 4.20 have no recursive counters, so nested containers are not included there. */
+  /**
+   * Reads counters that include nested containers. Kernels before 4.20 have no recursive counters, so on those kernels the result
+   * covers only the container itself.
+   */
   const withNested = (id: string, file: string) => read(id, `${file}_recursive`) ?? read(id, file);
 
   function share(id: string, { cpus }: ContainerResources): void {

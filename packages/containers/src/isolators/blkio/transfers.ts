@@ -2,7 +2,7 @@ import type { DeviceTransfers } from "@mesolite/base";
 
 type Counts = Record<string, number>;
 
-/** Accumulates counts per device. The kernel reports the total last, without a device. */
+/** Accumulates counts per device. The total of all devices is stored under the empty device name. The kernel reports it last. */
 class Devices {
   readonly #found = new Map<string, { readonly requests: Counts; readonly bytes: Counts }>();
 

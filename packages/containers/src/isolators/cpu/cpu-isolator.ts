@@ -4,7 +4,7 @@ import { type Cgroups, parseCounters } from "../../cgroup/cgroups.ts";
 import type { Limits } from "../../launch-plan.ts";
 import type { Isolator } from "../isolator.ts";
 
-/** @param cgroups undefined for Docker containers, whose CPU time the engine reports */
+/** @param cgroups undefined for Docker containers, because the Docker Engine reports their CPU time */
 export function cpuIsolator(cgroups: Cgroups | undefined, enableCfs: boolean): Isolator {
   const limitsOf = (resources: ContainerResources): Limits => ({
     cpu: { cpus: resources.cpus, maxCpus: hardCpuLimit(resources, enableCfs).cpusLimit },

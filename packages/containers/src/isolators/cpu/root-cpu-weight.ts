@@ -13,7 +13,8 @@ import { cpuShares, cpuWeight } from "../../cgroup/cgroup-limits.ts";
  * @throws the system error if the kernel rejects the weight
  */
 export function setRootCpuWeight({ hierarchy, root }: CgroupRoots, cpus: number): void {
-  if (root.replaceAll("/", "") === "") return; // The host's root cgroup has no siblings to compete with.
+  // Skip the host's root cgroup. It has no siblings to compete with, so it needs no weight.
+  if (root.replaceAll("/", "") === "") return;
   const v2 = existsSync(`${hierarchy}/cgroup.controllers`);
   const directory = `${hierarchy}/${v2 ? "" : "cpu/"}${root}`;
   kernelCgroupFiles.mkdir(directory);

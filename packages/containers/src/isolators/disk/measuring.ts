@@ -55,7 +55,10 @@ export function firstDueMs(nowMs: number, intervalMs: number): number {
   return nowMs + Math.min(intervalMs, minWaitMs);
 }
 
-/** @param costMs this sandbox's share of the time from `startedMs` to `nowMs` */
+/**
+ * Returns a sandbox's updated state after a measurement, including the time of its next measurement.
+ * @param costMs this sandbox's share of the time from `startedMs` to `nowMs`
+ */
 export function afterMeasuring(
   before: Measured,
   usedBytes: number,

@@ -19,7 +19,7 @@ function limitsOf({ memMiB, memLimitMiB }: ContainerResources): Limits {
   return { memory: { memMiB, memLimitMiB } };
 }
 
-/** @param cgroups undefined for Docker containers, whose usage and OOM kills the engine reports */
+/** @param cgroups undefined for Docker containers, because the Docker Engine reports their usage and OOM kills */
 export function memoryIsolator(cgroups: Cgroups | undefined, oomKills: OomKills = kernelOomKills): Isolator {
   if (!cgroups) return limiting;
   const files = { ...memoryLimitFiles[cgroups.version], ...(cgroups.version === 2 ? filesV2 : filesV1) };
@@ -61,10 +61,10 @@ const filesV1: MemoryFiles = {
   maxUsage: "memory.max_usage_in_bytes",
   anonymous: "total_rss",
   /**
-   * The cgroup v1 counters alone cannot show this. `oom_kill` also counts processes that were killed because the whole host ran
-   * out of memory. A nonzero `memory.failcnt` means that the container reached its limit at some point, but page cache alone can
-   * cause that. If both counters are nonzero, the kernel log is checked for the cause. If the log does not list every killed
-   * process, the container's limit is assumed to be the cause.
+   * The cgroup v1 counters alone cannot show whether the container's own limit caused a kill. `oom_kill` also counts processes that
+   * were killed because the whole host ran out of memory. A nonzero `memory.failcnt` means that the container reached its limit at
+   * some point, but page cache alone can cause that. If both counters are nonzero, the kernel log is checked for the cause. If the
+   * log does not list every killed process, the container's limit is assumed to be the cause.
    */
   wasKilled(cgroups, id, oomKills) {
     const inside = [id, ...cgroups.nestedIn(id)];

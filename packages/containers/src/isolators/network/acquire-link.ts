@@ -25,7 +25,7 @@ export interface ManagedLink {
   readonly link: Link;
   readonly tables: Tables;
   readonly cgroupVersion: 1 | 2;
-  /** The class numbers from before an agent restart, by container id. */
+  /** The traffic class numbers that containers had before the agent restarted, by container id. */
   readonly minors: Readonly<Record<string, number>>;
   readonly file: LinkFile;
 }
@@ -49,7 +49,9 @@ export async function acquireLink(options: LinkOptions, flags: LinkFlags): Promi
   if (taken.ok) return ok({ options, link, tables, cgroupVersion, minors: own?.minors ?? {}, file });
   if (own) return taken;
   await releaseLink(options);
-  file.remove(); // Remove the record even if the cleanup failed. An agent that is unable to remove the rules was also unable to install them.
+  // Remove the record even if the cleanup failed. If the agent cannot remove the rules, it could not have installed them either, so
+  // nothing is left behind.
+  file.remove();
   return taken;
 }
 
@@ -196,8 +198,8 @@ function mountNetCls(hierarchy: string): Result<void> {
 }
 
 /**
- * Containers may still be running, so their processes are moved back to the root of the hierarchy. Best effort, because leftover
- * cgroups are harmless.
+ * Removes the agent's net_cls cgroups. Containers may still be running, so their processes are first moved to the root of the
+ * hierarchy. Errors are ignored, because leftover cgroups are harmless.
  */
 function releaseNetCls(directory: string, root: string, { minors }: LinkRecord): void {
   try {

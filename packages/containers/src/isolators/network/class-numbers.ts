@@ -36,7 +36,7 @@ export class ClassNumbers {
   }
 
   /**
-   * Marks the container's number as dead.
+   * Moves the number of an exited container to `dead`, where it stays until its class and counters have been removed.
    * @returns false if the container has no number
    */
   end(containerId: string): boolean {

@@ -37,7 +37,7 @@ export interface LinkRules {
 export interface LinkUsage {
   readonly counters: Counters | undefined;
   readonly minor: number;
-  /** The guaranteed egress rate and, in `ceiling`, the maximum egress rate, in bytes per second. */
+  /** `promised` is the guaranteed egress rate, and `ceiling` is the maximum egress rate. Both are in bytes per second. */
   readonly promised: number;
   readonly ceiling: number;
   /** The ingress limit. Undefined if inbound traffic is not throttled. */
@@ -208,7 +208,7 @@ export class LinkShares {
     return { counters, minor, ...this.#sendingOf(member, this.#guarantees()), throttledTo: this.#demands.get(id)?.throttledTo };
   }
 
-  /** The qdisc and the tables stay in place for the containers that keep running. */
+  /** Stops managing the link. The qdisc and the tables stay in place, because containers may keep running. */
   async close(): Promise<void> {
     this.#closing.abort();
     await Promise.all([this.#applying, this.#reading, this.#watching]);
@@ -366,7 +366,10 @@ export class LinkShares {
     }
   }
 
-  /** @param full the counters if egress is congested, otherwise undefined */
+  /**
+   * Counts one more throttled poll for each container whose inbound or outbound traffic is currently throttled.
+   * @param full the traffic counters if egress is congested, otherwise undefined
+   */
   #recordThrottled(full: Counters | undefined): void {
     for (const { id, minor } of this.#members.values()) {
       const isWaiting = (full?.classes.get(minor)?.backlog ?? 0) > 0 && this.#members.size > 1;
@@ -410,8 +413,10 @@ export class LinkShares {
    * @returns whether they exist again
    */
   async #restore(reason: string): Promise<boolean> {
-    if (this.#closing.signal.aborted) return true; // During shutdown, the caller may have removed them on purpose.
-    const hasEnded = reason.includes("cgroupv2 path"); // A container exited while its rules were being applied, so nothing is missing.
+    // Do not restore the qdisc and the tables during shutdown, because the caller may have removed them on purpose.
+    if (this.#closing.signal.aborted) return true;
+    // This error means that a container exited while its rules were being applied. The qdisc and the tables still exist.
+    const hasEnded = reason.includes("cgroupv2 path");
     const isInstalled =
       hasEnded || (await (this.#restoring ??= this.#reinstall(reason).finally(() => (this.#restoring = undefined))));
     this.#classes.clear();

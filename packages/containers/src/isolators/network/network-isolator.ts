@@ -19,7 +19,7 @@ const classDelayMs = 1000;
 
 export function networkIsolator(cgroups: Cgroups, shares: LinkShares): Isolator {
   const { hierarchy, root } = shares.options;
-  /** Maps a nested container to its outermost ancestor, whose share it uses. */
+  /** Maps each nested container to its outermost ancestor. A nested container uses the bandwidth share of that ancestor. */
   const outer = new Map<string, string>();
   const pending = new Map<string, { readonly spec: ContainerSpec; readonly atMs: number }>();
   let timer: NodeJS.Timeout | undefined;
@@ -35,7 +35,7 @@ export function networkIsolator(cgroups: Cgroups, shares: LinkShares): Isolator 
   const poll = (): void => {
     const cutoffMs = performance.now() - classDelayMs;
     for (const [id, { spec, atMs }] of pending) {
-      if (atMs > cutoffMs) break; // The remaining containers are younger.
+      if (atMs > cutoffMs) break; // The map is in insertion order, so no later entry is due either.
       pending.delete(id);
       add(spec, false);
     }
@@ -95,7 +95,8 @@ export function dockerNetworkIsolator(shares: LinkShares): Isolator {
     async release(id) {
       if (!members.delete(id)) return;
       shares.remove(id);
-      if (existsSync(ownGroup(id))) await rmdir(ownGroup(id)).catch(() => undefined); // One of its processes may still be exiting.
+      // Ignore a failure to remove the cgroup, because one of the container's processes may still be exiting.
+      if (existsSync(ownGroup(id))) await rmdir(ownGroup(id)).catch(() => undefined);
     },
   };
 }

@@ -46,8 +46,8 @@ const busyFraction = 0.7;
  */
 const usableFraction = 0.95;
 /**
- * The minimum fraction of the link that is divided among containers. It applies no matter how much traffic the host itself
- * receives, which is never throttled.
+ * The minimum fraction of the link that is divided among containers. Traffic to the host itself is never throttled, but it cannot
+ * reduce the containers' part below this fraction.
  */
 const minContainerFraction = 0.5;
 /** A container that uses this fraction of its allocation is assumed to want more. */
@@ -140,7 +140,7 @@ function limitOf({ arrived }: Receiver, gets: number, throttledTo: number | unde
  */
 export function divide(capacity: number, all: readonly { readonly share: number; readonly wants: number }[]): readonly number[] {
   const parts = all.map(() => 0);
-  // If all allocations grow in proportion to their shares, the demands are met in this order.
+  // Sort by demand relative to share, lowest first. Capacity that one party does not need is then divided among the later ones.
   const order = all.map((one, i) => ({ ...one, i, need: one.wants / one.share })).toSorted((a, b) => (a.need < b.need ? -1 : 1));
   let shares = all.reduce((sum, one) => sum + one.share, 0);
   let left = capacity;

@@ -36,7 +36,9 @@ function nameOf(minor: number): string {
   return `${handle}:${minor.toString(16)}`;
 }
 
-/** This class exists for as long as the qdisc does. */
+/**
+ * The name of the class for host traffic. The class exists as long as our qdisc does, so it shows whether the qdisc is installed.
+ */
 export const machineClass = nameOf(machineMinor);
 
 /** Returns the minor number of a class name, or undefined if the class does not belong to a container. */
@@ -52,7 +54,10 @@ export interface Link {
   readonly speed: number;
 }
 
-/** The names of our nftables tables. `held` is recreated every time the agent starts. */
+/**
+ * The names of our nftables tables. `known` classifies and counts packets. `held` contains the ingress limits, and is recreated
+ * every time the agent starts.
+ */
 export interface Tables {
   readonly known: string;
   readonly held: string;

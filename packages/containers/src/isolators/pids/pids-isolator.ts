@@ -16,7 +16,7 @@ import type { Isolator, RunningContainer } from "../isolator.ts";
 export function pidsIsolator(cgroups: Cgroups | undefined, limit: number, hierarchy = "/sys/fs/cgroup"): Isolator {
   /** The `pids.events` file of each Docker container. */
   const eventFiles = new Map<string, string>();
-  /** The number of rejected forks in each container's last notice. */
+  /** For each container, the number of rejected forks that its last throttling notice reported. */
   const reported = new Map<string, number>();
   // A nested process container counts against the limit of its parent.
   const limitsOf = ({ parent }: ContainerSpec): Limits => (cgroups && parent !== undefined ? {} : { pids: limit });
@@ -61,7 +61,10 @@ function rejectionsIn(events: string | undefined): number {
   return parseCounters(events).get("max") ?? 0;
 }
 
-/** Each line of /proc/PID/cgroup has a number, controllers and a path. The line of cgroup v2 has no controllers. */
+/**
+ * Returns the path of the `pids.events` file for a process's cgroup. Each line of /proc/PID/cgroup has the form
+ * `ID:CONTROLLERS:PATH`. In the line for cgroup v2, the controller list is empty.
+ */
 export function eventFileOf(pid: number, hierarchy: string, read = readText): string | undefined {
   const lines = (read(`/proc/${pid}/cgroup`) ?? "").split("\n").map((line) => /^\d+:([^:]*):(.*)$/.exec(line) ?? []);
   const ofPids = lines.find(([, controllers]) => controllers?.split(",").includes("pids"));

@@ -4,7 +4,7 @@ import type { AuthenticateeMessage, AuthenticatorMessage } from "./messages.ts";
 
 const prefix = "crammd5-authenticatee(";
 
-/** Whether a libprocess ID has the form of an authentication client's ID, whether or not that client is active. */
+/** Whether `id` has the format of an authentication client's libprocess ID. The client does not have to be active. */
 export function isAuthenticationClient(id: string): boolean {
   return id.startsWith(prefix);
 }

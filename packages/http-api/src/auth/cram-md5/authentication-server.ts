@@ -10,7 +10,7 @@ import type { AuthenticateeMessage, AuthenticatorMessage } from "./messages.ts";
 
 const prefix = "crammd5-authenticator-session(";
 
-/** Whether a libprocess ID has the form of a session's ID, whether or not that session is open. */
+/** Whether `id` has the format of an authentication session's libprocess ID. The session does not have to be open. */
 export function isAuthenticationSession(id: string): boolean {
   return id.startsWith(prefix);
 }
@@ -77,7 +77,8 @@ export class AuthenticationServer {
     const outcome = outcomeOf(session);
     if (outcome) {
       this.#open.delete(number);
-      ended({ pid, number, ...outcome }); // Report before replying, because the peer registers as soon as it gets the reply.
+      // Report the outcome before replying, because the peer registers as soon as it receives the reply.
+      ended({ pid, number, ...outcome });
     } else this.#open.set(number, { pid, peer, session });
     if (reply) send(`${prefix}${number})`, peer, reply);
   }
