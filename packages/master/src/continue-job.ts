@@ -32,5 +32,6 @@ export function continueJob(turn: Turn, id: JobId): void {
   jobs.delete(jobKey(id));
   const othersWait = jobs.size > 0;
   if (job) (slices[job.kind] as (turn: Turn, job: Job) => void)(turn, job);
-  if (othersWait) scheduleFirstJob(turn); // If the queue was empty, `enqueueJob` has set the timer for any remaining work.
+  // If no other job was waiting, the timer is set by `enqueueJob` when this job requeues its remaining work.
+  if (othersWait) scheduleFirstJob(turn);
 }

@@ -14,7 +14,7 @@ export interface Started {
 }
 
 /**
- * A SUBSCRIBE call that passed `schedulerCallProblem`. The server has already sent the 200 status and headers, so errors are
+ * A SUBSCRIBE call that `schedulerCallProblem` has validated. The server has already sent the 200 status and headers, so errors are
  * reported as ERROR events.
  */
 export interface SchedulerSubscribed {
@@ -41,7 +41,7 @@ export interface SchedulerStreamClosed {
   readonly streamId: string;
 }
 
-/** A v1 operator API write that passed `operatorCallProblem`. It gets exactly one reply effect. */
+/** A v1 operator API write that `operatorCallProblem` has validated. It gets exactly one reply effect. */
 export interface OperatorCalled {
   readonly kind: "operatorCall";
   readonly requestId: string;

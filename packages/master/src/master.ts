@@ -192,5 +192,6 @@ function reregisterTimedOut(turn: Turn, agentId: string): void {
 
 function offerTimedOut(turn: Turn, offerId: string): void {
   const offer = turn.state.offers.get(offerId);
-  if (isOutstanding(turn.state, offer)) rescindOffer(turn, offer, {}); // Treated as a decline, because without a filter the offer would be made again immediately.
+  // The empty filter makes the timeout count as a decline. Without a filter, the same offer would be made again immediately.
+  if (isOutstanding(turn.state, offer)) rescindOffer(turn, offer, {});
 }

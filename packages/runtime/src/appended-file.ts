@@ -47,7 +47,7 @@ export class AppendedFile {
   }
 
   /**
-   * @returns false after a partial write.
+   * @returns false if only a part of the text was written
    * @throws if nothing could be written
    */
   write(text: string): boolean {

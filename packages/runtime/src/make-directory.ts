@@ -2,8 +2,8 @@ import { mkdirSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 
 /**
- * Creates a directory and its missing parents. Node's `recursive` option loops forever where the kernel returns ENOENT although
- * the parent exists, as under /proc.
+ * Creates a directory and its missing parents. This function avoids Node's `recursive` option, which loops forever if the kernel
+ * returns ENOENT although the parent exists. That happens under /proc, for example.
  * @throws the file system error
  */
 export function makeDirectory(path: string): void {

@@ -84,7 +84,7 @@ export interface CoreRunnerStats {
 
 /**
  * How long the runner processes events or performs effects before it yields to the event loop. Other work therefore waits at most
- * this long each time it needs the loop.
+ * this long for its turn.
  */
 const sliceMs = 4;
 

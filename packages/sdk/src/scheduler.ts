@@ -83,13 +83,13 @@ export class Scheduler {
   readonly #client: SchedulerClient;
   #started: Promise<string> | undefined;
   #isTearingDown = false;
-  /** Once the scheduler has stopped, the reason why it cannot be started again. */
+  /** The reason why the scheduler cannot be started again. Undefined until the scheduler has stopped. */
   #end: string | undefined;
   #settle: { resolve(frameworkId: string): void; reject(error: Error): void } | undefined;
 
   /** @throws TypeError if `master` is not a valid address, or the framework's roles do not match its capabilities */
   constructor(options: SchedulerOptions) {
-    // This happens if the address comes from an unset environment variable.
+    // `master` can be missing at run time, for example if it comes from an unset environment variable.
     if (!options.master) throw new TypeError(`master: ${options.master}: expected an address such as "127.0.0.1:5050"`);
     this.#options = options;
     this.#info();
@@ -126,7 +126,8 @@ export class Scheduler {
     if (this.#end !== undefined) return Promise.reject(new Error(`${this.#end}: create a new Scheduler`));
     if (this.#started) return this.#started;
     this.#started = new Promise((resolve, reject) => (this.#settle = { resolve, reject }));
-    this.#started.catch(() => {}); // Callers that do not await the promise receive errors through onError.
+    // Avoid an unhandled rejection. A caller that does not await the promise receives the error through onError.
+    this.#started.catch(() => {});
     this.#client.subscribe({
       frameworkInfo: this.#info(),
       suppressedRoles: this.#options.suppressedRoles,
@@ -268,7 +269,7 @@ export class Scheduler {
         if (event.subscribed) this.#subscribed(event.subscribed);
         return;
       case "OFFERS":
-        if (this.#isTearingDown) return; // The master releases these offers when it removes the framework.
+        if (this.#isTearingDown) return; // Ignore offers during a teardown. The master releases them when it removes the framework.
         return run(() => this.#options.onOffers?.(event.offers?.offers ?? []));
       case "RESCIND":
         return run(() => event.rescind && this.#options.onRescind?.(event.rescind.offer_id));

@@ -12,7 +12,7 @@ import {
 } from "@mesolite/resources";
 import type { Resource } from "@mesolite/wire";
 
-/** A resource that the task needs more of than the offer contains. Amounts are strings, such as `0.5` or `[8080-8080]`. */
+/** A resource of which the offer has less than the task needs. Amounts are strings, such as `0.5` or `[8080-8080]`. */
 export interface Shortfall {
   readonly name: string;
   readonly wanted: string;

@@ -6,7 +6,8 @@ import { setAdminState } from "./admin-state.ts";
 
 /**
  * Instructs a draining agent to kill its tasks. The master sends this message on every reregistration, even if the drain has
- * completed. A drained agent can still come back with tasks of a framework that a previous master removed.
+ * completed. The reason is that a drained agent can come back with tasks: their framework may have been removed by a previous
+ * master.
  */
 export function sendDrain(turn: Turn, { id, pid, drain }: AgentRecord): void {
   if (!drain) return;

@@ -87,7 +87,10 @@ export function unregisterAgent(turn: Turn, from: string, message: internal.Unre
   removeAgent(turn, agent, { state: "TASK_GONE", reason: "REASON_AGENT_REMOVED", because: "the agent unregistered" });
 }
 
-/** The operation state for each kind of agent loss. An agent that comes back reports its operations again. */
+/**
+ * The state and message that an agent's operations get when the agent is lost, by the state that its tasks get. If the agent comes
+ * back, it reports its operations again.
+ */
 const states: Readonly<Record<AgentLoss["state"], readonly [OperationState, message: string]>> = {
   TASK_UNREACHABLE: ["OPERATION_UNREACHABLE", "Agent was marked unreachable"],
   TASK_GONE_BY_OPERATOR: ["OPERATION_GONE_BY_OPERATOR", "Agent has been marked gone"],

@@ -14,7 +14,7 @@ export function traitsOf(agent: AgentRecord): AgentTraits {
   };
 }
 
-/** Updates the allocator with a registered agent's current state. Existing holdings are kept. */
+/** Updates the allocator with a registered agent's current state. The resources allocated on the agent stay allocated. */
 export function syncAgent(turn: Turn, agentId: string, attributesChanged = false): void {
   const agent = turn.state.agents.get(agentId);
   if (!agent) return;

@@ -24,7 +24,7 @@ export function takeDownNext(turn: Turn, { agentIds }: JobOf<"takeDown">): void 
     send(turn, agent.pid, { name: "mesos.internal.ShutdownMessage", body: { message } });
     persist(turn, erase(keys.agent(id)));
     removeAgent(turn, agent, {
-      state: "TASK_LOST", // Even for partition-aware frameworks, as in Mesos, because the tasks may still be running.
+      state: "TASK_LOST", // As in Mesos, partition-aware frameworks get TASK_LOST too, because the tasks may still be running.
       reason: "REASON_AGENT_REMOVED",
       because: "the agent's machine is down for maintenance",
     });

@@ -50,9 +50,9 @@ function loseTask(turn: Turn, framework: FrameworkRecord, task: TaskRecord, mess
 }
 
 /**
- * Prepares to add running tasks that a reregistering agent reports and that the master does not list as active. If the master
- * reported such a task as lost earlier, the task is removed from the list of completed tasks, because it holds resources until it
- * is killed.
+ * Prepares tasks that the master is about to add. A reregistering agent reports these tasks as running, but the master does not
+ * list them as active. The master may have reported such a task as lost earlier. In that case, this function removes the task from
+ * the list of completed tasks, because the task holds resources until it is killed.
  * @returns the given tasks, with a kill request added to each task whose framework does not use checkpointing
  */
 export function reclaimLostTasks({ state }: Turn, tasks: readonly TaskRecord[]): readonly TaskRecord[] {

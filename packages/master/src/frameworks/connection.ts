@@ -26,7 +26,8 @@ export function closeConnection(turn: Turn, framework: FrameworkRecord, error?: 
   forgetConnection(turn, connection);
   if (connection.kind === "http") turn.effects.push({ kind: "closeStream", streamId: connection.streamId });
   if (connection.kind !== "driver") return;
-  forgetAuthentication(turn, connection.pid); // Clear it now, because no link break is reported after the unlink.
+  // Forget the authentication now. A broken link would normally clear it, but broken links are not reported after an unlink.
+  forgetAuthentication(turn, connection.pid);
   turn.effects.push({ kind: "unlink", to: connection.pid });
 }
 

@@ -43,7 +43,8 @@ export function driverDisconnected(turn: Turn, pid: string): void {
 /** Stops offers to a framework whose scheduler disconnected, and starts its failover timer. */
 function disconnect(turn: Turn, frameworkId: string | undefined): void {
   const framework = turn.state.frameworks.get(frameworkId ?? "");
-  if (!framework) return; // There is no framework for this connection if the master closed it, or if it belonged to a previous subscription.
+  // A connection has no framework if the master itself closed the connection, or if a newer subscription has replaced it.
+  if (!framework) return;
   const timeoutMs = failoverTimeoutMs(framework.info);
   log(
     turn,

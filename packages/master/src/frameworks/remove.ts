@@ -79,7 +79,7 @@ export function continueRemoval(turn: Turn, rest: JobOf<"removeFramework">): voi
 
 /**
  * Shuts the framework down on one agent and marks its tasks there as killed.
- * @param unkept the number of tasks, counted from the first, that are discarded instead of being kept as completed tasks
+ * @param unkept the number of tasks to discard. The first `unkept` tasks are not added to the list of completed tasks.
  * @returns the number of tasks that the framework had on the agent
  */
 function removeFromAgent(turn: Turn, frameworkId: string, agentId: string, unkept: number): number {

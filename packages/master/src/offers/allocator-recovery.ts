@@ -1,9 +1,9 @@
 import type { MasterState } from "../state/master-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 
-// If any quota is set, pauses offers after a failover until most agents have reregistered. Until then, the allocator sees only a
-// part of the cluster. It could conclude that some roles' guarantees cannot be satisfied, and could allocate all of the known
-// agents to roles beyond their quota.
+// If any quota is set, this function pauses offers after a failover until most agents have reregistered. Until then, the allocator
+// sees only a part of the cluster. It could wrongly conclude that some guarantees cannot be satisfied. It could also allocate all
+// of the known agents to roles beyond their quota.
 
 export function pauseForRecovery(turn: Turn): void {
   const { state, allocator } = turn;

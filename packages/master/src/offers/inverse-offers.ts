@@ -20,7 +20,7 @@ const sliceSize = 200;
 
 /**
  * Runs with each periodic allocation round. Sends an inverse offer to each affected framework that has not received one yet. A
- * framework that has already responded gets another inverse offer once the filter in its response has expired.
+ * framework's response includes a filter. When that filter expires, the framework gets another inverse offer.
  */
 export function sendInverseOffers(turn: Turn): void {
   const { machines, agents, jobs } = turn.state;

@@ -41,14 +41,15 @@ export function forgetDeclineFilters(turn: Turn, offers: readonly OfferRecord[])
   const { returningOffers } = turn.state;
   for (const { id } of offers) {
     const how = returningOffers.get(id);
-    if (how?.filter) returningOffers.set(id, { ...how, filter: undefined }); // Keeps its position in the queue.
+    // Replacing the entry keeps the offer's position in the queue.
+    if (how?.filter) returningOffers.set(id, { ...how, filter: undefined });
   }
 }
 
 /**
- * Rescinds one offer immediately. An offer that is already queued for recovery is processed with the options that it was queued
- * with. If the offer holds the unused resources of an ACCEPT in progress, no RESCIND is sent, and the tasks that have not been
- * launched yet are dropped.
+ * Rescinds one offer immediately. If the offer is already queued for recovery, the options in its queue entry apply instead of
+ * `filter`. An offer record may also hold the unused resources of an ACCEPT in progress. In that case no RESCIND is sent, and the
+ * ACCEPT's remaining tasks are dropped.
  */
 export function rescindOffer(turn: Turn, offer: OfferRecord, filter?: DeclineFilter): void {
   const how = turn.state.returningOffers.get(offer.id);

@@ -35,15 +35,15 @@ export function conversionProblem(
 ): string | undefined {
   const total = convertResources(agent.total, unallocated(conversion));
   if (!total.ok) return total.error;
-  // Reject an operation that would exceed the agent's resource limits, because the master would then reject the agent's next
-  // reregistration.
+  // Reject an operation that would exceed the limits on an agent's resources. If the operation were applied, the master would
+  // reject the agent's next reregistration.
   const excess = excessProblem([...(agent.info.resources ?? []), ...checkpointedOf(total.value)]);
   return excess === undefined
     ? backlogProblem(state, agent, frameworkId)
     : `the operation would exceed a limit on agent ${agent.id}: ${excess}`;
 }
 
-/** Applies a conversion that passed `conversionProblem` and sends it to the agent. */
+/** Applies a conversion and sends it to the agent. The caller must first check the conversion with `conversionProblem`. */
 export function convertAgent(
   turn: Turn,
   agent: AgentRecord,

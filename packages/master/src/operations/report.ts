@@ -17,9 +17,9 @@ import { sendOperation } from "./begin.ts";
 const maxListed = 2_000;
 
 /**
- * Records the operations that an agent reports but this master does not know, because a previous master requested them.
- * Operations that were already acknowledged are skipped, because their records would never be removed. If the agent resends the
- * status of such an operation, the master acknowledges it again.
+ * Records the operations that an agent reports and that this master does not know. A previous master requested these operations. An
+ * operation that was already acknowledged is skipped, because nothing would ever remove its record. If the agent resends the status
+ * of such an operation, the master acknowledges it again.
  */
 export function recordListedOperations(turn: Turn, agentId: string, listed: readonly Operation[] = []): void {
   const known = operationsOn(turn.state, agentId);
@@ -42,10 +42,10 @@ export interface MissedOperations {
 
 /**
  * Compares an agent's operations with the master's. If the agent no longer lists a terminal operation, that operation has been
- * acknowledged.
+ * acknowledged and is removed. If the agent does not list a pending operation, the agent has missed it.
  * @param listed the operations in the agent's registration. Undefined for a Mesos agent, which reports its operations later. The
- * master always accepts the resources that a Mesos agent reports.
- * @returns the operations that the agent missed, and the agent's description with those operations applied
+ *   master always accepts the resources that a Mesos agent reports.
+ * @returns the missed operations, and the agent's description after applying those that still fit its resources
  */
 export function withMissedOperations(
   turn: Turn,

@@ -19,7 +19,8 @@ export function operationUpdated(turn: Turn, from: string, body: internal.Update
     count(turn, "valid_operation_status_updates");
     return confirmVolumeSupport(turn, agentId);
   }
-  if (!operation_uuid) return forwardStatus(turn, body.framework_id?.value, status); // The response to a framework's own reconciliation request.
+  // An update without an operation UUID is the response to a framework's own reconciliation request.
+  if (!operation_uuid) return forwardStatus(turn, body.framework_id?.value, status);
   const key = hexText(operation_uuid.value);
   // The agent resent this update before our acknowledgement reached it. Do not record the operation again: the agent will send
   // nothing more about it, so the record would never be removed.
@@ -43,7 +44,8 @@ export function operationUpdated(turn: Turn, from: string, body: internal.Update
  */
 function unlisted(agentId: string, body: internal.UpdateOperationStatusMessage): Operation | undefined {
   const { framework_id, status, operation_uuid: uuid } = body;
-  if (!status.uuid || !uuid) return undefined; // A response to a reconciliation that is already resolved.
+  // Without these UUIDs, the update is a response to a reconciliation that is already resolved.
+  if (!status.uuid || !uuid) return undefined;
   const latest_status = { ...status, state: "OPERATION_PENDING" } as const;
   return { framework_id, agent_id: { value: agentId }, info: { type: "UNKNOWN", id: status.operation_id }, latest_status, uuid };
 }
@@ -83,7 +85,8 @@ function deliver(turn: Turn, agentPid: string, operation: Operation, status: Ope
     return isOver ? removeOperation(turn.state, operation) : putOperation(turn.state, operation);
   }
   forwardStatus(turn, operation.framework_id?.value, status);
-  if (isOver && !status.uuid) removeOperation(turn.state, operation); // A status without a UUID is never acknowledged.
+  // A status without a UUID is never acknowledged, so a terminal operation with such a status is removed now.
+  if (isOver && !status.uuid) removeOperation(turn.state, operation);
   else putOperation(turn.state, operation);
 }
 

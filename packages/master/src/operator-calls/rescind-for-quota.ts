@@ -27,9 +27,9 @@ function plain(scalars: Readonly<Record<string, Value_Scalar>>): Record<string, 
 }
 
 /**
- * Rescinds only as many offers as the new quotas require. For each role, its own offers are rescinded until the role is within
- * its limits. Then other roles' offers are rescinded until the rescinded resources cover the unsatisfied part of the role's
- * guarantee. Resources that are already free are not counted, because they may be offered to other roles in the meantime.
+ * Rescinds only as many offers as the new quotas require. First, each role's own offers are rescinded until the role is within its
+ * limits. Then, if the role's guarantee is not yet satisfied, offers to other roles are rescinded until they cover the difference.
+ * Resources that are already free do not count toward the difference, because other roles may be offered them in the meantime.
  */
 export function rescindForQuota(turn: Turn, configs: readonly quota.QuotaConfig[]): void {
   const offers = [...turn.state.offers.values()].filter((offer) => !offer.accepted);

@@ -47,7 +47,7 @@ export function messageFor(
   return undefined;
 }
 
-/** A driver acknowledges only updates that have both a UUID and an agent's pid. */
+/** Builds the status update message for a driver. The driver acknowledges it only if it has both a UUID and an agent's pid. */
 function statusUpdate(state: MasterState, frameworkId: string, status: TaskStatus): DriverBoundMessage {
   const { agent_id, executor_id, uuid, timestamp = 0 } = status;
   const agent = uuid && state.agents.get(agent_id?.value ?? "");

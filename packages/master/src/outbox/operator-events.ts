@@ -72,7 +72,7 @@ export function publishTaskUpdated(turn: Turn, task: TaskRecord, status: TaskSta
   );
 }
 
-/** Whether a status is new rather than a retry of an unacknowledged update. Every check result counts as new. */
+/** Returns false if a status only repeats an unacknowledged update. The result of a check or health check always counts as new. */
 export function isNewStatus(before: TaskRecord, after: TaskRecord, { state, reason }: TaskStatus): boolean {
   return (
     before.state !== after.state ||

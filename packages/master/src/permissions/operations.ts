@@ -23,8 +23,8 @@ export function operationPermissions(operation: Offer_Operation, agent: AgentRec
 type Reservation = NonNullable<Resource["reservations"]>[number];
 
 /**
- * Returns the permissions that a RESERVE operation requires. If `source` is set, the operation replaces existing reservations. It
- * then needs permission to unreserve the reservations that appear only in `source`, and to reserve those that appear only in
+ * Returns the permissions that a RESERVE operation requires. If `source` is set, the operation replaces existing reservations. The
+ * caller must then be allowed to unreserve each reservation that is only in `source`, and to make each reservation that is only in
  * `resources`.
  */
 function reservePermissions({ resources = [], source = [] }: Offer_Operation_Reserve): readonly Permission[] {

@@ -42,7 +42,7 @@ export interface LinkBroken {
   readonly pid: string;
 }
 
-/** A scheduler call other than SUBSCRIBE that passed `schedulerCallProblem`. It gets exactly one reply effect. */
+/** A scheduler call other than SUBSCRIBE. `schedulerCallProblem` has validated the call, and it gets exactly one reply effect. */
 export interface SchedulerCalled {
   readonly kind: "schedulerCall";
   readonly requestId: string;

@@ -66,7 +66,8 @@ function reportReturnedTasks(turn: Turn, agentId: string, tasks: readonly TaskRe
     if (framework) sendStatus(turn, framework, status);
     const others = turn.state.tasks.get(task.frameworkId);
     others?.unreachable.delete(task.id);
-    // Check the index first, because scanning a large framework's completed tasks for each returning task is too slow.
+    // Use the index to check whether the task is listed as completed. Removing it scans all completed tasks of the framework, which
+    // would be too slow to do for every task of the agent.
     if (others?.completed.has(completedKey(agentId, task.id))) {
       others.completed.remove((old) => old.id === task.id && old.agentId === agentId);
     }
@@ -82,7 +83,7 @@ function reportReturnedTasks(turn: Turn, agentId: string, tasks: readonly TaskRe
 
 /** Reports a task as gone because its agent came back without it. Mesos drops such a task silently. */
 function markMissingTaskGone(turn: Turn, task: TaskRecord): TaskRecord {
-  if (isTerminal(task.state)) return task; // Already reported lost, because its framework is not partition-aware.
+  if (isTerminal(task.state)) return task; // The task was already reported lost, because its framework is not partition-aware.
   const status = statusOf(turn, task, "TASK_GONE", "REASON_AGENT_REREGISTERED", "The agent reregistered without this task");
   const framework = turn.state.frameworks.get(task.frameworkId);
   if (framework) sendStatus(turn, framework, status);

@@ -68,9 +68,9 @@ function missingTasks(turn: Turn, agentId: string, reported: readonly TaskRecord
  */
 function addUnknownWork(turn: Turn, agentId: string, tasks: readonly TaskRecord[], executors: readonly ExecutorRecord[]): void {
   const { state, allocator, nowMs } = turn;
-  // Skip two kinds of task, whose resources may already have been reallocated. The first kind is an unknown terminal task, which
-  // was acknowledged while the report was in transit. The second is a task that the master already lists as completed. That
-  // happens if the report was delayed, and later messages on a new connection arrived first.
+  // Skip two kinds of task, because their resources may already have been reallocated. The first kind is a terminal task that the
+  // master does not know. Its last update was acknowledged while the report was in transit. The second kind is a task that the
+  // master already lists as completed. That happens if the report was delayed and later messages on a new connection arrived first.
   const unknown = tasks.filter((task) => !isTerminal(task.state) && !findTask(state, task.frameworkId, task.id));
   const newTasks = reclaimLostTasks(turn, unknown).filter((task) => !isCompleted(turn, task));
   const newExecutors = executors.filter((executor) => !findExecutor(state, agentId, executor.frameworkId, executor.id));

@@ -40,11 +40,12 @@ function newAgentId({ state }: Turn): string {
 }
 
 /**
- * Handles a registration that has no agent ID and comes from the address of a disconnected agent. The sender may be a new agent.
- * But the message may also be a delayed one that the old agent sent before it got its ID, in which case the old agent will come
- * back with its tasks.
- *  To distinguish the two cases, the master assigns a provisional ID and asks the sender to reregister. Only a new agent adopts
- * that ID, and it is admitted when it reregisters. Mesos instead removes the old agent immediately.
+ * Handles a registration that has no agent ID and comes from the address of a disconnected agent. There are two possible senders.
+ * The sender may be a new agent. Or the old agent sent the message before it got its ID, and the message was delayed. In that case,
+ * the old agent will come back with its tasks.
+ *
+ * To distinguish the two cases, the master assigns a provisional ID and asks the sender to reregister. Only a new agent adopts that
+ * ID, and the master admits that agent when it reregisters. Mesos instead removes the old agent immediately.
  */
 function assignSuccessorId(turn: Turn, known: AgentRecord): void {
   const id = known.successorId ?? newAgentId(turn);
@@ -70,7 +71,8 @@ export function replaceAgentAt(turn: Turn, pid: string, successorId: string): vo
   const because = "a new agent registered at its address";
   const principal = turn.state.authenticated.get(pid);
   removeAgent(turn, agent, { state: "TASK_GONE", reason: "REASON_AGENT_REMOVED", because });
-  if (principal !== undefined) turn.state.authenticated.set(pid, principal); // Keep the new agent's authentication.
+  // `removeAgent` cleared the authentication of this pid, but that authentication belongs to the new agent. Restore it.
+  if (principal !== undefined) turn.state.authenticated.set(pid, principal);
 }
 
 /**

@@ -9,7 +9,10 @@ import type { MasterState } from "../state/master-state.ts";
 import type { TaskDefinition, TaskRecord } from "../state/task.ts";
 import { log, type Turn } from "../turn.ts";
 
-/** Returns the reported frameworks that have not been removed, by ID. Unknown ones are recovered from the report. */
+/**
+ * Returns the frameworks in an agent's report by ID, except for removed frameworks. If the master does not know a framework, it
+ * rebuilds the framework's record from the report.
+ */
 export function reportedFrameworks(turn: Turn, message: internal.ReregisterSlaveMessage): Map<string, FrameworkRecord> {
   const result = new Map<string, FrameworkRecord>();
   for (const info of message.frameworks ?? []) {

@@ -69,10 +69,10 @@ function moveProblem(known: AgentRecord, from: string, info: AgentInfo): string 
 }
 
 /**
- * Decides which reservations and volumes are valid when the master and a reregistering agent disagree. If the agent reports an
- * earlier set that is listed in `AgentRecord.possible`, the agent has missed updates. The master then sends its own set again,
- * because frameworks rely on that set. Any other set from the agent is accepted, because the master's view must have come from a
- * stale report. Agents that receive individual operations are handled by `withMissedOperations` instead.
+ * Decides which reservations and volumes are valid when the master and a reregistering agent disagree. If the agent's set is one of
+ * the earlier sets in `AgentRecord.possible`, the agent has missed updates. The master then sends its own set again, because
+ * frameworks rely on that set. If the agent reports any other set, the master accepts it, because the master's own set must have
+ * come from a stale report. For agents that receive individual operations, see `withMissedOperations` instead.
  */
 function withMissed(known: AgentRecord, description: AgentDescription): AgentDescription {
   const { checkpointed } = known;
@@ -91,7 +91,8 @@ function updateKnown(turn: Turn, from: string, known: AgentRecord, description: 
     for (const offer of offersOnAgent(turn, known.id)) rescindOffer(turn, offer);
   }
   if (known.pid !== from && state.agentsByPid.get(known.pid) === known.id) state.agentsByPid.delete(known.pid);
-  const { possible } = description; // Copied even if undefined, to clear the previous history.
+  // Copy `possible` even if it is undefined, so that the record's old list of resource sets is cleared.
+  const { possible } = description;
   const resourceVersion = description.resourceVersion ?? known.resourceVersion;
   const reportedFields = { ...description, ...(resourceVersion && { resourceVersion }), possible, info };
   patchAgent(turn, known.id, { ...reportedFields, pid: from, connected: true, reregisteredAtMs: turn.nowMs });

@@ -28,7 +28,7 @@ export function updateAgent(turn: Turn, message: internal.UpdateSlaveMessage): v
   if (!mentions || (oversubscribed.length === 0 && revocable(agent.total).length === 0)) return;
   const excess = excessProblem([...nonRevocable(agent.total), ...oversubscribed]);
   if (excess !== undefined) return log(turn, "warn", `Ignoring an update from agent ${id}: ${excess}`);
-  // The revocable resources in outstanding offers may no longer exist.
+  // Rescind offers that contain revocable resources, because those resources may no longer exist.
   for (const offer of offersOnAgent(turn, id)) if (revocable(offer.resources).length > 0) rescindOffer(turn, offer);
   patchAgent(turn, id, { total: addResources(nonRevocable(agent.total), oversubscribed) });
   syncAgent(turn, id);

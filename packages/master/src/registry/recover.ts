@@ -56,7 +56,7 @@ function recoverEntry(state: MasterState, key: string, value: Uint8Array): void 
       return;
     }
     default:
-      return; // An entry from a later version is ignored but stays in the store.
+      return; // An entry that a later Mesolite release wrote is ignored, but it stays in the store.
   }
 }
 

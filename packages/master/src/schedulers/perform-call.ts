@@ -79,7 +79,7 @@ function perform(turn: Turn, framework: FrameworkRecord, event: Called): void {
     case "UPDATE_FRAMEWORK":
       return update(turn, framework, event);
     case "UNKNOWN":
-    case "SUBSCRIBE": // Arrives as a separate event.
+    case "SUBSCRIBE": // A valid SUBSCRIBE reaches the core as a separate event, never through this function.
       return replyToCall(turn, event, 501, `A call of type ${type} is not supported on this connection`);
     default:
       replyToCall(turn, event, 202);
@@ -96,7 +96,8 @@ function update(turn: Turn, framework: FrameworkRecord, event: Called): void {
   const problem = forbidden ?? updateFramework(turn, framework, settings);
   if (problem === undefined) return replyToCall(turn, event, 200);
   replyToCall(turn, event, forbidden === undefined ? 400 : 403, problem);
-  if (event.kind === "driverCall") sendEvent(turn, framework, { type: "ERROR", error: { message: problem } }); // A driver gets no other response.
+  // A scheduler driver does not receive replies to its calls, so send the error as an event.
+  if (event.kind === "driverCall") sendEvent(turn, framework, { type: "ERROR", error: { message: problem } });
 }
 
 type Accepted = Exclude<scheduler.Call_Type, "UPDATE_FRAMEWORK" | "UNKNOWN" | "SUBSCRIBE">;

@@ -56,7 +56,10 @@ export function throttleOfFramework(
   return limit && throttles.get(keyOf(limit));
 }
 
-/** A principal that is listed without `qps` is unlimited. */
+/**
+ * Returns the rate limit of the framework's principal, or undefined if it is unlimited. A principal that --rate_limits lists
+ * without `qps` is unlimited.
+ */
 function limitOf(rateLimits: RateLimits, { info: { principal } }: FrameworkRecord): Limit | undefined {
   const { limits = [], aggregate_default_qps, aggregate_default_capacity = defaultCapacity } = rateLimits;
   const own = limits.find((limit) => limit.principal === principal);
@@ -90,7 +93,7 @@ function wake(turn: Turn, { limit, freeAtMs }: Throttle): void {
   setTimer(turn, Math.max(0, Math.ceil(freeAtMs - turn.nowMs)), { kind: "throttleDue", key: keyOf(limit) });
 }
 
-/** The driver aborts when it receives this error. */
+/** Drops a message because the queue is full, and sends an error to the driver. The driver aborts when it receives the error. */
 function reject(turn: Turn, { from, message: { name } }: MessageReceived, { capacity }: Limit): void {
   const message = `Message ${name} dropped: capacity(${capacity}) exceeded`;
   logPeer(turn, from, `${message}; the sender is ${from} (--rate_limits)`);

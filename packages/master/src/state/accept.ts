@@ -23,7 +23,10 @@ export interface Accept {
    * recordings from the first two Mesolite releases.
    */
   readonly offered?: readonly Resource[];
-  /** Whether resources remained at the end of the last slice. */
+  /**
+   * Whether an earlier slice left unused resources for the next slice. If this is set and no resources remain when the next slice
+   * starts, the ACCEPT has lost them; see `AcceptedOffers.isLost`.
+   */
   readonly isHeld: boolean;
   readonly filters?: Filters | undefined;
 }

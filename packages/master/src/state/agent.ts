@@ -53,9 +53,9 @@ export interface AgentRecord extends AgentActivity, AgentAdminState {
   readonly capabilities: ReadonlySet<string>;
   /** The agent's total resources with checkpointed reservations applied. They carry no allocation role. */
   readonly total: readonly Resource[];
-  /** Held by non-terminal tasks and executors, allocated to their roles. */
+  /** The resources that non-terminal tasks and executors hold. Each entry carries its allocation role. */
   readonly used: readonly Resource[];
-  /** Held by outstanding offers, allocated to their roles. */
+  /** The resources in outstanding offers. Each entry carries its allocation role. */
   readonly offered: readonly Resource[];
   readonly registeredAtMs: number;
   readonly reregisteredAtMs?: number;

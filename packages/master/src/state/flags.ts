@@ -7,7 +7,7 @@ export interface MasterFlags {
   readonly agentPingTimeoutMs: number;
   readonly maxAgentPingTimeouts: number;
   readonly agentReregisterTimeoutMs: number;
-  /** The fraction of the registry's agents (0..1) that may be marked unreachable after a failover. */
+  /** The maximum fraction (0..1) of the agents in the registry that may be marked unreachable after a failover. */
   readonly recoveryAgentRemovalLimit: number;
   readonly allocationIntervalMs: number;
   /** If absent, offers never time out. */
@@ -43,8 +43,8 @@ export interface MasterFlags {
   /** The messages per second that scheduler drivers may send. */
   readonly rateLimits?: RateLimits;
   /**
-   * Whether agents and frameworks must authenticate over libprocess. If authentication is not required, it is still available as
-   * an option when `authenticationTimeoutMs` is set.
+   * Whether agents and frameworks must authenticate over libprocess. If they do not have to, they can still authenticate as long as
+   * `authenticationTimeoutMs` is set.
    */
   readonly mustAuthenticate?: { readonly agents: boolean; readonly frameworks: boolean };
   /** --authentication_v0_timeout. Absent if no credentials are configured, in which case authentication is unavailable. */

@@ -50,9 +50,9 @@ export interface FrameworkMetrics {
   offersAccepted: number;
   offersDeclined: number;
   offersRescinded: number;
-  /** Operations of accepted offers, launches included, by lower-case type. */
+  /** The number of operations in ACCEPT calls, including launches, by lower-case operation type. */
   readonly operationsByType: Map<string, number>;
-  /** Terminal states reached, by lower-case task state. */
+  /** The number of tasks that reached each terminal state, by lower-case task state. */
   readonly terminalTasks: Map<string, number>;
 }
 

@@ -4,7 +4,7 @@ import type { scheduler } from "@mesolite/wire";
 export type Job =
   /** Continues the current allocation run, and then starts the periodic run if it is waiting. */
   | { readonly kind: "allocate" }
-  /** Marks the agents in the registry as unreachable if they did not reregister after the election. */
+  /** Marks agents as unreachable if they are in the registry but did not reregister after the election. */
   | { readonly kind: "markUnreachable" }
   /** Recovers the resources of the offers in `returningOffers`. */
   | { readonly kind: "giveBack" }

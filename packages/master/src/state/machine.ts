@@ -8,7 +8,7 @@ export interface MachineRecord {
    */
   readonly mode: "DRAINING" | "DOWN";
   readonly unavailability: Unavailability;
-  /** The index of the machine's window in the schedule; `place` is its index within that window. */
+  /** `window` is the index of the machine's maintenance window in the schedule. `place` is the machine's index in that window. */
   readonly window: number;
   readonly place: number;
 }

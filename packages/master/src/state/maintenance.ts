@@ -4,7 +4,7 @@ import type { AgentRecord } from "./agent.ts";
 import type { MachineRecord } from "./machine.ts";
 import type { MasterState } from "./master-state.ts";
 
-/** Hostnames are case-insensitive. */
+/** Returns the key that identifies a machine. Hostnames are case-insensitive. */
 export function machineKey({ hostname = "", ip = "" }: MachineID): string {
   return `${hostname.toLowerCase()}/${ip}`;
 }

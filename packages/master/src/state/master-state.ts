@@ -133,7 +133,7 @@ export interface MasterState {
   readonly weights: Map<string, number>;
 
   readonly counters: MasterCounters;
-  /** Whether an urgent allocation run is scheduled. Changes before it starts share that run. */
+  /** Whether an urgent allocation run is scheduled. That run covers all changes that happen before it starts. */
   allocationScheduled: boolean;
   /** Whether the periodic allocation run became due while another run was in progress. */
   batchWaits: boolean;

@@ -6,9 +6,11 @@ export interface OfferRecord {
   readonly frameworkId: string;
   readonly agentId: string;
   readonly role: string;
-  /** Allocated to `role`, in post-refinement format. The framework may be sent a downgraded form. */
+  /**
+   * The offered resources, allocated to `role` and in post-refinement format. An older framework receives them in an older format.
+   */
   readonly resources: readonly Resource[];
-  /** The offer message before any per-framework downgrade. */
+  /** The offer message, before it is converted to the format that the framework supports. */
   readonly offer: Offer;
   readonly madeAtMs: number;
   /** Set if this record holds the unused resources of an ACCEPT in progress. Such an offer cannot be accepted again. */

@@ -22,11 +22,11 @@ export interface TaskRecord {
   /** The state and UUID of the last update forwarded to the scheduler, whether or not it was acknowledged. */
   readonly forwardedState?: TaskState;
   readonly forwardedUuid?: Uint8Array;
-  /** Oldest first, without `data`. A status replaces the previous one if both have the same state. */
+  /** The task's statuses, oldest first and without `data`. A status replaces the previous one if both have the same state. */
   readonly statuses: readonly TaskStatus[];
   /** Set if a kill was sent, or will be sent when the agent reconnects. */
   readonly kill?: { readonly policy?: KillPolicy };
-  /** For an unreachable task, when its agent was marked unreachable. */
+  /** The time at which the task's agent was marked unreachable. Set only for an unreachable task. */
   readonly unreachableSinceMs?: number;
 }
 

@@ -123,8 +123,8 @@ function unknownTaskStatus(turn: Turn, framework: FrameworkRecord, taskId: strin
   const statusWith = (taskState: TaskState, what: string): TaskStatus =>
     masterStatus(turn, { taskId, agentId: id }, taskState, "REASON_RECONCILIATION", `Reconciliation: Task is ${what}`);
   const sinceMs = unreachableTask?.unreachableSinceMs ?? state.unreachableAgents.get(id ?? "")?.unreachableSinceMs;
-  // Report TASK_LOST rather than TASK_GONE, which would promise that the task has stopped. A task that was reported lost keeps
-  // running until its agent reconnects.
+  // Report TASK_LOST, because TASK_GONE would promise that the task has stopped. The task may still be running: the master cannot
+  // kill it until its agent reconnects.
   if (state.agents.get(id ?? "")?.connected === false && isUncheckpointed(state, framework.id))
     return statusWith("TASK_LOST", "lost because its agent is disconnected");
   if (id !== undefined && state.agents.has(id)) return statusWith("TASK_GONE", "unknown to the agent");

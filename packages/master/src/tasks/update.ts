@@ -33,12 +33,14 @@ export function statusUpdated(turn: Turn, { update }: internal.StatusUpdateMessa
   replaceTask(turn, task, next);
   if (isNewStatus(task, next, status)) publishTaskUpdated(turn, task, status, next.state);
   if (!isTerminal(task.state) && isTerminal(next.state)) countTerminalTask(turn, framework.id, next.state, status);
-  if (isTerminal(next.state) && uuid === undefined) removeTask(turn, next, "completed"); // An update without a UUID is never acknowledged.
+  // An update without a UUID is never acknowledged, so a terminal task with such an update is removed now.
+  if (isTerminal(next.state) && uuid === undefined) removeTask(turn, next, "completed");
 }
 
 /**
- * Asks the agent to shut down a framework that has been removed. An agent misses the removal if, at that time, it had nothing
- * left of the framework except pending status updates. Without this message, the agent would retry those updates forever.
+ * Asks the agent to shut down a framework that has been removed. When the master removes a framework, it notifies only the agents
+ * that run something of that framework. An agent that has only pending status updates is not notified. Without this message, that
+ * agent would retry those updates forever.
  */
 function shutDownRemovedFramework(turn: Turn, agentId: string, frameworkId: string): void {
   const agent = turn.state.agents.get(agentId);

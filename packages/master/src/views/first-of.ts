@@ -1,7 +1,7 @@
 /** Collects items and returns the first `count` of them, sorted by `compare`. */
 export interface FirstOf<T> {
   add(item: T): void;
-  /** Yields periodically, and empties the collection. */
+  /** Returns the sorted items and empties the collection. Yields periodically, so that other work can run. */
   take(): Generator<void, T[], undefined>;
 }
 

@@ -6,7 +6,7 @@ import type { ApiContext } from "./context.ts";
 import { agentMembers } from "./json/agent-json.ts";
 import { frameworkSummaryMembers, usedTotals } from "./json/framework-json.ts";
 
-/** The states that the summary counts, in output order. States added to Mesos after this endpoint are not counted. */
+/** The task states that the summary counts, in output order. States that are newer than this endpoint in Mesos are not counted. */
 const countedStates = [
   "TASK_STAGING",
   "TASK_STARTING",

@@ -6,7 +6,7 @@ import type { ApiContext } from "./context.ts";
 import { agentInfoMembers, agentMembers, seconds } from "./json/agent-json.ts";
 import { frameworkParts } from "./json/framework-json.ts";
 
-/** GET /state: the full state. The generator reads a snapshot taken at the call, so the response is consistent. */
+/** GET /state: the full state. The response is consistent, because it is generated from a snapshot that this function takes. */
 export function stateParts(context: ApiContext): Generator<string, void, undefined> {
   const cluster = snapshotCluster(context.state, context.viewer);
   const head = headMembers(context);

@@ -107,7 +107,8 @@ class OpenSession implements RemoteSession {
 
   async write(data: Uint8Array): Promise<void> {
     const input = this.#input;
-    if (data.length === 0 || input.destroyed) return; // Empty data would signal the end of the input.
+    // Do not send empty data, because the agent would take it as the end of the input.
+    if (data.length === 0 || input.destroyed) return;
     await new Promise<void>((resolve) => {
       const done = (): void => {
         input.off("close", done);

@@ -149,7 +149,7 @@ class Client implements ExecutorClient {
     outcome.body.on("end", () => ended());
   }
 
-  /** Retries if the agent is not ready yet. Any other rejection is permanent. */
+  /** Handles a rejected subscription. Retries if the agent is not ready yet. Any other rejection is permanent. */
   #refused(status: number, message: string): void {
     const isTransient = status === 404 || (status >= 500 && status !== 501);
     const reason = `the agent rejected the subscription: ${status} ${message}`;
@@ -188,7 +188,7 @@ class Client implements ExecutorClient {
         break;
       case "ERROR":
         return this.#fail(`the agent reported an error: ${event.error?.message ?? "no reason given"}`);
-      default: // Other events only concern the executor itself.
+      default: // The client does not act on other events. It only passes them to the executor.
     }
     this.#options.onEvent(event);
   }
@@ -216,7 +216,8 @@ class Client implements ExecutorClient {
 
   async #sent(first: Waiting, outcome: CallOutcome): Promise<void> {
     const { update } = first.call;
-    if (outcome.kind === "refused" && outcome.status === 403) return this.#lost(outcome.message); // The agent no longer knows this subscription.
+    // A 403 means that the agent no longer knows this subscription.
+    if (outcome.kind === "refused" && outcome.status === 403) return this.#lost(outcome.message);
     if (outcome.kind === "failed" && update) return pause(updateRetryMs);
     this.#outbox.shift();
     this.#settle(first, outcome);

@@ -28,7 +28,7 @@ export interface AttachedFiles {
   list(virtualPath: string, page: Page | undefined, signal: AbortSignal): Promise<DirectoryListing | undefined>;
 }
 
-/** The target of a virtual path: `rest` below the real path `root`. */
+/** The location that a virtual path refers to. `root` is a real path, and `rest` is a relative path below it. */
 export interface FileLocation {
   readonly root: string;
   readonly rest: string;

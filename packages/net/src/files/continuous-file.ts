@@ -66,7 +66,10 @@ export class ContinuousFile {
     return this.#current.end;
   }
 
-  /** Yields up to `length` consecutive bytes. They start at `offset`, or at the next byte that rotation has not deleted. */
+  /**
+   * Yields up to `length` consecutive bytes, starting at `offset`. If rotation has deleted the bytes at `offset`, they start at the
+   * next byte that still exists.
+   */
   async *chunks(offset: number, length = Number.POSITIVE_INFINITY): AsyncGenerator<FileChunk> {
     let end: number | undefined;
     for (let at = offset; at < (end ?? this.size);) {
@@ -124,8 +127,8 @@ class RotatedFiles {
     for (let attempt = 0; attempt < maxAttempts; attempt++) {
       const file = await this.#open(this.#stream);
       const index = await this.#readIndex();
-      // If the index does not list the file and has not changed since the last attempt, the file was created by the task and not
-      // by the log writer. Read it as an ordinary file.
+      // The index may not list the file. If the index has also not changed since the last attempt, no rotation is in progress, so
+      // the task created the file and the log writer did not. Read it as an ordinary file.
       const isStable = index.length === 0 || isSame(index[0], previous);
       const segment = file && (segmentOf(file, index) ?? (isStable ? { file, start: 0, end: file.size } : undefined));
       if (segment || isStable) return segment;
@@ -163,7 +166,7 @@ class RotatedFiles {
   ): Promise<{ readonly file: OpenedFile; readonly entry: LogIndexEntry } | undefined> {
     for (const [position, entry] of [...index.entries()].toReversed()) {
       if (entry.offset >= before || (index[position - 1]?.offset ?? 0) <= offset) continue;
-      // Try both names, because a rotation in progress renames the file from the first to the second.
+      // A rotation in progress renames the file from number `position - 1` to number `position`, so try both names in that order.
       for (const candidate of [position - 1, position]) {
         const file = await this.#open(logFileName(this.#stream, candidate));
         if (file?.inode === entry.inode && entry.offset + file.size > offset && file.size > 0) return { file, entry };

@@ -135,7 +135,8 @@ export class DirectoryListings {
 
   /** Counts an unpaged listing against the limit until it has been sent, so that slow clients cannot exhaust memory. */
   #reserve(entries: number, signal: AbortSignal): void {
-    signal.throwIfAborted(); // The reserved entries are released on the "abort" event, which an already aborted signal would never fire.
+    // The "abort" event releases the reserved entries. If the signal is already aborted, that event will never fire.
+    signal.throwIfAborted();
     if (entries <= shortListing) return;
     if (this.#sentEntries + entries > this.#limits.sent)
       throw new HttpError(
@@ -174,8 +175,8 @@ export class DirectoryListings {
 }
 
 /**
- * Stats a path, following a link if its target is inside one of `roots`. For other links, it returns the link's own stats if
- * `withLinks` is set.
+ * Returns the stats of a path. For a symbolic link whose target is inside one of `roots`, returns the target's stats. For any other
+ * link, returns the link's own stats if `withLinks` is set, and undefined otherwise.
  */
 async function statusOf(path: string, roots: readonly string[], withLinks: boolean): Promise<Stats | undefined> {
   const status = await lstat(asBuffer(path));

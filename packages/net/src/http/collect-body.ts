@@ -46,7 +46,8 @@ function collect(request: IncomingMessage, maxBytes: number): Promise<Buffer> {
     const broken = (): void => {
       if (!ended && !refused) reject(new HttpError(400, "The connection closed before the body was complete"));
     };
-    if (request.destroyed && !request.readableEnded) return broken(); // The "close" event has already fired.
+    // If the request is already destroyed, its "close" event has fired and the listener below would never run.
+    if (request.destroyed && !request.readableEnded) return broken();
     request.on("data", (chunk: Buffer) => {
       bytes += chunk.length;
       if (bytes <= maxBytes) return void chunks.push(chunk);

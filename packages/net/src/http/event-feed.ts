@@ -152,7 +152,8 @@ class Reader implements FeedReader {
     this.#begun = begun;
     this.#first = new Slices(first);
     this.#position = this.#feed.end();
-    this.#response.setTimeout(stalledAfterMs, () => this.finish("slow")); // Heartbeats keep this timeout from firing as long as the client reads them.
+    // A client that keeps reading never hits this timeout, because the feed sends heartbeats.
+    this.#response.setTimeout(stalledAfterMs, () => this.finish("slow"));
     this.schedule();
   }
 

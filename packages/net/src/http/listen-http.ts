@@ -69,8 +69,8 @@ export async function listenHttp({ tls, note = () => {}, ...options }: ListenHtt
 }
 
 /**
- * Hands the connection to the server only when the first byte arrives, because the server's header timeout starts at the
- * handover.
+ * Passes the connection to the server only when the first byte arrives. The server starts its header timeout as soon as it gets a
+ * connection, and would otherwise close a silent one.
  */
 function serveFromFirstByte(server: Server, socket: Socket): void {
   const close = (): void => void socket.destroy();

@@ -77,7 +77,7 @@ export async function openUrl(url: string, options: OpenUrlOptions = {}): Promis
     const response = await send(at, trustsRedirects || at.host === host ? authorization : {}, options);
     const { statusCode = 0, headers } = response;
     if (statusCode < 300 || statusCode > 399 || headers.location === undefined) return response;
-    if (maxRedirects === 0) return response; // The caller wants the redirect itself.
+    if (maxRedirects === 0) return response; // The caller disabled redirects, so return the redirect response.
     response.on("error", () => {}).destroy(); // Discard the redirect's body without reading it, because it could be endless.
     at = new URL(headers.location, at);
   }

@@ -7,8 +7,9 @@ import type { Socket } from "node:net";
 const defaultLimit = 20_000;
 
 /**
- * Connections that have not sent a byte yet. They have no timeout, because a libprocess link may stay silent forever, and so may
- * the connection that libmesos opens for its calls. When their number reaches the limit, the oldest connection is closed.
+ * Tracks connections that have not sent a byte yet. They have no timeout, because two kinds of valid connection may stay silent
+ * forever: a libprocess link, and the connection that libmesos opens for its calls. When the number of connections reaches the
+ * limit, the oldest one is closed.
  */
 export class SilentConnections {
   /** Oldest first. */

@@ -18,8 +18,8 @@ export interface WriteOptions {
   readonly gzip: boolean;
   readonly headers: Readonly<Record<string, string>>;
   /**
-   * Called in two cases. If the body's iterator throws, the response is aborted, so that the client can see that it is
-   * incomplete. If a header is invalid, the client gets a 500.
+   * Called if the body's iterator throws or if a header is invalid. In the first case, the response is aborted, so that the client
+   * can see that it is incomplete. In the second case, the client gets a 500.
    */
   readonly onBug: (error: unknown) => void;
 }

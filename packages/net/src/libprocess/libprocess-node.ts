@@ -135,7 +135,7 @@ class Node implements LibprocessNode {
       queueBytes: this.#options.queueBytesPerPeer ?? 64 * 2 ** 20,
       onNote: (message) => this.#options.onNote?.(message, host),
       onGone: (brokenLinks, lostMessages) => {
-        // The next send or link opens a new connection.
+        // Forget the peer, so that the next send or link opens a new connection.
         if (this.#peers.get(key) === peer) this.#peers.delete(key);
         this.#dropped += lostMessages;
         for (const pid of brokenLinks) this.#options.onLinkBroken(pid);

@@ -129,7 +129,7 @@ export class ApiConnection<Call> {
     this.#batcher?.flush();
     void this.#stream.destroy().catch(() => {});
     // Let calls in flight complete, because a decline or an acknowledgement is worth delivering.
-    const calls = this.#calls; // Capture the pool, because a redirect replaces the field.
+    const calls = this.#calls; // Keep a reference to the current pool, because a redirect replaces `#calls`.
     void calls.close().catch(() => {});
     setTimeout(() => void calls.destroy().catch(() => {}), closeGraceMs).unref();
   }
@@ -206,14 +206,16 @@ function responseHandler(timeoutMs: number, settle: (outcome: CallOutcome) => vo
       if (text.length >= maxErrorBytes) controller.abort(new Error("the error response is too large"));
     },
     onResponseEnd: end,
-    onResponseError: (_controller, error) => (status === 0 ? settle(failed(error)) : end()), // If a status arrived before the error, use it.
+    // If the status code arrived before the error, the status code determines the outcome.
+    onResponseError: (_controller, error) => (status === 0 ? settle(failed(error)) : end()),
   };
 }
 
 function outcomeOf(status: number, text: string): CallOutcome {
   if (status < 300) return { kind: "accepted" };
   const refusal = refusalOf(status, text);
-  // A master that is shutting down, or whose disk is full, may still have applied the call.
+  // A 5xx status leaves the outcome unknown. A master that is shutting down, or whose disk is full, may still have applied the
+  // call.
   return status >= 500 ? { kind: "failed", message: refusal.message } : refusal;
 }
 

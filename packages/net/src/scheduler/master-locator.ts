@@ -30,7 +30,9 @@ const defaultPort = 5050;
  * one of these. The error lists the accepted forms.
  */
 export function masterLocator(text: string, options: LocatorOptions): Result<MasterLocator> {
-  const tls = tlsSettings(process.env); // Validate the TLS settings now. They determine the scheme of any address that has none, including addresses that are read from ZooKeeper later.
+  // Validate the TLS settings now. They determine the scheme of addresses that do not specify one, including the addresses that are
+  // read from ZooKeeper later.
+  const tls = tlsSettings(process.env);
   if (!tls.ok) return tls;
   if (text.startsWith("file://")) {
     const path = text.slice("file://".length);

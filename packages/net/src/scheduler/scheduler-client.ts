@@ -60,8 +60,8 @@ const schedulerApi: StreamApi<scheduler.Call> = {
 };
 /**
  * The maximum number of calls that may be waiting for a response. A scheduler with more pending calls could not catch up anyway.
- * Starting 50,000 tasks at once produces 50,000 acknowledgements, so acknowledgements have their own limit and can never cause a
- * launch to be rejected.
+ * Starting 50,000 tasks at once produces 50,000 acknowledgements. Acknowledgements therefore have their own limit, so that they
+ * never cause a launch to be rejected.
  */
 const maxPending = { acknowledgements: 200_000, others: 10_000 };
 /** The heartbeat interval to assume until the SUBSCRIBED event provides the real one. */
@@ -236,7 +236,7 @@ class Client implements SchedulerClient {
       this.#backoffMs = this.#options.minBackoffMs ?? 500;
       this.#feedWatchdog();
     }
-    // Resubscribing after ERROR would only displace the scheduler that took over.
+    // Do not resubscribe after ERROR. If another scheduler has taken over the framework, resubscribing would disconnect it.
     if (event.type === "ERROR") this.close();
     this.#options.onEvent(event);
   }

@@ -44,7 +44,7 @@ export class TlsAcceptor {
   #used: TlsMaterial;
   /** Pending handshakes, oldest first. Keyed by the peer's address and port, which the raw socket and its TLS socket share. */
   readonly #waiting = new Map<string, { readonly socket: Socket; readonly timer: NodeJS.Timeout }>();
-  /** libprocess links, which may never send anything. */
+  /** Connections that have not sent any data yet. They may be libprocess links, which can stay silent forever. */
   readonly #silent = new SilentConnections((line) => this.#options.note(line, "idle connections"));
 
   private constructor(options: TlsAcceptorOptions, material: FromFiles<TlsMaterial>) {
@@ -73,7 +73,8 @@ export class TlsAcceptor {
     this.#waiting.set(peer, { socket, timer: setTimeout(() => this.#onTimeout(socket, peer), this.#limits.handshakeMs) });
     socket.on("error", () => {}); // A "close" event follows.
     socket.once("close", () => {
-      if (this.#waiting.get(peer)?.socket === socket) this.#forget(peer); // A newer connection may have reused the same source port.
+      // Compare the sockets, because a newer connection may have reused the same source port.
+      if (this.#waiting.get(peer)?.socket === socket) this.#forget(peer);
     });
     const leave = (): void => void socket.end(); // The server allows half-open connections, so close our side too.
     socket.once("end", leave);

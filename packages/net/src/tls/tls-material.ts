@@ -27,8 +27,8 @@ export function openMaterial(settings: TlsSettings, files: IdentityFiles | undef
     const problem = identity?.certificate && validityProblem(identity.certificate, Date.now());
     if (files && problem !== undefined) {
       const invalid = fileError(files.certificate, problem);
-      // A reload rejects an invalid certificate. At startup, the certificate is accepted with a warning, because it still works
-      // in a cluster that does not verify certificates.
+      // A reload rejects a certificate that is expired or not yet valid. At startup, such a certificate is accepted with a warning,
+      // because it still works in a cluster that does not verify certificates.
       if (!isFirst) throw invalid;
       log.warn(`${invalid.message}. Peers that verify certificates will reject it`);
     }

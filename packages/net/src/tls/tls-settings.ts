@@ -84,7 +84,8 @@ export function tlsSettings(env: Environment): Result<TlsSettings> {
   if (versions.length === 0)
     errors.push("LIBPROCESS_SSL_ENABLE_TLS_V1_2 and _V1_3 are both false: enable at least one TLS version");
   const keyFile = file("KEY_FILE");
-  // SSL_CERT_FILE without a key is OpenSSL's setting for trusted CAs, not our certificate.
+  // If no key file is set, ignore SSL_CERT_FILE. OpenSSL uses the same variable for its trusted CAs, so the file is probably not
+  // this process's certificate.
   const certFile = keyFile || env["LIBPROCESS_SSL_CERT_FILE"] ? file("CERT_FILE") : undefined;
   if (keyFile && !certFile) errors.push("LIBPROCESS_SSL_CERT_FILE is required when LIBPROCESS_SSL_KEY_FILE is set");
   if (certFile && !keyFile) errors.push("LIBPROCESS_SSL_KEY_FILE is required when LIBPROCESS_SSL_CERT_FILE is set");

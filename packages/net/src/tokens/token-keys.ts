@@ -144,7 +144,8 @@ function isCandidate({ id, algorithm }: TokenKey, token: UncheckedToken): boolea
 
 function hasSigned({ algorithm, key }: TokenKey, { signed, signature }: UncheckedToken): boolean {
   const given = Buffer.from(signature, "base64url");
-  if (given.toString("base64url") !== signature) return false; // Several encodings decode to the same bytes. Only the canonical one is accepted.
+  // Several base64url strings decode to the same signature. Accept only the canonical string.
+  if (given.toString("base64url") !== signature) return false;
   if (algorithm !== "HS256") return verify("sha256", Buffer.from(signed), { key, dsaEncoding: "ieee-p1363" }, given);
   const expected = createHmac("sha256", key).update(signed).digest();
   return given.length === expected.length && timingSafeEqual(given, expected);

@@ -71,7 +71,10 @@ function readEnvironment(input: FlagsInput, spellings: ReadonlyMap<string, Spell
   return ok(raws);
 }
 
-/** `MARATHON_CHECKPOINT=false` is `--disable_checkpoint`, `MARATHON_DISABLE_CHECKPOINT=false` is `--checkpoint`. */
+/**
+ * Negates a toggle's value. For example, `MARATHON_CHECKPOINT=false` means `--disable_checkpoint`, and
+ * `MARATHON_DISABLE_CHECKPOINT=false` means `--checkpoint`.
+ */
 function oppositeOf(bareText: string): string {
   return bareText === "true" ? "false" : "true";
 }

@@ -3,8 +3,9 @@ import { join } from "node:path";
 import { isRecording, listFiles, removeBefore, sizeOf } from "./recording-files.ts";
 
 /**
- * Deletes the oldest recordings in a directory until the remaining ones take at most `maxBytes`. Recording names sort by time. If
- * that is not enough, the active recording (`keep`) is shortened by deleting the segments before one of its snapshots.
+ * Deletes the oldest recordings in a directory until the remaining ones take at most `maxBytes`. The age of a recording is taken
+ * from its name. If deleting all other recordings is not enough, the active recording (`keep`) is shortened: the segments before
+ * one of its snapshots are deleted.
  * @returns false if the recordings are still too large, because the active one has no sufficiently recent snapshot
  */
 export function pruneRecordings(dir: string, keep: string, maxBytes: number): boolean {

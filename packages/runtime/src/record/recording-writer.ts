@@ -203,7 +203,7 @@ export class RecordingWriter {
     try {
       this.#end();
     } catch {
-      // Closing most likely failed for the same reason as the write.
+      // Ignore this error. Closing the file most likely failed for the same reason as the write.
     }
   }
 }

@@ -29,7 +29,10 @@ export interface Replay<C> {
   readonly firstMs: number;
   readonly fromMs: number;
   readonly lastMs: number;
-  /** How often the state was compared with a recorded hash. `differing` lists the event counts at which it differed. */
+  /**
+   * `compared` is the number of times that the replayed state was compared with a recorded hash. For each mismatch, `differing`
+   * holds the number of events that had been processed at that point.
+   */
   readonly compared: number;
   readonly differing: readonly number[];
   /** The state's hash at the end of the replay. */
@@ -136,7 +139,10 @@ class Comparison {
     this.#ours.set(events, this.#hashNow());
   }
 
-  /** Ignores a hash whose mark came before the start of the replay. */
+  /**
+   * Compares a recorded hash with the hash of the replayed state. The recorded hash is ignored if its `mark` line precedes the
+   * start of the replay.
+   */
   hash(events: number, recorded: string): void {
     const ours = this.#ours.get(events);
     if (ours !== undefined) this.#note(events, ours === recorded);

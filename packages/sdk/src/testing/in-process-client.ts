@@ -118,7 +118,7 @@ export class InProcessClient implements SchedulerClient {
       this.#isSubscribed = true;
       this.frameworkId = event.subscribed?.framework_id.value ?? this.frameworkId;
     }
-    // Resubscribing after ERROR would only evict the scheduler that took over.
+    // Do not resubscribe after ERROR. If another scheduler has taken over the framework, resubscribing would disconnect it.
     if (event.type === "ERROR") this.close();
     this.#options.onEvent(event);
   }

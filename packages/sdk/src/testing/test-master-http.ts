@@ -34,7 +34,7 @@ export function testMasterHttp(master: TestMaster, quiescence: Quiescence): Requ
   };
 }
 
-/** The function to call when each response has been sent. */
+/** Maps each response to the function that must be called once the response has been sent. */
 const onResponded = new WeakMap<ServerResponse, () => void>();
 
 async function answer(master: TestMaster, quiescence: Quiescence, request: HttpRequest): Promise<HttpResponse | typeof taken> {
@@ -127,9 +127,10 @@ function subscribe(
     // Deferred, because the master may still be processing the event that closed the stream.
     onClose: () => queueMicrotask(() => master.left(streamId)),
   });
-  onResponded.get(response)?.(); // The stream stays open, but the request is complete.
+  onResponded.get(response)?.(); // The stream stays open, but it no longer counts as an open request.
   const event = (sent: scheduler.Event): void => {
-    if (sent.type !== "HEARTBEAT") quiescence.stir(); // Frameworks do not react to heartbeats.
+    // A heartbeat does not count as activity, because frameworks do not react to it.
+    if (sent.type !== "HEARTBEAT") quiescence.stir();
     stream.send(encodeRecord(format === "json" ? encodeUtf8(scheduler.Event.toJsonText(sent)) : scheduler.Event.encode(sent)));
   };
   master.subscribe({ event, closed: () => stream.close() }, { streamId, subscribe: received, frameworkId, principal });

@@ -18,14 +18,14 @@ import { recordCore, type RecordedCore, recordingName, type TakeSnapshot, writeS
 import { type EventQueue, type SimulatedNetwork, SimulatedProcess } from "@mesolite/sim";
 import type { master, scheduler } from "@mesolite/wire";
 
-/** A framework's end of its event stream. */
+/** The callbacks through which a framework receives its event stream. */
 export interface FrameworkEnd {
   event(event: scheduler.Event): void;
   /** Called when the master closes the stream or crashes. */
   closed(): void;
 }
 
-/** A subscriber's end of an operator API event stream. */
+/** The callbacks through which a subscriber receives an operator API event stream. */
 export interface SubscriberEnd {
   begin(cluster: Extract<MasterEffect, { kind: "sendState" }>["cluster"]): void;
   event(event: master.Event): void;

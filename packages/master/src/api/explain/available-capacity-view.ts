@@ -55,9 +55,9 @@ export function availableCapacityView({ query }: ApiRequest, context: ApiContext
 }
 
 /**
- * Returns the resources on an agent that are part of an offer but are still available to the framework. This covers the
- * framework's own offers and any offers that are being returned to the allocator. Without these resources, the reported capacity
- * would depend on which offers happen to be outstanding.
+ * Returns the offered resources on an agent that the framework could still get. These are the resources in its own offers and in
+ * any offers that are being returned to the allocator. If they were not counted, the reported capacity would depend on which offers
+ * happen to be outstanding.
  */
 function offeredAlready(state: MasterState, frameworkId: string, agentId: string, role: string): Resources {
   return [...(state.offersByAgent.get(agentId) ?? [])].flatMap((id) => {

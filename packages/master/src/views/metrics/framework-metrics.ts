@@ -2,7 +2,7 @@ import type { FrameworkRecord, FrameworkTasks } from "../../state/index.ts";
 import { countStates, type MetricEntry } from "./entry.ts";
 import { activeTaskStates, offerOperationTypes, schedulerCallTypes, schedulerEventTypes, terminalTaskStates } from "./names.ts";
 
-/** `master/frameworks/<name>/<id>/...` of one framework, completed or not. */
+/** Computes the `master/frameworks/<name>/<id>/...` metrics of one framework. The framework may be completed. */
 export function* frameworkMetrics(
   framework: FrameworkRecord,
   tasks: FrameworkTasks | undefined,

@@ -135,7 +135,7 @@ function* sumAgents(agents: readonly AgentRecord[]): Generator<void, Sums, undef
   return sums;
 }
 
-/** Pending operations are counted on each read. Terminal ones come from counters. */
+/** Adds the operation metrics. Pending operations are counted on each request, and terminal operations are read from counters. */
 function addOperations(metrics: Metrics, { operations, operationEnds }: MasterState): void {
   for (const type of ["", ...operationTypes.map((type) => `${type}/`)]) {
     for (const state of ["total", ...operationStates]) metrics.set(`master/operations/${type}${state}`, 0);

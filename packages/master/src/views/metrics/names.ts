@@ -80,10 +80,10 @@ export const terminalTaskStates = [
   "task_lost",
 ] as const;
 
-/** Resources that have `master/<name>_{total,used,percent}`, also with `_revocable`. */
+/** The resources that have `master/<name>_{total,used,percent}` metrics. Each also has these metrics for `<name>_revocable`. */
 export const measuredResources = ["cpus", "gpus", "mem", "disk"] as const;
 
-/** Resources that have `allocator/mesos/resources/<name>/...` even when no agent has any. */
+/** The resources whose `allocator/mesos/resources/<name>/...` metrics are reported even if no agent has the resource. */
 export const allocatedResources = ["cpus", "disk", "mem"] as const;
 
 /** Mesos metrics that are always reported, with a default of 0. Most of them count things that do not exist in Mesolite. */
