@@ -136,8 +136,8 @@ function zookeeperOf(flags: MarathonServerFlags, master: string, log: Logger): s
 }
 
 /**
- * Returns the HTTPS options. The flag parser has already read the environment variables, under both of the names that Apache
- * Marathon accepts.
+ * Returns the HTTPS options. Apache Marathon also accepts the keystore settings as `MESOSPHERE_KEYSTORE_*` environment variables.
+ * The flag parser has already read these variables into `flags`.
  */
 function httpsOf(flags: MarathonServerFlags): MarathonOptions["https"] {
   const path = flags.ssl_keystore_path;

@@ -130,7 +130,7 @@ export const defaultConfig: MarathonConfig = {
       task_reservation_timeout: 20000,
     },
     zookeeper: {
-      zk: "", // Marathon's state is not stored in ZooKeeper.
+      zk: "", // The default is empty, which means that Marathon's state is not stored in ZooKeeper.
       zk_compression: true,
       zk_compression_threshold: 65536,
       zk_connection_timeout: 10000,

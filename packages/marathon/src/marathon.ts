@@ -98,7 +98,8 @@ function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void
     const isUnplaced = isScheduled(instance) && !instance.reservation;
     if (isUnplaced && isResident(state.root.apps.get(instance.appId) ?? {})) expungeInstance(turn, instance);
   }
-  // Delete the legacy records. Any of their volumes that still exist are discovered and retained.
+  // Delete the legacy records of reservations that were to be destroyed. If any of those volumes still exist, Marathon later
+  // discovers and retains them.
   for (const key of recovered.keys()) if (key.startsWith(storeKeys.legacyReleases)) turn.persist(key, undefined);
   logUndecryptableSecrets(turn);
   resumeDeployments(turn);

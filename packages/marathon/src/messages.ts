@@ -83,7 +83,7 @@ export type MarathonTimer =
   | { readonly kind: "matchOffers" }
   /** Processes the apps that were deferred because an earlier event affected too many apps. */
   | { readonly kind: "unsettledApps" }
-  /** An instance may have run long enough to count as steady. */
+  /** Re-evaluates an app after a wait, for example because an instance may now have run long enough to count as steady. */
   | { readonly kind: "steadyCheck"; readonly appId: string }
   /** A deployment has reached its deadline. */
   | { readonly kind: "deploymentOverdue"; readonly deploymentId: string }

@@ -6,7 +6,7 @@ export const storeKeys = {
   frameworkId: "framework-id",
   /** A pending backup or restore that the next leader performs before it starts. */
   pendingBackup: "errand",
-  /** The build of the last leader. A different build may migrate the stored state. */
+  /** Identifies the program build that the last leader ran. A leader with a different build may migrate the stored state. */
   build: "build",
   callbackUrls: "callback-urls",
   root: "root-version",

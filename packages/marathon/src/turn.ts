@@ -83,7 +83,7 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
     this.#records.set(key, record);
   }
 
-  /** Defers the processing of all apps that this event affects. Called when the event has already taken too much work. */
+  /** Defers the processing of all apps that this event affects. Called when handling the event has already taken a lot of time. */
   leaveAppsUnsettled(): void {
     this.#settlesApps = false;
   }

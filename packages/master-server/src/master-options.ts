@@ -31,7 +31,10 @@ export interface MasterOptions {
   readonly core: MasterFlags;
   /** The credentials that agents and scheduler drivers may authenticate with. */
   readonly credentials?: Credentials | undefined;
-  /** The path of a file that lists the hostnames of the agents to offer. If absent or "*", all agents are offered. */
+  /**
+   * The path of the agent whitelist, a file of hostnames. The master offers only the listed agents. If the path is absent or "*",
+   * it offers all agents.
+   */
   readonly whitelist?: string | undefined;
   /** The HTTP authentication settings. If absent, no realm requires authentication. */
   readonly auth?: AuthConfig | undefined;

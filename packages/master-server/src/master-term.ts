@@ -44,7 +44,10 @@ export interface MasterTermParts extends TermStart {
   readonly flags: MasterFlags;
   /** The credentials that agents and scheduler drivers may authenticate with. */
   readonly credentials?: Credentials | undefined;
-  /** The path of a file that lists the hostnames of the agents to offer. If absent or "*", all agents are offered. */
+  /**
+   * The path of the agent whitelist, a file of hostnames. The master offers only the listed agents. If the path is absent or "*",
+   * it offers all agents.
+   */
   readonly whitelist?: string | undefined;
   /** The directory in which the master records its input events while it leads. */
   readonly recordDir?: string | undefined;
@@ -87,7 +90,8 @@ export class MasterTerm implements Term {
     });
     this.#authentication = new AuthenticationServer({
       secrets: { credentials: parts.credentials ?? new Map(), hmacMd5 },
-      newChallenge: () => new TextEncoder().encode(`<${randomUUID()}.${Date.now()}@mesolite>`), // The same format as Cyrus SASL.
+      // The challenge has the same format as in Cyrus SASL.
+      newChallenge: () => new TextEncoder().encode(`<${randomUUID()}.${Date.now()}@mesolite>`),
       send: (from, to, message) => node.send(from, to, message.name, encodeInternal(message)),
       ended: (outcome) => this.runner.dispatchFact({ kind: "authenticationEnded", ...outcome }),
     });

@@ -21,7 +21,7 @@ export function limitsJson(limits: Readonly<Record<string, { readonly value: num
 
 /** Returns the labels as a bare JSON array, without the enclosing message. */
 export function labelsJson(labels: Labels): string {
-  const text = LabelsCodec.toJsonText(labels); // The text is cached for labels that many tasks share.
+  const text = LabelsCodec.toJsonText(labels); // The codec caches this text for labels that many tasks share.
   return text === "{}" ? "[]" : text.slice('{"labels":'.length, -1);
 }
 

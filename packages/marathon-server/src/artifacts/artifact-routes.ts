@@ -61,7 +61,7 @@ export function artifactHandlers({ store, refuse, url }: ArtifactParts): Readonl
       if (uploads >= maxUploads)
         return errorResponse(503, "tooManyRequests", `${maxUploads} uploads are already in progress: retry later`);
       uploads++;
-      // Keep the connection open for the response, even if the body is abandoned.
+      // Do not destroy the connection if the handler stops reading the body early, because the response must still be sent.
       const body = request.raw.iterator({ destroyOnReturn: false }) as AsyncGenerator<Buffer>;
       try {
         return await save(store, request, body);

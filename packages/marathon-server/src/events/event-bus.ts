@@ -31,8 +31,9 @@ export class EventBus {
   }
 
   /**
-   * Adds a subscriber. If it sends Last-Event-ID, as browsers do on reconnect, it first receives the events that it missed.
-   * @param sees whether the subscriber may view an app; it receives only events about such apps
+   * Adds a subscriber. If the subscriber sends Last-Event-ID, as browsers do on reconnect, it first receives the events that it
+   * missed.
+   * @param sees whether the subscriber may view an app. The subscriber receives events only about apps that it may view.
    */
   attach(request: HttpRequest, headers: Readonly<Record<string, string>>, sees: CanView): void {
     const { maxWaitingFrames, onAttached, onDetached } = this.#options;

@@ -65,7 +65,8 @@ export class Webhooks {
       const problem = await this.#problemWith(url, json);
       if (problem !== undefined) return this.#retryLater(url, target, problem);
       target.failures = 0;
-      if (target.waiting[0] === json) dequeue(target); // A full queue may already have dropped this event while it was being posted.
+      // If the queue overflowed during the request, this event may already have been dropped from the queue.
+      if (target.waiting[0] === json) dequeue(target);
     }
     target.isBusy = false;
   }

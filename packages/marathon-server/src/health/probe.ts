@@ -16,7 +16,7 @@ export class Probes {
   readonly #closing = new AbortController();
 
   constructor() {
-    setMaxListeners(0, this.#closing.signal); // Each running check adds a listener.
+    setMaxListeners(0, this.#closing.signal); // Remove the limit on listeners, because each running check adds one.
   }
 
   async run(probe: ProbeEffect): Promise<ProbeResult> {

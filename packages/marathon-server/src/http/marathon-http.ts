@@ -102,7 +102,8 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     (request) =>
       refuse(request, "view_marathon", "events") ?? respond(request, viewOf(parts.state(), caller(request)));
   const { authorization } = parts;
-  // Never forward Marathon's passwords to agents.
+  // Forward the caller's credentials to agents only if Marathon has no credentials of its own and does not authenticate its
+  // callers. Passwords for Marathon must never reach an agent.
   const own = authorization === undefined && options.credentials === undefined ? undefined : { authorization };
   const { files, statistics } = agentHandlers({ state: parts.state, caller, agentAddress: parts.agentAddress, own });
   const handlers: Readonly<Record<ServerOperationId, Handler>> = {

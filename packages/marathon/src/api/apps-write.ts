@@ -139,7 +139,7 @@ export const patchApps: Change = changeApps(false);
 interface ResolveOptions {
   readonly mayCreate: boolean;
   readonly partial: boolean;
-  /** If the app is being added to a draft of the root group, the version and the groups of that draft. */
+  /** `version` and `groups` are set if the app is being added to a draft of the root group. They come from that draft. */
   readonly version?: string;
   readonly groups?: Root["groups"];
 }

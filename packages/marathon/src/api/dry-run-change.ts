@@ -109,7 +109,7 @@ function* planResponse(
   return { status: 200, body, waiting };
 }
 
-/** An `onEveryAgent` app that matches no agent also needs an explanation. */
+/** Whether some instances could not be placed, or an `onEveryAgent` app has no placed instance at all. */
 function needsExplanation({ app, waiting, placed }: PlacementResult): boolean {
   return waiting > 0 || (app.onEveryAgent === true && placed.length === 0);
 }

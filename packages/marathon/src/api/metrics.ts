@@ -47,7 +47,7 @@ function gauges(state: MarathonState, nowMs: number, process: ProcessView | unde
     "instances.inflight-kills": state.kills.inFlight.size,
     "health-checks.active": state.health.inFlight.size,
     ...(process && { "http.requests.active": process.openRequests }),
-    "uptime.seconds": Math.floor(leadsMs / 1000), // The name that Mesolite's first release used.
+    "uptime.seconds": Math.floor(leadsMs / 1000), // Mesolite's first release reported this metric as "uptime.seconds".
   };
   const seconds = { uptime: process?.upMs ?? leadsMs, "leadership.duration": leadsMs };
   return [

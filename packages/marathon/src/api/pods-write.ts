@@ -65,7 +65,10 @@ export function podIn(
   return ok({ ...podAsApp(pod, { lastScalingAt: version, lastConfigChangeAt: version }), pod });
 }
 
-/** @returns the pod as it was stored */
+/**
+ * Records the unknown fields of the request and publishes the pod event.
+ * @returns the pod as it was stored
+ */
 export function announcePod(
   turn: Turn,
   request: ApiRequestEvent,

@@ -3,7 +3,7 @@ import type { ApiResponse, Query } from "../messages.ts";
 import type { DeploymentPlan } from "../model/deployment.ts";
 import { type Refusal, errorResponseOf } from "../refusal.ts";
 
-/** @template Body the response type of `@mesolite/api` that the value is checked against */
+/** @template Body a response type from `@mesolite/api`. The compiler checks `value` against this type. */
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- Callers name it to have their literal checked.
 export function json<Body>(value: Body, status = 200, headers?: Readonly<Record<string, string>>): ApiResponse {
   return { status, body: JSON.stringify(value), headers };
@@ -13,7 +13,7 @@ export function text(body: string, status = 200): ApiResponse {
   return { status, body, contentType: "text/plain" };
 }
 
-/** Builds the response, with body and header, to a request that started a deployment. */
+/** Builds the response to a request that started a deployment. The deployment ID is in both the body and a header. */
 export function deploymentStarted(
   plan: DeploymentPlan,
   status = 200,

@@ -115,7 +115,7 @@ function* firstOf<T>(items: Iterable<T>, count: number): Generator<T> {
   }
 }
 
-/** @param whole the structure in which to look for the correct position of a misplaced field */
+/** @param whole the structure of the whole document. It is searched to suggest where a misplaced field belongs. */
 function* unknownFields(known: KnownFields, value: unknown, path: string, whole: KnownFields): Generator<string> {
   if (typeof value !== "object" || value === null) return;
   if (Array.isArray(value)) {

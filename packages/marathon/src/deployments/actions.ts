@@ -74,7 +74,7 @@ function isFinished(turn: Turn, plan: DeploymentPlan, { action, app: appId }: De
   if (!app) return true; // A later forced deployment has removed the app.
   switch (action) {
     case "StartApplication":
-      return true; // Instances are launched later, by the scale step of the app's dependency layer.
+      return true; // This action launches nothing. A later step of the plan scales the app, in dependency order.
     case "ScaleApplication":
       return scale(turn, app, new Set(plan.toKill[appId])) && retireReplaced(turn, app);
     case "RestartApplication":
@@ -174,7 +174,7 @@ function requiresSteadyInstances({ upgradeStrategy: { deadlineSeconds, canary } 
 function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): boolean {
   const isFresh = (instance: Instance): boolean => isNew(app, instance);
   const isFit = (instance: Instance): boolean => isHealthyForDeployment(app, instance);
-  // An old instance that is still waiting for an offer has no task to keep alive.
+  // Old instances that are still waiting for an offer can be retired immediately, because they have no running task.
   const isIdle = (instance: Instance): boolean => !hasLiveTask(instance) && !isSuspended(instance);
   const idle = turn.state.instances.ofApp(app.id).filter((instance) => !isFresh(instance) && isIdle(instance));
   if (!stable) retireInstances(turn, app.id, idle);
@@ -217,8 +217,8 @@ function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): 
 }
 
 /**
- * If the app has more instances than it should, retires those that are unreachable and have persistent volumes. This is needed
- * because an update may also reduce the instance count.
+ * Retires unreachable instances of a resident app if the app has too many instances. This can happen during an update, because the
+ * update may also reduce the instance count.
  */
 function trimLost(turn: Turn, app: App): void {
   const { instances } = turn.state;

@@ -10,8 +10,8 @@ export function onPauseEnded(turn: Turn, deploymentId: string, appId: string): v
 }
 
 /**
- * Finds the first unfinished deployment step that has unpromoted canaries, and returns the apps that have them. The apps of later
- * steps are promoted separately.
+ * Returns the apps that the next promotion applies to. These are the apps with unpromoted canaries in the first unfinished step
+ * that has any. The apps of later steps are promoted separately.
  */
 export function nextToPromote({ plan, stepIndex }: Deployment): readonly string[] {
   const hasCanaries = (id: string): boolean =>

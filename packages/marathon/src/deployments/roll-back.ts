@@ -76,8 +76,8 @@ function* revert(
     prepared,
     make: (turn) => {
       const result = make(turn);
-      // A rollback normally cancels the deployment because both change the same apps. A rollback that modifies no app causes no
-      // such conflict, so cancel the deployment explicitly.
+      // A rollback normally conflicts with the deployment, because both change the same apps, and the conflict cancels the
+      // deployment. If the rollback changes no app, there is no conflict, so cancel the deployment explicitly.
       if (result.ok) cancelIfActive(turn, plan.id, reason);
       return result;
     },
@@ -122,7 +122,10 @@ export function rollBackApp(
   );
 }
 
-/** Returns null if the deployment in progress created the app. */
+/**
+ * Returns the definition to roll back to if the client names no version. The result is null if the deployment in progress created
+ * the app, which means that the rollback removes the app.
+ */
 function defaultTarget(now: ReadContext, id: string, plan: DeploymentPlan | undefined, version: string): Result<App | null> {
   const app = now.state.root.apps.get(id);
   const choose = `To choose a version, run "mesolite versions ${id}" and "mesolite rollback ${id} --to VERSION"`;

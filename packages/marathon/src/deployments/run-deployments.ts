@@ -28,7 +28,8 @@ export function startDeployment(turn: Turn, deployment: Deployment, encoded: Uin
   if (affected.length > appsPerSlice) turn.leaveAppsUnsettled();
   checkReadinessOfRunning(turn, plan);
   watchDeadline(turn, plan);
-  if (deployment.open.size === 0) advance(turn, deployment, []); // The plan is empty, so no change to an app would ever advance the deployment.
+  // Deployments normally advance when one of their apps changes. An empty plan has no apps, so advance it here.
+  if (deployment.open.size === 0) advance(turn, deployment, []);
 }
 
 /** Resumes the deployments of the previous leader, and repeats the readiness checks of the instances that they launched. */

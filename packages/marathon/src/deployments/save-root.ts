@@ -12,7 +12,8 @@ export function saveRoot(turn: Turn, after: Root, change: RootChange, encoded: E
   const { state } = turn;
   state.root = after;
   turn.persist(storeKeys.root, after.version);
-  for (const put of encoded.apps) turn.puts.push(put); // No other code writes these keys while this event is handled.
+  // It is safe to bypass `turn.persist`, because no other code writes these keys while this event is handled.
+  for (const put of encoded.apps) turn.puts.push(put);
   for (const [id, { before, after: app }] of Object.entries(change.apps)) {
     if (app) keepVersion(turn, app, encoded.evicted.get(id));
     else state.versions.delete(id); // The app can still be restored from a root version.
@@ -33,7 +34,10 @@ function publishHealthChecks(turn: Turn, appId: string, before: App | null, afte
   }
 }
 
-/** Updates only the in-memory state. The store writes are part of the `EncodedUpdate`. */
+/**
+ * Adds a version to the app's history in memory, and removes the evicted versions. The corresponding store writes are part of the
+ * `EncodedUpdate`.
+ */
 function keepVersion({ state: { versions } }: Turn, app: App, evicted: readonly string[] = []): void {
   const kept = versions.get(app.id) ?? new Map<string, App>();
   kept.set(app.version, app);

@@ -121,8 +121,8 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   yield changed;
   const after = rootOf(draft);
   yield changed;
-  // A deployment that conflicts now may finish before this change is applied. In that case the new deployment simply finds
-  // nothing left to do for the apps that it took over.
+  // A conflicting deployment may finish before this change is applied. That is harmless: the new deployment still takes over its
+  // apps, and finds that they need no more work.
   const conflicting = conflictsOf(state, diff);
   const refusal =
     options.by === "marathon"
@@ -137,8 +137,9 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   ]);
   if (violations.length > 0) return err(invalid(violations));
   const restarting = unfinishedRestarts(conflicting, after);
-  // A new deployment normally finishes the rolling updates that it interrupts. A rollback does so only for the apps that it
-  // changes, because it would replace all instances without pausing for canaries.
+  // A new deployment normally finishes the rolling updates that it interrupts. A rollback finishes them only for the apps that the
+  // rollback itself changes. Rollbacks do not pause for canaries, so including another app would replace all of its instances
+  // without a promotion.
   const unfinished =
     options.detaches || options.returnsBecause !== undefined
       ? new Set([...restarting].filter((id) => diff.apps[id]))
@@ -157,7 +158,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   yield affected;
   const deletesVolumes = options.deletesVolumes === true;
   if (now.isDryRun) return ok({ deployment, after, deletesVolumes, encoded: emptyEncoding, parts: [] });
-  planText(plan); // Fills the cache that the deployment's events use.
+  planText(plan); // Serialize the plan now, so that the deployment's events find the text in the cache.
   yield affected;
   const parts = yield* partsOf(state, plan, options.partition?.(after, affectedApps(plan)) ?? []);
   return ok({ deployment, after, deletesVolumes, parts, encoded: yield* encodeUpdate(plan, state) });
@@ -183,7 +184,7 @@ function* partsOf(
 }
 
 /**
- * The number of apps that count as one unit of work in loops that do very little for each app. The units determine when a slice
+ * In loops that do very little for each app, this many apps count as one unit of work. After a fixed number of units, the slice
  * ends and other events are handled.
  */
 const appsPerWorkUnit = 100;

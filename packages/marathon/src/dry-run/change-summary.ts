@@ -86,7 +86,7 @@ function changeOf<T>(before: T | null, after: T | null): AppPlan["change"] {
 }
 
 function movesOf(present: readonly Instance[], app: App | null, restarts: boolean): Pick<AppPlan, "start" | "stop" | "keep"> {
-  // For an `onEveryAgent` app, the number of matching agents is unknown here, so use the current instance count as a lower bound.
+  // The number of agents that match an `onEveryAgent` app is unknown here. Use the current instance count as a lower bound.
   const wanted = app?.onEveryAgent ? present.length : (app?.instances ?? 0);
   const usable = app && restarts ? present.filter((instance) => isNew(app, instance)).length : present.length;
   const keep = Math.min(wanted, usable);

@@ -86,7 +86,7 @@ export class SimulatedCluster {
     if (instance.reservation?.volumes.some(({ uuid }) => state.volumes.missing.has(uuid)))
       return void outcome.atHome.push({ ...home, why: "missing" });
     if (!site) return void outcome.atHome.push({ ...home, why: "notOffered", mismatches: [] });
-    // A retained volume has no CPU, memory or ports reserved.
+    // An instance that is rebuilt from retained volumes has no CPU, memory or ports reserved, so `former` is undefined for it.
     const former = state.instances.get(instance.id) && (this.#definitionOf(instance) ?? app);
     const offer = offerOf(site, app.role);
     const pool = new OfferPool(offer);

@@ -19,7 +19,7 @@ export function withoutInstances(
 ): Result<RawApp, Refused> {
   const shown = present?.onEveryAgent ? instancesOf(state, present) : undefined;
   if (raw.onEveryAgent ?? (!isReplacement && present?.onEveryAgent)) {
-    // Also accept 1, which is the default value that stored definitions contain.
+    // Also accept `instances: 1`, because stored definitions contain that default value.
     const isStored = raw.onEveryAgent === true && raw.instances === 1;
     const isEcho = raw.instances === undefined || raw.instances === shown || isStored;
     return isEcho ? ok({ ...raw, instances: undefined }) : err({ kind: "invalid", violations: [notScalable] });

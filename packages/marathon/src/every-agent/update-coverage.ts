@@ -12,8 +12,8 @@ import { heldUpdateOf, nextSpec } from "../versions/canaries.ts";
 /** How long to collect offers after a REVIVE. All agents are offered within one or two seconds. */
 const discoveryMs = 3_000;
 /**
- * How long to collect offers if Marathon had to decline some offers without examining them. The value allows for the master's
- * default filter of five seconds, after which the master offers those agents again.
+ * How long to collect offers if Marathon had to decline some offers without examining them. The master offers those agents again
+ * after its default filter of five seconds, so this value must be longer than that.
  */
 const extendedDiscoveryMs = 7_000;
 /**
@@ -34,14 +34,14 @@ export function updateCoverage(turn: Turn, appId: string): void {
   const app = state.root.apps.get(appId);
   if (!app?.onEveryAgent) return void state.coverage.delete(appId);
   const known = state.coverage.get(appId);
-  // While an update is on hold, Marathon declines offers from agents that match only the new definition. These agents must be
-  // offered again when the hold ends. The " held" suffix achieves this: the version changes when the suffix disappears, and a new
-  // version restarts agent discovery.
+  // While an update is on hold, Marathon declines offers from agents that match only the new definition. Marathon needs new offers
+  // from these agents when the hold ends. The version therefore has the suffix " held" during the hold. Removing the suffix changes
+  // the version, and a changed version restarts agent discovery.
   const configVersion = `${app.versionInfo.lastConfigChangeAt}${isPlacementChangeHeld(turn, app) ? " held" : ""}`;
   const coverage = known?.configVersion === configVersion ? known : startDiscovery(turn, app, configVersion);
   if (state.instances.tallyOf(appId).scheduled > 0) {
-    // An app with `onEveryAgent` has no instances that wait for an offer, so remove them. A new instance is created when the
-    // agent's next offer arrives, regardless of how the last task terminated.
+    // Instances of an `onEveryAgent` app must not wait for an offer, so remove any that do. Marathon creates a new instance when
+    // the agent's next offer arrives, regardless of how the last task terminated.
     for (const instance of state.instances.ofApp(appId)) if (isScheduled(instance)) expungeInstance(turn, instance);
   }
   waitForOffers(turn, app, coverage);

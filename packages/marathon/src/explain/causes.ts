@@ -26,8 +26,8 @@ type TasksFail = CauseOf<"tasksFail">;
 type Blocker = CauseOf<"waitsForDeployment">["blockers"][number];
 
 /**
- * Whether the cause is a lack of matching offers. For such causes, the explanation also includes the last offers and the master's
- * explanation of what it offers.
+ * Whether the cause is a lack of matching offers. For such a cause, the explanation also shows the last offers, and the reasons
+ * that the master gives for not sending better ones.
  */
 export function isOfferCause({ kind }: CauseData): boolean {
   return kind === "noOffers" || kind === "offersDoNotFit" || kind === "agentsWithoutInstance" || kind === "noAgentMatches";

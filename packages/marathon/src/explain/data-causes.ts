@@ -42,7 +42,7 @@ function waitReasonOf(
   if (!waitsForOffers || !isScheduled(instance)) return undefined;
   if (instance.reservation.volumes.some(({ uuid }) => state.volumes.missing.has(uuid))) return { why: "missing" };
   const last = state.queue.get(instance.appId)?.stats.lastOffers.get(instance.agent?.agentId ?? "");
-  // A downgraded agent still has the volume on its disk, but does not offer it.
+  // An agent that was downgraded to a version without volume support still has the volume on its disk, but does not offer it.
   const unsupported = last ? volumeSupportMismatches(app, last.offer) : [];
   const mismatches =
     unsupported.length > 0 ? unsupported : (last?.mismatches.filter((mismatch) => !isForeignAgent(mismatch)) ?? []);

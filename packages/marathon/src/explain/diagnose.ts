@@ -121,8 +121,8 @@ export function agentMismatchOf(
 }
 
 /**
- * Removes mismatches that are only a consequence of another one. If the app accepts none of the roles that the agent's resources
- * are reserved for, the resulting resource shortages are omitted.
+ * Removes mismatches that only follow from another mismatch. For example, the agent's resources may all be reserved for roles that
+ * the app does not accept. The resource shortages that result from this are omitted.
  */
 function causesAmong(mismatches: readonly Mismatch[]): readonly Mismatch[] {
   return mismatches.some(isForeignRoles) ? mismatches.filter((mismatch) => !isShortage(mismatch)) : mismatches;

@@ -294,7 +294,7 @@ export function fitText(change: WithoutText<FitChange>): string {
   }
 }
 
-/** Never suggests freeing more than the agent has in total. */
+/** Describes how to fix a shortage of a scalar resource. Never suggests freeing more than the agent has in total. */
 function scalarText(change: ChangeOf<"scalar">): string {
   const { resource, by, wanted, total = wanted } = change;
   const free = `free ${by} ${resource} on the agent`;
@@ -307,7 +307,8 @@ function scalarText(change: ChangeOf<"scalar">): string {
 }
 
 /**
- * @param patch has the amount at which all instances would fit, which may be lower than the amount for the next instance alone
+ * @param patch contains the amount at which all instances would fit. This amount may be lower than the amount at which only the
+ * next instance would fit.
  */
 function lowerText({ resource, by, wanted }: ChangeOf<"scalar">, patch: Patch = {}): string {
   const field = fieldOf(resource);

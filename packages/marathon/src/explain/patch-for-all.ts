@@ -36,7 +36,8 @@ export function patchForAll(
   all: readonly AgentMismatch[],
   placed: readonly PlacedInstance[],
 ): Patch | undefined {
-  if (app.onEveryAgent) return target.patch; // The instance count is not part of the definition.
+  // The definition of an `onEveryAgent` app does not set an instance count, so the patch for this one agent is enough.
+  if (app.onEveryAgent) return target.patch;
   const patch = wholePatch(app, target, all, placed);
   // Suggest no resource changes for a pod, because only its owner can decide which container should get less.
   return app.pod && patch?.instances === undefined ? undefined : patch;

@@ -33,7 +33,7 @@ export function applyHealth(
     killUnhealthy(turn, instance, next);
 }
 
-/** The instance's goal stays Running, so a new task replaces the killed one. */
+/** Kills the task of an unhealthy instance. The instance's goal stays Running, so a new task replaces the killed one. */
 function killUnhealthy(turn: Turn, instance: Instance, result: HealthResult): void {
   if (turn.state.kills.inFlight.has(instance.id) || turn.state.kills.waiting.has(instance.id)) return;
   reportUnhealthyKill(turn, instance, result.lastFailureCause ?? "health check failed");

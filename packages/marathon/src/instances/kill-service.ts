@@ -50,9 +50,9 @@ export function sendKills(turn: Turn): void {
 const firstRetryMs = 1_000;
 
 /**
- * Returns how long to wait before retrying a KILL. This is an exponential backoff that starts when Marathon subscribes to the
- * master: the delay equals the time from the subscription to the last KILL. Retries therefore happen 1, 2, 4, ... seconds after
- * the subscription. The delay is capped at `killRetryTimeoutMs`.
+ * Returns how long to wait before retrying a KILL. The delay equals the time between Marathon's subscription to the master and the
+ * last KILL. This gives an exponential backoff, with retries 1, 2, 4, ... seconds after the subscription. The delay is capped at
+ * `killRetryTimeoutMs`.
  */
 function retryDelayMs({ state }: Turn, sentAtMs: number): number {
   return Math.min(Math.max(sentAtMs - state.kills.subscribedAtMs, firstRetryMs), state.config.killRetryTimeoutMs);
@@ -105,7 +105,7 @@ function sendKill(turn: Turn, id: string): boolean {
       kill: { task_id: { value: taskId }, agent_id: agentId === undefined ? undefined : { value: agentId } },
     });
   }
-  // If this kill is lost, the master reports the unknown task again during reconciliation.
+  // Do not retry the kill of an unknown task. If the kill is lost, the master reports the task again during reconciliation.
   if (!instance) kills.inFlight.delete(id);
   return true;
 }

@@ -51,7 +51,7 @@ export function agentOfOffer(offer: Pick<Offer, "agent_id" | "hostname" | "domai
   };
 }
 
-/** A placeholder for the last task of an instance that is rebuilt from its volumes. */
+/** Returns a placeholder for the last task of an instance. It is needed when Marathon rebuilds an instance from its volumes. */
 export function terminatedTask(instanceId: string, incarnation: number, app: App, nowMs: number): Task {
   const task = newTask(instanceId, incarnation, app, [], nowMs);
   return { ...task, containers: task.containers?.map((container) => ({ ...container, condition: "Killed" })) };

@@ -17,7 +17,8 @@ export function recordTaskFailure(
   const taskId = instance.task?.id ?? "";
   const host = instance.agent?.host;
   log(turn, "warn", `Task ${taskId} on ${host ?? "an unknown host"}: ${state}, ${message || "no message"}`);
-  if (isRunSpecId(instance.appId) && !turn.state.jobs.runs.get(instance.appId)) return; // The job run is gone, so the record would never be deleted.
+  // Do not record a failure for a job run that was already removed, because nothing would ever delete the record.
+  if (isRunSpecId(instance.appId) && !turn.state.jobs.runs.get(instance.appId)) return;
   const failure = {
     appId: instance.appId,
     host: host ?? "",

@@ -23,7 +23,7 @@ export function putRetained(turn: Turn, record: RetainedVolumes): void {
   turn.persist(storeKeys.retainedVolumes(record.instanceId), isEmpty ? undefined : record);
 }
 
-/** Called when retained volumes get an owner again. */
+/** Removes an instance's volumes from the retained volumes. Called when the instance becomes their owner again. */
 export function adoptRetained(turn: Turn, { id, reservation }: Instance): void {
   const kept = turn.state.volumes.retained.get(id);
   if (kept) putRetained(turn, { ...kept, volumes: volumesExcept(kept.volumes, reservation?.volumes) });
@@ -34,8 +34,8 @@ export function retain(turn: Turn, found: RetainedVolumes): void {
   const known = turn.state.volumes.retained.get(found.instanceId);
   const added = volumesExcept(found.volumes, known?.volumes);
   const volumes = [...volumesExcept(known?.volumes ?? [], found.volumes), ...found.volumes];
-  // If newly discovered volumes are added to an existing record, keep the metadata of that record. It describes the volumes that
-  // the instance really used, and is more recent than the discovered ones.
+  // When discovered volumes are added to an existing record, keep the metadata of that record. The record describes the volumes
+  // that the instance really used, and those are more recent than the discovered volumes.
   const base = known && found.reason === "discovered" ? known : found;
   putRetained(turn, { ...base, agent: found.agent, role: found.role, volumes });
   turn.touchedApps.add(found.appId);

@@ -14,8 +14,8 @@ import { startRun, setStartDeadline } from "./start-run.ts";
 const maxPerStep = 20;
 
 /**
- * The limit that decides how schedules react when the clock is set back. After a smaller jump, a schedule waits for the clock to
- * catch up, so runs may be late but never happen twice. After a larger jump, the schedule restarts from the current time.
+ * Determines how schedules react when the clock is set back. If the jump is smaller than this value, a schedule waits for the clock
+ * to catch up, so runs may be late but never happen twice. If the jump is larger, the schedule restarts from the current time.
  */
 const maxAheadMs = 3_600_000;
 
@@ -47,7 +47,8 @@ function setNext(turn: Turn, job: Job): void {
   const times = job.schedules.flatMap((schedule) => nextOf(turn, job, schedule) ?? []);
   const firstMs = Math.min(...times);
   due.delete(job.id);
-  if (firstMs <= wallClockMs(turn.state, turn.nowMs)) due.add(job.id); // Re-adding moves the job to the end of the queue.
+  // Deleting the job and adding it again moves it to the end of the queue.
+  if (firstMs <= wallClockMs(turn.state, turn.nowMs)) due.add(job.id);
   if (times.length > 0) nextMs.set(job.id, firstMs);
   else nextMs.delete(job.id);
 }

@@ -23,7 +23,8 @@ export function saveHistory(turn: Turn, history: JobHistory): void {
 }
 
 /**
- * Stores a run and marks it for reconciliation, because the run may need an instance or have an instance that must be stopped.
+ * Stores a run and marks it to be processed after the current event. The run may need a new instance, or its instance may have to
+ * be stopped.
  */
 export function saveRun(turn: Turn, active: ActiveRun): void {
   turn.state.jobs.runs.set(active);

@@ -33,7 +33,7 @@ export function setStartDeadline(turn: Turn, { run, spec }: ActiveRun): void {
 export function onRunStartDue(turn: Turn, specId: string): void {
   const active = turn.state.jobs.runs.get(specId);
   if (!active) return;
-  turn.touchedApps.add(specId); // `settleRuns` fails a run whose retry is overdue.
+  turn.touchedApps.add(specId); // If a retry is overdue, this makes `settleRuns` mark the run as failed.
   if (active.run.taskCount > 0) return;
   const isLaunched = turn.state.instances.ofApp(specId).some(hasLiveTask);
   if (!isLaunched) stopRunEarly(turn, active, "startedTooLate");

@@ -23,7 +23,8 @@ export function coverAgent(turn: Turn, round: MatchRound, use: OfferUse): void {
     if (!app || (use.offer.allocation_info?.role ?? app.role) !== app.role) continue;
     const existing = coveredOf(turn, round, appId).get(agentId);
     if (!existing) cover(turn, round, nextSpec(state, app), coverage, use);
-    else if (coverage.open.delete(agentId)) turn.touchedApps.add(appId); // A duplicate instance was removed, but the agent still has one.
+    // The agent is still listed as needing an instance if a duplicate was removed from it. It has an instance, so clear the entry.
+    else if (coverage.open.delete(agentId)) turn.touchedApps.add(appId);
     // An offer from the agent of an unreachable instance shows that the agent is back. Reconcile the task, because after a
     // failover the master does not report on its own whether the task still exists.
     if (existing && isUnreachable(existing)) reconcileInstances(turn, [existing]);
@@ -46,7 +47,8 @@ function cover(turn: Turn, round: MatchRound, app: App, { open, full }: Coverage
   const { offer } = use;
   const agentId = offer.agent_id.value;
   const mayLaunch = canLaunchMore(turn, use) && !isLaunchBlocked(turn, app);
-  const pool = mayLaunch ? use.pool : new OfferPool(offer); // A trial match must not consume the offer's resources.
+  // If the app may not launch now, match against a separate pool, so that the offer's resources are not consumed.
+  const pool = mayLaunch ? use.pool : new OfferPool(offer);
   round.attempts++;
   turn.touchedApps.add(app.id);
   const result = matchOffer(app, offer, pool, placedOf(turn, round, app), { config, random, nowMs, homeRegion });

@@ -34,9 +34,9 @@ const maxAttemptsPerStep = 1_000;
 /** The capacity of the offer queue, like Marathon's --max_queued_offers. Further offers are declined without matching. */
 const maxQueuedOffers = 1_024;
 /**
- * The duration of the decline filter for a role that has nothing to launch and receives offers only to discover new agents. The
- * filter does not apply to new agents, or to agents that have more free resources than in the declined offer. With 10,000 agents,
- * this duration results in three offers per second.
+ * The duration of the decline filter for a watched role. Such a role has nothing to launch, and receives offers only to discover
+ * new agents. The filter does not apply to new agents, or to agents that have more free resources than in the declined offer. With
+ * 10,000 agents, this duration results in three offers per second.
  */
 const watchedRoleFilterMs = 3_600_000;
 

@@ -14,7 +14,7 @@ export function rejectFunnel(processed: number, declined: ReadonlyMap<MismatchRe
   });
 }
 
-/** Returns the same summary for only the last unused offer of each agent. */
+/** Like `rejectFunnel`, but counts only the last unused offer of each agent. */
 export function lastOffersFunnel(stats: OfferStats): readonly RejectStep[] {
   const declined = new Map<MismatchReason, number>();
   for (const { mismatches } of stats.lastOffers.values()) {

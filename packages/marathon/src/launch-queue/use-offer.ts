@@ -43,11 +43,14 @@ export interface OfferUse {
   readonly tasks: TaskInfo[];
   /** One LAUNCH_GROUP operation for each pod instance. */
   readonly groups: Offer_Operation[];
-  /** More instances would have been launched on this offer if the launch limits had allowed it. */
+  /**
+   * Set if only the launch limits prevented more launches on this offer. The unused resources should then be offered again
+   * immediately.
+   */
   isWantedBack: boolean;
 }
 
-/** The cost of a launch, expressed in failed match attempts. The value was measured. */
+/** One launch takes about as long as this many failed match attempts, according to measurements. */
 const attemptsPerLaunch = 20;
 
 export function useOf(turn: Turn, round: MatchRound, offer: Offer): OfferUse {
@@ -85,7 +88,8 @@ export function launch(turn: Turn, round: MatchRound, app: App, use: OfferUse, s
   state.launchTokens--;
   state.counters["tasks.launched"]++;
   round.attempts += attemptsPerLaunch;
-  if (!start.instance.reservation) placedOf(turn, round, app).push(instance); // An instance with a reservation is already in the list.
+  // An instance with a reservation is already in the list of placed instances.
+  if (!start.instance.reservation) placedOf(turn, round, app).push(instance);
   return instance;
 }
 

@@ -3,8 +3,8 @@ import { formatScalar } from "@mesolite/resources";
 import { constraintValue, type Place } from "./constraint-value.ts";
 
 /**
- * One entry for each placed instance of the same configuration: the value that the instance's agent has for the constraint's
- * field.
+ * The values of a constraint's field on the agents of the placed instances. There is one entry for each placed instance of the same
+ * configuration.
  */
 export type Placed = readonly (string | undefined)[];
 

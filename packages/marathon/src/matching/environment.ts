@@ -13,7 +13,7 @@ export interface TaskPlacement {
   readonly containerPorts: readonly number[];
 }
 
-/** Labels are not exported as environment variables if their name or value has at least this length. */
+/** A label is exported as an environment variable only if its name and its value are both shorter than this. */
 const maxLabelLength = 512;
 
 /**
@@ -36,8 +36,8 @@ export function environmentOf(
 
 /**
  * Converts variables to a Mesos Environment.
- * @param own the variables of the definition itself. If one of them refers to a secret, it overrides an entry of the same name in
- * `variables`.
+ * @param own the variables that the definition itself sets. A variable in `own` that refers to a secret overrides the entry of the
+ * same name in `variables`.
  */
 export function wireEnvironment(
   variables: Readonly<Record<string, string>>,

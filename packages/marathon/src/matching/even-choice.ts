@@ -45,7 +45,7 @@ export class EvenChoice<T> {
     return best?.options.values().next().value;
   }
 
-  /** Records a launch on this option and moves it behind the equally good options. */
+  /** Records a launch on this option. The option moves to the end of its group, so that equally good options are used first. */
   use(option: T): void {
     const group = this.#groupOf.get(option);
     if (!group) return;

@@ -50,7 +50,7 @@ export class OfferPool {
   /** PATH and MOUNT disks, which are used only for volumes. */
   readonly #disks: readonly Entry[];
 
-  /** @param owner the instance that the pool is for, and the general pool of the same offer */
+  /** @param owner set if the pool is for the reservation of one instance. `owner.others` is the general pool of the same offer. */
   constructor(
     offer: Offer,
     owner?: { readonly instanceId: string; readonly volumes: readonly ReservedVolume[]; readonly others: OfferPool },

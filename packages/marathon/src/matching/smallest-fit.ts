@@ -146,7 +146,9 @@ function relaxConstraint(
   const [field = "", operator = "", value] = constraint;
   const isOwn = app.constraints.some((own) => own.join("\0") === constraint.join("\0"));
   if (found === undefined) return { kind: "constraint", drop: constraint };
-  if (!isOwn) return { kind: "constraint", instead: [field, "IS", found] }; // This is the implicit region constraint. An app must name another region to run there.
+  // The app does not define this constraint, so it is the implicit region constraint. To run in another region, the app must name
+  // that region.
+  if (!isOwn) return { kind: "constraint", instead: [field, "IS", found] };
   const instead = relaxedConstraint(
     field,
     operator,

@@ -49,8 +49,8 @@ export interface DeploymentPlan {
   /** Marks a rollback. A rollback has no deadline, because there is no further version to roll back to. */
   readonly isReturn?: true;
   /**
-   * The definitions that the old instances are running, by app ID. Normally that definition is the app's `before` in `change`,
-   * and the app is not listed here. It can be a different one if an earlier deployment did not finish.
+   * The definitions that the old instances are running, by app ID. An app is listed only if that definition differs from the app's
+   * `before` in `change`. This can happen if an earlier deployment did not finish.
    */
   readonly proven?: Readonly<Record<string, App>> | undefined;
   /** The apps whose canaries are promoted. */

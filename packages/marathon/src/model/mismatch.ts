@@ -12,7 +12,7 @@ export function isForeignRoles(mismatch: Mismatch): mismatch is ForeignRoles {
   return "held" in mismatch;
 }
 
-/** Whether the volumes of all waiting instances are on other agents. */
+/** Whether the offer does not match because the volumes of all waiting instances are on other agents. */
 export function isForeignAgent(mismatch: Mismatch): boolean {
   return mismatch.reason === "NoCorrespondingReservationFound" && !mismatch.needsUpgrade;
 }

@@ -60,7 +60,7 @@ type Sizes = Pick<App, "container" | "upgradeStrategy" | "instanceNumbers" | "on
  */
 export function strategyOf({ container, upgradeStrategy, instanceNumbers, onEveryAgent }: Sizes): Strategy {
   if (container && hasExternalVolume(container)) return { minimumHealthCapacity: 0, maximumOverCapacity: 0 };
-  // An instance number or an agent becomes available only when the old instance is gone.
+  // The replacement needs the instance number or the agent of the old instance, so it cannot start until the old instance is gone.
   if (instanceNumbers || onEveryAgent) return { ...upgradeStrategy, maximumOverCapacity: 0, isResident: true };
   return isResident({ container }) ? { ...upgradeStrategy, isResident: true } : upgradeStrategy;
 }

@@ -17,7 +17,7 @@ export interface StoredSecret {
 /** Encrypts secret values. The server process implements this, because the core has no key. */
 export interface SecretSeal {
   readonly keyId: string;
-  /** @param name is bound to the ciphertext, which cannot be decrypted under another name */
+  /** @param name the name of the secret. The ciphertext can be decrypted only with the same name. */
   readonly encrypt: (value: Uint8Array, name: string) => Uint8Array;
 }
 

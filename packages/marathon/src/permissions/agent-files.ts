@@ -15,7 +15,8 @@ type AclState = Pick<MarathonState, "config" | "frameworkId" | "instances">;
  */
 export function forbiddenFile(state: AclState, caller: Caller, paths: readonly string[]): Forbidden | undefined {
   if (!state.config.acls) return undefined;
-  const [path = "", ...others] = paths; // Several paths are rejected, because the agent might use an unchecked one.
+  // A request with several paths is rejected, because the agent might use a path that was not checked here.
+  const [path = "", ...others] = paths;
   const [, frameworkId, executorId = ""] = /^.*?\/frameworks\/([^/]+)\/executors\/([^/]+)(?:\/|$)/.exec(path) ?? [];
   const isOwn = others.length === 0 && frameworkId === state.frameworkId && !path.split("/").includes("..");
   return isOwn

@@ -12,8 +12,8 @@ export interface Requester extends Caller {
 }
 
 /**
- * Like `forbidden`, but for an ID that the caller may not know, such as a member of a group or an app in a deployment. The error
- * does not reveal the ID to a caller who may not see it.
+ * Like `forbidden`, but the error reveals the ID only to a caller who may see it. Use this for IDs that the caller may not know,
+ * such as a member of a group or an app in a deployment.
  */
 export function forbiddenMember(
   state: AclState,
@@ -25,7 +25,7 @@ export function forbiddenMember(
   return refusal && concealed(state, requester, action, id, refusal);
 }
 
-/** If the caller may not see the ID, replaces the error with one that names only `action`. */
+/** Returns `refusal` if the caller may see the ID. Otherwise returns an error that names only `action`. */
 export function concealed(state: AclState, requester: Requester, action: string, id: string, refusal: Forbidden): Forbidden {
   if (viewOf(state, requester)(id) || isInRequest(requester, id)) return refusal;
   const subject = requester.principal === undefined ? "An unauthenticated client" : `Principal '${requester.principal}'`;

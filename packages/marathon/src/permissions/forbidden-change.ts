@@ -32,7 +32,7 @@ export function forbiddenChange(
   const changedApps = Object.keys(apps);
   const changedGroups = Object.keys(groups).filter((id) => !hasSameSettings(groups[id]));
   if (changedApps.length + changedGroups.length === 0) {
-    // Even a request that changes nothing needs permission, because it creates a new version and thereby evicts an old version.
+    // Even a request that changes nothing needs permission. The request creates a new version, which evicts an old version.
     const idle = [named, Object.keys(groups), ["/"]].find((ids) => ids.length > 0) ?? [];
     return firstOf(idle, (id) => refused("update_apps", id));
   }

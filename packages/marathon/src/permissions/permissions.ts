@@ -31,7 +31,7 @@ export function aclIdOf(id: string): string {
   return isRunSpecId(id) ? parentId(id) : id;
 }
 
-/** Returns an error unless the caller may view every possible app. */
+/** Returns an error unless the caller may view all apps, including any that are created later. */
 export function forbiddenToViewAll(state: AclState, caller: Caller): Forbidden | undefined {
   const named = (state.config.acls?.rules.view_apps ?? []).flatMap(({ objects }) => (typeof objects === "string" ? [] : objects));
   const canView = viewOf(state, caller);

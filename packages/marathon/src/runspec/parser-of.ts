@@ -15,7 +15,7 @@ export function parserOf<S extends AnySchema>(schema: S): z.ZodType<Parsed<S>> {
 function compile(schema: AnySchema): z.ZodType {
   const { presence = "required", default: value, isNullable } = schema.annotations;
   const parser = isNullable ? compileShape(schema).nullable() : compileShape(schema);
-  // A default is parsed like a sent value, so that the defaults inside it apply too.
+  // Parse a default value like a value from a client, so that the defaults of its nested fields apply too.
   if (presence === "default") return parser.prefault(value);
   return presence === "required" ? parser : parser.optional();
 }

@@ -4,7 +4,7 @@ import { err, ok, type Result } from "@mesolite/base";
 const label = "([a-z0-9]|[a-z0-9][a-z0-9\\-]*[a-z0-9])";
 const segmentPattern = `^((${label}\\.)*${label}|(\\.|\\.\\.)$)$`;
 const segment = new RegExp(segmentPattern);
-/** Marathon's error message shows the pattern without the outer group. */
+/** The pattern as Marathon's error message shows it, without the outer group. */
 const shownPattern = "^(([a-z0-9]|[a-z0-9][a-z0-9\\-]*[a-z0-9])\\.)*([a-z0-9]|[a-z0-9][a-z0-9\\-]*[a-z0-9])|(\\.|\\.\\.)$";
 /** An ID that ends with one of these segments would be shadowed by a REST route. */
 const reservedLast = new Set(["restart", "tasks", "versions", ".", ".."]);

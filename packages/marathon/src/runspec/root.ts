@@ -143,8 +143,8 @@ export function revertChange(draft: RootDraft, change: RootChange): void {
 }
 
 /**
- * Returns the groups that contain apps that are not part of the change. Reverting a change must keep these groups, even if the
- * change created them.
+ * Returns the groups that contain at least one app that is not in `change`. These groups must be kept when the change is reverted,
+ * even if the change created them.
  */
 function groupsInUse(draft: RootDraft, change: RootChange): ReadonlySet<string> {
   const groups = new Set<string>();

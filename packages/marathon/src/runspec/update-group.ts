@@ -97,7 +97,8 @@ function* replaceMembers<Raw>(
     given.push(made.value.id);
     yield 1;
   }
-  appsIn.set(id, [...others, ...given]); // A group may be listed twice, in which case the second entry wins.
+  // Update the member list, because the request may list this group twice. The second entry then replaces the first.
+  appsIn.set(id, [...others, ...given]);
   return ok(undefined);
 }
 

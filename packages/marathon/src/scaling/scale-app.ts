@@ -65,8 +65,8 @@ export function dormantOf({ state, nowMs }: ReadContext, app: App): readonly Ins
 }
 
 /**
- * Counts the instances that are still stopping and whose volumes the app will reuse afterwards. If the app was removed and
- * created again, the instances of the removed app count too.
+ * Counts the stopping instances that have volumes which the app will reuse. If the app was removed and created again, the instances
+ * of the removed app count too.
  */
 function returningOf({ state: { instances, volumes } }: Turn, app: App): number {
   const isReturning = (one: Instance): boolean =>

@@ -70,7 +70,7 @@ function onSubscribed(turn: Turn, subscribed: scheduler.Event_Subscribed): void 
   if (!state.hasRegistered) {
     for (const deployment of state.deployments.values()) publishStep(turn, "deployment_info", deployment);
   }
-  // The scheduler client reconnects without waiting for the store, so it may have subscribed with stale roles. Clearing
+  // The scheduler client reconnects without waiting for pending store writes, so it may have subscribed with stale roles. Clearing
   // `subscribedRoles` forces an UPDATE_FRAMEWORK.
   else state.subscribedRoles = [];
   state.hasRegistered = true;
@@ -146,7 +146,7 @@ export function onCallFailed(turn: Turn, { call, outcome, message }: SchedulerCa
   for (const instance of unconfirmed) {
     if (instance.goal !== "Running") expungeInstance(turn, instance);
     else {
-      // The reservations that the call would have made do not exist either.
+      // The master rejected the call, so it did not create any reservations either. Keep only a confirmed reservation.
       const reservation = instance.reservation?.isConfirmed ? instance.reservation : undefined;
       putInstance(turn, { ...instance, condition: "Dropped", sinceMs: turn.nowMs, reservation });
     }
@@ -157,7 +157,8 @@ export function onCallFailed(turn: Turn, { call, outcome, message }: SchedulerCa
 function unconfirmedOf(turn: Turn, call: scheduler.Call): readonly Instance[] {
   const launched = (call.accept?.operations ?? []).flatMap(({ launch, launch_group }) => [
     ...(launch?.task_infos ?? []),
-    ...(launch_group?.task_group.tasks?.slice(0, 1) ?? []), // A task group launches atomically, so one task is enough.
+    // A task group launches atomically, so it is enough to check its first task.
+    ...(launch_group?.task_group.tasks?.slice(0, 1) ?? []),
   ]);
   return launched.flatMap(({ task_id: { value: id } }) => {
     const instance = turn.state.instances.get(instanceIdOfTask(id) ?? "");

@@ -119,11 +119,11 @@ function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus
       return expungeInstance(turn, publishing(turn, removed));
   }
   if (next.condition === "Unreachable" && shouldExpunge(turn, next)) return expungeInstance(turn, publishing(turn, next));
-  // Mark an unreachable `onEveryAgent` instance as inactive immediately, unless the app sets a delay. The usual delay avoids
-  // starting a replacement too early, but such an instance is never replaced on another agent.
+  // Mark an unreachable `onEveryAgent` instance as inactive immediately, unless the app sets a delay. Other apps wait, so that they
+  // do not start a replacement too early. That is unnecessary here, because this instance is never replaced on another agent.
   const isMissed = next.condition === "Unreachable" && turn.state.coverage.has(next.appId) && !isAwaited(next);
   putInstance(turn, isMissed ? { ...next, condition: "UnreachableInactive" } : next);
-  // Kill an instance that was stopped while it was unreachable and is now reachable again.
+  // If the instance was stopped while it was unreachable, kill its task now that it is reachable again.
   if (next.goal === "Stopped" && hasLiveTask(next) && !isUnreachable(next)) requestKill(turn, next.id);
 }
 

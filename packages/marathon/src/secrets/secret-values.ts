@@ -21,7 +21,8 @@ export function withSecretValues(
     const name = secret.reference?.name ?? "";
     const sealed = decodeBase64(secrets.get(name)?.sealed ?? "");
     const data = sealed?.length ? decrypt(sealed, name) : undefined;
-    return data ? { type: "VALUE", value: { data } } : secret; // The agent then reports which secret the task is missing.
+    // If there is no value, keep the reference. The agent then reports which secret the task is missing.
+    return data ? { type: "VALUE", value: { data } } : secret;
   });
   return operations === accept.operations ? call : { ...call, accept: { ...accept, operations } };
 }

@@ -22,7 +22,7 @@ export interface Coverage {
 
 interface Vacancy {
   readonly host: string;
-  /** The time since which only a missing offer has prevented a launch on this agent. */
+  /** When Marathon started to wait for an offer from this agent, with nothing else preventing a launch. */
   sinceMs: number;
   isReviveRequested: boolean;
   /** The agent has sent no offer within the timeout, so deployments no longer wait for it. */
@@ -69,7 +69,7 @@ export function sized(state: View, app: App): App {
   return { ...app, instances: present(state, app) + vacancies.filter(({ isSilent }) => !isSilent).length };
 }
 
-/** An instance that is being replaced still occupies its agent. */
+/** Counts the instances that occupy an agent. This includes instances that are being stopped for a replacement. */
 function present({ instances }: View, { id }: App): number {
   const { counted, leaving } = instances.tallyOf(id);
   return counted + leaving;

@@ -7,7 +7,9 @@ import { affectedApps, type Deployment } from "../model/deployment.ts";
 export class DeploymentIndex extends Map<string, Deployment> {
   readonly #byApp = new Map<string, Set<string>>();
 
-  /** Also used to advance an existing deployment, whose apps stay the same. */
+  /**
+   * Adds a deployment, or replaces it when it advances. A replacement must affect the same apps, because it is not indexed again.
+   */
   override set(id: string, deployment: Deployment): this {
     if (!this.has(id)) {
       for (const appId of affectedApps(deployment.plan)) {

@@ -82,7 +82,7 @@ export class InstanceIndex {
     return this.#byApp.get(appId)?.tally ?? emptyTally;
   }
 
-  /** Returns the scheduled instances that no reservation binds to an agent, longest waiting first. */
+  /** Returns the scheduled instances that have no reservation and can therefore run on any agent, longest waiting first. */
   unboundOf(appId: string): readonly Instance[] {
     return [...(this.#byApp.get(appId)?.unbound.values() ?? [])];
   }

@@ -28,8 +28,8 @@ export interface MarathonState {
   /** Keyed by app ID. */
   readonly healthyVersions: Map<string, HealthyVersions>;
   /**
-   * The version of the root group at the time when Marathon started to record `healthyVersions`. For a configuration with this
-   * version or an older one, it may be unknown whether it was ever healthy.
+   * The version that the root group had when Marathon started to record `healthyVersions`. A configuration with this version or an
+   * older one may have been healthy without being recorded.
    */
   readonly healthRecordedAfter: string;
   /** The changes of the most recent root versions, oldest first. */
@@ -60,7 +60,7 @@ export interface MarathonState {
   readonly counters: Counters;
   /** Offers that are waiting to be matched. They are matched in batches of limited size. */
   readonly offers: Map<string, Offer>;
-  /** An offer that has been matched against only some of the waiting apps, and the app to continue with. */
+  /** Set if an offer has been matched against only some of the waiting apps. Matching continues with `nextApp`. */
   halfTried: { readonly offerId: string; readonly nextApp: string } | undefined;
   /** Apps whose processing was deferred because an event affected too many apps, longest waiting first. */
   readonly unsettledApps: Set<string>;
@@ -88,8 +88,8 @@ export interface RootVersion {
 export interface HealthyVersions {
   readonly appId: string;
   /**
-   * The healthy versions, ordered by when each was last the current version of the app, oldest first. `configVersion` is the
-   * version's `lastConfigChangeAt`.
+   * The healthy versions, in the order in which they were last deployed, oldest first. `configVersion` is the version's
+   * `lastConfigChangeAt`.
    */
   readonly versions: readonly { readonly version: string; readonly configVersion: string }[];
   /**

@@ -18,7 +18,7 @@ export interface QueueEntry {
    */
   readonly specs?: readonly App[] | undefined;
   readonly backoff?: Backoff;
-  /** The backoff of the stable definition while an update is held. */
+  /** The launch backoff of the stable (pre-update) definition while an update is on hold. */
   readonly stableBackoff?: Backoff | undefined;
   readonly stats: OfferStats;
 }

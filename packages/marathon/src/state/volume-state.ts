@@ -26,8 +26,8 @@ export interface RetainedVolumes extends InstanceVolumes {
   /** The instance number, if the app had `instanceNumbers`. */
   readonly number?: number | undefined;
   /**
-   * The incarnation number to continue from. It is at least that of the instance's last task, so that the next task gets a new
-   * ID.
+   * The incarnation number to continue from. It is never lower than the number of the instance's last task, so that the next task
+   * gets a new ID.
    */
   readonly incarnation: number;
   /** When the data was last in use. 0 means unknown, so that volumes with a known time are reused first. */
@@ -70,8 +70,8 @@ export interface VolumeState {
   readonly retained: RetainedIndex;
   readonly deletions: Map<string, VolumeDeletion>;
   /**
-   * Reservations that are waiting for an offer so that they can be unreserved or destroyed. The entries expire, because while
-   * Marathon requests offers for one role, the launches of all other roles are delayed. This map is not stored.
+   * Reservations that are waiting for an offer, so that they can be unreserved or destroyed. The entries expire, because requesting
+   * offers for one role delays the launches of all other roles. This map is not stored.
    */
   readonly cleanups: Map<string, { readonly role: string; readonly agentId: string; readonly untilMs: number }>;
   /** Reservations that were released after the last poll was sent. The result of that poll may still list them. */

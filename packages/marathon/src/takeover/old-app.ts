@@ -69,7 +69,7 @@ function rawAppOf(old: marathonStorage.App): RawApp {
   };
 }
 
-/** Arguments take precedence over the command, whose value is then just the first argument. */
+/** Converts a stored command. If it has arguments, its `value` only repeats the first argument and is ignored. */
 function commandOf({ arguments: args, value, user, uris }: CommandInfo): Partial<RawApp> {
   const fetch = (uris ?? []).map((uri) => ({
     uri: uri.value,

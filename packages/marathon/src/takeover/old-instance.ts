@@ -92,8 +92,8 @@ function statusOf({ status: { mesosStatus } }: OldTask): TaskStatus | undefined 
 }
 
 /**
- * The conditions that Marathon 1.4 to 1.7 used for a suspended instance, which has volumes but whose last task has terminated.
- * The app reuses such an instance when it scales up.
+ * The conditions that Marathon 1.4 to 1.7 used for a suspended instance. Such an instance still has its volumes, but its last task
+ * has terminated. The app reuses the instance when it scales up.
  */
 const suspendedConditions: ReadonlySet<string> = new Set(["reserved", "reservedterminal"]);
 

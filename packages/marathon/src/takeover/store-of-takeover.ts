@@ -24,7 +24,7 @@ export function storeOfTakeover(takeover: Takeover): readonly Put[] {
   return records.map(([key, record]) => ({ key, value: encodeUtf8(JSON.stringify(record)) }));
 }
 
-/** The keys that Marathon may write without ever having run a workload. */
+/** The keys that can exist in the store even if Marathon has never run a workload. */
 const bookkeepingKeys: ReadonlySet<string> = new Set([
   storeKeys.frameworkId,
   storeKeys.root,

@@ -20,12 +20,12 @@ export function canariesOf(plan: DeploymentPlan, { id, instances, upgradeStrateg
   const canaries = upgradeStrategy.canary?.instances;
   if (canaries === undefined || isPromoted(plan, id)) return undefined;
   if (canaries < instances) return canaries;
-  // Scaling down must not leave unpromoted canaries as the only instances.
+  // If the app is scaled down during its canary phase, keep one old instance. Otherwise only unpromoted canaries would remain.
   const isScaled = plan.change.apps[id]?.before?.versionInfo.lastConfigChangeAt === versionInfo.lastConfigChangeAt;
   return isScaled && plan.proven?.[id] ? Math.max(0, instances - 1) : undefined;
 }
 
-/** A rolling update that is limited to a number of instances for now. */
+/** A rolling update that is on hold. Until the hold ends, only a limited number of instances may run the new definition. */
 export interface HeldUpdate {
   readonly stable: App;
   /** How many instances may run the new definition. 0 while the app waits for an earlier step. */
@@ -48,7 +48,9 @@ export function heldUpdateOf(state: MarathonState, appId: string): HeldUpdate | 
   return { canaries, stable: stable.role === role ? stable : { ...stable, role, acceptedResourceRoles } };
 }
 
-/** Selects the instances that are launched from `spec`, which is the current or the stable definition of an app. */
+/**
+ * Returns a predicate for whether an instance is launched from `spec`. `spec` is the current or the stable definition of an app.
+ */
 export function launchedFrom(state: MarathonState, spec: App): (instance: Instance) => boolean {
   const app = state.root.apps.get(spec.id);
   if (!app || !heldUpdateOf(state, spec.id)) return () => true;
@@ -95,7 +97,10 @@ export function inheritedRollouts(
   return { ...(Object.keys(proven).length > 0 && { proven }), ...(Object.keys(promoted).length > 0 && { promoted }) };
 }
 
-/** The last healthy version, if instances still run it. A deployment that was cancelled without a rollback leaves such instances. */
+/**
+ * Returns the last healthy version if some instances still run it. Such instances remain when a deployment is cancelled without a
+ * rollback.
+ */
 function runningHealthyVersion(state: MarathonState, appId: string): App | undefined {
   const healthy = lastHealthy(state, appId);
   return healthy && state.instances.countWhere(appId, (instance) => isNew(healthy, instance)) > 0 ? healthy : undefined;

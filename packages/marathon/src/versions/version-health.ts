@@ -72,8 +72,8 @@ export function recordIfSteady(turn: Turn, appId: string): void {
 }
 
 /**
- * Whether at least `wanted` instances of a definition are currently healthy and steady. This can be true for a definition that is
- * not recorded as healthy, because it was replaced before the record was made.
+ * Whether at least `wanted` instances of a definition are currently healthy and steady. This can be true even if the definition is
+ * not recorded as healthy, because a newer definition may have replaced it before Marathon made that record.
  */
 export function isRunningWell({ instances }: Pick<MarathonState, "instances">, app: App, wanted: number, nowMs: number): boolean {
   const isSteady = (instance: Instance): boolean => isHealthyOnVersion(app, instance) && instance.sinceMs + steadyMs <= nowMs;

@@ -52,7 +52,8 @@ export function onReservationsListed(turn: Turn, agents: readonly AgentReservati
       if (isCurrent && unwantedResources(turn.state, held).length > 0) requestCleanup(turn, { ...held, agent });
     }
   }
-  // A downgraded agent lists no volumes although it still has their data, so it counts as absent.
+  // Treat an agent as absent if it was downgraded to a version without volume support. Such an agent lists no volumes, although it
+  // still has their data.
   const activeAgents = new Set(
     agents.flatMap(({ agent, isActive }) => (isActive && !hasMarker(agent, noVolumesAttribute) ? agent.agentId : [])),
   );
@@ -82,10 +83,10 @@ function checkDeletions(turn: Turn, listed: ReadonlySet<string>, activeAgents: R
 }
 
 /**
- * Finds the volumes that Marathon has a record of but the master did not list. A volume is skipped if it was created or in use
- * after the poll was sent, because the poll may have missed it.
- * @param holders the agent on which the master found each instance's reservation. If that agent has the host name in Marathon's
- * record, it counts as the same agent, even if its ID has changed.
+ * Finds the volumes that are in Marathon's records but not in the master's list. Volumes that were created or in use after the poll
+ * was sent are skipped, because the poll may have missed them.
+ * @param holders for each instance, the agent on which the master found its reservation. If that agent has the same host name as
+ * the agent in Marathon's record, it counts as the same agent, even if its ID has changed.
  */
 function findMissing(
   { state, nowMs }: Turn,

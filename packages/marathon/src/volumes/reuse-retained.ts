@@ -16,7 +16,7 @@ type Owners = Pick<MarathonState, "volumes" | "instances">;
  */
 export function usableBy(app: App, { role, volumes }: RetainedVolumes): readonly ReservedVolume[] {
   const paths = localVolumesOf(app).map(({ containerPath }) => containerPath);
-  // If two volumes have the same path, the later one was used most recently.
+  // If two volumes have the same path, choose the later one in the list, because it was used more recently.
   return role === app.role ? paths.flatMap((path) => volumes.findLast(({ containerPath }) => containerPath === path) ?? []) : [];
 }
 

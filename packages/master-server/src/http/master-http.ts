@@ -88,7 +88,8 @@ export const pageRoutes: readonly PageRoute[] = [
     handler: ({ agentFiles }) => agentFiles,
     refusal: ({ params, query }, context) => {
       const [path = "", ...others] = query.getAll("path");
-      if (others.length > 0) throw new HttpError(400, "Only one 'path' parameter is allowed"); // The agent might not use the value that is authorized here.
+      // Only the first path is authorized here, and the agent might use another one.
+      if (others.length > 0) throw new HttpError(400, "Only one 'path' parameter is allowed");
       return agentFilesRefusal(context, params["agentId"] ?? "", path);
     },
   },

@@ -38,8 +38,8 @@ const snapshotTimeoutMs = 5 * 60_000;
 const pollIntervalMs = 500;
 
 /**
- * The heartbeat interval for web UI streams. It is shorter than that of the operator API for two reasons: the web UI needs two
- * missed heartbeats to detect a dead stream, and proxies close idle connections sooner than operator API clients do.
+ * The heartbeat interval for web UI streams. It is shorter than the operator API's interval for two reasons. The web UI detects a
+ * dead stream only after two missed heartbeats. Also, proxies have shorter idle timeouts than operator API clients.
  */
 const pageHeartbeatMs = 5_000;
 

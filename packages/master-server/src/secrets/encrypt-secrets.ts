@@ -51,8 +51,8 @@ function encryptMessage(message: MasterMessage, encrypt: SecretChange): MasterMe
     case "mesos.internal.LaunchTasksMessage":
       return { ...message, body: { ...message.body, tasks: withTasksSecrets(message.body.tasks, encrypt) } };
     case "mesos.internal.ReregisterSlaveMessage": {
-      // Apache Mesos agents include secret values when they reregister. The master drops the values, because it never launches a
-      // running task again.
+      // Apache Mesos agents include secret values when they reregister. The master drops the values. It needs them only for a
+      // launch, and these tasks have already been launched.
       const { tasks, executor_infos, completed_frameworks } = message.body;
       const body = {
         ...message.body,

@@ -119,7 +119,7 @@ function weightOf(remaining: readonly Resource[]): number {
   return 1 + Math.floor(pieces / piecesPerWeight);
 }
 
-/** The number of free ranges or set items at which launching a task costs twice as much. */
+/** Each time the remaining resources have this many more ranges or set items, the cost of launching a task increases by 1. */
 const piecesPerWeight = 1_000;
 
 function countOperation({ metrics }: FrameworkRecord, operation: Offer_Operation): void {

@@ -50,8 +50,8 @@ export function latestVersion(agent: AgentRecord, reported: Uint8Array | undefin
 }
 
 /**
- * Records the resource version carried by an ordinary agent message, as opposed to a state report. The agent always sends its
- * report first, so a report with this version that arrives later is recognized as stale.
+ * Records the resource version from an agent message that is not a state report. The agent always sends the report for a version
+ * before other messages with that version. If that report arrives later, it is therefore recognized as stale.
  */
 export function noteVersion(turn: Turn, agentId: string, reported: UUID | undefined): void {
   const known = turn.state.agents.get(agentId)?.resourceVersion;

@@ -18,7 +18,7 @@ export function addOffer(turn: Turn, offer: OfferRecord): void {
   if (agent) patchAgent(turn, agent.id, { offered: addResources(agent.offered, offer.resources) });
 }
 
-/** Removes an offer without recovering its resources. The caller is responsible for them. */
+/** Removes an offer without returning its resources to the allocator. The caller must use or return them. */
 export function takeOffer(turn: Turn, offer: OfferRecord): void {
   const { state } = turn;
   state.offers.delete(offer.id);
@@ -45,7 +45,7 @@ export function discardOffer(turn: Turn, offer: OfferRecord, filter?: DeclineFil
   turn.allocator.recover({ frameworkId, agentId, resources, filters }, turn.nowMs);
 }
 
-/** The filter created by a decline, in the allocator's format: how long the framework is not offered the resources again. */
+/** A decline filter in the allocator's format. It says how long the declined resources are not offered to the framework again. */
 export type DeclineFilter = NonNullable<Recovery["filters"]>;
 
 /** Returns the filter that a call requests, or the default filter if it specifies no duration. */

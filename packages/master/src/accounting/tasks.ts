@@ -76,7 +76,7 @@ export function replaceTask(turn: Turn, before: TaskRecord, after: TaskRecord): 
 }
 
 /**
- * Removes a task from the active tasks and releases its resources if it is not terminal.
+ * Removes a task from the active tasks. If the task is not terminal, its resources are released.
  * @param last the record to keep, if it differs from the active one
  */
 export function removeTask(turn: Turn, task: TaskRecord, into: "completed" | "unreachable", last: TaskRecord = task): void {

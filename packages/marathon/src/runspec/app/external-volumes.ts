@@ -91,8 +91,8 @@ export function exclusiveVolumeNames({ container }: Pick<App, "container">): rea
 const none: readonly never[] = [];
 
 /**
- * Reports the volumes that an app wants exclusively but other apps already use.
- * @param before the previous definition, whose volumes the app may keep
+ * Reports the volumes that an app wants to use exclusively, if other apps already use them.
+ * @param before the app's previous definition. The app may keep the volumes of that definition.
  */
 export function heldByOthers(
   app: App,

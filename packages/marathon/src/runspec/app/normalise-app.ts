@@ -97,7 +97,7 @@ function defaultUpgradeStrategy(labels: App["labels"], container: App["container
   return { minimumHealthCapacity: 1, maximumOverCapacity: 1 };
 }
 
-/** A resident app defaults to `*`, because its reservations are made from unreserved resources. */
+/** For a resident app, a configured default is replaced by `*`, because the app reserves from unreserved resources. */
 function acceptedResourceRoles(raw: RawApp, defaults: AppDefaults): App["acceptedResourceRoles"] {
   if (raw.acceptedResourceRoles) return [...new Set(raw.acceptedResourceRoles)];
   return defaults.acceptedResourceRoles && isResident(raw) ? ["*"] : defaults.acceptedResourceRoles;

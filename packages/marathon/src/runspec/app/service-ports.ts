@@ -15,8 +15,8 @@ export interface PortsInUse {
 }
 
 /**
- * Assigns a port to each service port of `app` that is 0. The assigned port is one that no other app uses: the port from the
- * app's previous version if possible, and otherwise a random port.
+ * Replaces each service port of `app` that is 0 with a port that no other app uses. The port from the app's previous version is
+ * preferred. Otherwise the port is random.
  * @param taken all service ports in use; the newly assigned ones are added
  * @returns an error message if the range is exhausted
  */

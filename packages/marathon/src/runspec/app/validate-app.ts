@@ -14,11 +14,11 @@ import { maxIdLength, uuidLength } from "@mesolite/base";
 
 export interface ValidationRules {
   readonly enableFeatures: readonly string[];
-  /** The role that any app may use, in addition to the name of its top-level group. */
+  /** Any app may use this role. An app may also use the name of its top-level group as its role. */
   readonly defaultRole: string;
-  /** The role of the app's previous version, which it may keep. */
+  /** The role of the app's previous version. The app may keep this role. */
   readonly existingRole?: string;
-  /** The only role that a new app may have, because its top-level group enforces it. */
+  /** The role that the app's top-level group enforces. A new app may have no other role. */
   readonly enforcedRole?: string;
 }
 

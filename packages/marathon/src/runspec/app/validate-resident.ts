@@ -96,7 +96,7 @@ function volumesText(app: App): string {
   return volumes.sort().join();
 }
 
-/** The result does not depend on the order of the ports. */
+/** Returns the host ports as text for comparison. The result does not depend on the order of the ports. */
 function hostPortsText(app: App): string {
   return portsOf(app)
     .map(({ hostPort }) => String(hostPort))

@@ -17,8 +17,8 @@ const day: Field = { name: "day", min: 1, max: 31 };
 const month: Field = { name: "month", min: 1, max: 12, names: "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC".split(" ") };
 const weekday: Field = { name: "dayOfWeek", min: 0, max: 6, names: "SUN MON TUE WED THU FRI SAT".split(" ") };
 /**
- * The year field. Unlike in the other fields, `max` is not a limit on valid values: an expression may name a later year. It only
- * ends the search for the next due time of an expression that is never due.
+ * The year field. An expression may name a year after `max`, unlike in the other fields. Here `max` only limits the search for the
+ * next due time, so that the search ends even if the expression is never due.
  */
 const year: Field = { name: "year", min: 1970, max: 2099 };
 const fields = [minute, hour, day, month, weekday, year];

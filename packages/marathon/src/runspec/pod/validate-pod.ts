@@ -145,8 +145,8 @@ function validatePodLinuxInfo({ linuxInfo }: Pod): Violation[] {
 }
 
 /**
- * The `--enable_features` value by which the operator declares that the agents run Apache Mesos with isolators for images and
- * networks.
+ * A value for `--enable_features`. By setting it, the operator declares that the agents run Apache Mesos with isolators for images
+ * and networks.
  */
 const isolation = "pod_isolation";
 

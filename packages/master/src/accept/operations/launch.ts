@@ -171,7 +171,7 @@ function newTask(
       framework_id: framework.info.id ?? { value: framework.id },
       executor_id: task.executor?.executor_id,
       agent_id: task.agent_id,
-      resources, // Shared with the task record, because 100,000 copies would be expensive.
+      resources, // This array is shared with the task record, because a copy for each of 100,000 tasks would be expensive.
       labels: task.labels,
       discovery: task.discovery,
       container: task.container,

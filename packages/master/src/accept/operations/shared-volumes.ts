@@ -31,7 +31,7 @@ export function takeAdditionalCopies(turn: Turn, accepted: AcceptedOffers, neede
   accepted.remaining = [...accepted.remaining, ...converted];
 }
 
-/** Returns the shared volumes available to an ACCEPT after one of its operations. */
+/** Returns the shared volumes that an ACCEPT may still use after one of its operations has been applied. */
 export function sharedAfter(shared: Resources, { consumed, converted }: Conversion): Resources {
   const kept = shared.filter((one) => !consumed.some((other) => isSameVolume(other, one)));
   return [...kept, ...converted.filter(isShared)];
