@@ -86,8 +86,8 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const feed = (event: AgentEvent): void => runner?.dispatchFact(event);
   const disk = new DiskReporter(config.workDir, () => store.space.shortage(), feed);
   /**
-   * Whether the core is blocked because the disk is too full to persist its last state change, even with the store's reserved
-   * space.
+   * Whether the core is blocked by a full disk. This happens when the last state change cannot be persisted, even after the store
+   * has used its reserved disk space.
    */
   let isBlocked = false;
   const masters = options.zookeeper && watchMasters(options.zookeeper, (message) => log.warn(message));

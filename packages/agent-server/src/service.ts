@@ -27,12 +27,13 @@ export const agentService = defineService({
       MESOS_PORT: String(port),
       MESOS_MASTER: master,
       MESOS_WORK_DIR: dir,
-      // A temporary cluster is not a system service.
+      // Disable systemd support, because a temporary cluster does not run as a system service.
       MESOS_SYSTEMD_ENABLE_SUPPORT: "false",
       MESOS_ENFORCE_CONTAINER_DISK_QUOTA: "true",
       // A short backoff is safe here: there are too few agents to overload the master by registering at the same time.
       MESOS_REGISTRATION_BACKOFF_FACTOR: "20ms",
-      // Allow any change, because each agent's resources depend on the number of agents and on the machine's memory.
+      // Allow the agent's resources to change between runs, because they depend on the number of agents and on the machine's
+      // memory.
       MESOS_RECONFIGURATION_POLICY: "any",
     }),
   },

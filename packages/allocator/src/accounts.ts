@@ -31,7 +31,7 @@ function takeFree(pool: Pool, agent: number, split: Split): void {
   const extras = agents.extras[agent] as Resources;
   if (extras === split.extras && agents.hasShared[agent] !== true) agents.extras[agent] = [];
   else if (split.extras.length > 0) {
-    // A shared volume can be given to any number of frameworks.
+    // Shared volumes stay free, because they can be allocated to any number of frameworks.
     agents.extras[agent] = subtractResources(
       extras,
       split.extras.filter((r) => !isShared(r)),
@@ -89,9 +89,9 @@ export function releaseResources(pool: Pool, agent: number, client: number, reso
 }
 
 /**
- * Returns the part of `resources` that the client actually holds. The two can differ because a port is held only once, even if
- * two of the client's tasks use it. Two tasks can share a port if they were launched by different leading masters, and a later
- * leader learns of both.
+ * Returns the part of `resources` that the client actually holds. This can be less than `resources`, because a port is held only
+ * once even if two of the client's tasks use it. That can happen if two different leading masters each launched a task on the same
+ * port, and a later leader learns of both tasks.
  */
 function heldOf(pool: Pool, agent: number, client: number, holding: Holding, resources: Resources): Resources {
   if (containsResources(holding.resources, resources)) return resources;

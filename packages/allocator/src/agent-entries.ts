@@ -97,7 +97,9 @@ export function convertHeld(pool: Pool, id: string, change: HeldConversion, nowM
   const { frameworkId, consumed, converted, total } = change;
   const agent = must(pool.agents.rowOf(id), `agent ${id} in the allocator`);
   const framework = must(pool.frameworks.get(frameworkId), `framework ${frameworkId} in the allocator`);
-  holdUsed(pool, agent, frameworkId, converted, nowMs); // Add before releasing, so that the holding is never empty and keeps its start time.
+  // Add the converted resources before releasing the consumed ones. The holding then never becomes empty, so it keeps its start
+  // time.
+  holdUsed(pool, agent, frameworkId, converted, nowMs);
   for (const [role, part] of allocationsByRole(consumed))
     releaseResources(pool, agent, clientOf(pool, framework, role), part, false);
   changeTotal(pool, agent, total);

@@ -52,7 +52,7 @@ export class AgentTable {
   readonly grownAt: number[] = [];
   /** The value of `Pool.version` in the last round that evaluated the agent for all clients. */
   readonly lookedAt: number[] = [];
-  /** Whether quota withheld resources when the agent was last evaluated. */
+  /** Whether quota reduced the offer when the agent was last evaluated. */
   readonly heldBack: boolean[] = [];
   /**
    * Whether the agent has newly freed resources that should be offered immediately. Declined resources instead wait for the next

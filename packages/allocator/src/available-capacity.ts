@@ -30,8 +30,8 @@ export interface AvailableCapacity {
    */
   readonly limitLeft: AmountsByName;
   /**
-   * How much the role can use without taking resources that are set aside for other roles' guarantees (the headroom).
-   * Unrestricted resources are omitted.
+   * How much the role can use without taking resources that must stay free for the guarantees of other roles. A resource is omitted
+   * if those guarantees do not restrict it.
    */
   readonly headroomLeft: AmountsByName;
   /** The cursor for the next page; absent on the last page. */
@@ -39,8 +39,8 @@ export interface AvailableCapacity {
 }
 
 /**
- * Evaluates agents as an allocation round would, but ignores filters and quota. Quota is left out because it limits the
- * cluster-wide sum rather than a single agent. Does not change state.
+ * Evaluates agents as an allocation round would, but ignores filters and quota. Quota is ignored because it limits a role's total
+ * across the cluster, not its use of a single agent. This function does not change state.
  */
 export function availableCapacity(
   pool: Pool,

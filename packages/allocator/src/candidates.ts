@@ -95,8 +95,9 @@ function needsEvaluation(pool: Pool, row: number): boolean {
 }
 
 /**
- * Whether the agent may have more to offer than at its last evaluation. That is the case if resources were freed or added, or if
- * quota reduced the agent's last offer and has changed since. Such an agent is evaluated again for all clients.
+ * Whether the agent may have more to offer than at its last evaluation. There are two cases: resources were freed or added, or
+ * quota reduced the agent's last offer and the quota state has changed since then. Such an agent is evaluated again for all
+ * clients.
  */
 export function hasGrown(pool: Pool, row: number): boolean {
   const { agents } = pool;

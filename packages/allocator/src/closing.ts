@@ -13,8 +13,8 @@ export class Closing {
   readonly #pool: Pool;
   readonly #closed: number[] = [];
   /**
-   * The names of the resources for which the closed clients require a minimum amount. Quota does not limit reserved or revocable
-   * resources, so an agent that has such resources under these names may still be offered to a closed client.
+   * The names of the resources in the minimum allocatable resources of the closed clients. If an agent has reserved or revocable
+   * resources with one of these names, it may still be offered to a closed client, because quota does not limit such resources.
    */
   readonly #names = new Set<string>();
 

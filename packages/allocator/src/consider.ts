@@ -224,8 +224,8 @@ export function extraAmount(extras: Resources, name: string): number {
 }
 
 /**
- * Reduces the offered amount of a resource to `allowed`. The allowance is used for the plain scalar amount first, and for special
- * disks (such as MOUNT or PATH) afterwards. An indivisible disk is either kept whole or dropped.
+ * Reduces the offered amount of a resource to `allowed`. The plain scalar amount is kept first. Special disks (such as MOUNT or
+ * PATH) get whatever remains of `allowed`. An indivisible disk is either kept whole or dropped.
  */
 function cut(evaluation: Evaluation, r: number, name: string, allowed: number): void {
   const plain = Math.min(evaluation.want[r] as number, allowed);

@@ -201,7 +201,7 @@ function agentVerdict({ pool, world, quota, client, evaluation }: ExplainContext
 
 /**
  * Evaluates the agent as an allocation round would, starting with the stage that satisfies quota guarantees. That stage cannot be
- * skipped, because it lets a role use resources that are otherwise kept free for guarantees (the headroom).
+ * skipped: only in that stage may a role use the resources that are kept free for guarantees.
  */
 function firstVerdict(context: ExplainContext, row: number): Verdict | "agentInactive" {
   const verdict = agentVerdict({ ...context, quota: { ...context.quota, stage: "guarantees" } }, row);
@@ -235,7 +235,7 @@ function detail(context: ExplainContext, row: number, kind: AgentReason["kind"])
   }
 }
 
-/** Returns the resources that the last evaluation left available to the role. */
+/** Returns the resources that could be offered to the role according to the last evaluation. */
 function evaluatedResources({ pool, evaluation, node }: ExplainContext): Resources {
   return joinAllocated([...evaluation.want], evaluation.extras, pool.names, node.allocation);
 }

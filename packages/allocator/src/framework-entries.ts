@@ -135,7 +135,7 @@ function clearFilters(pool: Pool, framework: Framework, role: string): void {
  * take part in rounds.
  */
 function refreshClients(pool: Pool, framework: Framework): void {
-  const roles = new Set(framework.spec.roles); // A set, because a framework can have many roles.
+  const roles = new Set(framework.spec.roles); // Use a set for fast lookups, because a framework can have many roles.
   for (const [role, client] of framework.clients) {
     pool.clients.minAllocatable[client] = minAllocatableOf(pool, framework.spec, role);
     enlist(pool, client, framework.active && roles.has(role) && !framework.suppressed.has(role));

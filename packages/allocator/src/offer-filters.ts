@@ -89,8 +89,8 @@ export class OfferFilters {
   }
 
   /**
-   * Drops the filter `old` if the new filter covers it. A framework that declines repeatedly thus has a single filter instead of
-   * one per offer.
+   * Removes the filter `old` if the new filter covers its resources and lasts at least as long. A framework that declines
+   * repeatedly therefore has a single filter instead of one per offer.
    */
   private supersedes(filter: OfferFilter, old: OfferFilter): boolean {
     return old.untilMs <= filter.untilMs && isPart(old.refused, filter.refused) && this.forget(old);

@@ -3,7 +3,7 @@ import type { Quantities } from "@mesolite/resources";
 export interface AllocatorOptions {
   /** `--min_allocatable_resources`: an offer must satisfy one of these alternatives. An empty list means no minimum. */
   readonly minAllocatable: readonly Quantities[];
-  /** Scalars that do not count for shares. `--fair_sharing_excluded_resource_names`. */
+  /** `--fair_sharing_excluded_resource_names`: the scalar resources that are ignored when shares are computed. */
   readonly fairSharingExcluded: readonly string[];
   /** `--filter_gpu_resources`: offer agents with GPUs only to frameworks that declare GPU_RESOURCES. */
   readonly filterGpuResources: boolean;
@@ -12,8 +12,8 @@ export interface AllocatorOptions {
   /** The region of the master's fault domain; agents elsewhere are remote. */
   readonly region: string | undefined;
   /**
-   * `--role_sorter=random`, `--framework_sorter=random`: order clients by weighted random draw. If absent, they are ordered by
-   * share.
+   * Whether roles (`--role_sorter=random`) and frameworks (`--framework_sorter=random`) are ordered by a weighted random draw. If
+   * absent, both are ordered by share.
    */
   readonly drawn?: { readonly roles: boolean; readonly frameworks: boolean };
 }

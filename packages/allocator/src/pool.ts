@@ -35,9 +35,9 @@ export interface Pool {
   version: number;
   /** The `version` at which a framework last became eligible for more resources. Such a change affects all agents. */
   widenedAt: number;
-  /** The version of the last change of quota, consumption or headroom. */
+  /** The value of `version` when quota, consumption or headroom last changed. */
   quotaChangedAt: number;
-  /** The version of the last round over all agents. */
+  /** The value of `version` at the last round that scanned all agents. */
   roundedAt: number;
   /** Whether the next full round has anything to evaluate. If not, the round is skipped at no cost. */
   changed: boolean;

@@ -4,7 +4,7 @@ import type { Pool } from "./pool.ts";
 import type { RoleNode } from "./role-tree.ts";
 import type { ShareOrder } from "./share-order.ts";
 
-/** A framework in a role that a round reaches earlier than the client in question. */
+/** A framework, in one of its roles, that an allocation round reaches before the client that is being explained. */
 export interface ClientAhead {
   readonly frameworkId: string;
   readonly role: string;

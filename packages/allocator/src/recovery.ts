@@ -37,8 +37,8 @@ export function recover(pool: Pool, recovery: Recovery, nowMs: number): void {
   noteQuotaChange(pool);
 }
 
-// Groups resources by allocation role. In the common case of a single role, returns the original array, because it is later
-// compared by identity.
+// Groups resources by allocation role. In the common case of a single role, the group is the original array and not a copy, because
+// later code compares that array by identity.
 function rolesOf(resources: Resources): Iterable<readonly [string, Resources]> {
   const first = resources[0]?.allocation_info?.role;
   if (first !== undefined && resources.every((r) => r.allocation_info?.role === first)) return [[first, resources]];

@@ -41,7 +41,7 @@ interface Round {
   readonly needy: ShareOrder | undefined;
   readonly evaluation: Evaluation;
   readonly allocations: Allocation[];
-  /** Indexes of first-stage allocations by agent. The second stage may add resources to them. */
+  /** For each agent, the indexes in `allocations` of its first-stage allocations. The second stage may add resources to them. */
   readonly early: Map<number, number[]>;
   readonly closing: Closing;
   /** The clients that declined all free resources of the current agent; see {@link Refusals}. */
@@ -137,7 +137,7 @@ function settle(round: Round, agent: number): void {
   agents.lookedAt[agent] = round.version;
   agents.urgent[agent] = false;
   if (agents.offeredShared[agent] === undefined) return;
-  // A shared volume can be offered to the next framework in the next round.
+  // Evaluate the agent again in the next round, which can offer its shared volumes to another framework.
   agents.offeredShared[agent] = undefined;
   noteGrowth(round.pool, agent, false);
 }
@@ -203,7 +203,7 @@ function visitRole(round: Round, node: RoleNode): boolean {
     const before = table.count[row];
     const child = nodeOfRow[row] as RoleNode;
     const done = child.ownRow === row ? visitClients(round, child) : visitRole(round, child);
-    // The row is no longer in the order if its last client was closed; see `Closing`.
+    // Check that the row is still in the order. It is removed when quota excludes its last client from the round; see `Closing`.
     if (table.count[row] !== before && i < order.length && order.at(i) === row) order.moveRight(i);
     if (done) return true;
   }
@@ -251,7 +251,7 @@ function visitClients(round: Round, node: RoleNode): boolean {
   return false;
 }
 
-/** Whether neither the agent nor the client has changed since the agent was last evaluated. */
+/** Whether the client can be skipped, because neither it nor the agent has changed since the agent was last evaluated. */
 function isSettled(round: Round, client: number): boolean {
   return (round.pool.clients.widenedAt[client] as number) <= round.knownUpTo;
 }
@@ -274,8 +274,8 @@ function offer(round: Round, client: number, node: RoleNode): void {
 }
 
 /**
- * Builds the offer's resources. Declined resources often go to the next framework unchanged, so the last offer's objects are
- * reused.
+ * Builds the offer's resources. If they are the same as in the agent's last offer, that offer's objects are reused. This is common,
+ * because declined resources often go to the next framework unchanged.
  */
 function partOf(pool: Pool, agent: number, evaluation: Evaluation, node: RoleNode): OfferedPart {
   const last = pool.agents.lastOffered[agent];
@@ -303,7 +303,7 @@ function noteShared(pool: Pool, agent: number, extras: Resources): void {
   if (shared.length > 0) pool.agents.offeredShared[agent] = addResources(pool.agents.offeredShared[agent] ?? [], shared);
 }
 
-/** Resources allocated toward a guarantee no longer need headroom. */
+/** Subtracts resources that were allocated toward a role's guarantee from the amount that must stay free for guarantees. */
 function noteGuarantee(round: Round, node: RoleNode, given: readonly number[]): void {
   const { required } = round.quota;
   for (let r = 0; r < required.length; r++) {

@@ -20,7 +20,7 @@ export class ShareTable {
   share = new Float64Array(64);
   /** The number of allocations made to the row, used to break ties between equal shares. */
   count = new Float64Array(64);
-  /** The number of the last pass over the sort orders that visited the row. See {@link ShareOrder}. */
+  /** The value of `Pool.pass` when the row was last visited. See {@link ShareOrder}. */
   visited = new Float64Array(64);
   readonly path: string[] = [];
   readonly weight: number[] = [];

@@ -199,7 +199,7 @@ const special = [
   ["RESERVATION_REFINEMENT", { reservationRefinement: true }],
 ] as const satisfies readonly (readonly [FrameworkCapability, Partial<FrameworkTraits>])[];
 
-/** Adds the smallest set of framework capabilities with which some resources can be offered. */
+/** Adds the smallest set of framework capabilities that allows some of the agent's resources to be offered. */
 function enable(scenario: Scenario): OfferChange[] {
   const before = scenario.world;
   const subsets = [0b001, 0b010, 0b100, 0b011, 0b101, 0b110, 0b111];
@@ -277,7 +277,7 @@ function relaxQuota(pool: Pool, row: number, scenario: Scenario, isRepeated: boo
   return [...raiseLimit(scenario, wanted), ...lowerGuarantees(scenario, wanted)];
 }
 
-/** Returns what would be offered without quota. */
+/** Returns the resources that would be offered if quota did not apply. */
 function evaluateWithoutQuota({ world, evaluation }: Scenario): Evaluation | "incapable" {
   const node = { ...(world.clients.node[0] as QuotaHolder), limit: [] };
   const open: PoolView = { ...world, clients: { ...world.clients, node: [node] } };
@@ -295,8 +295,8 @@ function isAvailable(needs: Needs, whole: Evaluation, clipped: Evaluation): bool
 }
 
 /**
- * Returns all amounts that quota removed from the offer. Quota removes an indivisible disk entirely, so the whole disk has to fit
- * within the quota.
+ * Returns all amounts that quota removed from the offer. An indivisible disk that does not fit within the quota is removed
+ * entirely, so the result includes the size of the whole disk.
  */
 function allClipped({ world }: Scenario, whole: Evaluation, clipped: Evaluation): Needs {
   const all = world.names.names.map((name, r) => ({ r, name, millis: 0 }));

@@ -45,8 +45,8 @@ const taskStats = object(
 ).named("TaskStats");
 
 /**
- * The fields that `?embed=` adds to a definition. Strict Marathon clients reject unknown keys. Any field that is added here must
- * therefore have its own new `embed` value, and be returned only when a client requests that value.
+ * The fields that `?embed=` adds to a definition. Strict Marathon clients reject unknown keys. A new field therefore needs its own
+ * new `embed` value, and must be returned only when the client requests that value.
  */
 export const appStatusSchema = object({
   tasksStaged: taskCounts.fields.staged.optional(),

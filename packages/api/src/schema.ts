@@ -48,7 +48,7 @@ export interface Annotations {
   readonly min?: number;
   readonly max?: number;
   readonly isNullable?: boolean;
-  /** Whether Marathon stores the value exactly as parsed, without filling in the late defaults of its fields. */
+  /** Whether Marathon stores the value exactly as parsed. If so, Marathon does not fill in its `lateDefault` fields. */
   readonly isStoredAsParsed?: boolean;
   /** The OpenAPI component that this schema refers to. */
   readonly component?: { readonly name: string; readonly description: string | undefined };
@@ -98,7 +98,7 @@ export class Schema<Out, Par = Out, In = Par> {
     return annotated(this, { isNullable: true });
   }
 
-  /** @param defaultText what applies when the field is absent */
+  /** @param defaultText describes the behavior when the field is absent */
   optional(defaultText?: string): Schema<Out | undefined, Par | undefined, In | undefined> {
     return annotated(this, { presence: "optional", defaultText });
   }

@@ -92,7 +92,7 @@ export interface ContainerVolume {
   readonly isShared?: boolean;
   /** Whether the host path holds data that outlives tasks. If such a path is missing, the container must not start. */
   readonly isPersistent?: boolean;
-  /** For a pod's container: the root of the pod's persistent volume, which contains the host path. */
+  /** For a pod's container: the root directory of the pod's persistent volume. `hostPath` is inside this directory. */
   readonly persistentRoot?: string;
   /**
    * The access that other containers have to the same persistent volume. Those containers may run as different users. Absent if

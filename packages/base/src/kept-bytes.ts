@@ -1,5 +1,5 @@
 const slabSize = 1024;
-/** The largest copy that is stored in the shared slab. Longer copies get their own buffer. */
+/** The maximum size of a copy in the shared buffer (the slab). A larger copy gets its own buffer. */
 const maxSlabCopyBytes = 64;
 
 let slab = new Uint8Array(slabSize);

@@ -24,7 +24,7 @@ export class Random {
     this.d = next();
   }
 
-  /** Returns an independent generator that produces the same sequence from here on. Useful for dry runs. */
+  /** Returns an independent generator with the same state, so both produce the same sequence. This is useful for dry runs. */
   copy(): Random {
     return Object.assign(new Random(0), this);
   }

@@ -112,9 +112,10 @@ export function responseError(
 }
 
 /**
- * Returns the code of an error response. This is the only place that depends on the wording of a server's messages, in two cases.
- * First, `errorCodeOf` reads the messages of Marathon releases that send no codes. Second, if a token was sent as a password,
- * only the text of the daemon's 401 response shows that the token was rejected.
+ * Returns the code of an error response. This is the only place in the client that depends on the wording of a server's messages.
+ * There are two such cases:
+ * - Some Marathon releases send no codes, so `errorCodeOf` derives the code from the message.
+ * - If a token was sent as a password, only the text of the 401 response shows that the token was rejected.
  */
 export function codeOfResponse(status: number, body: string): ClientErrorCode {
   return status === 401 && body.startsWith("The token ") ? "invalidToken" : errorCodeOf(status, parseObject(body) ?? body);

@@ -130,7 +130,7 @@ export class Connection {
         return await read(await this.#followRedirects(server, method, target, options));
       } catch (error) {
         if (!(error instanceof ClientError) || !error.isTransient) throw error;
-        // Send the next request to another server first, even if the current request cannot be retried.
+        // Make later requests try another server first, even if the current request cannot be retried.
         const index = this.#servers.findIndex(({ url }) => url === server.url);
         this.#preferred = this.#servers[(index + 1) % this.#servers.length] ?? server;
         if (!error.isUnsent && !isReadOnly(method, options)) throw error;
@@ -142,8 +142,8 @@ export class Connection {
   }
 
   async #followRedirects(first: Server, method: Method, target: string, options: RequestOptions): Promise<OpenResponse> {
-    // Do not send the credentials to another host if a write to Marathon is redirected. That host cannot be the leader, because a
-    // standby Marathon proxies writes to the leader and never redirects them.
+    // If a write to Marathon is redirected to another host, do not send the credentials there. That host cannot be the leader,
+    // because a standby Marathon proxies writes to the leader and never redirects them.
     const isTrusted = this.#service !== "marathon" || method === "GET";
     let url = first.url + target;
     for (let redirects = 0; ; redirects++) {

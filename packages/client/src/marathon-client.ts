@@ -216,8 +216,8 @@ export class MarathonClient {
         return Array.isArray((await this.#dryRun("PUT", "/v2/groups", { ...options, body: {} })).apps);
       } catch (error) {
         if (!(error instanceof ClientError && error.code === "forbidden")) throw error;
-        // The caller may not run that dry run, so check for the OpenAPI document instead. Every Mesolite release that has ACLs
-        // supports dry runs and serves this document to every caller.
+        // The caller is not permitted to run that dry run, so check for the OpenAPI document instead. Every Mesolite release that
+        // has ACLs also supports dry runs, and serves this document to every caller.
         return this.#get("/v2/openapi.json", options).then(
           () => true,
           () => false,
@@ -318,7 +318,8 @@ export interface Lifecycle {
  * @returns an empty string for the root, otherwise a path with a leading slash
  */
 function encodeId(id: string): string {
-  if (id === "") return "/"; // `Connection` rejects the resulting path. Only the explicit ID "/" means the root group.
+  // For an empty ID, return a path that `Connection` rejects. Only the explicit ID "/" means the root group.
+  if (id === "") return "/";
   const segments = id.split("/").filter((segment) => segment !== "");
   return segments.map((segment) => `/${encodeSegment(segment)}`).join("");
 }

@@ -14,7 +14,7 @@ export type Json<Message> = Message extends Uint8Array
 export interface OperatorResult<Response> {
   /** Empty for a call that returns nothing. */
   readonly response: Json<Response>;
-  /** The ACL actions that are denied to the caller for at least some objects. The response may omit those objects. */
+  /** The ACL actions that the caller may not perform on some or all objects. The response may omit those objects. */
   readonly lackedPermissions: readonly string[];
 }
 

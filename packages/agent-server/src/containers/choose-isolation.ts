@@ -72,7 +72,10 @@ function ioLimitProblem({ hierarchy, root }: IsolationOptions, { names, cgroups 
     : "this kernel was built without disk I/O throttling (BLK_DEV_THROTTLING)";
 }
 
-/** @param defaults the default isolators. The warning names the limits that they would have enforced */
+/**
+ * Returns the warning that tasks run without resource limits.
+ * @param defaults the names of the default isolators. They determine which limits the warning lists
+ */
 function noLimitsWarning(why: string, defaults: string): string {
   const what = requiredControllers(defaults).includes("pids") ? "CPU, memory and process" : "CPU and memory";
   return `Tasks run without ${what} limits: ${why}`;

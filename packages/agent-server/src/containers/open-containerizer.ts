@@ -62,8 +62,8 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
       const parts = { cgroups, enableCfs, pidsLimit, ioLimit, disk, shares, runner: launching.runner };
       const isolators = chooseIsolators(names, parts);
       // To survive an agent restart, a container must be outside the cgroup of the agent's systemd unit. With cgroup v2, the
-      // container's own cgroup is already outside that unit, and a process can be in only one cgroup, so the container joins no
-      // extra cgroup.
+      // container joins no extra cgroup for this purpose. Its own cgroup is already outside that unit, and a process can be in only
+      // one cgroup.
       const outliving = cgroups?.version === 2 ? [] : writerCgroups;
       backends.mesos = new ProcessContainerizer(
         { ...shared, cgroups, isolators, switchUser, outlivingCgroups: outliving },
@@ -142,8 +142,8 @@ function outlivingCgroups({ systemdRuntimeDir, isolation, log }: AgentOptions): 
 }
 
 /**
- * Calls `choose`. If it throws, the bandwidth sharing setup is removed from the network interface, unless running containers
- * still use that setup.
+ * Calls `choose`. If `choose` throws, this function undoes the bandwidth sharing setup on the network interface. The setup is kept
+ * if running containers still use it.
  */
 async function restoreLinkOnError<T>(shares: LinkShares | undefined, choose: () => T): Promise<T> {
   try {

@@ -21,8 +21,8 @@ export async function* followOutput(sandboxDir: string, ended: AbortSignal): Asy
     let hasMore = false;
     const opened: Partial<Record<LogStream, ContinuousFile | undefined>> = {};
     try {
-      // Open stderr before stdout. Each file is read only up to the size that it had when it was opened, so this order ensures
-      // that a line on stderr is never sent ahead of an earlier line on stdout.
+      // Open stderr before stdout. Each file is read only up to the size that it had when it was opened. This order therefore
+      // ensures that a stderr line is never sent before a stdout line that was written earlier.
       for (const stream of logStreams.toReversed()) opened[stream] = await files.openContinuous(`/${stream}`);
       for (const stream of logStreams) {
         let at = (offsets[stream] ??= opened[stream]?.size ?? 0);

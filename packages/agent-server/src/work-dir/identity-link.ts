@@ -22,7 +22,8 @@ export function writeIdentityLink(workDir: string, agentId: string): void {
   mkdirSync(parent, { recursive: true });
   const others = namesIn(parent).filter((name) => name !== agentId && name !== "latest");
   for (const name of others) removeIfEmpty(`${parent}/${name}`);
-  // Create the symlink first, because a directory without a symlink would look as if the symlink had been removed.
+  // Create the symlink before the directory. A directory without a symlink would be taken to mean that the operator has removed the
+  // symlink.
   const temporary = `${parent}/latest.new`;
   rmSync(temporary, { force: true });
   symlinkSync(agentId, temporary);

@@ -24,7 +24,7 @@ import { containersView, statisticsView } from "./views/usage-views.ts";
 
 type Rows = Readonly<Record<string, Route<ApiContext, ApiResult>>>;
 
-/** Route options that respond with 503 until recovery has finished. They are for routes that need to know all containers. */
+/** Options for routes that need to know all containers. Such a route responds with 503 until the agent has finished recovery. */
 const recovered = {
   gate: (_request: unknown, { state }: ApiContext) =>
     state.phase === "recovering" ? textReply(503, "Agent has not finished recovery") : undefined,

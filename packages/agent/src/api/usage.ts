@@ -20,8 +20,8 @@ export function resourceStatistics(view: ExecutorView, usage: ContainerUsage | u
 }
 
 /**
- * Builds the statistics of any container. No limit is reported for a resource that the container has no allocation for, that is,
- * if its amount in `given` is 0 or `given` is undefined.
+ * Builds the statistics of any container. `given` holds the container's allocated resources. If `given` is undefined, or the amount
+ * of a resource is 0, no limit is reported for that resource.
  */
 export function measuredStatistics(
   given: Pick<ContainerResources, "cpus" | "memMiB" | "memLimitMiB"> | undefined,

@@ -13,8 +13,8 @@ import type { TaskRun } from "../state/task-run.ts";
 import { commandVariables } from "./environment.ts";
 
 /**
- * The address that checks probe. Apache Mesos enters the container's network namespace and probes its loopback address. In
- * Mesolite, the containerizer replaces the loopback address with one that is reachable from outside the container.
+ * The address that checks connect to. Apache Mesos enters the container's network namespace and uses the loopback address there. In
+ * Mesolite, the containerizer replaces the loopback address with an address that is reachable from outside the container.
  */
 const loopback = "127.0.0.1";
 const loopbackV6 = "::1";

@@ -32,7 +32,7 @@ export interface SpecContext extends ContainerContext {
   readonly around?: ContainerSpec | undefined;
 }
 
-/** The task or executor to launch, with the labels that a task may have. */
+/** The task or executor to launch. Only a task can have `labels`. */
 type LaunchRequest = Launchable & Pick<TaskInfo, "labels">;
 
 /**

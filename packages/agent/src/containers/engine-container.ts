@@ -15,7 +15,10 @@ export function asDockerContainer(launchable: Launchable): Launchable {
   return { ...launchable, container: engineContainer(container, image) };
 }
 
-/** @param image omitted for a container that only holds nested containers */
+/**
+ * Converts a container of type MESOS to type DOCKER.
+ * @param image omitted if the container only holds nested containers
+ */
 export function engineContainer(container: ContainerInfo, image?: Image): ContainerInfo {
   const [network, ...others] = container.network_infos ?? [];
   const isBridge = others.length === 0 && (network?.name === undefined || network.name === bridgeName);

@@ -34,7 +34,7 @@ export function linuxParameters(container: ContainerInfo): Result<readonly Param
   const found: Parameter[] = [];
   const add = (key: string, value: string): void => void found.push({ key, value });
   if (capabilities) {
-    // Docker uses the same set for both the effective and the bounding capabilities.
+    // Docker has only one set of capabilities, so the effective set and the bounding set must be equal.
     const { effective = capabilities.bounding, bounding } = capabilities;
     if (effective.length < bounding.length)
       return err(

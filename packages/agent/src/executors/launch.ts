@@ -116,7 +116,9 @@ function launchProblem(turn: Turn, request: Launch): Refusal | undefined {
   }
   const resources = [...(executor?.resources ?? []), ...tasks.flatMap((task) => task.resources ?? [])];
   if (outdatedResources(turn, resources, versions)) {
-    sendResourceVersion(turn); // Resend the resource version. A delayed message may have left the master with an old version, which would make all its future launches fail.
+    // Resend the resource version. The master may have an old version because a message was delayed, and all its future launches
+    // would then fail.
+    sendResourceVersion(turn);
     const state = isPartitionAware ? "TASK_DROPPED" : "TASK_LOST";
     return { state, reason: "REASON_INVALID_OFFERS", message: "Task assumes outdated resource state" };
   }

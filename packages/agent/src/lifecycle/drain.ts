@@ -28,8 +28,8 @@ export function continueDrain(turn: Turn): void {
     for (const taskId of [...runs.keys()]) {
       const run = runs.get(taskId); // Killing one task may have terminated others.
       if (!run) continue;
-      // For a task with a pre-kill command, the drain's maximum grace period is split between that command and the task's normal
-      // grace period.
+      // If the task has a pre-kill command, the drain's maximum grace period must cover both that command and the task's own grace
+      // period.
       const policy = preKillCommand(run) ? undefined : policyOf(drain, run.task.info.kill_policy);
       killRun(turn, run, policy, maxGrace && maxGrace.nanoseconds / 1e6);
     }

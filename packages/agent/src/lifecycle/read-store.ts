@@ -186,7 +186,8 @@ function streamsOf(reader: Reader): ReadonlyMap<string, UpdateStream> {
  */
 export function openContainers(frameworks: Iterable<FrameworkRecord>): readonly ContainerSpec[] {
   return [...frameworks].flatMap(({ executors, runs }) => [
-    ...[...executors.values()].filter(isOpen).map(specToFind), // Parents first.
+    // List executors first, so that a parent container comes before its nested containers.
+    ...[...executors.values()].filter(isOpen).map(specToFind),
     ...[...runs.values()].filter((run) => run.kind !== "hosted" && isOpen(run)).map(specToFind),
   ]);
 }

@@ -39,8 +39,8 @@ export function initialize(event: AgentStarted, nowMs: number): StartResult {
     };
   }
   const rebooted = store.value.bootId !== undefined && store.value.bootId !== event.bootId;
-  // Check for configuration changes only with --recover=reconnect. Operators use --recover=cleanup precisely to make such a
-  // change.
+  // Check for configuration changes only with --recover=reconnect. Operators use --recover=cleanup when they want to change the
+  // configuration.
   const isReconnecting = event.config.recover === "reconnect";
   const change =
     isReconnecting && store.value.info
@@ -143,8 +143,8 @@ function newState(event: AgentStarted, nowMs: number, random: Random, recovered:
 }
 
 /**
- * Starts as a new agent, because the operator removed the identity or the host rebooted with an incompatible configuration.
- * Containers of the old agent are killed as orphans. Its sandboxes are garbage-collected like any others.
+ * Starts as a new agent. This happens if the operator removed the agent's identity, or if the host rebooted and the configuration
+ * is now incompatible. The old agent's containers are killed as orphans, and its sandboxes are garbage-collected as usual.
  */
 function startAsNewAgent(turn: Turn, event: AgentStarted, why: string, old: Recovered): void {
   log(turn, "warn", `Registering as a new agent because ${why}`);

@@ -16,7 +16,7 @@ export function onApplyOperation(turn: Turn, body: internal.ApplyOperationMessag
   const { state } = turn;
   const { operation_info: info, operation_uuid: uuid, framework_id } = body;
   const key = hexText(uuid.value);
-  if (state.operations.has(key) || state.acknowledgedOperations.has(key)) return; // A duplicate.
+  if (state.operations.has(key) || state.acknowledgedOperations.has(key)) return; // Ignore a duplicate operation.
   const name = `${info.type} of ${framework_id ? `framework ${framework_id.value}` : "an operator"}`;
   const agentId = agentIdOf(state);
   // Ignore an operation with an outdated resource version. The master has received or will receive the agent's current state, and

@@ -6,9 +6,9 @@ import { log, type Turn } from "../state/turn.ts";
 import { sendOnce } from "../updates/operation-updates.ts";
 
 /**
- * Handles the operations that the master expected but did not find in this agent's last report. An operation that the agent knows
- * needs no action, because it merely arrived after the report was sent. An unknown operation is reported as dropped, and the
- * agent then reregisters with its actual resources.
+ * Handles operations that the master expected in this agent's last report but did not find there. If the agent knows an operation,
+ * no action is needed: the operation arrived after the report was sent. If the agent does not know an operation, it reports the
+ * operation as dropped and then reregisters with its actual resources.
  */
 export function onReconcileOperations(turn: Turn, { operations = [], framework_id }: internal.ReconcileOperationsMessage): void {
   const { state } = turn;

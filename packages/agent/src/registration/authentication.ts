@@ -45,8 +45,8 @@ export function onAuthenticationEnded(turn: Turn, { number, outcome, problem }: 
 }
 
 /**
- * Handles a registration that the master rejected as unauthenticated. If the agent has a credential, the master has forgotten an
- * earlier authentication, so the agent authenticates again.
+ * Handles a registration that the master rejected as unauthenticated. If the agent has a credential, the rejection means that the
+ * master has forgotten the agent's authentication. The agent then authenticates again.
  */
 export function onRegistrationRefused(turn: Turn, why: string): void {
   const { state } = turn;

@@ -108,8 +108,8 @@ export function onRegistrationDue(turn: Turn, attempt: number): void {
     turn.effects.push({ kind: "link", to: state.masterPid });
     return scheduleRegistration(turn, authenticate(turn, state.masterPid));
   }
-  // Clear the `terminating` flag, which suppresses a framework's status updates. A new master may not know that its predecessor
-  // removed the framework, and then expects a terminal update for every task that the reregistration lists.
+  // Clear the `terminating` flag, which suppresses a framework's status updates. A new master may not know that the previous master
+  // removed the framework. In that case, the new master expects a terminal update for every task in the reregistration message.
   if (agentIdOf(state) !== undefined) for (const framework of state.frameworks.values()) framework.terminating = false;
   // Each registration attempt gets a new resource version. This invalidates any launch from a previous master that is based on an
   // earlier version and is still in flight.
@@ -157,8 +157,8 @@ function registerMessage(state: AgentState) {
  */
 function reregisterMessage(state: AgentState) {
   const active = [...state.frameworks.values()];
-  // Completed frameworks with unacknowledged updates are listed as active, so that the master tells the agent which of those
-  // frameworks have been removed.
+  // List a completed framework as active if it still has unacknowledged updates. If the master has removed that framework, it will
+  // then notify the agent.
   const awaited = new Set([...state.streams.values()].map((stream) => stream.frameworkId));
   const waiting = [...state.completedFrameworks.values()].filter(({ id }) => awaited.has(id));
   const body: internal.ReregisterSlaveMessage = {
@@ -192,8 +192,8 @@ function archive(framework: FrameworkRecord): internal.Archive_Framework {
 export function onRegistered(turn: Turn, body: internal.SlaveRegisteredMessage): void {
   const { state } = turn;
   const known = agentIdOf(state);
-  // If the agent already has an ID, this message is a late response to an attempt that it made before it had one. Agents with an
-  // ID reregister, and the response to that is a different message.
+  // An agent that has an ID reregisters, and the master responds to a reregistration with a different message. So if the agent
+  // already has an ID, this message is a late response to a registration that was sent before the ID was assigned.
   if (known !== undefined && known !== body.agent_id.value) return rejectId(turn, known, body.agent_id.value);
   if (state.phase === "running") return sendResourceVersion(turn);
   if (state.phase !== "registering") return;
@@ -207,10 +207,12 @@ export function onRegistered(turn: Turn, body: internal.SlaveRegisteredMessage):
 }
 
 /**
- * Handles SlaveReregisteredMessage. If the agent is already registered, the master has just processed a stale reregistration. The
- * master's state may now include executors that have exited, and lack newer executors, reservations or volumes. The agent
- * reregisters to correct that state. If the agent has only command tasks, it just resends the resource version, because the
- * master reconciles tasks individually.
+ * Handles SlaveReregisteredMessage.
+ *
+ * If the agent is already registered, this message means that the master has just processed a stale reregistration. The master may
+ * now list executors that have exited, and may be missing newer executors, reservations or volumes. The agent reregisters to
+ * correct that. An agent that has only command tasks just resends its resource version, because the master reconciles tasks
+ * individually.
  */
 export function onReregistered(turn: Turn, body: internal.SlaveReregisteredMessage): void {
   const { state } = turn;

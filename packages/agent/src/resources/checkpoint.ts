@@ -58,8 +58,8 @@ export function checkpointResources(turn: Turn, resources: Resources): string | 
 }
 
 /**
- * Whether a task uses reservations or volumes that this agent never received, although the master assumes that the agent has
- * them.
+ * Whether a task uses reservations or volumes that this agent does not have. This can happen if the agent never received the
+ * master's message that creates them.
  */
 export function usesUnknownResources({ kept }: AgentState, resources: Resources): boolean {
   return unallocate(checkpointedOf(toPostRefinement(resources))).some((used) => !containsResources(kept.resources, [used]));

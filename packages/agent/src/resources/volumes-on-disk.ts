@@ -5,7 +5,7 @@ import type { AgentState } from "../state/agent-state.ts";
 
 export interface VolumeOnDisk {
   readonly path: string;
-  /** Whether the volume is used by a running container whose processes may run as a user other than the directory's owner. */
+  /** Whether a running container uses the volume and may run as a different user than the owner of the volume's directory. */
   readonly hasOtherUsers: boolean;
 }
 

@@ -29,7 +29,7 @@ function volumesOfTasks(state: AgentState, { frameworkId, executorId }: Executor
 
 function volumesAt({ kept, config }: AgentState, prefix: string, resources: readonly Resource[] = []): readonly SandboxVolume[] {
   const volumes = taskVolumes(resources, kept.resources, config.workDir);
-  if (!volumes.ok) return []; // One of the volumes has since been destroyed.
+  if (!volumes.ok) return []; // `taskVolumes` fails if one of the volumes has been destroyed since the launch.
   return volumes.value.map(({ containerPath, hostPath = "" }) => {
     const segments = containerPath.split("/").filter((segment) => segment !== "" && segment !== ".");
     return { path: prefix + segments.join("/"), hostPath };

@@ -44,14 +44,17 @@ export interface AgentState {
   pingTimeoutMs: number;
   /** The number of the pending or most recent registration attempt. `registrationDue` timers for earlier attempts are stale. */
   registrationAttempt: number;
-  /** Whether the connection broke after the last registration attempt was sent. If so, later messages may have been lost. */
+  /**
+   * Whether the connection broke after the last registration attempt was sent. If so, the master may have missed messages that the
+   * agent sent after that attempt.
+   */
   isReportCut: boolean;
   authentication: Authentication;
   /** When the agent last logged that the master is not responding. */
   silenceLoggedAtMs: number;
   /**
-   * Whether the agent requested `detectMaster` although it already knew a master. If so, the result counts as a change only if it
-   * names a different master.
+   * Whether the agent requested `detectMaster` while it already knew a master. If so, the result is treated as a change of master
+   * only if the detected master is a different one.
    */
   isRedetecting: boolean;
   /** The frameworks that have executors, by ID. */

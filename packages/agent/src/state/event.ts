@@ -89,7 +89,7 @@ export interface ExecutorSubscribed {
   readonly frameworkId: string;
   readonly executorId: string;
   readonly connection: ExecutorConnection;
-  /** The IDs of the tasks that the executor has received and that have no acknowledged status update yet. */
+  /** The IDs of the tasks that the executor has received, but for which no status update has been acknowledged yet. */
   readonly unacknowledgedTasks: readonly string[];
   readonly unacknowledgedUpdates: readonly TaskStatus[];
 }

@@ -46,8 +46,8 @@ export interface KillIntent {
   /** A human-readable explanation, if the cause alone is not enough. */
   readonly reason?: string;
   /**
-   * The ID of the task's running pre-kill command. It is a check ID, because the command is run like a check. SIGTERM is sent
-   * when the command exits, or at `startedAtMs` at the latest.
+   * The ID of the task's running pre-kill command. The command is run like a check, so this is a check ID. SIGTERM is sent when the
+   * command exits. While the command runs, `startedAtMs` holds the latest time for sending SIGTERM.
    */
   readonly command?: string;
   /** The error message if the pre-kill command failed. */

@@ -69,7 +69,8 @@ function addCompleted(turn: Turn, framework: FrameworkRecord, owner: SandboxOwne
   const details = "agentId" in owner ? encodeCompletedExecutor(owner, config.workDir) : encodeCompleted(owner, config);
   scheduleSandboxGc(turn, owner, turn.nowMs, details);
   evictOldest(turn);
-  if (turn.state.diskShortage !== undefined) turn.effects.push({ kind: "measureDisk" }); // On a full disk, the measurement makes garbage collection remove the sandbox immediately.
+  // If the disk is full, measure it now. The result triggers garbage collection, which then removes the sandbox immediately.
+  if (turn.state.diskShortage !== undefined) turn.effects.push({ kind: "measureDisk" });
   const all = [...framework.completedExecutors, owner];
   framework.completedExecutors = newestShown(all, config);
   for (const evicted of all.slice(0, all.length - framework.completedExecutors.length)) dropDetails(turn, evicted);
@@ -104,8 +105,8 @@ function dropDetails(turn: Turn, owner: SandboxOwner): void {
 }
 
 /**
- * Moves a framework without executors to the completed frameworks. Only the newest completed frameworks are kept, plus any that
- * have pending updates.
+ * Moves a framework that has no executors left to `completedFrameworks`. If that map is over its limit, the oldest frameworks are
+ * evicted. A framework with pending updates is never evicted.
  */
 export function retireFramework(turn: Turn, framework: FrameworkRecord): void {
   const { state } = turn;

@@ -7,8 +7,8 @@ import { reportKilling, save } from "../updates/task-report.ts";
 import { armKillTimer } from "./kill-timer.ts";
 
 /**
- * Returns the pre-kill command that is due or already running. There is none for a task that is not running or has already been
- * signaled.
+ * Returns the task's pre-kill command if that command is running or has yet to run. Returns undefined if the task is not running or
+ * has already been sent a signal.
  */
 export function preKillCommand({ phase, kill, task }: TaskRun): BeforeKill | undefined {
   if (phase !== "running" || (kill && kill.command === undefined)) return undefined;

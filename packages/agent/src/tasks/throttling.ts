@@ -4,9 +4,9 @@ import { log, type Turn } from "../state/turn.ts";
 import { report, save } from "../updates/task-report.ts";
 
 /**
- * Reports a container that hit a limit without being killed. The message is written to the container's sandbox and to the agent's
- * log. If the container runs a task, the framework also gets another TASK_RUNNING update. That is safe, because frameworks
- * tolerate repeated states, and a limitation reason has no other meaning in a TASK_RUNNING update.
+ * Reports a container that hit a limit but was not killed. The message is written to the container's sandbox and to the agent's
+ * log. If the container runs a task, the framework also gets another TASK_RUNNING update, with a limitation as its reason. That is
+ * safe: frameworks tolerate repeated states, and no other TASK_RUNNING update has such a reason.
  */
 export function onContainerThrottled(turn: Turn, containerId: string, message: string): void {
   const owner = turn.state.containers.get(containerId);

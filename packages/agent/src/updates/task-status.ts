@@ -126,7 +126,8 @@ interface DrainContext {
 
 /**
  * Returns the state and reason for a task that is being killed by a drain. If the agent will be marked gone, a partition-aware
- * framework gets TASK_GONE_BY_OPERATOR instead of TASK_KILLED. Unlike Apache Mesos, Mesolite does not also replace TASK_KILLING.
+ * framework gets TASK_GONE_BY_OPERATOR instead of TASK_KILLED. Apache Mesos replaces TASK_KILLING in the same way, but Mesolite
+ * leaves that state unchanged.
  */
 export function drainStatusOverride(
   { drain, frameworks }: DrainContext,

@@ -9,8 +9,8 @@ import { updateKey } from "../store/store-keys.ts";
 export const firstRetryMs = 10_000;
 export const maxRetryMs = 10 * 60_000;
 /**
- * The number of pending updates per task above which updates are merged: a new update replaces the latest pending update if both
- * have the same state. This keeps a flapping health check from filling the disk.
+ * If a task has more pending updates than this, updates are merged: a new update replaces the latest pending update if both have
+ * the same state. This keeps a flapping health check from filling the disk.
  */
 const collapseAbove = 64;
 /**

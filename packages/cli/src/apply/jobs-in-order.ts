@@ -28,7 +28,8 @@ export function jobsInOrder(definitions: readonly Definition[]): readonly Defini
   const ordered = new Set<Definition>();
   const visited = new Set<Definition>();
   const add = (definition: Definition): void => {
-    if (visited.has(definition)) return; // This also stops at a cycle, which `jobProblems` reports.
+    // This check also ends the recursion in a dependency cycle. `jobProblems` reports the cycle.
+    if (visited.has(definition)) return;
     visited.add(definition);
     for (const id of dependenciesOf(jobOf(definition) ?? {})) {
       const before = byId.get(id);

@@ -90,7 +90,7 @@ function definitionOf(file: string, value: object, text = JSON.stringify(value))
   // Without an ID there is no route, and a definition without a route is sent as an app. Reject a pod, group or job here, because
   // Marathon would report misleading errors about an invalid app.
   if (!route && kind !== "app") throw new CommandError(`${file}: a ${kind} needs an "id" that is a string`);
-  // App IDs are separated by slashes, job IDs by dots.
+  // The segments of an app ID are separated by slashes, but those of a job ID are separated by dots.
   const { id } = value as { readonly id: string };
   if (kind === "job" && id.includes("/")) throw new CommandError(`${file}: ${id} is not a valid job ID; use ${dotted(id)}`);
   return { file, text, route };

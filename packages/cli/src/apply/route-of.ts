@@ -45,7 +45,8 @@ export function routeOf(definition: unknown): Route | undefined {
     return { path: `/v0/scheduled-jobs/${encoded(String(id))}?mayCreate=true`, isJob: true, isOurs: () => false };
   if (kind === "pod") return { path: `/v2/pods${encoded(own)}`, isOurs: (podId) => podId === own };
   if (kind === "app") return { path: `/v2/apps${encoded(own)}${replace}`, isOurs: (appId) => appId === own };
-  // Marathon resolves an ID without a leading slash relative to the request path.
+  // Leave a relative group ID (one without a leading slash) out of the request path, because Marathon resolves the ID relative to
+  // that path.
   const path = own === "/" || !String(id).startsWith("/") ? "" : encoded(own);
   return { path: `/v2/groups${path}`, isOurs: (id) => id === own || id.startsWith(own === "/" ? own : `${own}/`) };
 }

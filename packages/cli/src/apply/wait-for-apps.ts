@@ -104,8 +104,8 @@ function canariesRun(app: string): string {
 }
 
 /**
- * Returns the reason why an app is not running as defined, according to `explain`. In the result, `about` identifies the reason:
- * unlike `text`, it stays the same when only a duration changes.
+ * Returns the reason why an app is not running as defined, according to `explain`. In the result, `text` is for display and `about`
+ * identifies the reason. `about` stays the same if only a duration in `text` changes.
  */
 async function reasonOf(marathon: string, app: string): Promise<{ readonly about: string; readonly text: string }> {
   const explained = await optional(marathonAt(marathon).apps.explain(app));

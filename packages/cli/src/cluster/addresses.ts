@@ -63,7 +63,10 @@ export function addAddresses(command: Command): Command {
     );
 }
 
-/** @param isPasswordTyped whether the password is on the command line, in which case it overrides a token from the environment */
+/**
+ * @param isPasswordTyped whether the password was given on the command line. If so, the password overrides a token from the
+ *   environment
+ */
 function loginOf({ principal, secret, token }: TypedLogin, isPasswordTyped: boolean): Login | undefined {
   if (token && !isPasswordTyped) return loginByToken(token);
   if (principal === undefined && secret === undefined) return undefined;

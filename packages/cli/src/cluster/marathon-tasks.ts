@@ -33,8 +33,8 @@ export async function marathonTasks(
 }
 
 /**
- * Classifies the instances that have persistent volumes and whose task has terminated. If the app has n fewer active tasks than
- * it wants, the first n of these instances are "waiting", and the rest are "suspended".
+ * Classifies the stopped instances that have persistent volumes. If the app needs n more active tasks, the first n of these
+ * instances are "waiting", and the rest are "suspended".
  */
 function idleTasks(tasks: readonly WireTask[], wanted: number): ReadonlyMap<string, Task["idle"]> {
   const ended = tasks.filter(({ state }) => hasEnded(plainState(state)));
@@ -45,9 +45,9 @@ function idleTasks(tasks: readonly WireTask[], wanted: number): ReadonlyMap<stri
 }
 
 /**
- * Extends the master's tasks with the details that only Marathon has: health check results, the reasons for kills, and which
- * instances have persistent volumes. Also adds the last task of such an instance if the master does not know it, which happens
- * when the task terminated before the master was elected.
+ * Adds the details that only Marathon has to the master's tasks: health check results, the reasons for kills, and whether an
+ * instance has persistent volumes. If the master does not know the last task of an instance with persistent volumes, that task is
+ * added too. This happens when the task terminated before the master was elected.
  */
 export function withMarathon(tasks: readonly Task[], marathon: MarathonTasks): Task[] {
   const known = new Map(marathon.tasks.map((task) => [task.id, task]));
@@ -56,8 +56,9 @@ export function withMarathon(tasks: readonly Task[], marathon: MarathonTasks): T
     known.delete(task.id);
     return {
       ...task,
-      // Use Marathon's values where the master's may be inaccurate. The master has no host name for a removed agent. Its time for
-      // a running task may be too late, because it keeps only the latest of several statuses with the same state.
+      // Use Marathon's values where the master's may be inaccurate. The master has no host name for a removed agent. The master's
+      // start time for a running task may be too late, because the master keeps only the latest of several statuses with the same
+      // state.
       host: task.host === task.agentId ? own.host : task.host,
       sinceMs: task.state === "running" && own.state === "running" ? own.sinceMs : task.sinceMs,
       health: task.health ?? health,

@@ -25,7 +25,7 @@ export interface Task {
   readonly hasEnded: boolean;
   /** Absent if the task has no health checks. */
   readonly health?: "healthy" | "unhealthy" | "unknown";
-  /** A message that names the agent limit that throttles this running task. */
+  /** Set if the agent is throttling this running task. The message says which limit the task has hit. */
   readonly heldBack?: string;
   /**
    * Set on the last task of a stopped instance that has persistent volumes on its host. The value is "waiting" if the app needs
@@ -89,8 +89,8 @@ export function instanceKey({ frameworkId, id }: Pick<Task, "id" | "frameworkId"
 }
 
 /**
- * Returns the task that terminated last. The containers of a pod terminate together, so for a pod it prefers the container that
- * caused the termination.
+ * Returns the task that terminated last. The containers of a pod terminate together. For a pod, the function therefore prefers the
+ * container that caused the termination to those that were killed as a result.
  */
 export function lastEnded(tasks: readonly Task[]): Task | undefined {
   return tasks.reduce<Task | undefined>((last, task) => (last && !isLater(task, last) ? last : task), undefined);

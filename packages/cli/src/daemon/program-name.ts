@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { basename } from "node:path";
 
-/** Returns the name that the program was started with if it is one of `names`, otherwise the first of `names`. */
+/** Returns the entry of `names` that matches the file name of the running script, or the first entry if none matches. */
 export function nameStartedBy(names: readonly [string, ...string[]], script = process.argv[1] ?? ""): string {
   return names.find((name) => name === basename(script)) ?? names[0];
 }

@@ -18,8 +18,8 @@ export interface DrainOptions extends Addresses {
 const pollIntervalMs = 1_000;
 
 /**
- * The minimum interval between polls of the task list. Fetching a long list is slow, so the actual interval is extended until
- * polling takes at most a tenth of the time.
+ * The minimum interval between polls of the task list. Fetching a long list is slow, so the actual interval can be longer: at most
+ * a tenth of the time is spent on fetching.
  */
 const minTaskPollIntervalMs = 2_000;
 

@@ -28,8 +28,8 @@ function countText({ running, wanted }: Explanation): string {
 }
 
 /**
- * Removes an agent from a role's explanation if Marathon declined its offer and the report already lists that agent in `misfits`.
- * Returns undefined if nothing remains to report.
+ * Removes duplicate information from a role's explanation. An agent is removed if Marathon declined its offer and the agent is
+ * already listed in `misfits`. Returns undefined if nothing remains to report.
  */
 function withoutMisfits(role: RoleOffers, misfits: readonly UnmatchedAgent[]): RoleOffers | undefined {
   const known = new Set(misfits.map(({ agentId }) => agentId));

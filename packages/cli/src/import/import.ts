@@ -22,7 +22,8 @@ const logLine = (message: string): void => writeErr(`${message}\n`);
 export async function importMarathon(typed: ImportTyped): Promise<void> {
   const { zk, to, mesos_role: role, default_network_name: defaultNetworkName, replace = false } = typed;
   const where = takeover.withoutCredentials(to ?? zk);
-  // A Marathon that discovers its masters through ZooKeeper also stores its state there.
+  // The flags for starting Marathon on the imported state. With --zk, Marathon stores its state in ZooKeeper, so --data_dir
+  // requires a direct master address.
   const flags = where.startsWith("zk://")
     ? `--zk=${where} and its other existing flags`
     : `--data_dir=${where} and --master=HOST:PORT, and without --zk`;

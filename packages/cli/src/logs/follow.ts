@@ -53,7 +53,8 @@ export async function follow(
 /** Each task has its own loop, so that an unresponsive agent delays only its own tasks. */
 async function followTask(one: OpenedTask, state: () => Task | undefined, label: () => string | undefined): Promise<void> {
   for (;;) {
-    // Get the state before reading, so that a terminated task's output is complete when it is read.
+    // Get the task's state before reading its logs. If the state is terminal, the read below then includes all of the task's
+    // output.
     const task = state();
     for (const reading of one.readings) await printNewOutput(reading, label()).catch(ignoreProblem);
     if (task?.hasEnded) {

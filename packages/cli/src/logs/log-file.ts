@@ -81,7 +81,8 @@ export function logFile(task: Task, name: string, { master, marathon }: Partial<
       if (found.offset < offset) return { text: "", next: 0 };
       if (!found.data.includes("\uFFFD")) return pageOf(offset, found, Buffer.byteLength(found.data));
       // The data contains invalid UTF-8 or a split character, so the number of bytes read cannot be computed from the text. Read
-      // again with a range that ends within the file, whose length in bytes is therefore known.
+      // again, and this time request a range that ends within the file. The number of bytes read then equals the length of the
+      // range.
       const end = Math.min(found.offset + maxLength, await size());
       const exact = end > found.offset ? await page(found.offset, end - found.offset) : undefined;
       if (exact === undefined) return { text: "", next: offset };
@@ -132,7 +133,7 @@ export async function startOfLines(file: LogFile, lines: number, size: number): 
       at = text.lastIndexOf("\n", at - 1);
       if (at >= 0 && --left === 0) return end - Buffer.byteLength(text.slice(at + 1));
     }
-    // End the next page after a line break, or at least on a character boundary.
+    // Make the next page, which precedes this one in the file, end after a line break or at least on a character boundary.
     const firstBreak = text.indexOf("\n");
     isCounted = firstBreak >= 0 && firstBreak < last;
     end = isCounted ? end - Buffer.byteLength(text.slice(firstBreak + 1)) : begin + cutAtStart(text);

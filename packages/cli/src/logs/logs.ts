@@ -52,7 +52,7 @@ export async function logs(name: string, options: LogsOptions): Promise<void> {
 }
 
 /**
- * Resolves the name of an app or job that exists in Marathon but has had no tasks.
+ * Resolves a name that matches no task. The name may belong to an app or job that exists in Marathon but has had no tasks yet.
  * @param hidden a message that says why tasks may be hidden
  * @throws CommandError if the name is unknown
  */

@@ -5,7 +5,7 @@ import { instanceKey, lastEnded, marathonId, shortId, type Task } from "../clust
 
 /**
  * How long a failed task stays listed. The value must exceed Marathon's maximum backoff of five minutes, because a crash-looping
- * app has no other task to show during the backoff. It also keeps an app's old tasks visible during an update.
+ * app has no other task to show during the backoff. The same period also keeps an app's old tasks visible during an update.
  */
 const recentMs = 10 * 60_000;
 
@@ -23,8 +23,10 @@ export interface Row {
 }
 
 /**
- * Selects the rows to show: active tasks, the last task of each resident instance, and an app's last task if it failed recently
- * and has not been replaced.
+ * Selects the rows to show:
+ * - active tasks
+ * - the last task of each instance that has persistent volumes
+ * - an app's last task, if it failed recently and has not been replaced
  */
 export function rowsOf(tasks: readonly Task[], { name, all = false }: Shown, nowMs: number): Row[] {
   const selected = name === undefined ? tasks : tasks.filter((task) => isNamed(task, name));

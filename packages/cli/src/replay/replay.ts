@@ -45,7 +45,10 @@ function run(dir: string, options: ReplayOptions): { readonly text: string; read
   return { text: `${lines.join("\n").trimEnd()}\n`, exitStatus: isAsRecorded ? 0 : 1 };
 }
 
-/** Parses `--until`, and finds the last segment from which a replay up to that time can start. */
+/**
+ * Parses `--until`, and finds the segment at which to start the replay. This is the last possible starting segment that does not
+ * begin after that time.
+ */
 function momentOf(text: string, recording: RecordingReader): { readonly ms: number; readonly from: number } {
   const starts = recording.starts.map((segment) => ({ segment, ...beginningOf(recording, segment) }));
   const moment = untilMs(text, starts[0]?.firstMs ?? 0);

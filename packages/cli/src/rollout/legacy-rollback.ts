@@ -32,7 +32,8 @@ async function deployVersion({ kind, id, definition }: FoundApp, to: string | un
   const client = marathonAt(options.marathon);
   const { force } = options;
   const stored = to === undefined ? await optional(client[kind].versions(id)) : undefined;
-  // A deployment that was rolled back leaves a version that is newer than the current one.
+  // Choose the newest version that is older than the current one. The list can also contain newer versions, which are left by
+  // deployments that were rolled back.
   const version = to ?? stored?.versions.toSorted().findLast((one) => one < (definition.version ?? ""));
   if (version === undefined) throw new CommandError(`${id} has no earlier version.`);
   const pod = kind === "pods" ? await optional(client.pods.version(id, version)) : undefined;

@@ -26,7 +26,7 @@ export async function rollBack(name: string, options: Options & { readonly to?: 
   const id = idOf(name);
   const { marathon, to } = options;
   const deployment = await deploymentOf(marathon, id);
-  // An app that is being removed appears only in its deployment.
+  // Prefer the deployment, because an app that is being removed is no longer listed anywhere else.
   const kind = deployment ? (deployment.affectedPods?.includes(id) ? "pods" : "apps") : (await findApp(id, marathon)).kind;
   const client = marathonAt(marathon);
   const planned = await change(id, client.plans.rollBack(kind, id, { version: to })).catch((error: unknown) => {

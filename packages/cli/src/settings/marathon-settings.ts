@@ -5,10 +5,10 @@ import { hasVariable, type Settings } from "./settings.ts";
 import { shellVariables } from "./shell-variables.ts";
 
 /**
- * Reads Marathon's settings in the same way as the launcher in Mesosphere's package. Variables from /etc/default/marathon and
- * from the service's environment override the files in /etc/marathon/conf. /etc/mesos/zk is the fallback for `--master` and
- * `--zk`. Like that launcher, this function converts all settings to environment variables, where an unknown setting does no
- * harm.
+ * Reads Marathon's settings in the same way as the launcher in Mesosphere's package. Variables from /etc/default/marathon and from
+ * the service's environment override the files in /etc/marathon/conf. /etc/mesos/zk is the fallback for `--master` and `--zk`. Like
+ * that launcher, this function converts all settings to environment variables. An unknown setting then does no harm, because an
+ * unknown variable is not an error.
  */
 export function marathonSettings(root: string, processEnv: NodeJS.ProcessEnv): Settings {
   const defaults = join(root, "default/marathon");

@@ -22,9 +22,9 @@ const formerVariables: Readonly<Record<string, string>> = { PORT: "port", WORKDI
 const packagedWorkDir = "/var/lib/mesos";
 
 /**
- * Matches a direct master address (HOST:5050) in /etc/mesos/zk. All machines may share that file, including a master that runs
- * without ZooKeeper. An address with port 2181 does not match, because it is a ZooKeeper address that lacks `zk://`. If it were
- * treated as a direct address, every master would run without ZooKeeper and act as the leader.
+ * Matches a direct master address (HOST:5050) in /etc/mesos/zk. A master that runs without ZooKeeper may find such an address
+ * there, because all machines may have the same file. An address with port 2181 does not match, because it is a ZooKeeper address
+ * that lacks `zk://`. If it were treated as a direct address, every master would run without ZooKeeper and act as the leader.
  */
 const addressOfMaster = /^[^/,]+:(?!2181$)\d+$/;
 

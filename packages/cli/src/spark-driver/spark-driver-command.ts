@@ -23,7 +23,7 @@ export function addSparkDriverCommand(program: Command): void {
 export function printDriverPath(jar: string): void {
   if (!existsSync(jar)) throw new CommandError(missing(jar));
   writeOut(`${jar}\n`);
-  // Omit the example when `$(mesolite spark-driver)` is used at a terminal.
+  // Omit the example if a user at a terminal captures the output, as in `$(mesolite spark-driver)`.
   if (process.stderr.isTTY && !process.stdout.isTTY) return;
   writeErr(`spark-submit --master mesos://127.0.0.1:5050 --driver-class-path ${jar} app.py\n`);
 }

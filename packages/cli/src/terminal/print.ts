@@ -24,7 +24,8 @@ export function writeErr(text: string): void {
 /** Exits quietly when the output pipe is closed, as in `mesolite logs /web | head`. Other output errors are reported. */
 export function exitOnBrokenPipe(): void {
   for (const stream of [process.stdout, process.stderr]) {
-    stream.setMaxListeners(0); // Many logs may wait for the same stream to drain.
+    // Remove the listener limit, because the output of many logs may be waiting for the same stream to drain.
+    stream.setMaxListeners(0);
     stream.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code !== "EPIPE") process.stderr.write(`Cannot write the output: ${error.message}\n`);
       process.exit(error.code === "EPIPE" ? 0 : 1);
@@ -39,7 +40,7 @@ const colour = new RegExp(`${escape}\\[[\\d;]{0,40}m`, "g");
 const control = new RegExp(`(?![\\n\\r\\t]|${escape}\\[[\\d;]{0,40}m)\\p{Cc}`, "gu");
 const openColour = new RegExp(`(${escape}(\\[[\\d;]{0,40})?)?$`);
 
-/** The maximum length of a message. A message may quote a task's entire output. */
+/** The maximum length of a message. The limit is needed because a message may quote a task's entire output. */
 const maxTextLength = 1_000;
 
 /** Converts text to one line without colours or control characters. */

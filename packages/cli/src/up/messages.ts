@@ -53,6 +53,6 @@ export function typed(
   if (event === "npx") return `npx ${program}`; // npx adds the directory to PATH only temporarily, so the user must type `npx` again.
   const directory = dirname(script);
   if ((PATH ?? "").split(delimiter).includes(directory)) return program;
-  // `npm run up` runs in the checkout, and its script path has no directory.
+  // With `npm run up`, the script path has no directory. The working directory is then the checkout, so use `bin/`.
   return directory === "." ? `bin/${program}` : `${relative(process.cwd(), directory) || "."}/${program}`;
 }

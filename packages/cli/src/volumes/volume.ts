@@ -1,7 +1,7 @@
 import type * as api from "@mesolite/api";
 import { cleanText } from "../terminal/print.ts";
 
-/** The fields that a volume has both in the list of volumes and in a plan. */
+/** The fields of a volume that appear both in Marathon's volume list and in the result of a dry run. */
 export type Volume = Pick<api.Volume, "id" | "persistenceId" | "appId" | "containerPath" | "sizeMiB" | "host" | "state">;
 
 export function sizeText({ sizeMiB }: Volume): string {

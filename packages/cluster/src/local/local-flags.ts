@@ -21,7 +21,7 @@ export const localFlags = [ownLocalFlags, masterFlags, agentFlags].reduce<readon
   [],
 ) as readonly (typeof ownLocalFlags | typeof loggingFlags)[number][];
 
-/** The type lists only the flags that `mesos-local` reads itself. It passes the others on to the daemons as text. */
+/** This type lists only the flags that `mesos-local` reads itself. The other flags are passed on to the daemons as text. */
 export type LocalFlags = Flags<typeof localFlags>;
 
 const own: ReadonlySet<string> = new Set(ownLocalFlags.map(({ name }) => name));

@@ -107,8 +107,8 @@ function launchRefusal(
 }
 
 /**
- * Authorizes a call that waits for, kills or removes a container. If the agent knows the container's parent, it uses that parent
- * and ignores the one named in the call.
+ * Authorizes a call that waits for, kills or removes a container. If the agent knows the container, the recorded parent is used,
+ * and the parent in the call is ignored.
  */
 function containerRefusal(
   context: AuthorizationContext,

@@ -6,7 +6,8 @@ import { findExecutor, groupTasks } from "../../state/executor-table.ts";
 import type { TaskRecord, TaskRun } from "../../state/task-run.ts";
 import type { ApiContext } from "../context.ts";
 
-// Determines the user that ACLs are checked against: the user that a task or executor runs as, as specified by its framework.
+// These functions determine the user that ACLs are checked against. It is the user that the task or executor runs as, according to
+// its framework.
 
 type Frameworks = Pick<AgentState, "frameworks" | "completedFrameworks">;
 

@@ -30,11 +30,12 @@ export function onExecutorSubscribed(turn: Turn, event: ExecutorSubscribed): voi
   for (const status of event.unacknowledgedUpdates) onExecutorUpdate(turn, subscribed, status);
   if (executor.hasSubscribed) dropUnknown(turn, subscribed, new Set(event.unacknowledgedTasks));
   if (subscribed.kill) return void sendToExecutor(turn, subscribed, { type: "SHUTDOWN" });
-  if (findExecutor(turn.state, frameworkId, executorId)?.kill) return; // The executor is being shut down because one of its updates had the forbidden state TASK_STAGING.
+  // Stop here if one of the updates had the forbidden state TASK_STAGING, because the executor is then being shut down.
+  if (findExecutor(turn.state, frameworkId, executorId)?.kill) return;
   repeatKills(turn, subscribed);
   // The agent rejects status updates during recovery, so it delivers no tasks until recovery has finished.
   if (turn.state.phase !== "recovering") deliverTasks(turn, subscribed);
-  // Shut down a new executor if all the tasks that it was started for were killed before it subscribed.
+  // Shut down a new executor that has nothing to run because all its tasks were killed before it subscribed.
   if (!executor.hasSubscribed && !runsOf(turn, subscribed).some(isOpen)) shutDownCustom(turn, subscribed, "requested");
 }
 
@@ -103,7 +104,8 @@ export function onExecutorDisconnected(turn: Turn, isLost: (connection: Executor
       if (!executor.connection || !isLost(executor.connection)) continue;
       const disconnected: ExecutorRecord = { ...executor, connection: undefined };
       replaceExecutor(turn.state, disconnected);
-      // Wait for the recovery timeout. The executor keeps trying to reconnect for the same time before it exits.
+      // Give the executor the recovery timeout to reconnect. The executor uses the same timeout: it keeps trying for that long and
+      // then exits.
       awaitExecutor(turn, disconnected, turn.state.config.recoveryTimeoutMs);
       if (executor.connection.kind === "driver") requestReconnect(turn, executor.connection.pid);
     }

@@ -4,9 +4,8 @@ export interface CheckNotes {
   readonly lastLogged?: string;
   readonly failuresInARow: number;
   /**
-   * The timestamp that limits the log rate. Each logged line moves it one minute further into the future, and nothing is logged
-   * while it is more than nine minutes ahead. A flapping check can therefore log a burst of ten lines, and then one line per
-   * minute.
+   * A timestamp that is used for rate limiting. Each logged line adds one minute to it. Nothing is logged while it is more than
+   * nine minutes in the future. A flapping check can therefore log a burst of ten lines, and then one line per minute.
    */
   readonly paidUntilMs: number;
 }

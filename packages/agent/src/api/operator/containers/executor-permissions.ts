@@ -22,7 +22,8 @@ export function executorRefusal(
   const id = payload?.container_id;
   if (!id) return refusal(`${type} is available only to operators`);
   const isLaunch = type.startsWith("LAUNCH_");
-  // Trust the parent that the caller claims only for a new or unknown container.
+  // If the container already exists and is not being launched, check its recorded parents. Otherwise use the parent that the caller
+  // specifies.
   const nearest = isLaunch || !isKnown(context, id.value) ? id.parent?.value : id.value;
   if (!isWithin(context, nearest, executor.containerId))
     return refusal(`container ${id.value} is not nested in the executor's container`);
@@ -34,7 +35,9 @@ export function executorRefusal(
 /** Prevents an executor from launching a container as a different user. */
 function launchRefusal(user: string, own: ContainerSpec | undefined): HttpReply | undefined {
   if (!own) return refusal("the executor has terminated");
-  const { user: ownUser = "root" } = own; // An executor without a configured user runs as the same user as the agent. Treat it like root, because the agent can switch to any user.
+  // An executor without a configured user runs as the agent's user. Treat such an executor like root, because the agent can switch
+  // to any user.
+  const { user: ownUser = "root" } = own;
   return user === "" || ownUser === "root" || user === ownUser
     ? undefined
     : refusal(`the executor runs as ${ownUser} and cannot launch a container as ${user}`);

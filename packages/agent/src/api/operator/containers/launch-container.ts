@@ -41,8 +41,8 @@ interface LaunchTarget extends Pick<ParentContainer, "sandboxDir" | "frameworkId
 }
 
 /**
- * Builds the launch of a container. Its environment has only the command's variables and MESOS_SANDBOX, because the API client
- * can add any other variable that it needs.
+ * Builds the result that launches a container. The container's environment has only the command's variables and MESOS_SANDBOX. The
+ * API client can add any other variable that it needs.
  */
 function launchIn(
   target: LaunchTarget,

@@ -57,7 +57,7 @@ function executorEnvironment({ spec }: ExecutorRecord): Pick<ParentContainer, "c
   return { containerizer: spec?.containerizer ?? "mesos", environment: spec?.environment ?? {} };
 }
 
-/** Recomputes the environment that the task's command was started with, because it is not stored. */
+/** Recomputes the environment that the task's command was started with. The agent does not keep that environment in memory. */
 function taskEnvironment(
   { state }: ApiContext,
   run: TaskRun,
