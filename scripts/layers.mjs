@@ -16,7 +16,7 @@ const layers = [
   ["master", "agent", "marathon"],
   ["runtime", "net", "coordination", "zookeeper", "containers"],
   ["client", "service"],
-  ["master-server", "agent-server", "marathon-server"],
+  ["master-server", "agent-server", "marathon-server", "dns-server", "proxy-server"],
   ["cluster", "sim"],
   ["sdk"],
   ["cli", "ui"],
@@ -34,6 +34,7 @@ const sideways = new Set([
   "allocator>wire",
   "coordination>zookeeper",
   "containers>net",
+  "service>client",
 ]);
 /** The cores and their dependencies, which must not import Node.js modules. */
 const pure = new Set([...layers[0], ...layers[1]]);

@@ -33,4 +33,5 @@ export * from "./pods.ts";
 export * from "./queue.ts";
 export * from "./secrets.ts";
 export * from "./server-info.ts";
+export * from "./services.ts";
 export * from "./tasks.ts";

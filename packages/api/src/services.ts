@@ -1,0 +1,158 @@
+/**
+ * Services: how each app and pod is reached, and which of its instances may receive traffic. Marathon derives them from the
+ * definitions and the instances. DNS servers and proxies follow them through a stream (ADR 25).
+ */
+import { array, boolean, enumOf, type Infer, type Input, integer, literal, number, object, string, union } from "./schema.ts";
+
+/** The DNS domain of services. The app `/shop/db` is `db.shop.mesolite.internal`. */
+export const serviceDomain = "mesolite.internal";
+
+const portIndex = integer("The index in the service's `ports`.");
+const groups = array(string(), "The proxy groups that serve it. A proxy serves the groups in its `--group` flag.");
+
+const virtualIp = object(
+  {
+    name: string("The name in a `VIP_n` label, such as `/shop/db`.").optional(),
+    address: string("The IP address in a `VIP_n` label.").optional(),
+    port: integer("The port that clients connect to."),
+  },
+  "A fixed port on a virtual IP address. It is always reachable at the service's own name, and also at `name` or `address`.",
+);
+
+const servicePort = object(
+  {
+    name: string("The name of the port.").optional(),
+    protocols: array(enumOf(["tcp", "udp"]), "The transport protocols."),
+    vips: array(virtualIp, "One entry for `clusterPort` and for each `VIP_n` label."),
+  },
+  "A port of a service.",
+).named("ServicePort");
+
+const httpOptions = {
+  stripPrefix: string("A prefix that the proxy removes from the path.").optional(),
+  sticky: boolean("Whether a cookie keeps a client on one instance."),
+  redirectToHttps: boolean("Whether plain HTTP requests are redirected to HTTPS."),
+  hsts: boolean("Whether HTTPS responses have a `Strict-Transport-Security` header."),
+};
+
+const route = object(
+  {
+    host: string("A lowercase host name. `*.example.com` matches one more label, and `*` matches every host."),
+    path: string("A path prefix, which matches whole segments. `/` matches every path."),
+    portIndex,
+    groups,
+    ...httpOptions,
+    tls: object(
+      {
+        secret: string("The secret that contains the certificate and its key.").optional(),
+        acme: boolean("Whether Marathon orders the certificate by ACME.").optional(),
+      },
+      "The source of the host's certificate.",
+    ).optional(),
+  },
+  "An HTTP route. The most specific host wins, and then the longest path.",
+).named("ServiceRoute");
+
+const listener = object(
+  {
+    port: integer("The port that the proxies listen on."),
+    mode: enumOf(["http", "tcp"], "Whether the proxy balances requests or connections."),
+    portIndex,
+    groups,
+    ...httpOptions,
+  },
+  "A port of the proxies that belongs to this service alone.",
+).named("ServiceListener");
+
+export const endpointStates = ["starting", "unhealthy", "notReady", "serving", "draining", "unreachable"] as const;
+
+const endpoint = object(
+  {
+    id: string("The task ID, or for a pod the executor ID. It changes when the instance is restarted."),
+    instanceId: string("The ID of the instance."),
+    taskIds: array(string(), "The IDs of a pod's Mesos tasks. Only for pods.").optional(),
+    number: integer("The instance number. Only for `instanceNumbers`.").optional(),
+    state: enumOf(
+      endpointStates,
+      "Only a `serving` instance receives new traffic. `starting`: it is not running, or has not passed its health checks yet. `notReady`: it has not passed its readiness checks. `draining`: it is about to be stopped.",
+    ),
+    weight: number("The relative share of new traffic. It is 1 unless a canary weight applies, and 0 means no traffic."),
+    agentId: string("The ID of the agent."),
+    host: string("The host name of the agent."),
+    ipAddress: string("The IP address of the task, which is the container's address on a container network.").optional(),
+    ports: array(
+      object({
+        hostPort: integer("The port on `host`. Clients use this port if it is present.").optional(),
+        containerPort: integer("The port on `ipAddress`.").optional(),
+      }),
+      "One entry for each of the service's `ports`.",
+    ),
+  },
+  "An instance that has a task on an agent.",
+).named("ServiceEndpoint");
+
+const serviceFields = {
+  id: string("The ID of the app or pod."),
+  dnsName: string("The name of the service, such as `db.shop.mesolite.internal`."),
+  ports: array(servicePort, "The ports, in the order of the definition."),
+  routes: array(route, "The HTTP routes."),
+  listeners: array(listener, "The dedicated ports on the proxies."),
+};
+
+export const serviceDefinitionSchema = object(serviceFields, "How an app or pod is reached.").named("ServiceDefinition");
+
+export const appServiceSchema = object(
+  { ...serviceFields, endpoints: array(endpoint, "The instances.") },
+  "An app or pod as a target of traffic.",
+).named("Service");
+
+/** A line of the watch stream. No event is large: Marathon splits a long list into several `update` events. */
+export const serviceWatchEventSchema = union(
+  [
+    object(
+      {
+        type: literal("subscribed"),
+        watchId: string("Identifies this stream in reports."),
+        frameworkId: string("The framework ID of Marathon.").optional(),
+      },
+      "The first event. The `update` events up to `synced` contain all services, and replace the watcher's previous state.",
+    ),
+    object(
+      {
+        type: literal("update"),
+        revision: integer("Increases with each update of this stream."),
+        services: array(
+          object({
+            id: string("The ID of the service."),
+            definition: serviceDefinitionSchema.describe("Present if the service is new or has changed.").optional(),
+            endpoints: array(endpoint, "New and changed endpoints."),
+            removedEndpoints: array(string(), "The IDs of endpoints that no longer exist."),
+          }),
+          "New and changed services.",
+        ),
+        removedServices: array(string(), "The IDs of services that no longer exist."),
+      },
+      "Changes to services.",
+    ),
+    object({ type: literal("synced") }, "The watcher has received all services."),
+    object({ type: literal("heartbeat") }, "Sent when the stream is otherwise idle."),
+  ],
+  "An event of the service watch stream.",
+).named("ServiceWatchEvent");
+
+export const watchReportSchema = object(
+  {
+    revision: integer("The last update that the watcher has applied."),
+    busyEndpoints: array(string(), "The IDs of `draining` endpoints that still have traffic from this watcher."),
+  },
+  "The progress of a watcher. Marathon stops a draining instance when every watcher has released it.",
+).named("WatchReport");
+
+export type ServiceDefinition = Infer<typeof serviceDefinitionSchema>;
+export type AppService = Infer<typeof appServiceSchema>;
+export type ServicePort = Infer<typeof servicePort>;
+export type ServiceRoute = Infer<typeof route>;
+export type ServiceListener = Infer<typeof listener>;
+export type ServiceEndpoint = Infer<typeof endpoint>;
+export type ServiceWatchEvent = Infer<typeof serviceWatchEventSchema>;
+export type WatchReport = Input<typeof watchReportSchema>;
