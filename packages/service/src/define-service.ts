@@ -68,7 +68,10 @@ export interface UpSettings {
   readonly portHelp: string;
   /** Returns the flags that `up` sets, as environment variables. The user's flags override them. */
   readonly env: (place: UpPlace) => Readonly<Record<string, string>>;
-  /** If set, the first start waits until the master runs, and `preload` loads the server's code in the meantime. */
+  /**
+   * If set, `mesolite up` delays the first start of this service until the master is running. `preload` loads the server's code
+   * during that wait.
+   */
   readonly afterMaster?: { readonly preload: () => Promise<unknown> };
 }
 
@@ -83,7 +86,10 @@ export interface UpPlace {
 
 /** What `mesolite doctor` and `mesolite certs` need to know. */
 export interface SecuritySettings {
-  /** Maps each flag that enables authentication to what an unauthenticated client can do while that flag is off. */
+  /**
+   * The keys are the flags that enable authentication. Each value describes what an unauthenticated client can do while that flag
+   * is off.
+   */
   readonly authenticationFlags: Readonly<Record<string, string>>;
   /** The setting that encrypts the traffic on all of the daemon's ports. */
   readonly tlsSetting: string;

@@ -39,7 +39,7 @@ export function runSeeds(from: number, seeds: number): Batch {
 function runOne(seed: number): Batch {
   try {
     const report = runSeed(seed);
-    // A seed in which nothing happens would prove nothing.
+    // Fail a seed that launched almost no tasks, because such a run tests nothing.
     if (report.tasks > idleTasks) return batchOf(report);
     return { ...mergeBatches([]), seeds: 1, failures: [`seed ${seed}: idle: only ${report.tasks} tasks were launched`] };
   } catch (error) {

@@ -82,7 +82,7 @@ function checkMarathon(world: World, upToDate: ReadonlySet<string>, agentIds: Re
   checkHomes(marathon.state, machines, isGone);
 }
 
-/** Yields the IDs of the live frameworks, as the frameworks themselves know them. */
+/** Yields the IDs of the live frameworks. The IDs are read from the frameworks, not from the master. */
 function* frameworkIds({ frameworks, keeper, leadingMarathon }: World): Iterable<string> {
   for (const { frameworkId } of frameworks) if (frameworkId !== undefined) yield frameworkId;
   if (keeper?.frameworkId !== undefined) yield keeper.frameworkId;

@@ -48,8 +48,8 @@ export class InvariantWatch {
   readonly #registry = new RegistryWrites();
   readonly #overbooked = new OverbookedAgents();
   /**
-   * For each master state, the agents that were exempted from the resource accounting check after the last event, because their
-   * accounting was wrong for a known reason. They stay exempt until their accounting is correct again.
+   * The agents that are exempt from the resource accounting check, keyed by master state. An agent becomes exempt when its
+   * accounting is wrong for a known reason. It stays exempt until its accounting is correct again.
    */
   readonly #exempt = new WeakMap<object, ReadonlySet<string>>();
 

@@ -33,8 +33,8 @@ const faultPhaseMs = 15 * 60_000;
  */
 const settleMs = 4 * 60_000;
 /**
- * The time that the batch frameworks' tasks get to finish after the frameworks stop launching. The sum of this value and
- * `settleMs` must exceed an agent's maximum backoff, the interval between update retries after the fault phase, and Marathon's
+ * How long the tasks of the batch frameworks have to finish after the last launch. The sum of this value and `settleMs` must
+ * exceed each of these: an agent's maximum backoff, the interval between update retries after the fault phase, and Marathon's
  * reconciliation interval.
  */
 const drainMs = 12 * 60_000;

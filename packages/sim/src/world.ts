@@ -153,8 +153,8 @@ export class World {
   }
 
   /**
-   * The time after which a partitioned agent is marked unreachable, either because it missed a new master's reregistration
-   * timeout or because it missed pings.
+   * The time after which a partitioned agent is marked unreachable. This happens when the agent misses pings, or when it does not
+   * reregister with a new master in time.
    */
   get agentTimeoutMs(): number {
     return Math.min(this.#masterFlags.agentReregisterTimeoutMs ?? defaultReregisterTimeoutMs, 90_000);

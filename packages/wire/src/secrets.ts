@@ -1,6 +1,6 @@
 /**
- * A function that transforms one secret. Code that stores, displays or sends a task launch applies such a function to all secrets
- * in the launch, using the helpers in this file.
+ * Helpers that apply a function to every secret in a task launch. Code that stores, displays or sends a launch uses them to
+ * transform the secrets.
  */
 import type {
   CheckInfo,

@@ -34,7 +34,7 @@ export interface GuardedApp {
   readonly within: (realm: Realm) => Pick<HttpApp, "route">;
   /**
    * Handles all remaining paths by looking them up in a routing table. Each entry in the table has its own realm.
-   * @param pages serves the paths that are not in the table, which are public files
+   * @param pages handles the paths that are not in the table. Those paths are public files
    */
   readonly rows: <Found extends Row>(
     find: (path: string) => Found | undefined,

@@ -53,7 +53,7 @@ export class HttpAuthenticator {
     if ("executor" in admission) return { executor: admission.executor };
     if (!("principal" in admission)) return anonymous;
     const { principal, by } = admission;
-    if (by === "token" || this.#guesses.isQuiet) return { principal }; // The common case.
+    if (by === "token" || this.#guesses.isQuiet) return { principal }; // The common case: no check for password guessing is needed.
     const address = clientAddress(request);
     // The lockout also applies to the correct password, because otherwise it would not slow down guessing.
     const pauseMs = this.#guesses.pauseMs(address, principal, this.#nowMs());

@@ -9,7 +9,7 @@ function backendByScheme(address: string): CoordinationBackend | undefined {
   return backends.find(({ scheme }) => address.startsWith(`${scheme}://`));
 }
 
-/** Whether `--master` names a coordination backend, and not a single master. */
+/** Whether `--master` is the URL of a coordination backend rather than the address of a single master. */
 export function isCoordinationUrl(address: string): boolean {
   return backendByScheme(address) !== undefined;
 }

@@ -29,7 +29,7 @@ export interface CoordinationOptions {
 export interface CoordinationPaths {
   /** The parent of the candidates' nodes. "" means the path in the URL itself. */
   readonly group: string;
-  /** The name of a candidate's node, before its sequence number. */
+  /** The prefix of a candidate's node name. The sequence number follows this prefix. */
   readonly label: string;
   /** The root of the leader's state. */
   readonly state: string;

@@ -15,7 +15,7 @@ const forwardedHeaders = [
   "retry-after",
 ] as const;
 
-/** The master does not know the agent that a request names. */
+/** Thrown when a request names an agent that the master does not know. */
 export class UnknownAgentError extends HttpError {
   constructor(agentId: string) {
     // Older clients match on this wording. The header carries the error code when the body is plain text.
@@ -45,7 +45,7 @@ const defaultTimeouts: AgentTimeouts = { headersMs: 10_000, bodyMs: 60_000 };
  * Responses are streamed with backpressure, because a file may be larger than this daemon's memory. A client disconnect cancels
  * the request to the agent.
  * @param addressOf returns the `host:port` of an agent, or undefined for an unknown ID
- * @param own the credentials to send instead of the client's, for a daemon whose users differ from the agents' principals
+ * @param own the credentials to send instead of the client's. Set this if the agents do not know this daemon's users
  */
 export function agentFilesProxy(
   addressOf: (agentId: string) => Promise<string | undefined> | string | undefined,

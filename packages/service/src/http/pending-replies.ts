@@ -25,7 +25,7 @@ export class PendingReplies {
   readonly #errorPage: (message: string) => Omit<CoreReply, "status">;
   readonly #maxPending: number;
   readonly #waiting = new Map<string, Waiting>();
-  /** Why state cannot be saved at the moment. */
+  /** The error message while the disk is full, or undefined while the disk has space. */
   #full: string | undefined;
 
   /** @param errorPage formats an error message as the API's error body */
@@ -39,8 +39,8 @@ export class PendingReplies {
   }
 
   /**
-   * Dispatches an event and waits for the reply with its ID. Returns 503 if too many requests are pending or the core's queue is
-   * full.
+   * Dispatches an event and waits for the reply to `requestId`. Returns 503 if too many requests are pending or the core's queue
+   * is full.
    * @param waitsForDisk whether to keep waiting while the disk is full. This is for scheduler calls, which would be lost if they
    * were rejected. A user can simply retry a rejected request
    */
@@ -64,9 +64,9 @@ export class PendingReplies {
   }
 
   /**
-   * Sets the reason why the disk is full, or `undefined` when the disk has space again. While it is full, pending and new
-   * requests fail with that reason. Events that the core has already received are still applied once there is space, unless the
-   * daemon exits first.
+   * Sets the reason why the disk is full, or `undefined` when the disk has space again. While the disk is full, pending and new
+   * requests fail with that reason, except those with `waitsForDisk`. Events that the core has already received are still applied
+   * once there is space, unless the daemon exits first.
    */
   full(why: string | undefined): void {
     this.#full = why === undefined ? undefined : `No space to save state: ${why}`;

@@ -27,7 +27,7 @@ export class Cleanup {
     try {
       return await open();
     } catch (error) {
-      await this.run().catch(() => {}); // The original error is the one to report.
+      await this.run().catch(() => {}); // Ignore cleanup errors, so that the original error is reported.
       throw error;
     }
   }

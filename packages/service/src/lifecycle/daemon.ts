@@ -14,7 +14,10 @@ export interface Daemon {
 
 export interface Failure {
   readonly message: string;
-  /** The message without the advice to restart the daemon, for a supervisor that does the restart itself. */
+  /**
+   * The error message without the advice to restart the daemon. A supervisor uses this form, because it restarts the daemon
+   * itself.
+   */
   readonly reason: string;
   readonly exitStatus: number;
 }

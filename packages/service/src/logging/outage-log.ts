@@ -1,7 +1,7 @@
 export interface OutageLogOptions {
   /**
-   * How long an outage must last before it is logged. Shorter ones, such as a leader lookup or election, are not logged. Defaults
-   * to 5 s.
+   * How long an outage must last before it is logged. This keeps short outages, such as a leader lookup or an election, out of
+   * the log. Defaults to 5 s.
    */
   readonly initialDelayMs?: number;
   /** The interval between log lines during an outage. Defaults to one minute. */

@@ -74,7 +74,7 @@ export class DiskSpace {
     if (!reserve.isComplete && !this.#isRefilling) {
       this.#isRefilling = true;
       try {
-        // Allocate the reserve only if the disk will still not count as full afterwards.
+        // Allocate the reserve files only if the disk keeps its minimum free space afterwards.
         if (diskShortage(this.#dir, 2 * reserve.fileBytes) === undefined) await reserve.refill();
         this.#refillProblem = undefined;
       } catch (error) {

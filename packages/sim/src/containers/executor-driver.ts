@@ -35,7 +35,7 @@ export function connectDriver(process: ExecutorProcess, ids: ExecutorIds, locati
       if (outbound.name === "mesos.internal.ReconnectExecutorMessage") process.reconnect();
       else forwardToProcess(process, outbound);
     },
-    // Ignore the notification if the link is up: a broken earlier connection can be reported after the agent has already
+    // Ignore the notification if the link is up. The failure of an earlier connection can be reported after the agent has
     // reconnected.
     linkBroken: () => network.isLinked(address, agentPid) || process.abandoned(),
   });

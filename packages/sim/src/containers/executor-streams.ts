@@ -4,7 +4,7 @@ import type { executor } from "@mesolite/wire";
 import type { EventQueue } from "../platform/event-queue.ts";
 import type { ExecutorLink, ExecutorProcess } from "./executor-process.ts";
 
-/** The same access to the machine's agent that the HTTP layer of the real daemon has. */
+/** The interface to the machine's agent. It matches what the HTTP layer of the real daemon can access. */
 export interface AgentEndpoint {
   /** Changes when the process restarts; undefined while it is down. */
   incarnation(): number | undefined;

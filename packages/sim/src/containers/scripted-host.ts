@@ -18,8 +18,8 @@ interface Container {
   program: Program | undefined;
   isResized: boolean;
   /**
-   * The signal that was sent to kill this container. It is set only for a container without a command, which exits once all its
-   * nested containers have exited.
+   * The signal that was sent to kill this container. It is set only for a container without a command. Such a container exits
+   * once all its nested containers have exited.
    */
   killedBy: number | undefined;
 }
@@ -170,7 +170,7 @@ export class ScriptedHost {
     this.containers.clear();
   }
 
-  /** Returns the state of the containers that a restarted agent has checkpointed, and kills all other containers. */
+  /** Called when an agent restarts. Returns the state of each checkpointed container in `specs`, and kills all other containers. */
   recover(specs: readonly ContainerSpec[]): { containerId: string; state: RecoveredContainer }[] {
     const wanted = new Set(specs.map((spec) => spec.containerId));
     for (const [id, container] of this.containers) if (!wanted.has(id)) this.#stop(container);

@@ -128,7 +128,7 @@ export class Contender {
     this.#life?.program.resume();
   }
 
-  /** Gives up leadership, because the daemon may no longer act as the leader or its store rejects writes. */
+  /** Gives up leadership. Called when the daemon is no longer allowed to act as the leader, or when its store rejects writes. */
   broken(): void {
     this.#candidacy?.end();
   }

@@ -4,7 +4,7 @@ import type { SimEnsemble } from "./sim-ensemble.ts";
 
 type FakeNode = NonNullable<ReturnType<SimEnsemble["tree"]["get"]>>;
 
-/** Returns the path of a group's leader node, regardless of what the node's owner believes. */
+/** Returns the path of a group's leader node according to the ensemble. The node's owner may not know that it is the leader. */
 export function leadingNodeOf({ tree }: Pick<SimEnsemble, "tree">, group: string): string | undefined {
   const node = tree.get(group);
   const known = node && leaders.get(node);

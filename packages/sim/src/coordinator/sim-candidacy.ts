@@ -13,8 +13,8 @@ export interface CandidacyParts {
 
 /**
  * One attempt to become leader, following the rules of the real implementation. The candidate creates an ephemeral sequential
- * node in the group. The candidate with the lowest sequence number leads, as long as its session is certain to be alive. After it
- * steps down, this attempt cannot lead again.
+ * node in the group. The candidate with the lowest sequence number leads, as long as its session is certain to be alive. After
+ * the candidate steps down, it needs a new attempt to lead again.
  */
 export class SimCandidacy {
   readonly #parts: CandidacyParts;

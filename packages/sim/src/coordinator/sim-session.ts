@@ -65,9 +65,10 @@ interface Connection {
 const retryMs = 500;
 
 /**
- * The successive ZooKeeper sessions of one process. Requests are executed in order, and their responses arrive in order. If the
- * connection breaks, the outcome of pending requests is unknown. The lease (the time for which the session is certain to be
- * alive) is computed with the real client's {@link Heartbeat} and the process's own clock.
+ * Simulates the ZooKeeper session of one process, and starts a new session when the current one expires. Requests are executed in
+ * order, and their responses arrive in order. If the connection breaks, the outcome of pending requests is unknown. The lease
+ * (the time for which the session is certain to be alive) is computed with the real client's {@link Heartbeat} and the process's
+ * own clock.
  */
 export class SimSession {
   readonly #parts: SimSessionParts;

@@ -11,8 +11,8 @@ export interface Machine {
   /** The state and event pairs that are unreachable in the simulation. */
   readonly never: readonly Rule[];
   /**
-   * Rules for the state and event pairs that occur at most once in hundreds of seeds, because they require two events within
-   * milliseconds of each other.
+   * Rules for rare state and event pairs. These pairs require two events within milliseconds of each other, so they occur at most
+   * once in hundreds of seeds.
    */
   readonly seldom?: readonly Rule[];
 }

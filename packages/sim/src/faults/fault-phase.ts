@@ -76,7 +76,8 @@ function passTime(world: World, draw: Random): AgentNode {
 const pollIntervalMs = 20;
 
 /**
- * Runs the simulation until one of the situations in the mix's `moments` occurs, but no longer than the usual gap between faults.
+ * Picks one of the situations in the mix's `moments`, and runs the simulation until that situation occurs. The wait is limited to
+ * the usual gap between faults.
  * @returns the affected agent. If the situation did not occur, returns a random agent, or undefined if the mix has `isStrict` set
  */
 function waitForMoment(world: World, draw: Random, { moments: wanted, isStrict }: Mix): AgentNode | undefined {

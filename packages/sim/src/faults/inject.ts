@@ -226,7 +226,7 @@ function lateAttempt(world: World, draw: Random, agent: AgentNode): void {
   world.queue.after(60 + draw.int(5_000), () => agent.lateAttempt());
 }
 
-/** Returns the daemons that use a local disk. Elected daemons keep their state in the ensemble. */
+/** Returns the daemons that use a local disk. Daemons that take part in an election keep their state in the ensemble instead. */
 function withDisk({ daemons, contenders }: World): World["daemons"] {
   const elected = new Set<unknown>(contenders);
   return daemons.filter((daemon) => !elected.has(daemon));

@@ -4,8 +4,8 @@ import { Violation } from "../violation.ts";
 export type Contents = ReadonlyMap<string, string>;
 
 /**
- * Checks that acknowledged writes survive any crash of a daemon. It tracks two things: the contents of the daemon's store when
- * the daemon last responded to a request, and the keys that pending requests may have changed since then.
+ * Checks that acknowledged writes survive any crash of a daemon. This class records the contents of the daemon's store each time
+ * the daemon responds to a request. It also tracks the keys that pending requests may have changed since then.
  */
 export class AcknowledgedWrites {
   readonly #who: string;
@@ -38,7 +38,7 @@ export class AcknowledgedWrites {
     else this.#unanswered.delete(key);
   }
 
-  /** Marks the keys of objects that were just removed as uncertain, because their deletion may or may not have been persisted. */
+  /** Marks keys as uncertain after their objects were removed, because the deletion may not have been persisted. */
   markUncertain(isGone: (key: string) => boolean): void {
     const gone = [...this.#known.keys()].filter(isGone);
     if (gone.length === 0) return;

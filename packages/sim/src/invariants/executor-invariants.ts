@@ -37,7 +37,7 @@ export function checkExecutors(name: string, { frameworks }: AgentView): void {
   }
 }
 
-/** Checks that an executor that requests its own grace period does not get the agent's longer default. */
+/** Checks that an executor's grace period is no longer than the one it requested, even if the agent's default is longer. */
 function checkGrace(name: string, { kill, info, executorId }: ExecutorRecord): void {
   const own = info.shutdown_grace_period;
   if (kill && own && kill.deadlineMs - kill.startedAtMs > own.nanoseconds / 1e6)

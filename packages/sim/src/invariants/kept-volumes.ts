@@ -82,9 +82,9 @@ export function checkReservations({ agents }: Pick<MasterState, "agents">): void
 }
 
 /**
- * Returns whether an agent's tasks use resources with reservations that do not match the agent's own reservations. This happens
- * if the agent missed a reserve or unreserve operation and then reregistered with a newly elected master. The accounting is
- * correct again once the tasks terminate.
+ * Returns whether the reservations that an agent's tasks use differ from the reservations that the agent has. This happens if the
+ * agent missed a reserve or unreserve operation and then reregistered with a newly elected master. The accounting is correct
+ * again once the tasks terminate.
  */
 export function isHeldAgain({
   total,

@@ -34,7 +34,8 @@ export function isOver(task: TaskHistory): boolean {
 export interface FrameworkView {
   readonly name: string;
   /**
-   * The framework's current ID. Tasks that were launched under a previous ID terminated when that earlier framework was removed.
+   * The framework's current ID. A task with a different framework ID belongs to an earlier framework, and terminated when that
+   * framework was removed.
    */
   readonly frameworkId: string | undefined;
   readonly tasks: ReadonlyMap<string, TaskHistory>;
@@ -42,14 +43,14 @@ export interface FrameworkView {
 }
 
 /**
- * At quiescence, a framework that wants offers must get one within this time. The value is several times longer than the period
- * for which the framework refuses resources that it has declined.
+ * At quiescence, a framework that wants offers must get one within this time. The value is several times the `refuse_seconds` of
+ * the framework's decline filters.
  */
 const maxOfferWaitMs = 60_000;
 
 /**
- * Checks at quiescence that a framework that wants offers gets them, and that it receives a terminal update for each of its
- * tasks.
+ * Checks two things at quiescence: the framework gets offers if it wants them, and it has received a terminal update for each
+ * task.
  * @param agentIds the IDs of the live agents. An agent returns under a new ID if its disk lost the record of its first
  * registration. The old ID and its tasks then stay unreachable forever.
  * @param isRemoved whether any master has removed the framework. Such a framework may miss terminal updates, as follows. It

@@ -13,10 +13,11 @@ export function isLive({ task, condition }: Instance): boolean {
 
 /**
  * Checks that a launch never gives an app more instances than its upgrade strategy allows. After a launch, the number of live
- * instances that are not being killed must not exceed the target count plus the surplus that `maximumOverCapacity` allows. One
- * more instance is allowed if that maximum equals the minimum number of healthy instances. During a deployment, the limit of the
- * previous definition is also accepted, because instances that were queued for that definition may still launch. Unreachable
- * instances do not count: their replacements may run alongside them, and any excess is killed when they return.
+ * instances that are not being killed must not exceed the target count plus the surplus that `maximumOverCapacity` allows. If
+ * this limit equals the minimum number of healthy instances, one more instance is allowed so that the update can make progress.
+ * Resident apps do not get this extra instance. During a deployment, the limit of the previous definition is also accepted,
+ * because instances that were queued for that definition may still launch. Unreachable instances do not count: their replacements
+ * may run alongside them, and any excess is killed when they return.
  * @param known the IDs of the tasks that existed before the current event
  */
 export function checkOverCapacity({ root, instances, deployments }: CapacityView, known: ReadonlySet<string>): void {
@@ -39,7 +40,7 @@ export function checkOverCapacity({ root, instances, deployments }: CapacityView
 function maxInstancesOf(app: App | null | undefined): number {
   if (!app) return 0;
   const { instances, upgradeStrategy, instanceNumbers } = app;
-  if (app.onEveryAgent) return Infinity; // See `checkOnePerAgent`.
+  if (app.onEveryAgent) return Infinity; // `checkOnePerAgent` checks the limit for these apps.
   if (instanceNumbers) return instances;
   const maxConcurrent = Math.floor(instances * (1 + upgradeStrategy.maximumOverCapacity));
   const healthy = Math.ceil(instances * upgradeStrategy.minimumHealthCapacity);

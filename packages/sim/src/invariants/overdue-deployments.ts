@@ -18,8 +18,8 @@ const graceMoments = 50;
  */
 export class OverdueDeployments {
   /**
-   * For each overdue deployment, the time at which it was first observed to be overdue in this Marathon, and the number of
-   * distinct times at which it has been observed since then.
+   * Tracks each overdue deployment. `sinceMs` is when the deployment was first observed to be overdue in this Marathon. `moments`
+   * counts the distinct times at which it has been observed since then.
    */
   readonly #seen = new Map<string, { readonly sinceMs: number; lastMs: number; moments: number }>();
 

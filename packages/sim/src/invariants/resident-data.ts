@@ -20,16 +20,19 @@ interface KeptBy {
   readonly resources: AgentState["kept"]["resources"];
 }
 
-/** The volumes of Marathon's apps. No volume may be destroyed unless a client has deleted it, deleted its app, or wiped its instance. */
+/**
+ * Tracks the volumes of Marathon's apps. A volume may be destroyed only after a client has deleted the volume, deleted its app,
+ * or wiped its instance.
+ */
 export class ResidentData {
   /** The volume directory of each instance. */
   readonly #homes = new Map<string, string>();
-  /** The persistence IDs of the volumes that a client's request has allowed to be destroyed. */
+  /** The persistence IDs of the volumes that may be destroyed because a client requested it. */
   readonly #deleted = new Set<string>();
 
   /**
    * Records which volumes may be destroyed as a result of a DELETE request. The request covers only the volumes that exist when
-   * it arrives, not those of a later app with the same ID.
+   * it arrives. It does not cover the volumes of a later app with the same ID.
    */
   beforeStep(view: ResidentView, event: MarathonEvent): void {
     if (event.kind !== "apiRequest" || event.method !== "DELETE") return;

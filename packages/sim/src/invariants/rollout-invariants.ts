@@ -66,8 +66,8 @@ export class AutomaticRollbacks {
       const hasChecks = (versions.get(appId)?.get(runSpecVersion)?.healthChecks.length ?? 0) > 0;
       if (condition === "Running" && (healthy ?? !hasChecks)) this.#healthy.add(`${appId} ${configVersion}`);
     }
-    // Detect changes that Marathon itself started. A simulated client's change is small, so Marathon applies it in the same event
-    // as the request. Any change that is applied in a `changeContinued` timer event must therefore come from Marathon.
+    // Detect changes that Marathon itself started. A change from a simulated client is small, so Marathon applies it while
+    // handling the request. If a change is applied in a `changeContinued` timer event, Marathon must therefore have started it.
     const isAutomatic = event.kind === "timer" && event.timer.kind === "changeContinued";
     for (const { plan } of isAutomatic ? deployments.values() : []) {
       if (!plan.isReturn || this.#deploymentIds.has(plan.id)) continue;

@@ -12,7 +12,10 @@ const executorMemMiB = 32;
 /** The part of the master's state that the check reads. */
 export type ResourcesView = Pick<MasterState, "agents" | "offers" | "tasks" | "tasksByAgent" | "executors">;
 
-/** An agent's free resources according to the allocator: scalars in thousandths, and the non-scalar resources. */
+/**
+ * An agent's free resources according to the allocator. `scalars` are in thousandths, and `others` holds the non-scalar
+ * resources.
+ */
 export interface Free {
   readonly scalars: ReadonlyMap<string, number>;
   readonly others: readonly Resource[];
@@ -192,8 +195,8 @@ const goneStates: ReadonlySet<TaskState> = new Set<TaskState>([
 
 /**
  * Returns whether a status guarantees that the task is no longer running. TASK_LOST does not always guarantee that, because
- * frameworks that are not partition-aware also receive it for an unreachable agent or an unknown task. An operator's claim that
- * an agent is gone gives no guarantee either.
+ * frameworks that are not partition-aware also receive it for an unreachable agent or an unknown task. A task may also keep
+ * running after an operator has marked its agent as gone.
  */
 function guaranteesTermination({ state, reason, source }: TaskStatus): boolean {
   if (state === "TASK_GONE_BY_OPERATOR" && source === "SOURCE_MASTER") return false; // The agent may not know yet that it was marked as gone.
@@ -214,7 +217,7 @@ export class UpdateHistory {
   readonly #shutDown = new Set<string>();
   readonly #reusable = new Set<string>();
 
-  /** Records that the framework may launch tasks with these IDs again, so updates with one ID may belong to different tasks. */
+  /** Records that the framework may reuse these task IDs. Updates with the same task ID may then belong to different tasks. */
   mayBeReused(taskIds: Iterable<string>): void {
     for (const id of taskIds) this.#reusable.add(id);
   }
@@ -230,7 +233,7 @@ export class UpdateHistory {
     if (addOnce(this.#sent, status) && goneStates.has(status.state)) this.#endsByUuid.set(textOf(status.uuid), status.state);
   }
 
-  /** Returns the state of the update with this UUID if it is terminal, and undefined otherwise. */
+  /** Returns the task state of the update with this UUID, or undefined if that state is not terminal. */
   endOf(uuid: Uint8Array): TaskState | undefined {
     return this.#endsByUuid.get(textOf(uuid));
   }

@@ -253,8 +253,8 @@ export class AgentNode {
       case "destroyContainer":
         return host.destroy(effect.containerId);
       case "recoverContainers": {
-        // Inspect the containers now, and watch them from now on. If a container exits before recovery completes, its exit is
-        // reported like any other.
+        // Inspect the containers now, and watch them from now on. If a container exits before recovery completes, the agent gets
+        // the usual exit event.
         const containers = host.recover(effect.containers);
         const recoveryMs = 1 + this.#extraMs("slowRecovery");
         process.deliverAfter(recoveryMs, { kind: "containersRecovered", containers });

@@ -78,7 +78,7 @@ interface Subscription {
  * API, the scheduler stream with its retries, and the probes.
  */
 export class MarathonNode implements SchedulerClient {
-  /** With an election group, each incarnation of this process is one term of leadership. */
+  /** If there is an election group, this simulated process starts again for each term of leadership. */
   readonly process: SimulatedProcess<MarathonEvent, MarathonEffect>;
   readonly contender: Contender | undefined;
   readonly #parts: MarathonNodeParts;
@@ -152,7 +152,8 @@ export class MarathonNode implements SchedulerClient {
     { method, path, body, query = {} }: MarathonRequest,
     onResponse: (status: number | undefined) => void = () => {},
   ): void {
-    if (this.contender?.isStopped) return onResponse(undefined); // The client would time out.
+    // A paused Marathon does not respond, so the client would time out.
+    if (this.contender?.isStopped) return onResponse(undefined);
     const { marathon } = this;
     if (!marathon || !this.#isStarted) return onResponse(undefined);
     const requestId = this.#parts.random.uuid();
@@ -337,8 +338,8 @@ export class MarathonNode implements SchedulerClient {
   #subscribe(): void {
     if (!this.#subscription) return;
     const { frameworkInfo, suppressedRoles } = this.#subscription;
-    // If `frameworkInfo` has no ID, reuse the last known framework ID, as the real client does. Marathon's `subscribe` effect
-    // with the assigned ID may still be waiting for a disk write.
+    // If `frameworkInfo` has no ID, reuse the last known framework ID, as the real client does. Marathon emits a new `subscribe`
+    // effect once it has an ID, but that effect may still be waiting for a disk write.
     this.#parts.streams.subscribe(this, { ...frameworkInfo, id: frameworkInfo.id ?? this.#frameworkId }, suppressedRoles);
   }
 

@@ -54,7 +54,7 @@ interface Subscriber {
 export class MasterNode {
   readonly address: string;
   readonly pid: string;
-  /** With an election group, each incarnation of this process is one term of leadership. */
+  /** If there is an election group, this simulated process starts again for each term of leadership. */
   readonly process: SimulatedProcess<MasterEvent, MasterEffect>;
   readonly streams: SchedulerStreams;
   readonly contender: Contender | undefined;

@@ -1,6 +1,9 @@
 import type { EventQueue } from "./event-queue.ts";
 
-/** The state of connections when a partition heals: TCP either retransmits the pending data or has timed out. */
+/**
+ * What happens to connections when a partition heals. With "resumes", TCP retransmits the pending data. With "breaks", the
+ * connections have timed out.
+ */
 export type Healing = "resumes" | "breaks";
 
 /**

@@ -21,7 +21,7 @@ export interface SchedulerService {
   clientEnded(client: SchedulerClient): void;
 }
 
-/** The same access to the master that the HTTP layer of the real daemon has. */
+/** The interface to the master. It matches what the HTTP layer of the real daemon can access. */
 export interface MasterEndpoint {
   incarnation(): number | undefined;
   deliver(event: MasterEvent): void;
@@ -223,8 +223,8 @@ export class SchedulerStreams implements SchedulerService {
     const { client, clientIncarnation } = stream;
     this.#links.silence(client);
     this.#queue.after(heartbeatTimeoutMs, () => {
-      // Do nothing if this stream has already closed. Even if the link is silent again, this timeout must not affect the client's
-      // new stream.
+      // Do nothing if this stream has already closed. The client may have a new stream by now, and this timeout must not affect
+      // it, even if the link is silent again.
       if (!this.#streams.has(stream.id) || stream.isAbandoned) return;
       if (!this.#links.isSilent(client) || client.incarnation() !== clientIncarnation) return;
       this.#abandon(client);
@@ -252,7 +252,7 @@ export class SchedulerStreams implements SchedulerService {
     this.#end(stream.id);
   }
 
-  /** Closes the client's streams. The master is notified only once the link carries traffic. */
+  /** Closes the client's streams. If the link is dropping traffic, the master is not notified until the link heals. */
   #abandon(client: SchedulerClient): void {
     for (const stream of this.#streams.values()) {
       if (stream.client !== client) continue;

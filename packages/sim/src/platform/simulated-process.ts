@@ -89,7 +89,7 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
   #hasBooted = false;
   #clock: ProcessClock;
   #timers = new TimerHeap<Event>();
-  /** A copy of the pending timers that can be iterated. */
+  /** An iterable copy of the pending timers. */
   #armed = new Map<string, { readonly atMs: number; readonly event: Event }>();
   #inbox: Event[] = [];
   #isBusy = false;

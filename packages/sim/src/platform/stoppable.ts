@@ -1,6 +1,6 @@
 /**
- * Models the OS scheduling of a process: an action runs now, is deferred while the process is stopped, or is dropped after it has
- * exited.
+ * Models how the OS schedules a process. An action normally runs immediately. It is deferred while the process is stopped, and
+ * dropped after the process has exited.
  */
 export class Stoppable {
   #held: (() => void)[] | undefined;

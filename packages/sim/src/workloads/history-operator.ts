@@ -70,8 +70,8 @@ export function drawHistoryRequest(
 }
 
 /**
- * Returns the definitions, with some apps made to depend on the app before them in the list. Such apps share a deployment with
- * several steps.
+ * Returns the definitions with random dependencies added: some apps depend on the previous entry in the list. Dependent apps are
+ * deployed in one deployment with several steps.
  */
 function chained(random: Random, definitions: ReadonlyMap<string, unknown>): readonly unknown[] {
   const ids = [...definitions.keys()];

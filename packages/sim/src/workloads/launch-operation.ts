@@ -2,7 +2,7 @@ import type { Random } from "@mesolite/base";
 import { encodeUtf8, type ExecutorInfo, type Offer_Operation, type Resource, type TaskInfo } from "@mesolite/wire";
 import { executorCommand } from "../containers/executor-container.ts";
 
-/** The executor of a launch: the agent itself, a custom executor (v1 API or driver), or the default executor. */
+/** The ways to run a task: by the agent itself, by a custom executor (v1 API or driver), or by the default executor. */
 export const launchKinds = ["commands", "stream", "driver", "streamGroup", "defaultGroup"] as const;
 export type LaunchKind = (typeof launchKinds)[number];
 
@@ -37,7 +37,7 @@ function withData({ command, ...task }: TaskInfo): TaskInfo {
 /** Returns the same ExecutorInfo for the same ID, as the master requires while the executor is running. */
 function ownExecutor(connection: "stream" | "driver", role: string): ExecutorInfo {
   const command = { value: `${executorCommand} ${connection}` };
-  // One executor requests a shorter grace period than the agent's default.
+  // The "stream" executor requests a shorter grace period than the agent's default.
   const grace = connection === "stream" ? { shutdown_grace_period: { nanoseconds: 2e9 } } : {};
   return { type: "CUSTOM", executor_id: { value: `by-${connection}` }, command, resources: resources(role), ...grace };
 }

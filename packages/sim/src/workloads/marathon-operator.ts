@@ -29,7 +29,10 @@ interface AppScript {
   pod?: PodScript | undefined;
 }
 
-/** The settings for rollbacks, group updates that drop apps, and backups. Only some simulated clusters have these operations. */
+/**
+ * The settings for three operations: rollbacks, backups, and group updates that drop apps. Only some simulated clusters have
+ * these operations.
+ */
 interface HistoryScript {
   readonly random: Random;
   readonly backups: MarathonBackups | undefined;
@@ -363,7 +366,7 @@ export class MarathonOperator {
       }),
     };
     this.#write("create", app.id, { method: "POST", path: "/v2/apps", body }, (status) => {
-      // Marathon may have stored the app even if it crashed during the request.
+      // Marathon may have stored the app even if Marathon crashed before it responded.
       if (status === undefined || status < 300) this.#remember({ ...app, definition: body });
     });
   }

@@ -30,8 +30,8 @@ export class MasterOperator {
   readonly #isStrict: boolean;
 
   /**
-   * @param roles the roles of the batch frameworks. In a random 40 % of the runs, the operator never sets quota limits for these
-   * roles
+   * @param roles the roles of the batch frameworks. In 40 % of the runs, chosen at random, the operator never sets quota limits
+   * for these roles
    */
   constructor(leader: () => MasterNode, random: Random, roles: readonly string[]) {
     this.#leader = leader;
@@ -79,9 +79,9 @@ export class MasterOperator {
   }
 
   /**
-   * Called after every master event. Stops expecting an agent to be stored as deactivated once the agent has left the registry.
-   * An agent leaves the registry when a new agent replaces it at its address, or when it is pruned from the unreachable list.
-   * `RegistryWrites` checks that such removals are allowed.
+   * Called after every master event. Once an agent has left the registry, the store no longer has to contain its deactivation
+   * mark. An agent leaves the registry when a new agent replaces it at its address, or when it is pruned from the unreachable
+   * list. `RegistryWrites` checks that such removals are allowed.
    */
   stepped({ agents, recoveredAgents, unreachableAgents }: MasterState): void {
     const isThere = (id: string): boolean => agents.has(id) || recoveredAgents.has(id) || unreachableAgents.has(id);
@@ -121,7 +121,7 @@ export class MasterOperator {
     this.#request("reactivate", `${markPrefix}${id}`, call);
   }
 
-  /** Tears down a framework, but only one that is scripted to handle it; see `FrameworkBehavior`. */
+  /** Tears down a framework, unless its script does not expect a teardown; see `FrameworkBehavior`. */
   #tearDown(role: string): void {
     const framework = [...(this.#leader().master?.state.frameworks.values() ?? [])].find(({ info }) => info.name === role);
     if (!framework || (framework.info.failover_timeout ?? 0) >= 3600) return;

@@ -27,13 +27,13 @@ export interface FrameworkBehavior {
   readonly life: "stays" | "leaves" | "tearsDown";
   /** The launch kinds to choose from for each launch. */
   readonly launches: readonly LaunchKind[];
-  /** Whether idle executors keep running at the end. Otherwise the scheduler shuts them down. */
+  /** Whether idle executors keep running at the end of the simulation. If false, the scheduler shuts them down. */
   readonly keepsExecutors: boolean;
 }
 
 /**
- * The failover timeout of the frameworks that disconnect or are torn down. It does not apply after a master failover if the new
- * master knows the framework only from its agents' reports: the timeout is then ten minutes.
+ * The failover timeout for frameworks that are scripted to disconnect or to be torn down. After a master failover, the new master
+ * may know a framework only from the reports of agents. In that case the timeout is ten minutes instead.
  */
 const shortFailoverS = 30;
 
@@ -168,7 +168,8 @@ export class ScriptedFramework implements SchedulerClient {
       user: this.name.endsWith("1") ? guest : "root",
       name: this.name,
       failover_timeout: this.#behavior.life === "stays" ? 3600 : shortFailoverS,
-      checkpoint: !this.name.endsWith("2"), // Only the third framework, which about half of the clusters have, runs without checkpointing.
+      // Only the third framework runs without checkpointing. About half of the clusters have one.
+      checkpoint: !this.name.endsWith("2"),
       roles: [this.name],
       capabilities: [
         { type: "MULTI_ROLE" },

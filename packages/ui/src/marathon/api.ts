@@ -8,13 +8,13 @@ import type { Draft } from "./form-fields.ts";
 import { isLive } from "./live.ts";
 import { podAsApp } from "./pods.ts";
 
-/** In the result of the `queue` query, `app` is also set for a pod. */
+/** An entry in the launch queue. The `queue` query sets `app` for pods as well as for apps. */
 export interface QueueItem extends Pick<api.QueueItem, "count" | "since" | "delay" | "processedOffersSummary"> {
   readonly app?: Pick<api.App, "id"> | undefined;
   readonly pod?: Pick<api.PodDefinition, "id"> | undefined;
 }
 
-/** The routes for apps always embed the task counts and the deployments. */
+/** An app as the API returns it. The app endpoints always embed the task counts and the deployments. */
 type AppWithCounts = api.App &
   Required<Pick<api.App, "tasksStaged" | "tasksRunning" | "tasksHealthy" | "tasksUnhealthy" | "deployments">>;
 
@@ -50,7 +50,7 @@ function nextDelayEndMs(items: readonly QueueItem[] = []): number | false {
   return left.length === 0 ? false : Math.max(1, Math.min(...left)) * 1000;
 }
 
-/** All running instances. The search by host needs them, because the app list has no hosts. */
+/** Fetches all running instances. Searching by host needs them, because the app list contains no host names. */
 export const tasks = queryOptions({
   queryKey: ["tasks"],
   queryFn: ({ signal }) => marathon.tasks.list({ signal }),

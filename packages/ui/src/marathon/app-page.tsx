@@ -55,7 +55,8 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
   const [dialog, setDialog] = useState<AppDialog | null>(null);
   const navigate = route.useNavigate();
   const isDeploying = app !== undefined && app.deployments.length > 0;
-  // On a narrow screen, Promote and Roll back replace Scale and Edit, which are also in the menu.
+  // During a deployment, a narrow screen shows the Promote and Roll back buttons instead of Scale and Edit. Scale and Edit remain
+  // available in the menu.
   const secondary = isDeploying ? "opt" : "";
   const state = app && appState(app, queued, atMs);
   return (

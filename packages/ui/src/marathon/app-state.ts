@@ -11,7 +11,7 @@ export const toneOfState: Readonly<Record<AppState, Tone>> = {
   running: "ok",
   deploying: "busy",
   waiting: "wait",
-  delayed: "bad", // Its tasks keep exiting too early.
+  delayed: "bad", // The app's tasks keep exiting too early, so its launches are backed off.
   unhealthy: "bad",
   unreachable: "bad",
   suspended: "idle",
@@ -31,8 +31,8 @@ export function appState(app: App, queued: QueueItem | undefined, nowMs: number)
   if (app.deployments.length > 0) return "deploying";
   if (app.instances === 0 && app.tasksRunning + app.tasksStaged === 0) return app.onEveryAgent ? "waiting" : "suspended";
   if (missing(app) === 0 || queued) return "running";
-  // Instances are missing, but none is queued for launch. They are either on unreachable agents, where they may still run, or in
-  // the process of stopping.
+  // Instances are missing, but none is queued for launch. The missing instances are either stopping or on unreachable agents,
+  // where they may still be running.
   return countUnreachable(app) > 0 ? "unreachable" : "deploying";
 }
 

@@ -50,7 +50,10 @@ function useRows(): readonly AppRow[] {
   return useMemo(() => appRows(data ?? [], queued ?? [], dataUpdatedAt), [data, queued, dataUpdatedAt]);
 }
 
-/** The task list can hold 100,000 instances, so their hosts are only fetched when the user searches. */
+/**
+ * Filters the rows by the search text. The hosts of instances are fetched only while the user searches, because the task list can
+ * have 100,000 entries.
+ */
 function useSearched(rows: readonly AppRow[], typed: string): readonly AppRow[] {
   const text = useDeferredValue(typed);
   const { data } = useQuery({ ...tasks, enabled: text !== "" });

@@ -111,7 +111,10 @@ export async function previousInstanceCount(app: App): Promise<number> {
 /** Resets the launch backoff of an app whose tasks exited, so that it launches immediately. */
 export const resetDelay = (id: string): Promise<unknown> => marathon.queue.resetDelay(id);
 
-/** Resolves a change's path, which is relative to `/v2/`. Job paths begin with `../v1/`, and the client rejects `..` segments. */
+/**
+ * Converts a path that is relative to `/v2/` to an absolute path. This is needed because job paths begin with `../v1/`, and the
+ * API client rejects `..` segments.
+ */
 export function absolutePath(path: string): string {
   return path.startsWith("../") ? path.slice("..".length) : `/v2/${path}`;
 }

@@ -8,7 +8,7 @@ interface Action {
   readonly app: string;
 }
 
-/** A deployment in which pods are listed among the apps. */
+/** A deployment as the UI uses it. Unlike in the API, pods and apps are listed together. */
 export interface Deployment extends Omit<api.Deployment, "affectedPods" | "steps" | "currentActions"> {
   readonly steps: readonly { readonly actions: readonly Action[] }[];
   readonly currentActions: readonly Action[];
@@ -16,7 +16,7 @@ export interface Deployment extends Omit<api.Deployment, "affectedPods" | "steps
 
 const pollMs = 5000;
 
-/** Fetches the deployments and lists their pods among the apps. */
+/** Fetches the deployments and converts them, so that pods and apps are listed together. */
 export async function fetchDeployments(signal: AbortSignal): Promise<Deployment[]> {
   const found = await marathon.deployments.list({ embed: ["waitsFor"], signal });
   const named = ({ action, app, pod }: api.DeploymentAction): Action => ({ action, app: app ?? pod ?? "" });

@@ -46,8 +46,8 @@ export function mainCauses({ causes, agents }: Explanation): readonly Cause[] {
 }
 
 /**
- * Lists the agents whose offers did not fit, followed by the agents that the master did not offer. Agents that were not offered
- * because Marathon had declined them are omitted.
+ * Lists the agents whose offers did not fit, followed by the agents that the master did not offer. An agent is omitted if the
+ * master did not offer it because Marathon had declined it earlier.
  */
 export function obstacles({ agents, master, waitsForOffers }: Explanation): Obstacle[] {
   const misfits = agents.map(({ agentId, host, mismatches, changes }) => ({

@@ -88,7 +88,7 @@ function containerText({ exec, image, resources, endpoints = [], healthCheck }: 
   return lines.filter(Boolean).join("\n");
 }
 
-/** Ports that are assigned dynamically are shown with the instances instead. */
+/** Formats an app's ports. Dynamically assigned port numbers are omitted, because the instance list shows them. */
 function portsText({ container, portDefinitions = [], requirePorts }: Definition): string {
   const mapped = (container?.portMappings ?? []).map(({ name, containerPort }) =>
     name ? `${name} → ${containerPort}` : `${containerPort}`,

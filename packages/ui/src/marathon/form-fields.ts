@@ -4,7 +4,7 @@ export type Draft = Readonly<Record<string, unknown>>;
 /** A form field that reads and writes one location in the JSON. */
 export interface FormField {
   readonly key: string;
-  /** A flag reads as "" when it is not set. */
+  /** The kind of input. For a "flag" field, `read` returns "" if the flag is not set. */
   readonly kind: "text" | "number" | "lines" | "flag";
   /** The location in the JSON. Schema errors at or below this path belong to the field. */
   readonly path: string;
@@ -185,7 +185,7 @@ const asParts = (constraint: unknown): Parts => (Array.isArray(constraint) ? (co
 
 /**
  * A field with one constraint per line, such as `rack UNLIKE r4`.
- * @param partsOf converts a constraint from its JSON form, which for an app is already a list of parts
+ * @param partsOf converts a constraint from its JSON form to a list of parts. An app's constraints already have that form
  * @param packed converts the parts back to the JSON form
  */
 export function constraints(

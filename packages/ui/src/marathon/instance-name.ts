@@ -20,8 +20,8 @@ export function executorOf(taskId: string): { readonly id: string; readonly dire
   const [, pod, prefix, uuid, container, attempt] =
     /^(.+)\.(instance-|marathon-)([^.]+)\.([^.]+)(?:\.(\d+))?$/.exec(taskId) ?? [];
   if (container === undefined || container === "_app") return { id: taskId, directory: "" };
-  // If the task ID has no attempt number, Marathon 1.7 or older launched the task. Those versions put the prefix at the start of
-  // the executor ID.
+  // If the task ID has no attempt number, Marathon 1.7 or older launched the task. In those versions, the executor ID starts with
+  // `instance-` or `marathon-`.
   const id = attempt === undefined ? `${prefix}${pod}.${uuid}` : `${pod}.${prefix}${uuid}.${attempt}`;
   return { id, directory: `/tasks/${taskId}` };
 }

@@ -45,7 +45,7 @@ const jobTypes = [
   "job_run_skipped",
 ];
 const wanted = [...types, ...jobTypes];
-/** These events are not listed, because each is accompanied by a more readable event with the same information. */
+/** The event list omits these events, because another, more readable event carries the same information. */
 const silent = new Set([
   "instance_changed_event",
   "health_status_changed_event",

@@ -31,8 +31,8 @@ function instanceLines({ change, restarts, canary, start, stop, keep }: AppPlan)
 }
 
 /**
- * @param keep the number of instances that already run the new definition, for example when an app is scaled while its canary
- * deployment is paused
+ * @param keep the number of instances that already run the new definition. Such instances exist, for example, if an app is scaled
+ * while its canary deployment is paused
  */
 function canaryLines({ instances, pauseSeconds }: NonNullable<AppPlan["canary"]>, start: number, keep: number): PlanLine[] {
   const first = Math.max(0, instances - keep);

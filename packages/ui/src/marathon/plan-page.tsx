@@ -57,7 +57,7 @@ function Prepared({ draft }: { draft: Draft }): ReactNode {
       await (isOne && app ? navigate({ to: "/apps/$appId", params: { appId: app.id } }) : navigate({ to: "/deployments" }));
     },
   );
-  // If the plan says that a conflicting deployment is cancelled, the button forces the change.
+  // If the plan requires cancelling a conflicting deployment, the button sends the change with `force`.
   const isForced = needsForce(draft.change, plan);
   return (
     <>

@@ -177,7 +177,7 @@ function syncVolumes(pod: Draft): Draft {
   return set(pod, "/volumes", volumes.length === 0 ? undefined : volumes);
 }
 
-/** The path that the HTTP health check requests, by default from the first endpoint. */
+/** The field for the path of the HTTP health check. By default, the check uses the container's first endpoint. */
 function healthPath(container: string): FormField {
   const path = `${container}/healthCheck`;
   return {

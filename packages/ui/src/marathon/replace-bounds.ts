@@ -17,7 +17,7 @@ export function replaceBounds({
 }: Pick<Definition, "instances" | "upgradeStrategy" | "instanceNumbers" | "onEveryAgent">): Bounds {
   const { minimumHealthCapacity = 1, maximumOverCapacity = 1 } = upgradeStrategy ?? {};
   const minHealthy = Math.ceil(instances * minimumHealthCapacity);
-  // An old instance must stop before a new one can take its number or its agent.
+  // A new instance takes over the instance number or the agent of an old instance, so the old instance must stop first.
   if (instanceNumbers || onEveryAgent)
     return { minHealthy: Math.min(minHealthy, Math.max(0, instances - 1)), maxRunning: instances };
   const maxRunning = Math.floor(instances * (1 + maximumOverCapacity));

@@ -3,8 +3,8 @@ import { useCluster } from "./cluster/use-cluster.ts";
 import { messages } from "./messages.ts";
 
 /**
- * Renders a page once there is data, because an empty table before the first response would be misleading. Tasks come last in the
- * snapshot, so all other data has arrived once there is a task.
+ * Renders a page only after data has arrived, because an empty table would be misleading. Tasks come last in the snapshot, so the
+ * first task shows that all other data has arrived.
  */
 export function Loading({ children }: { children: ReactNode }): ReactNode {
   const { cluster, connection } = useCluster();

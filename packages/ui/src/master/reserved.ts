@@ -20,7 +20,7 @@ export interface Reserved {
   readonly amount: string;
   /** The persistent volume id, or "" if the resource is not a volume. */
   readonly volume: string;
-  /** Whether a volume is in use. It is not set for other resources, because they can be partly in use. */
+  /** Whether a volume is in use. Always false for other resources, because they can be partly in use. */
   readonly isUsed: boolean;
 }
 

@@ -16,7 +16,7 @@ interface Props {
   /** Row indexes into `cluster.tasks`. */
   readonly rows: readonly number[];
   readonly empty: string;
-  /** Whether this is the page's main list, which the page filters itself. */
+  /** Whether this is the page's main list. If so, the page does the filtering instead of the table. */
   readonly isMain?: boolean;
   /** The column to omit, because the page is already about one agent or framework. */
   readonly without?: "host" | "framework";

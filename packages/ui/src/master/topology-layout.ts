@@ -1,7 +1,10 @@
 import type { Agent, Cluster } from "./cluster/cluster.ts";
 import { type Kind, ratio, tasksByAgent } from "./cluster/summary.ts";
 
-/** The level of detail of a tile: the agent's name and a mark per task, only the tasks, or only the utilization. */
+/**
+ * The level of detail of a tile. "named" shows the agent's name and a mark for each task. "tasks" shows only the marks. "fill"
+ * shows only the utilization.
+ */
 export type Detail = "named" | "tasks" | "fill";
 
 export interface Grid {
@@ -58,7 +61,10 @@ export interface Tile {
 
 const lineHeightPx = 12;
 const spacePx = 2;
-/** The padding and the number of lines of marks in a named tile. `top` leaves space for the name. */
+/**
+ * The layout of a tile that shows the agent's name. `x` and `top` are the padding, and `top` leaves space for the name. `lines`
+ * is the number of lines available for task marks.
+ */
 export const inset = { x: 8, top: 29, lines: 3 };
 /** The minimum mark width, which keeps very small tasks visible. */
 const minMarkPx = 4;

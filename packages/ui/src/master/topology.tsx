@@ -71,7 +71,10 @@ export function Topology({ cluster, revision }: { cluster: Cluster; revision: nu
   );
 }
 
-/** The default resource is the one closest to exhaustion, which is what operators look for. */
+/**
+ * Returns the resource to show by default: CPU or memory, whichever is closer to exhaustion. Operators usually look for that
+ * resource.
+ */
 function fullest(cluster: Cluster): ShownKind {
   const { used, total } = capacityOf(cluster);
   return ratio(used.cpus, total.cpus) > ratio(used.mem, total.mem) ? "cpus" : "mem";

@@ -113,7 +113,7 @@ function optionsFor(kind: "cpus" | "mem", width: number, limit: number): uPlot.O
     height: heightPx,
     legend: { show: false },
     cursor: { show: false },
-    // The scale grows with the load, up to the agent's capacity, so that small loads are visible too.
+    // Scale the axis to the load, so that small loads are visible too. The axis never exceeds the agent's capacity.
     scales: { y: { range: (_, __, max) => [0, Math.min(limit, Math.max(max * 1.3, limit / 50)) || 1] } },
     axes: [
       {

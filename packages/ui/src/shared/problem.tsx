@@ -3,7 +3,7 @@ import { errorText } from "./http.ts";
 
 interface Props {
   readonly error: Error | null;
-  /** The operation that failed. The error gives the reason. */
+  /** The operation that failed. `error` contains the reason for the failure. */
   readonly what?: string;
   /** Suggested remedies. */
   readonly children?: ReactNode;

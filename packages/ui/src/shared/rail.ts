@@ -7,7 +7,7 @@ export interface RailEntry {
   readonly key: string;
   readonly side: Side;
   readonly text: string;
-  /** The path within the UI of the entry's daemon. */
+  /** The page's path, relative to the web UI of the daemon that serves the page. */
   readonly path: string;
   /** The global keyboard shortcut for the page. */
   readonly keys?: string;

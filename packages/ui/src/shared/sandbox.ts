@@ -40,7 +40,8 @@ export function sandboxPath(frameworkId: string, executorId: string, run = "late
  * @param base the daemon's URL relative to the page ("./" for the master, "../" for Marathon)
  */
 export function sandboxFiles(base: string, agentId: string): SandboxFiles {
-  const { connection } = new MasterClient(clientOptions(base)); // Marathon has the same routes for files.
+  // The master's client also works for Marathon, which has the same file routes.
+  const { connection } = new MasterClient(clientOptions(base));
   const route = (name: string): string => `/agents/${encodeURIComponent(agentId)}/files/${name}`;
   const url = (name: string, query: Record<string, string>): string =>
     `${base}${route(name).slice(1)}?${new URLSearchParams(query)}`;

@@ -18,7 +18,8 @@ export function chooseScheme(scheme: Scheme): void {
 }
 
 /**
- * Applies the colour scheme and keeps it up to date. Both tokens.css and Mantine's components read the attribute that this sets.
+ * Applies the colour scheme and keeps it up to date. The scheme is set as an attribute of the root element, where both tokens.css
+ * and Mantine's components read it.
  */
 export function startScheme(): void {
   systemIsDark?.addEventListener("change", show);

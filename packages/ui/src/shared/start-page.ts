@@ -8,8 +8,8 @@ import { startScheme } from "./scheme.ts";
 export function startPage(): HTMLElement | undefined {
   const root = document.getElementById("root");
   if (!root) throw new Error("the page has no #root element");
-  // On a page loaded from http://NAME:PASSWORD@HOST, browsers reject every relative request. `location.href` omits the
-  // credentials, and the browser prompts for them if they are needed.
+  // If a page was loaded from http://NAME:PASSWORD@HOST, browsers reject every relative request. Reload the page from
+  // `location.href`, which omits the credentials. The browser prompts for them if they are needed.
   if (/^https?:\/\/[^/]*@/.test(document.URL)) {
     location.replace(location.href);
     return undefined;

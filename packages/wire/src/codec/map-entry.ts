@@ -22,8 +22,8 @@ export function readEntry<V>(r: Reader, read: (r: Reader, into?: V) => V): Entry
       r.close(entryEnd);
     } else r.skip(tag);
   }
-  // If the entry has no value, decode one from the zero bytes that remain. This yields an empty message and reports its required
-  // fields as missing.
+  // If the entry has no value, decode the value from the remaining input, which is empty. This yields an empty message and
+  // reports its required fields as missing.
   value ??= read(r);
   r.close(outer);
   return { key, value };

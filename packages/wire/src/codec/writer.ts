@@ -112,7 +112,7 @@ export class Writer {
     this.varint(tag);
   }
 
-  /** Decoding rounds the largest uint64 up to 2^64, so that value is written as the maximum. */
+  /** Writes values of 2^64 or more as the largest uint64. This is needed because decoding rounds the largest uint64 up to 2^64. */
   uint64(tag: number, value: number): void {
     const whole = Math.max(Math.trunc(value), 0);
     if (whole >= 2 ** 64) this.varint64(0xffffffff, 0xffffffff);

@@ -15,7 +15,7 @@ export interface DriverListener {
   sessionAtRisk(): void;
 }
 
-/** Feeds socket and timer events to a session, and performs its effects. */
+/** Feeds socket and timer events to a session, and performs the effects that the session returns. */
 export class Driver {
   readonly #session: Session;
   readonly #listener: DriverListener;

@@ -54,8 +54,8 @@ export interface RequestOptions {
   readonly timeoutMs?: number;
   /**
    * What happens to a request while there is no connection. With "wait" (the default), the request waits for a connection. With
-   * "fail", the request fails with "NotSent", also if the connection is lost before the request is sent. Use "fail" to guarantee
-   * that the request is never applied after an earlier request was lost.
+   * "fail", the request fails with "NotSent". It also fails if the connection is lost before the request is sent. Use "fail" if
+   * the request must not be applied when an earlier request has been lost.
    */
   readonly onConnectionLoss?: "wait" | "fail";
 }

@@ -68,7 +68,7 @@ export class ZooKeeper {
       stateChanged: (state) => this.#stateChanged(state),
       sessionAtRisk: () => this.#call(this.#riskListeners, undefined),
     });
-    // The rejection can be ignored, because bad credentials end the session and show up in the state.
+    // The rejected promise can be ignored, because bad credentials end the session and the session state reports that.
     if (where.credentials !== undefined) this.addAuth("digest", new TextEncoder().encode(where.credentials)).catch(() => {});
     this.#driver.feed({ kind: "started" });
   }

@@ -13,8 +13,8 @@ export const noSession: SessionKey = { id: 0n, password: new Uint8Array(16) };
 
 export interface ConnectRequest {
   /**
-   * The last transaction that the client has seen. A server that has not yet seen it rejects the connection, so that the client
-   * never sees older state.
+   * The last transaction that the client has seen. If a server does not have this transaction yet, the server rejects the
+   * connection. This ensures that the client never sees older state.
    */
   readonly lastZxid: bigint;
   readonly timeoutMs: number;

@@ -22,7 +22,7 @@ const defaultRealm = "zk-sasl-md5";
 
 /**
  * @param nonce must be unpredictable and new for each login
- * @returns the response, or an error text that completes "the server …"
+ * @returns the response, or an error phrase. The phrase is appended to the words "the server" to form the error message
  */
 export function answerChallenge(
   challenge: string,

@@ -20,8 +20,8 @@ export type Greeted =
 /**
  * The exchange that must complete on a new connection before the session can use it. First, the server responds to the connect
  * request, which has already been sent. With SASL, the server then sends a challenge and proves that it knows the client's
- * password. Finally, if the client suspects that the server has lost transactions, the client checks that the server's history
- * includes the last transaction that the client saw.
+ * password. The last step runs only if the server may have lost transactions: the client checks that the server still has the
+ * last transaction that the client saw.
  */
 export class Greeting {
   readonly #sasl: SessionConfig["sasl"];

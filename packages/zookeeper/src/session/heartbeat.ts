@@ -65,7 +65,10 @@ export class Heartbeat {
     this.#lastPing = { sentAtMs, answeredAtMs: nowMs };
   }
 
-  /** Extends the lease. The ensemble's leader is known to have received traffic from this session at `sentAtMs` or later. */
+  /**
+   * Extends the lease. Call this only if the ensemble's leader is known to have received traffic from this session at `sentAtMs`
+   * or later.
+   */
   #prove(sentAtMs: number): void {
     this.#safeUntilMs = Math.max(this.#safeUntilMs ?? 0, sentAtMs + leaseMs(this.#timeoutMs));
   }

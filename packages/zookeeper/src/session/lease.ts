@@ -1,10 +1,14 @@
 /**
- * Returns the maximum delay between a follower answering a ping and the ensemble's leader learning about that ping.
- *  The delay matters for the lease, which tells a client by its own monotonic clock when it must stop relying on its session,
- * especially for leadership. The ensemble's leader keeps a session alive for the session timeout T after the last sign of life. A
- * handshake always reaches the leader. A client's ping does not: the follower reports it only when the follower next responds to
+ * Returns the maximum time from when a follower answers a client's ping until the ensemble's leader learns about that ping.
+ *
+ * This delay affects the lease. The lease is the time for which a client can rely on its session, especially for leadership. The
+ * client measures it with its own monotonic clock.
+ *
+ * The ensemble's leader keeps a session alive for the session timeout T after it last learns of activity on that session. A
+ * handshake always reaches the leader, but a client's ping may not. The follower reports the ping only when it next responds to
  * the leader's own ping. That happens up to half a server tick later, or never if the follower dies first.
- *  A single answered ping therefore proves nothing. But if two pings are answered at least half a tick apart, the follower has
+ *
+ * A single answered ping therefore proves nothing. But if two pings are answered at least half a tick apart, the follower has
  * lived long enough to report the first one to the leader. By default the shortest session timeout is two ticks, so half a tick
  * is at most T/4.
  */

@@ -12,8 +12,8 @@ export type SessionState =
   /** No server has established the session yet. */
   | { readonly kind: "connecting" }
   /**
-   * The client is connected to a server. If the session might have expired by the time of connecting (see `atRisk`), this state
-   * is reported a second time when the session is confirmed to be alive.
+   * The client is connected to a server. If the session was at risk when the client connected (see `atRisk`), this state is
+   * reported a second time once the session is confirmed to be alive.
    */
   | { readonly kind: "connected"; readonly session: SessionKey; readonly timeoutMs: number; readonly server: ServerAddress }
   /**
@@ -23,7 +23,10 @@ export type SessionState =
   | { readonly kind: "suspended"; readonly safeUntilMs: number; readonly atRisk: boolean; readonly cause: string }
   /** The session's ephemeral nodes are gone. This is final: create a new client for a new session. */
   | { readonly kind: "expired" }
-  /** The server rejected our credentials. This is final. `why` completes "the server …". */
+  /**
+   * The server rejected the client's credentials. This is final. `why` is a phrase that follows the words "the server" in the
+   * error message.
+   */
   | { readonly kind: "authFailed"; readonly why: string }
   | { readonly kind: "closed" };
 

@@ -172,8 +172,8 @@ export class Session {
    * Handles a server that closed the connection without responding to the handshake. A server does that in two cases: it has not
    * seen the client's last transaction, or it is not serving yet. If the ensemble was restored from an old backup, the first case
    * would last forever. Once the session is at risk, the client therefore connects without naming its last transaction, and then
-   * checks the server's history with a ping. A client that was only cut off by a network partition passes this check and keeps
-   * its session.
+   * checks the server's history with a ping. If the client was only cut off by a network partition, this check succeeds and the
+   * client keeps its session.
    */
   #onHandshakeDropped(): void {
     const isUnanswered = this.#link.kind === "dialing" && this.#link.greeting !== undefined;

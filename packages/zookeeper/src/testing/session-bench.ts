@@ -21,7 +21,7 @@ const config: SessionConfig = {
   seed: 1,
 };
 
-/** A session and its clock; `at` steps it at a given time. */
+/** A test harness that holds a session and its clock. `at` advances the session to a given time. */
 export class Bench {
   readonly session: Session;
   nowMs = 0;
@@ -88,7 +88,7 @@ const stat = {
 };
 export const dataReply = (xid: number) => encodeReply(xid, 9n, { kind: "getData", answer: { data: new Uint8Array(0), stat } });
 
-/** Creates a bench in each state. */
+/** For each session state, a function that creates a `Bench` in that state. */
 export const reach: Record<string, () => Bench> = {
   fresh: () => new Bench(),
   dialing: () => {

@@ -36,8 +36,8 @@ export const zookeeperBackend: CoordinationBackend = {
 };
 
 /**
- * Returns the error message for a ZooKeeper address that has no path. If the address also lacks `zk://`, it is probably a
- * master's address, which some agents have in /etc/mesos/zk.
+ * Returns the error message for a ZooKeeper address that has no path. If the address also lacks `zk://`, it is probably the
+ * address of a master. On some agents, /etc/mesos/zk contains such an address.
  */
 function missingPathText(address: string): string {
   const example = "zk://host1:2181,host2:2181/mesos";

@@ -36,8 +36,8 @@ interface Props {
 }
 
 /**
- * The main panel for an app that is not running. It shows the placement rules, the rule that leaves no eligible agent, and the
- * smallest change that would help.
+ * The main panel for an app that is not running. It lists the placement rules and shows which rule excludes the last eligible
+ * agents. It also suggests the smallest change that would help.
  */
 export function WhyPanel({ app, why, queued }: Props): ReactNode {
   const missing = Math.max(0, app.instances - app.tasksRunning);

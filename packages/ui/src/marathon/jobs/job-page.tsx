@@ -135,7 +135,7 @@ function About({ job, nowMs }: { job: Job; nowMs: number }): ReactNode {
   );
 }
 
-/** The page has its own text for these causes. */
+/** These causes are left out of the diagnosis, because the page has its own text for them. */
 const omittedCauses = new Set(["nothingToLaunch", "noSchedule", "disabled", "notDue", "waitsForJobs"]);
 
 function dueText({ enabled, nextRunAt }: Schedule, nowMs: number): string {

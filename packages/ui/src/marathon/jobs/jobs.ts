@@ -2,10 +2,13 @@ import type { JobWith } from "@mesolite/client";
 import { queryOptions } from "@tanstack/react-query";
 import { marathon } from "../client.ts";
 
-/** The list of jobs also embeds `historySummary`, and a single job embeds `history`. */
+/**
+ * A job with its active runs. The query for the job list also embeds `historySummary`, and the query for one job also embeds
+ * `history`.
+ */
 export type Job = JobWith<"activeRuns">;
 
-/** Events report all changes, but polling keeps the relative times current. */
+/** The poll interval. Events already report all changes, so polling only serves to keep the relative times up to date. */
 const pollMs = 15_000;
 
 export const jobs = queryOptions({

@@ -8,7 +8,10 @@ import { volumeMessages } from "./messages.ts";
 import { VolumeStatus } from "./volume-status.tsx";
 import { agentName, shortId } from "./volume.ts";
 
-/** @param appIds the IDs of the existing apps and pods. The app that last owned a retained volume has usually been deleted */
+/**
+ * @param appIds the IDs of the existing apps and pods. A volume's owner may not be among them, because the last owner of a
+ * retained volume has usually been deleted
+ */
 export function volumeColumns(appIds: ReadonlySet<string>, onDelete: (volume: Volume) => void): CellColumn<Volume>[] {
   return [
     {

@@ -14,7 +14,10 @@ export const volumes = (app: string | undefined) =>
     refetchInterval: ({ state }) => (isGone(state.error) ? false : pollMs),
   });
 
-/** Returns the current state of a volume, or fails with the error that deleting it would cause. */
+/**
+ * Runs a volume deletion as a dry run. The query returns the volume's current state, or fails with the error that a real deletion
+ * would return.
+ */
 export const deletionDryRun = (id: string) =>
   queryOptions({
     queryKey: ["volumeDeletion", id],

@@ -23,23 +23,23 @@ interface TasksOfName {
 }
 
 /**
- * How long an unreachable agent is reported as a problem. After that, it has probably been replaced or the operator already knows
- * about it.
+ * How long an unreachable agent is reported as a problem. After this time, the agent has probably been replaced, or the operator
+ * already knows about the problem.
  */
 const recentMs = 24 * 3_600_000;
 /**
- * How long a framework may hold an offer before that is reported as a problem, because it keeps other frameworks waiting.
- * Frameworks normally respond within seconds.
+ * An offer that a framework holds for longer than this is reported as a problem, because other frameworks have to wait for the
+ * resources. Frameworks normally respond within seconds.
  */
 const longHeldMs = 60_000;
 /**
- * How long a failed task is reported as a problem. After that, it has probably been replaced or the operator already knows about
- * it.
+ * How long a failed task is reported as a problem. After this time, the task has probably been replaced, or the operator already
+ * knows about the failure.
  */
 const failedMs = 10 * 60_000;
 /**
- * The number of failures within `failedMs` at which tasks with the same name are reported as a problem. An occasional failure is
- * normal.
+ * Tasks with the same name are reported as a problem if they fail at least this many times within `failedMs`. An occasional
+ * failure is normal.
  */
 const minFailures = 3;
 

@@ -94,7 +94,7 @@ function keepEvents(before: Cluster, now: Cluster): void {
 }
 
 /**
- * @param alive called for every chunk that arrives once the snapshot is complete
+ * @param alive called for each chunk that arrives after the snapshot is complete
  * @throws if the response is truncated
  */
 async function readLines(
