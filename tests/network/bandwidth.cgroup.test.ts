@@ -63,7 +63,7 @@ test.each(["sending", "receiving"] as const)("%s: a greedy task leaves a modest 
     return isThrottled(limit, dropped);
   });
   await greedy.waitForOutput(
-    "throttled: it tries to receive more than its share of 20 of 100 Mbit/s on e0 while the link is congested",
+    "throttled: e0 is congested, and the task tries to receive more than its share, which is 20 of 100 Mbit/s",
   );
 });
 

@@ -273,7 +273,7 @@ export const agentFlags = [
     "docker_kill_orphans",
     "bool",
     "true",
-    "At startup, kill orphaned Docker containers: those that were started by a previous agent and do not belong to any known task",
+    "At startup, kill orphaned Docker containers. A container is orphaned if a previous agent started it and it belongs to no known task",
   ),
   flag("docker_remove_delay", "duration", "6hrs", "Time to keep exited Docker containers before removing them"),
   flag("docker_stop_timeout", "duration", "0ns", "Time to wait after stopping a Docker container before killing it"),

@@ -147,12 +147,12 @@ function fraction(description: string): Schema<number> {
 export const upgradeStrategy = object(
   {
     minimumHealthCapacity: fraction("The fraction of the instances that must stay healthy during an update.").computedDefault(
-      "1 in general, 0.5 with a persistent or external volume, and 0 for an app with the label `MARATHON_SINGLE_INSTANCE_APP`",
+      "0 for an app with the label `MARATHON_SINGLE_INSTANCE_APP`, 0.5 with a persistent or external volume, and otherwise 1",
     ),
     maximumOverCapacity: fraction(
       "How many additional instances may run during an update, as a fraction of the requested number of instances.",
     ).computedDefault(
-      "1 in general, and 0 with a persistent or external volume or for an app with the label `MARATHON_SINGLE_INSTANCE_APP`",
+      "0 if there is a persistent volume, an external volume or the app label `MARATHON_SINGLE_INSTANCE_APP`, and otherwise 1",
     ),
     deadlineSeconds: integer(
       "The time limit for a deployment. If a deployment takes longer, it fails and is rolled back. Mesolite only.",

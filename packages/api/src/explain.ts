@@ -563,10 +563,7 @@ export type MasterProblem = Infer<typeof masterProblemSchema>;
 
 const rejectStepSchema = object(
   {
-    reason: enumOf(
-      mismatchReasons,
-      "The name of the check, which is the mismatch reason that is reported when an offer fails it.",
-    ),
+    reason: enumOf(mismatchReasons, "The name of the check. An offer that fails the check has this name as its mismatch reason."),
     declined: integer("The number of offers that failed this check."),
     processed: integer("The number of offers that passed all earlier checks."),
   },

@@ -34,7 +34,7 @@ test("kills a container that exceeds its disk limit inside or outside the sandbo
     await expect.poll(limitations, { timeout: 20_000 }).toEqual([message, message]);
     await expect
       .poll(() => throttled.get(bomb.containerId), { timeout: 10_000 })
-      .toMatch(/^throttled: it reached its limit of 30 processes/);
+      .toMatch(/^throttled: the task reached its limit of 30 processes/);
     expect(exits.has(bomb.containerId)).toBe(false);
     const measured = { diskLimitBytes: 4 * 2 ** 20, diskUsedBytes: expect.any(Number) };
     await expect.poll(() => containerizer.usage(bomb.containerId), { timeout: 10_000 }).toMatchObject(measured);

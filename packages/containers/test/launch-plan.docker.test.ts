@@ -144,7 +144,7 @@ test("a process container joins a network namespace by its path, and a Docker la
 test.each<[string, () => Partial<LaunchPlan>]>([
   ["requires a pids limit, but this agent does not use cgroups", () => ({ limits: { pids: 10 } })],
   [
-    "needs that mount point to exist on the agent",
+    "that mount point does not exist on the agent",
     () => ({ mounts: [{ hostPath: directory, containerPath: `${directory}/missing`, readOnly: false }] }),
   ],
 ])("a process launch fails: %s", async (message, part) => {

@@ -47,7 +47,7 @@ test("a fork bomb is throttled at its limit, is reported, and can be killed", as
   const bomb = world.command(`sh -c 'bomb() { bomb | bomb & }; bomb' & exec sleep 1000`);
   expect(await containerizer.launch(bomb, 1)).toMatchObject({ kind: "started" });
   await expect.poll(() => throttled.map(({ containerId }) => containerId), { timeout: 10_000 }).toContain(bomb.containerId);
-  expect(throttled[0]?.message).toMatch(/^throttled: it reached its limit of 30 processes and threads, and .* rejected/);
+  expect(throttled[0]?.message).toMatch(/^throttled: the task reached its limit of 30 processes and threads, and .* rejected/);
   expect(cgroups.count(bomb.containerId).processes).toBeLessThanOrEqual(30);
   await containerizer.destroy(bomb.containerId);
   expect(cgroups.exists(bomb.containerId)).toBe(false);

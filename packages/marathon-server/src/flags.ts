@@ -131,7 +131,7 @@ export const marathonFlags = [
     "backup_location",
     "address",
     undefined,
-    "Backup file, as file:///DIRECTORY/FILE. When a different build of Marathon starts, it first saves the state to this file. DELETE /v2/leader saves and restores backups in the same directory",
+    "Backup file, as file:///DIRECTORY/FILE. If the Marathon build has changed, the new leader first saves the state to this file. DELETE /v2/leader saves and restores backups in the same directory",
   ),
   flag(
     "leader_proxy_connection_timeout",
@@ -175,7 +175,7 @@ export const marathonFlags = [
     "new_group_enforce_role",
     "string",
     "off",
-    "Default value of enforceRole for new top-level groups. With top, apps must use the role of their group. With off, they need not",
+    "Default value of enforceRole for new top-level groups. With top, apps must use the role of their group. With off, this is not required",
     { meaning: oneOf("off", "top") },
   ),
   flag("max_apps", "int", undefined, "Maximum number of apps"),
@@ -235,7 +235,7 @@ export const marathonFlags = [
     "launch_tokens",
     "int",
     "100",
-    "Limits the launch rate: the number of launch tokens that are available in each --launch_token_refresh_interval. Each launch takes a token, and the token is returned when the task starts successfully",
+    "Number of launch tokens per --launch_token_refresh_interval. The tokens limit the launch rate. Each launch takes one token, which is returned when the task starts successfully",
   ),
   flag("launch_token_refresh_interval", "int", "30000", "Interval in milliseconds at which the launch tokens are refreshed"),
   flag(

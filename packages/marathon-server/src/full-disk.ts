@@ -7,7 +7,7 @@ import type { ApiRequestEvent } from "@mesolite/marathon";
  */
 export function rejectionOnFullDisk(request: ApiRequestEvent, shortage: string | undefined): string | undefined {
   if (shortage === undefined || onlyRemoves(request)) return undefined;
-  return `No space to save state: ${shortage}. Nothing was changed. Free some space; until then, only deletions, task kills and scaling to 0 are accepted`;
+  return `No space to save state: ${shortage}. Nothing was changed. Free some disk space. Until then, Marathon accepts only deletions, task kills and scaling to 0`;
 }
 
 function onlyRemoves({ method, path, body }: ApiRequestEvent): boolean {

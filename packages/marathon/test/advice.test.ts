@@ -120,7 +120,7 @@ describe("advice", () => {
     c.http("POST", "/v2/apps", sleepApp("/second", 1, port));
     c.advance(1000);
     expect(texts(explained(c, "/second"))).toEqual([
-      "use a dynamic port, or make sure that port 31005 is free and in an agent's --resources",
+      "use a dynamic port, or make sure that port 31005 is free and listed in an agent's --resources",
     ]);
   });
 

@@ -146,7 +146,9 @@ it("reports how long to wait when waiting is the remedy", () => {
   c.outcome = () => ["TASK_STAGING"];
   c.http("POST", "/v2/apps", sleepApp("/fetches"));
   c.advance(60_000);
-  expect(explained(c, "/fetches").causes[0].text).toMatch(/Marathon relaunches any instance that is still not running in 4 min$/);
+  expect(explained(c, "/fetches").causes[0].text).toMatch(
+    /Marathon relaunches any instance that is still not running after another 4 min$/,
+  );
 });
 
 it("uses the master's agent totals to report that no agent is large enough, and does not suggest freeing more than an agent has", () => {

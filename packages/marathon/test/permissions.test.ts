@@ -46,7 +46,7 @@ function as(c: FakeCluster, principal: string | undefined, method: string, path:
 }
 
 const message = (denied: string) => ({ message: `Principal 'ann' is not authorized for ${denied}`, code: "forbidden" });
-const ofHidden = (action: string): string => `${action} of an app, pod or group that it may not view`;
+const ofHidden = (action: string): string => `${action} of an app, pod or group that is not visible to this caller`;
 
 describe("a user who may view some apps", () => {
   it("sees only those apps in every list", () => {

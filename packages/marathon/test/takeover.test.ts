@@ -255,7 +255,7 @@ describe("import warnings", () => {
     const old = new OldMarathon("1.4");
     old.root(t0, [{ ...app("/web", t0, 1), fields: appFields("/web", t0, [[25, []]]) }]);
     expect(warningsOf(old)).toEqual([
-      expect.stringMatching(/^differs apps: their role is set to "\*"/),
+      expect.stringMatching(/^differs apps: the role of these apps is set to "\*"/),
       expect.stringMatching(/^lacks \/web: \/networks/),
     ]);
     const named = takeOver(old.nodes, { role: "web", defaultNetworkName: "net" });

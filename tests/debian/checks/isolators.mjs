@@ -13,7 +13,7 @@ void test("tasks are held to their process limit and killed for exceeding their 
   const cmd = "dd if=/dev/zero of=file count=8 conv=fsync; (while :; do sleep 1000000 & done) & exec sleep 1000000";
   await runApp(t, { id: "/bomb", cmd });
   const heldBack = await eventually("the task is throttled", async () => (await appOf("/bomb")).app.tasks[0]?.heldBack);
-  match(heldBack, /^throttled: it reached its limit of 40 processes and threads, and .* rejected/);
+  match(heldBack, /^throttled: the task reached its limit of 40 processes and threads, and .* rejected/);
   match(await callAgent("GET_CONTAINERS", {}), /"throttling":\[\{"device"/);
   await runApp(t, { id: "/filler", cmd: "sleep 5; head -c 20000000 /dev/zero > file; exec sleep 1000000", disk: 10 });
   const failure = await eventually("the task has failed", async () => (await appOf("/filler")).app.lastTaskFailure?.message);

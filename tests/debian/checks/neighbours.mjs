@@ -39,7 +39,7 @@ void test("a web server passes every health check next to five misbehaving tasks
   match(await ended("memory"), /^Memory limit exceeded/);
   for (const name of ["files", "output"]) match(await ended(name), /^Disk limit exceeded/);
   const heldBack = await eventually("forks is throttled", async () => (await appOf("/forks")).app.tasks[0]?.heldBack);
-  match(heldBack, /^throttled: it reached its limit of 60 processes/);
+  match(heldBack, /^throttled: the task reached its limit of 60 processes/);
   equal((await appOf("/loops")).app.tasksRunning, 1);
   const { app } = await appOf(web.id);
   deepEqual(

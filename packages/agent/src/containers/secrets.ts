@@ -20,7 +20,7 @@ export function secretProblem(launchable: Launchable): string | undefined {
   const missing = secretsIn(launchable).find((secret) => !secret?.value);
   if (!missing) return undefined;
   const name = missing.reference?.name;
-  return `The container references ${name === undefined ? "a secret" : `the secret '${name}'`} without a value, and this agent has no secret store`;
+  return `The container references ${name === undefined ? "a secret" : `the secret '${name}'`} but does not include its value. This agent has no secret store to read the value from`;
 }
 
 function secretsIn({ command, container }: Launchable): Secret[] {

@@ -16,7 +16,7 @@ const unsupportedForProcesses: readonly (readonly [ContainerPredicate, string])[
   [({ hostname }) => hostname !== undefined, "sets hostname, but a process container always uses the host's name"],
   [
     ({ volumes = [] }) => volumes.some(({ mode, source }) => mode === "RO" && !source?.secret),
-    "mounts a volume read-only, but a container without an image can only link host paths: use RW, or an image",
+    "mounts a volume read-only, which is not supported without an image. Set the volume's mode to RW, or use an image",
   ],
   [
     ({ volumes = [] }) => volumes.some(({ source }) => source?.docker_volume !== undefined),

@@ -130,7 +130,7 @@ function launchProblem(turn: Turn, request: Launch): Refusal | undefined {
   const ids = [...tasks.map((task) => task.task_id.value), ...(executor ? [executor.executor_id.value] : [])];
   const unusable = ids.find((id) => !isUsableId(id));
   if (unusable !== undefined) {
-    const message = `'${unusable}' is not a valid task ID: expected 1 to 255 characters without slashes or control characters, other than '.' and '..'`;
+    const message = `'${unusable}' is not a valid task ID: expected 1 to 255 characters without slashes or control characters. The IDs '.' and '..' are not allowed`;
     return { state: "TASK_ERROR", reason: "REASON_TASK_INVALID", message };
   }
   const problem = executor && executorProblem(turn, request, executor.executor_id.value);

@@ -114,7 +114,7 @@ describe("an agent that restarts after a crash", () => {
     const [exit] = world.of("exit");
     expect(exit?.code).toBe(1);
     expect(exit?.message).toContain("the hostname was host and is now other");
-    expect(exit?.message).toContain("--reconfiguration_policy=any, or register as a new agent");
+    expect(exit?.message).toContain("--reconfiguration_policy=any. You can also register as a new agent");
     expect(world.of("recoverContainers")).toEqual([]);
     expect(world.feed({ kind: "masterDetected", pid: "master@10.0.0.1:5050" })).toEqual([]);
   });

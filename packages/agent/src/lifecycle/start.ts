@@ -89,7 +89,7 @@ const emptyStore: Recovered = {
 };
 
 function insufficientResourcesMessage(problem: string): string {
-  return `The agent's resources do not cover its reservations and volumes: ${problem}. Start it with at least its previous --resources, or unreserve these resources first`;
+  return `The agent's resources do not cover its reservations and volumes: ${problem}. Start the agent with at least its previous --resources, or unreserve these resources first`;
 }
 
 function exit(message: string): AgentEffect {
@@ -99,8 +99,8 @@ function exit(message: string): AgentEffect {
 /** @param wider the values of --reconfiguration_policy that would permit the change */
 function reconfigurationMessage(change: string, wider: readonly string[], { config }: AgentStarted): string {
   return (
-    `The agent's configuration has changed since it registered: ${change}. --reconfiguration_policy=${config.reconfigurationPolicy} does not allow this change: ` +
-    `restore the old value, start with --reconfiguration_policy=${wider.join(" or ")}, or register as a new agent, which kills its tasks (run rm -f ${config.workDir}/meta/slaves/latest, or start once with --recover=cleanup)`
+    `The agent's configuration has changed since it registered: ${change}. --reconfiguration_policy=${config.reconfigurationPolicy} does not allow this change. ` +
+    `Restore the old value, or start with --reconfiguration_policy=${wider.join(" or ")}. You can also register as a new agent, which kills the agent's tasks. To do that, run rm -f ${config.workDir}/meta/slaves/latest, or start once with --recover=cleanup`
   );
 }
 

@@ -64,7 +64,7 @@ describe("an agent with a credential", () => {
   it.each<[Outcome | "silence", RegExp]>([
     ["refused", /refused authentication.*--credential.*still trying/],
     ["failed", /No authenticator loaded; still trying/],
-    ["silence", /has not confirmed this agent after \d+ attempts/],
+    ["silence", /has not confirmed this agent's registration after \d+ attempts/],
   ])("retries with exponential backoff after: %s", (outcome, expected) => {
     const world = authenticating();
     const at: number[] = [];

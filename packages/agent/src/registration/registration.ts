@@ -99,7 +99,11 @@ export function onRegistrationDue(turn: Turn, attempt: number): void {
     state.silenceLoggedAtMs = turn.nowMs;
     const attempts = attempt + state.authentication.attempts;
     if (state.authentication.lastLogged === undefined)
-      log(turn, "warn", `Master ${state.masterPid} has not confirmed this agent after ${attempts} attempts: still trying`);
+      log(
+        turn,
+        "warn",
+        `Master ${state.masterPid} has not confirmed this agent's registration after ${attempts} attempts: still trying`,
+      );
     // Detect the master again. It may have restarted with a different PID, and the agent drops messages from unknown PIDs.
     state.isRedetecting = true;
     turn.effects.push({ kind: "detectMaster" });
@@ -250,13 +254,13 @@ function rejectId(turn: Turn, ours: string, theirs: string): void {
   log(
     turn,
     "warn",
-    `Master ${turn.state.masterPid} assigned the ID ${theirs} to this agent, which already has an ID: keeping the ID ${ours}`,
+    `Master ${turn.state.masterPid} assigned the ID ${theirs} to this agent, but the agent keeps its existing ID ${ours}`,
   );
   if (turn.state.phase === "running") beginRegistration(turn);
 }
 
 function wrongId(turn: Turn, ours: string | undefined, theirs: string): void {
-  const message = `Master ${turn.state.masterPid} confirmed agent ${theirs}, but this is agent ${ours ?? "without an id"}: another agent may use the same address`;
+  const message = `Master ${turn.state.masterPid} confirmed agent ${theirs}, but this is agent ${ours ?? "without an id"}. Another agent might be using the same address`;
   turn.state.phase = "terminating";
   turn.effects.push({ kind: "exit", code: 1, message });
 }

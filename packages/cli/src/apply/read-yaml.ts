@@ -76,7 +76,7 @@ class Conversion {
     if (!anchored)
       throw this.#fail(
         range[0],
-        `*${source} has no anchor; define &${source} earlier in the same document, on a value that does not contain this alias`,
+        `*${source} has no anchor; define &${source} earlier in the same document. An alias cannot be inside the value that it refers to`,
       );
     this.#aliasedLength += anchored.length;
     if (this.#aliasedLength > maxAliasedLength)

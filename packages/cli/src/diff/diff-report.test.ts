@@ -22,7 +22,7 @@ test("formats differences like diff, and prints nothing if there are none", () =
 +   cpus: 2
 -   env/A: "1"
 +   cmd: "x"
-- /old: not in the definition of its group
+- /old: exists in Marathon, but not in the definition of its group
 `);
   expect(diffReport(nothing)).toBe("");
 });

@@ -17,7 +17,7 @@ function linesOf({ id, change, differences }: GroupPlan, kind: string): readonly
     case "create":
       return [`+ ${id}: this ${kind} does not exist in Marathon`];
     case "remove":
-      return [`- ${id}: not in the definition of its group`];
+      return [`- ${id}: exists in Marathon, but not in the definition of its group`];
     case "update":
       return [
         `  ${id}`,

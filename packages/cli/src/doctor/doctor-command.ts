@@ -19,7 +19,7 @@ export function addDoctorCommand(program: Command): void {
   addAddresses(command)
     .addHelpText(
       "after",
-      "\nThe exit status is 1 if something is open to unauthenticated clients, or if the master's flags cannot be read.\nWarnings about ACLs and app policies do not change it.",
+      "\nThe exit status is 1 if something is open to unauthenticated clients, or if the master's flags cannot be read.\nWarnings about ACLs and app policies do not change the exit status.",
     )
     .action((addresses: Addresses) =>
       report(async () => {

@@ -22,14 +22,14 @@ export async function missingAclsWarning(marathon: string, daemons: readonly Che
 function warningText(names: readonly string[]): string {
   return (
     `\nWarning: Marathon's ACLs limit principals to groups, but --acls is not set on ${headOf(names)}. ` +
-    "A principal that can log in there can read the logs of other groups and run commands in their tasks. " +
+    "Any principal that can log in to those daemons can read the logs of other groups and run commands in their tasks. " +
     'See "Isolation between teams" in docs/operations/authorization.md\n'
   );
 }
 
 function hiddenConfigText(names: readonly string[]): string {
   return (
-    `--acls is not set on ${headOf(names)}. Could not check whether this lets principals bypass Marathon's ACLs: ` +
-    "run doctor as a principal that may view Marathon's configuration.\n"
+    `--acls is not set on ${headOf(names)}. Could not check whether this lets principals bypass Marathon's ACLs. ` +
+    "Run doctor as a principal that may view Marathon's configuration.\n"
   );
 }

@@ -71,7 +71,7 @@ async function relay(session: RemoteSession, { interactive, tty }: ExecOptions, 
     for await (const { stream, bytes } of session.output) await print(bytes, process[stream]);
   } catch (error) {
     throw new CommandError(
-      `\nLost the connection to the agent at ${agentAddress} (${(error as Error).message}), which terminated the command`,
+      `\nLost the connection to the agent at ${agentAddress} (${(error as Error).message}). The command is killed when its connection closes`,
     );
   } finally {
     stdout.off("resize", resize);

@@ -46,7 +46,9 @@ export async function findExplanation(name: string, { marathon, master }: Addres
     );
   const ids = `App IDs begin with "/".`;
   if (app.kind === "notFound")
-    throw new CommandError(`No app, job, framework or role is named ${name} at ${shown(marathon)} and ${shown(master)}. ${ids}`);
+    throw new CommandError(
+      `No app, job, framework or role is named ${name} (checked ${shown(marathon)} and ${shown(master)}). ${ids}`,
+    );
   throw new CommandError(
     `No framework or role is named ${name} at ${shown(master)}. ${ids} Apps could not be checked: ${app.message}`,
   );

@@ -27,7 +27,9 @@ const app: Explanation = {
 const role: RoleOffers = {
   role: "*",
   text: "1 agent: nothing free",
-  summary: [{ kind: "nothingFree", agents: 7, text: "nothing free: held by frameworks or reserved for other roles" }],
+  summary: [
+    { kind: "nothingFree", agents: 7, text: "no free resources: they are held by frameworks or reserved for other roles" },
+  ],
   agents: [
     {
       agentId: "S0",
@@ -54,7 +56,7 @@ Offers that did not fit, closest match first
       To make it fit: lower cpus from 8.5 to 8
 
 Offer status on the master for role *
-  - 7 agents: nothing free: held by frameworks or reserved for other roles
+  - 7 agents: no free resources: they are held by frameworks or reserved for other roles
     node-a (S0)
       nothing is free for this role: hoarder (role *) has held cpus:8 for 3 min
       To receive an offer: free cpus 0.01 on the agent
@@ -130,7 +132,7 @@ describe("the framework report", () => {
 Role dev
   - the framework suppressed offers of role dev 3 min ago: receives none until it revives them
 Role *
-  - 7 agents: nothing free: held by frameworks or reserved for other roles
+  - 7 agents: no free resources: they are held by frameworks or reserved for other roles
     node-a (S0)
       nothing is free for this role: hoarder (role *) has held cpus:8 for 3 min
       To receive an offer: free cpus 0.01 on the agent

@@ -16,7 +16,7 @@ export function addPlanCommand(program: Command): void {
     .addHelpText(
       "after",
       `
-The files are planned together, as apply sends them. The exit status is 0 if all instances fit, 2 if an instance would wait, and 1 on an error or if the available capacity is unknown.`,
+All files are planned together, because apply also sends them together. The exit status is 0 if all instances fit, and 2 if an instance would have to wait. It is 1 if an error occurs or the available capacity is unknown.`,
     )
     .action((files: readonly string[], options: PlanOptions & Addresses & { readonly file?: readonly string[] }) => {
       exitOnBrokenPipe();

@@ -53,9 +53,9 @@ function canaryLines({ id, canary }: AppPlan): string[] {
 
 const volumeTexts: Readonly<Record<VolumeChange["action"], (volume: string) => string>> = {
   delete: (volume) => `DELETES ${volume} and its data`,
-  retain: (volume) => `retains ${volume}: its data stays, without an owner`,
+  retain: (volume) => `retains ${volume}: the data is kept, but the volume has no owner`,
   reuse: (volume) => `reuses the data of retained ${volume}`,
-  skip: (volume) => `does not use retained ${volume}, whose role or path differs`,
+  skip: (volume) => `does not use retained ${volume}, because the definition has a different role or path`,
 };
 
 function volumeLines(volumes: readonly VolumeChange[]): string[] {

@@ -25,7 +25,7 @@ export function addPsCommand(program: Command): void {
     .addHelpText(
       "after",
       `
-LAST EXIT shows why a task terminated; for a running task, it refers to the task that was replaced.
+LAST EXIT shows why a task terminated. For a running task, it shows why the previous task terminated.
 Pass the value of TASK to "mesolite logs".`,
     )
     .action((name: string | undefined, options: Options) => {

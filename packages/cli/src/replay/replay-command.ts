@@ -7,7 +7,7 @@ export function addReplayCommand(program: Command): void {
   program
     .command("replay")
     .argument("<dir>", "the directory that `mesos-master --record=DIR` wrote to")
-    .description("Replay a master's recording, to check that it reaches the same state or to inspect its state at a given time")
+    .description("Replay a master's recording to verify the recorded state, or to inspect the state at a given time")
     .addOption(
       new Option(
         "--until <time>",

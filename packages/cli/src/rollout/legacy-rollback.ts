@@ -19,7 +19,7 @@ export async function legacyRollBack(
 ): Promise<void> {
   if (deployment && affectedBy(deployment).length > 1)
     throw new CommandError(
-      `Deployment ${deployment.id} also changes other apps, and this Marathon can only roll back all of them. ` +
+      `Deployment ${deployment.id} also changes other apps. This Marathon can only roll back the whole deployment. ` +
         `To do that, send DELETE /v2/deployments/${deployment.id}`,
     );
   if (!deployment || to !== undefined)

@@ -60,7 +60,7 @@ export class DockerOutput implements OutputSource {
     let seenBytes = this.#receivedBytes;
     const watchdog = setInterval(() => {
       if (this.#receivedBytes === seenBytes && !this.#isClosed) {
-        this.#files.stderr.note("the Docker Engine did not send the end of the container's output; some of it may be missing");
+        this.#files.stderr.note("the Docker Engine did not send the end of the container's output; some output may be missing");
         this.close();
       }
       seenBytes = this.#receivedBytes;
@@ -105,7 +105,7 @@ export class DockerOutput implements OutputSource {
     // The state is read again after attaching, because a stream that is attached to an exited container never ends.
     const state = output ? await this.#state() : before;
     if (!state) {
-      this.#files.stderr.note("the container was removed while its output was not captured; some of it may be missing");
+      this.#files.stderr.note("the container was removed while its output was not being captured; some output may be missing");
       return true;
     }
     const { signal } = this.#connection;

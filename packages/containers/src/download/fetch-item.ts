@@ -49,7 +49,7 @@ async function transfer(
     case "notCached":
       throw new Error(source.error);
     case "hadoop": {
-      const install = "it is required for URIs other than paths and HTTP URLs; install Hadoop and set --hadoop_home";
+      const install = "this URI needs Hadoop, because it is not a path or an HTTP URL. Install Hadoop and set --hadoop_home";
       await callTool(options.hadoop, ["fs", "-copyToLocal", source.url, destination], { ...options, install });
       return (await stat(destination)).size;
     }

@@ -48,7 +48,7 @@ export class SpareFifos {
     this.#names.push(...this.#list());
     if (this.#names.length > 0) return;
     const reason = outcome.kind === "ended" ? outcome.output.trim().split("\n").at(-1) : "the agent is shutting down";
-    throw new Error(`cannot create the pipes for its output in ${this.#directory}: ${reason}`);
+    throw new Error(`cannot create the pipes for the container's output in ${this.#directory}: ${reason}`);
   }
 
   #list(): string[] {

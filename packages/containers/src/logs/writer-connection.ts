@@ -134,7 +134,7 @@ export class WriterConnection {
     socket.on("close", () => {
       this.#socket = undefined;
       if (this.#isClosing) return;
-      this.#options.log("lost the connection to the log writer; restarting it when needed");
+      this.#options.log("lost the connection to the log writer; the agent restarts the log writer when it is needed");
       if (this.#pending.size > 0 || this.#options.isNeeded()) this.start();
     });
     onLines(socket, maxMessageLength, (line) => this.#onMessage(JSON.parse(line) as WriterMessage));

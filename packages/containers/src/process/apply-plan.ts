@@ -31,13 +31,13 @@ function unsupportedPart(plan: LaunchPlan, spec: ContainerSpec, hasCgroups: bool
   for (const { hostPath, containerPath } of [...plan.mounts, ...plan.devices]) {
     if (!existsSync(hostPath)) return `an isolator requires ${hostPath}, which does not exist on the agent`;
     if (!existsSync(containerPath))
-      return `an isolator mounts ${hostPath} at ${containerPath}, but a process container needs that mount point to exist on the agent`;
+      return `an isolator mounts ${hostPath} at ${containerPath}, but that mount point does not exist on the agent. A process container requires an existing mount point`;
   }
   for (const [type, namespace] of Object.entries(plan.namespaces)) {
     if (namespace.kind === "join" && !existsSync(namespace.path))
       return `an isolator requires the ${type} namespace ${namespace.path}, which does not exist`;
     if (namespace.kind === "new" && spec.command.kind === "none")
-      return `an isolator requires a new ${type} namespace, but this container runs no command, so no process would keep the namespace alive`;
+      return `an isolator requires a new ${type} namespace, but this container runs no command. A namespace needs a running process`;
     if (type === "ipc" && namespace.kind === "join" && spec.linux?.ipc)
       return `an isolator requires the ipc namespace ${namespace.path}, but the task requests a private one`;
   }

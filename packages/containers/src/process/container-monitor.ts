@@ -81,7 +81,7 @@ export class ContainerMonitor {
       }
       this.#isFailing = false;
     } catch (error) {
-      this.logFailure(container, `cannot determine whether it is running: ${(error as Error).message}`);
+      this.logFailure(container, `cannot determine whether the container is running: ${(error as Error).message}`);
     }
   }
 }

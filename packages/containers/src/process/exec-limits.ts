@@ -37,7 +37,7 @@ export function execLimitProblem(
   return `the command and its ${variables.length} environment variables need ${totalBytes + reservedBytes} bytes, and this machine allows ${maxTotalBytes}; pass large values in files`;
 }
 
-const tooLong = "Linux allows less than 128 KiB, so pass it in a file";
+const tooLong = "Linux requires it to be smaller than 128 KiB. Pass the value in a file instead";
 
 let knownLimitBytes: number | undefined;
 

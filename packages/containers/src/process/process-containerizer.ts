@@ -295,7 +295,7 @@ export class ProcessContainerizer implements Containerizer {
     container.phase = "ended";
     void this.#reportExit(container).catch((error: Error) => {
       container.phase = "running"; // The next poll retries.
-      this.#monitor.logFailure(container, `cannot clean up after its exit yet: ${error.message}`);
+      this.#monitor.logFailure(container, `the container has exited, but cannot be cleaned up yet: ${error.message}`);
     });
   }
 
@@ -394,7 +394,7 @@ export class ProcessContainerizer implements Containerizer {
   #killForLimit(container: ProcessContainer): void {
     this.kill(container.containerId, "SIGKILL").catch((error: Error) => {
       container.limitation = undefined; // Clear the limitation, so that the next poll detects it again and retries the kill.
-      this.#monitor.logFailure(container, `it exceeded a limit, but cannot be killed yet: ${error.message}`);
+      this.#monitor.logFailure(container, `the container exceeded a limit, but cannot be killed yet: ${error.message}`);
     });
   }
 }

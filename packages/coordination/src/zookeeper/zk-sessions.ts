@@ -161,7 +161,7 @@ export class ZkSessions {
     const { lastFault } = this.#client;
     const cause = lastFault === undefined ? "" : ` (${lastFault})`;
     const hint =
-      "Retrying. Check that a majority of the servers are running; a server exits when its disk is full and reports this in its log";
+      "Retrying. Check that a majority of the servers are running. A ZooKeeper server exits when its disk is full, so check the server logs";
     this.#log(`no ZooKeeper server in ${servers} has been reachable for ${seconds} s${cause}. ${hint}`);
     this.#outageWasLogged = true;
     this.#outageTimer = setTimeout(() => this.#logOutage(), logIntervalMs);

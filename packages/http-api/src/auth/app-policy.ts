@@ -56,6 +56,6 @@ export function limitedGroups(acls: Acls): readonly string[] {
 export function missingPolicyText(groups: readonly string[]): string {
   return (
     `the ACLs limit principals to groups, but "app_policies" does not cover ${groups.join(", ")}. ` +
-    "An app there can choose any user, host path or Docker option, and so read the secrets and data of other groups. See docs/operations/authorization.md"
+    "An app in these groups can choose any user, host path or Docker option. This lets the app read the secrets and data of other groups. See docs/operations/authorization.md"
   );
 }

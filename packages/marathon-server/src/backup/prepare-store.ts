@@ -55,7 +55,7 @@ async function commitIfSpace(store: Store, puts: readonly Put[], log: Log): Prom
   } catch (error) {
     if (!(error instanceof StoreError && error.fault === "full")) throw error;
     log.error(
-      `The disk is full, so Marathon's stored state was not changed and any requested restore is canceled: ${error.message}`,
+      `The disk is full, so Marathon's stored state was not changed. Any requested restore is canceled. Cause: ${error.message}`,
     );
     return false;
   }

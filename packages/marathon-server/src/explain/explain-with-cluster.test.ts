@@ -136,7 +136,7 @@ test.each([
 
 test.each([
   ["a filter expires", { kind: "filtered", untilMs: 9_000 }, "wait 8 s: the declined resources are then offered again"],
-  ["a free agent is offered soon", { kind: "wouldBeOffered" }, "wait for the next offer: nothing prevents it"],
+  ["a free agent is offered soon", { kind: "wouldBeOffered" }, "wait for the next offer: nothing is blocking offers"],
   ["a full agent needs capacity for the whole task", { kind: "nothingFree" }, "free 64 cpus and 32 mem on node-a"],
 ])("suggests a fix for an app that receives no offers: %s", async (_what, reason, text) => {
   const total = { cpus: 64, mem: 64 };

@@ -57,7 +57,7 @@ async function queryHttpsUrl(leader: string, assumedPort: number | undefined): P
   const reported = (await fetchText(`http://${leader}${queryPath}`, options)).headers[portHeader];
   if (reported === "none")
     throw new TlsProblem(
-      `${leader} has no HTTPS port, and HTTPS requests are not forwarded in plain text. Start it with --ssl_keystore_path`,
+      `${leader} has no HTTPS port, and HTTPS requests are not forwarded in plain text. Start the leader with --ssl_keystore_path`,
     );
   const port = typeof reported === "string" && /^\d{1,5}$/.test(reported) ? reported : assumedPort;
   return `https://${port === undefined ? leader : leader.replace(/\d+$/, `${port}`)}`;

@@ -43,7 +43,7 @@ const sessionTimeoutMs = 40_000;
 export async function importMarathon(options: ImportOptions, decide: (found: Found) => Promise<boolean>): Promise<void> {
   if (options.zk.includes("@") && options.to?.startsWith("zk://") && !options.to.includes("@"))
     options.log.warn(
-      "the --zk URL has a password, but the --to URL does not: unless SASL is used, any ZooKeeper client can read the imported state",
+      "the --zk URL has a password, but the --to URL does not. Unless you use SASL, any ZooKeeper client can read the imported state",
     );
   try {
     const old = takeOver(await withSessions("zk", options.zk, options.log, readOldMarathon), options.defaults);

@@ -44,8 +44,8 @@ export function sealBody([name = ""]: Params, body: unknown, seal: SecretSeal | 
 }
 
 const noKey =
-  "Marathon has no key to encrypt secrets with. Start every Marathon of this cluster with --secret_key_file=FILE, " +
-  "where FILE contains the same 32 bytes on each (head -c 32 /dev/urandom > FILE)";
+  "Marathon has no key to encrypt secrets with. Start every Marathon of this cluster with --secret_key_file=FILE. " +
+  "FILE must contain the same 32 bytes on every host. To create it, run: head -c 32 /dev/urandom > FILE";
 
 /** The error messages must not reveal the value. */
 function readValue(body: unknown): Result<Uint8Array, Refusal> {
@@ -91,7 +91,7 @@ export const deleteSecret: Write = (turn, [name = ""], request) => {
   if (users && !flag(request.query, "force")) {
     const shown = [...users.apps, ...users.jobs];
     const names = `${shown.slice(0, 10).join(", ")}${shown.length > 10 ? `, and ${shown.length - 10} more` : ""}`;
-    const message = `Secret '${name}' is used by ${names}, whose new tasks cannot start without it. To delete it anyway, use '?force=true'`;
+    const message = `Secret '${name}' is used by ${names}. New tasks cannot start without the secret. To delete it anyway, use '?force=true'`;
     return refusalResponse({ kind: "conflict", code: "inUse", message });
   }
   state.secrets.delete(name);

@@ -30,7 +30,7 @@ function deletableVolume(...[state, [id = ""], request]: Parameters<Preview>): R
   const refusal = forbidden(state, request, "delete_apps", volume.appId);
   if (refusal) return err(refusal);
   if (volume.state !== "in-use") return ok(volume);
-  const message = `Volume '${id}' is in use by ${volume.appId}. Scale it down, wipe instance ${volume.instanceId}, or delete ${volume.appId}`;
+  const message = `Volume '${id}' is in use by ${volume.appId}. Scale down ${volume.appId}, wipe instance ${volume.instanceId}, or delete ${volume.appId}`;
   return err({ kind: "conflict", code: "inUse", message });
 }
 

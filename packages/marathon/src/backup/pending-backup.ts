@@ -22,7 +22,9 @@ export function readPendingBackup(query: Query, location: string | undefined): R
     const path = pathOfUri(uri);
     if (!path.ok) return err(`${name}: ${path.error}`);
     if (location === undefined)
-      return err(`${name}: requires --backup_location, because the file must be in the directory of that location`);
+      return err(
+        `${name}: requires --backup_location, which is not set. The file must be in the same directory as --backup_location`,
+      );
     if (directoryOf(path.value) !== directoryOf(location))
       return err(`${name}: the file must be in ${directoryOf(location)}, the directory of --backup_location`);
     pending[name] = path.value;

@@ -46,7 +46,7 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
     case "waitsForPromotion":
       return `the canaries are running, and the update continues when ${cause.promotesItself ? "the pause ends or " : ""}you promote them: mesolite promote ${cause.appId}`;
     case "outdated":
-      return `${count(cause.instances, "instance runs", "instances run")} another version, because a deployment was cancelled. "mesolite restart ${cause.appId}" deploys the current definition, and "mesolite rollback ${cause.appId}" returns to the previous one`;
+      return `${count(cause.instances, "instance runs", "instances run")} a version other than the current one, because a deployment was cancelled. "mesolite restart ${cause.appId}" deploys the current definition, and "mesolite rollback ${cause.appId}" returns to the previous one`;
     case "tasksFail":
       return failureText(cause, nowMs);
     case "unhealthy":
@@ -64,7 +64,7 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
     case "notSteady":
       return `${count(cause.instances, "new instance")} must keep running for another ${spanText(cause.leftMs)} before the deployment continues`;
     case "starting":
-      return `${count(cause.instances, "instance has", "instances have")} been starting for ${spanText(nowMs - cause.sinceMs)}: images and files are being fetched, or the agent is slow. Marathon relaunches any instance that is still not running in ${spanText(cause.leftMs)}`;
+      return `${count(cause.instances, "instance has", "instances have")} been starting for ${spanText(nowMs - cause.sinceMs)}: images and files are being fetched, or the agent is slow. Marathon relaunches any instance that is still not running after another ${spanText(cause.leftMs)}`;
     case "unreachable":
       return `${are(cause.instances)} on an unreachable agent${cause.leftMs === undefined ? "" : `: replacement starts in ${spanText(cause.leftMs)} unless the agent reconnects`}`;
     case "waitsForData":
@@ -76,7 +76,7 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
     case "looksForAgents":
       return "Marathon has requested offers from all agents to find out which ones meet the app's requirements";
     case "noAgentMatches":
-      return "no agent meets the app's requirements yet: an instance starts as soon as one does";
+      return "no agent meets the app's requirements yet. An instance starts as soon as an agent meets them";
     case "agentsWithoutInstance":
       return withoutInstanceText(cause);
     case "asksSoon":
@@ -303,7 +303,7 @@ function scalarText(change: ChangeOf<"scalar">): string {
   if (canLower) return lowerText(change);
   return total === 0
     ? `use another agent: this one has no ${resource}`
-    : `lower ${fieldOf(resource)} to ${total} or less, and free that amount on the agent`;
+    : `lower ${fieldOf(resource)} to ${total} or less, and free the new amount on the agent`;
 }
 
 /**
@@ -316,7 +316,7 @@ function lowerText({ resource, by, wanted }: ChangeOf<"scalar">, patch: Patch = 
 }
 
 function portsText({ missing, more }: ChangeOf<"ports">): string {
-  const fixed = `use a dynamic port, or make sure that ${portList(missing)} ${plural(missing.length, "is", "are")} free and in an agent's --resources`;
+  const fixed = `use a dynamic port, or make sure that ${portList(missing)} ${plural(missing.length, "is", "are")} free and listed in an agent's --resources`;
   return [...(missing.length > 0 ? [fixed] : []), ...(more > 0 ? [`free ${count(more, "more port")} on the agent`] : [])].join(
     ", and ",
   );
@@ -355,7 +355,7 @@ export function adviceText(advice: WithoutText<Advice>): string {
     case "declineFilter":
       return `wait ${spanText(advice.leftMs)}: ${delayEnds[advice.code]}`;
     case "nextOffer":
-      return "wait for the next offer: nothing prevents it";
+      return "wait for the next offer: nothing is blocking offers";
     case "fixTasks":
       return failureAdvice[advice.failure];
     case "changeApp": {
@@ -387,11 +387,11 @@ export function warningText(warning: WithoutText<PlanWarning>): string {
     case "missingDependency":
       return `the dependency ${warning.dependency} does not exist and is ignored`;
     case "deadlineTooShort":
-      return `no new instance can meet the deadline of ${warning.deadlineSeconds} s, because an instance must run for ${warning.minSeconds} s before the deployment can continue`;
+      return `the deadline of ${warning.deadlineSeconds} s is too short: a new instance must run for ${warning.minSeconds} s before the deployment can continue`;
     case "canariesCoverAll":
       return "all instances would be canaries, so the update runs without a pause";
     case "volumeKeepsSize":
-      return `the volume "${warning.containerPath}" keeps its size of ${warning.sizeMiB} MiB, although the definition has ${warning.requestedMiB} MiB`;
+      return `the volume "${warning.containerPath}" keeps its size of ${warning.sizeMiB} MiB, although the definition requests ${warning.requestedMiB} MiB`;
     default:
       return unreachable(warning);
   }
@@ -419,7 +419,7 @@ function masterProblemText(problem: WithoutProblem<MasterProblem>): string {
     case "tooManyRoles":
       return `a dry run supports at most ${problem.maxRoles} roles, but the apps in this change use ${problem.roles}`;
     case "searchLimitReached":
-      return "the change is too large for a dry run to try every agent, so some instances that are reported as waiting may actually fit";
+      return "the change is too large for a dry run to try every agent. Some instances may fit even though they are reported as waiting";
     default:
       return unreachable(problem);
   }

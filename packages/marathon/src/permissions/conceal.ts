@@ -31,7 +31,7 @@ export function concealed(state: AclState, requester: Requester, action: string,
   const subject = requester.principal === undefined ? "An unauthenticated client" : `Principal '${requester.principal}'`;
   return {
     kind: "forbidden",
-    message: `${subject} is not authorized for ${action} of an app, pod or group that it may not view`,
+    message: `${subject} is not authorized for ${action} of an app, pod or group that is not visible to this caller`,
   };
 }
 

@@ -24,7 +24,7 @@ export function readDefinition<S extends AnySchema>(schema: S, value: unknown): 
   return err({ kind: "json", violations: [violation("/", tooLarge)] });
 }
 
-const tooLarge = `is too large: a definition can have at most ${maxValues} values, and every ${charsPerValue} characters of a string count as one value`;
+const tooLarge = `is too large: a definition can have at most ${maxValues} values. Every ${charsPerValue} characters of a string count as one value`;
 
 /** Counts the values in a JSON value, including the value itself. Counting stops at `limit`. */
 function countUpTo(limit: number, value: unknown): number {

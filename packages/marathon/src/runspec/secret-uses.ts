@@ -37,7 +37,7 @@ export function secretNameProblem(name: string): string | undefined {
   if (name.length > maxNameLength)
     return `a secret name must not exceed ${maxNameLength} characters; this one has ${name.length}`;
   if (/^[\w-][\w.-]*(?:\/[\w-][\w.-]*)*$/.test(name)) return undefined;
-  return "a secret name must consist of letters, digits, _ . and -, optionally separated by single slashes, such as shop/db-password";
+  return "a secret name must consist of letters, digits, underscores, dots and hyphens. Single slashes may separate segments, as in shop/db-password. A segment must not start with a dot";
 }
 
 export function validateAppSecrets(app: App): readonly Violation[] {

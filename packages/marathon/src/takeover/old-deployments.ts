@@ -23,7 +23,7 @@ export function importDeployments(
       const old = marathonStorage.Deployment.decode(data);
       const rootAt = (version = ""): Root | undefined => roots.get(msOfOldTime(version) ?? -1);
       const [original, target] = [rootAt(old.original_root_version), rootAt(old.target_root_version)];
-      if (!original || !target) throw new Error("its original and target group versions are no longer stored");
+      if (!original || !target) throw new Error("its original or target group version is no longer stored");
       const plan = planDeployment(id, target, diffRoots(original, target), {});
       const beganMs = msOfOldTime(old.timestamp ?? "");
       return [beganMs === undefined ? plan : { ...plan, version: timestampOf(beganMs) }];

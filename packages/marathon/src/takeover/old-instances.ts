@@ -61,7 +61,7 @@ export function importInstances(nodes: readonly OldNode[], context: InstanceCont
 
 function orphanWarning({ appId, volumes, agent }: RetainedVolumes): ImportWarning {
   const paths = volumes.map(({ containerPath }) => `"${containerPath}"`).join(", ");
-  const text = `the app is not migrated, so its volume ${paths} on ${agent.host} is retained until you create the app again or delete the volume`;
+  const text = `the app is not migrated. Its volume ${paths} on ${agent.host} is retained until you create the app again or delete the volume`;
   return { kind: "orphans", about: appId, text };
 }
 

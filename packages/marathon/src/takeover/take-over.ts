@@ -71,11 +71,11 @@ export function takeOver(old: OldNodes, defaults: OldDefaults): Result<Takeover>
 const noFrameworkIdWarning: ImportWarning = {
   kind: "differs",
   about: "framework",
-  text: "no framework ID is stored, so no tasks can be running: all apps will launch new tasks",
+  text: "no framework ID is stored, so there are no running tasks to import. All apps will launch new tasks",
 };
 
 function defaultRoleWarning(role: string): ImportWarning {
-  const text = `their role is set to "${role}" from --mesos_role, because Marathon did not store roles before version 1.9`;
+  const text = `the role of these apps is set to "${role}" from --mesos_role, because Marathon did not store roles before version 1.9`;
   return { kind: "differs", about: "apps", text };
 }
 

@@ -22,8 +22,8 @@ export function recoveredAgentsTimedOut(turn: Turn): void {
   const limit = state.flags.recoveryAgentRemovalLimit;
   if (missing > limit * state.recoveredAgentCount) {
     const message =
-      `${missing} of ${state.recoveredAgentCount} agents in the registry did not reregister in time, more than ` +
-      `--recovery_agent_removal_limit=${limit * 100}% allows; check that agents can reach this master, or raise the limit`;
+      `${missing} of ${state.recoveredAgentCount} agents in the registry did not reregister in time. This is more than ` +
+      `--recovery_agent_removal_limit=${limit * 100}% allows. Check that agents can reach this master, or raise the limit`;
     turn.effects.push({ kind: "exit", message });
     return;
   }

@@ -15,7 +15,7 @@ export function backlogProblem(state: MasterState, { id }: AgentRecord, framewor
   const own = operationsOf(state, frameworkId ?? "").size;
   if (onAgent < maxPerAgent && own < maxPerFramework) return undefined;
   const which = onAgent < maxPerAgent ? `${own} operations of framework ${frameworkId}` : `${onAgent} operations on agent ${id}`;
-  return `${which} are pending or have an unacknowledged terminal status: acknowledge their status updates first`;
+  return `${which} are pending or have an unacknowledged terminal status. Acknowledge their status updates first`;
 }
 
 /** Sends an operation to an agent and tracks the operation as pending. The master has already applied it speculatively. */

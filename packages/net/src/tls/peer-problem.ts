@@ -38,7 +38,7 @@ export async function peerProblem(
   }
   const shown = certificate.subjectaltname ?? `CN:${String(certificate.subject?.CN ?? "(none)")}`;
   if (names.length === 0)
-    return `the peer was contacted by its IP address ${host ?? address}, but LIBPROCESS_SSL_VERIFY_IPADD is disabled, so IP addresses in certificates are ignored`;
+    return `the peer was contacted by its IP address ${host ?? address}, but LIBPROCESS_SSL_VERIFY_IPADD is disabled. Without that setting, IP addresses in certificates are ignored`;
   return `the peer's certificate is for ${shown}, not for ${names.join(" or ")}`;
 }
 

@@ -175,7 +175,7 @@ export class RecordingWriter {
     const { dir, name, bounds, head } = this.#options;
     if (!pruneRecordings(dir, name, bounds.totalBytes - bounds.segmentBytes - this.#snapshots.snapshotBytes))
       return this.#fail(
-        `the recording reached the limit of ${bounds.totalBytes} bytes, and its oldest segments cannot be deleted because no snapshot is ready`,
+        `the recording reached the limit of ${bounds.totalBytes} bytes. Its oldest segments cannot be deleted because no snapshot is ready`,
       );
     if (this.#file >= 0) closeSync(this.#file);
     this.#file = -1;

@@ -63,7 +63,7 @@ function secretsIn<T>(
  * @param source the flag that specifies the credentials
  */
 export function missingCredentials(program: string, authFlag: string, source: string): string {
-  return `${program}: --${authFlag}: no credentials are configured: set --${source}=PATH to a file with one line PRINCIPAL SECRET per principal`;
+  return `${program}: --${authFlag}: no credentials are configured: set --${source}=PATH. The file needs one line of the form PRINCIPAL SECRET for each principal`;
 }
 
 /** Returns the warning for a flag whose secrets file is world-readable. */

@@ -58,7 +58,7 @@ export class DiskSpace {
     if (shortage === undefined) this.#log.info(`The disk of ${this.#dir} has free space again`);
     else
       this.#log.error(
-        `The disk is full: ${shortage}. State is now saved to a reserve of disk space, which will also run out; free some space`,
+        `The disk is full: ${shortage}. State is now saved to a small reserve of disk space. Free some space before the reserve runs out`,
       );
     this.onChange();
     return shortage;

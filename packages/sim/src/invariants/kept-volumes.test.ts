@@ -54,7 +54,7 @@ function agentWith(change: Partial<AgentRecord>) {
 it("detects a volume that is duplicated or allocated to another role", () => {
   expect(() => checkReservations(agentWith({}))).not.toThrow();
   expect(() => checkReservations(agentWith({ total: [volume, volume] }))).toThrow("has volume v twice");
-  expect(() => checkReservations(agentWith({ info: { hostname: "h", resources: [] } }))).toThrow("and 1 with its volumes");
+  expect(() => checkReservations(agentWith({ info: { hostname: "h", resources: [] } }))).toThrow("but the total is 1 MB after");
   const offered = [{ ...volume, allocation_info: { role: "b" } }];
   expect(() => checkReservations(agentWith({ offered }))).toThrow("disk of a, reserved for a, is allocated to b");
 });

@@ -69,7 +69,11 @@ export function checkReservations({ agents }: Pick<MasterState, "agents">): void
   for (const { id, info, total, used, offered, checkpointed } of agents.values()) {
     if (checkpointed.length === 0) continue;
     const [disk, given] = [total, info.resources ?? []].map((resources) => scalarTotal(resources, "disk"));
-    if (disk !== given) throw new Violation("volumes", `${id} has ${given} MB of disk, and ${disk} with its volumes`);
+    if (disk !== given)
+      throw new Violation(
+        "volumes",
+        `${id} has ${given} MB of disk, but the total is ${disk} MB after its reservations and volumes are applied`,
+      );
     const volumes = total.filter(isPersistentVolume);
     const twice = volumes.find((volume, i) => volumes.findIndex((other) => isSameVolume(volume, other)) !== i);
     if (twice) throw new Violation("volumes", `${id} has volume ${twice.disk?.persistence?.id} twice`);

@@ -32,7 +32,7 @@ export function checkOverCapacity({ root, instances, deployments }: CapacityView
     if (kept > max)
       throw new Violation(
         "capacity",
-        `${app.id} wants ${app.instances} instances, at most ${max}; a launch raised the count to ${kept}`,
+        `${app.id} wants ${app.instances} instances and may have at most ${max}, but a launch raised the count to ${kept}`,
       );
   }
 }

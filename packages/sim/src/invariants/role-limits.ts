@@ -23,7 +23,7 @@ export function checkRoleLimits(state: LimitsView, known: ReadonlySet<string>): 
       if (offered[name] > 0 && holds > thousandths(value))
         throw new Violation(
           "limit",
-          `offer ${offer.id} takes role ${offer.role} to ${holds / 1000} ${name}, its limit is ${value}`,
+          `offer ${offer.id} raises the allocation of role ${offer.role} to ${holds / 1000} ${name}, but the role's limit is ${value}`,
         );
     }
   }

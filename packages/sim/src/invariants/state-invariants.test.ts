@@ -110,7 +110,9 @@ describe("resources of an agent: forged states", () => {
 
 describe("role limits", () => {
   test("detects a new offer that exceeds the limit", () => {
-    expect(() => checkRoleLimits(forged({ limit: 1.5 }), new Set())).toThrow(/takes role r to 2 cpus, its limit is 1.5/);
+    expect(() => checkRoleLimits(forged({ limit: 1.5 }), new Set())).toThrow(
+      /raises the allocation of role r to 2 cpus, but the role's limit is 1.5/,
+    );
   });
 
   test("accepts an offer that predates the limit, and one within it", () => {
@@ -131,13 +133,13 @@ describe("over-capacity of an app with 2 instances", () => {
 
   test("detects a launch beyond the over-capacity", () => {
     expect(() => checkOverCapacity(view(0, 0.5, "Running", "Running", "Provisioned"), known)).toThrow(
-      /wants 2 instances, at most 2; a launch raised the count to 3/,
+      /wants 2 instances and may have at most 2, but a launch raised the count to 3/,
     );
   });
 
   test("detects two extra instances when both upgrade limits are equal", () => {
     expect(() => checkOverCapacity(view(0, 1, "Running", "Running", "Running", "Provisioned"), known)).toThrow(
-      /wants 2 instances, at most 3; a launch raised the count to 4/,
+      /wants 2 instances and may have at most 3, but a launch raised the count to 4/,
     );
   });
 

@@ -31,8 +31,10 @@ test("detects a lost acknowledged commit, and a partial commit", () => {
   ];
   expect(checkContents(acknowledged, acknowledged, inProgress)).toBe("acknowledged");
   expect(checkContents(new Map([...acknowledged, ["b", value], ["c", value]]), acknowledged, inProgress)).toBe("uncertain");
-  expect(() => checkContents(new Map(), acknowledged, inProgress)).toThrow("a disk holds neither");
-  expect(() => checkContents(new Map([...acknowledged, ["b", value]]), acknowledged, inProgress)).toThrow("a disk holds neither");
+  expect(() => checkContents(new Map(), acknowledged, inProgress)).toThrow("do not match the acknowledged commits");
+  expect(() => checkContents(new Map([...acknowledged, ["b", value]]), acknowledged, inProgress)).toThrow(
+    "do not match the acknowledged commits",
+  );
 });
 
 test("data that was written but not synced survives a process crash", () => {

@@ -88,7 +88,10 @@ export function checkContents(found: Contents, acknowledged: Contents, uncertain
   const more = new Map(acknowledged);
   apply(uncertain, more);
   if (isSame(found, more)) return "uncertain";
-  throw new Violation("durability", "a disk holds neither the acknowledged commits nor those plus the commit in progress");
+  throw new Violation(
+    "durability",
+    "the contents of a disk do not match the acknowledged commits, with or without the commit in progress",
+  );
 }
 
 /** Returns the part of the unsynced bytes that reaches the disk: a prefix, possibly with a hole. */

@@ -52,7 +52,7 @@ export function launchGroup(
 
 function mixedContainerizersError(mismatched: TaskInfo): string {
   const what = containerizerOf(mismatched) === "docker" ? "has an image" : "has no image";
-  return `Task ${mismatched.task_id.value} ${what}, unlike other tasks of its group: either all tasks of a group run in Docker, or none`;
+  return `Task ${mismatched.task_id.value} ${what}, unlike other tasks of its group. A group cannot mix Docker and non-Docker tasks`;
 }
 
 /** Builds the spec of the parent container. It runs no command, and only holds the limits and sandboxes of the group's tasks. */

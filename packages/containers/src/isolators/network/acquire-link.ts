@@ -125,7 +125,7 @@ async function queueProblem(link: string, isOwn: boolean): Promise<string | unde
   if (!configured) return undefined;
   const remove = `remove it with "tc qdisc del dev ${link} root"`;
   if (!isOurs(configured))
-    return `${link} already has a custom queueing discipline (${configured.kind} ${configured.handle}), which the agent does not replace: ${remove}, or select another interface with --eth0_name`;
+    return `${link} already has a custom queueing discipline (${configured.kind} ${configured.handle}). The agent does not replace it. Either ${remove}, or select another interface with --eth0_name`;
   return isOwn
     ? undefined
     : `another agent manages the queueing discipline of ${link}; if that agent no longer exists, ${remove}`;
@@ -167,7 +167,7 @@ function checkHostCgroups(hierarchy: string): Result<undefined> {
   if (!`${hierarchy}/`.startsWith(`${nftRoot}/`)) return err(`nft supports only cgroups below ${nftRoot}, not in ${hierarchy}`);
   if (statSync(hierarchy).ino === rootInode) return ok(undefined);
   return err(
-    "the agent sees only a part of the machine's cgroups, as in a container: start it on the host, or with --cgroupns=host",
+    "the agent sees only a part of the machine's cgroups, so it probably runs in a container. Start the agent on the host, or start its container with --cgroupns=host",
   );
 }
 
@@ -185,7 +185,9 @@ function mountNetCls(hierarchy: string): Result<void> {
   const directory = `${hierarchy}/net_cls`;
   if (existsSync(`${directory}/cgroup.procs`)) return ok(undefined);
   if (!/^net_cls\t/m.test(readFileSync("/proc/cgroups", "utf8")))
-    return err("this kernel has no net_cls cgroup controller (CONFIG_CGROUP_NET_CLASSID), which Debian's kernel includes");
+    return err(
+      "this kernel has no net_cls cgroup controller (CONFIG_CGROUP_NET_CLASSID). Use a kernel that has it, such as Debian's",
+    );
   try {
     mkdirSync(directory, { recursive: true });
     execFileSync("mount", ["-t", "cgroup", "-o", "net_cls", "net_cls", directory], { stdio: ["ignore", "ignore", "pipe"] });

@@ -197,7 +197,7 @@ export class LinkShares {
     const { link } = this.#managed;
     const mbits = (bytes: number) => Math.max(1, Math.round(bytes / bytesPerMbit));
     const share = `${mbits(this.#guarantees().get(id) ?? 0)} of ${mbits(link.speed)} Mbit/s`;
-    return `throttled: it tries to ${held.direction} more than its share of ${share} on ${link.name} while the link is congested (network/bandwidth)`;
+    return `throttled: ${link.name} is congested, and the task tries to ${held.direction} more than its share, which is ${share} (network/bandwidth)`;
   }
 
   async usage(id: string): Promise<LinkUsage | undefined> {

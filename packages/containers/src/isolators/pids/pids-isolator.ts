@@ -48,7 +48,7 @@ export function pidsIsolator(cgroups: Cgroups | undefined, limit: number, hierar
       if (rejected === 0 || rejected < 10 * (reported.get(containerId) ?? 0)) return undefined;
       reported.set(containerId, rejected);
       const times = rejected === 1 ? "1 fork was" : `${rejected} forks were`;
-      return `throttled: it reached its limit of ${limit} processes and threads, and ${times} rejected (--cgroups_pids_limit)`;
+      return `throttled: the task reached its limit of ${limit} processes and threads, and ${times} rejected (--cgroups_pids_limit)`;
     },
     release(containerId) {
       eventFiles.delete(containerId);

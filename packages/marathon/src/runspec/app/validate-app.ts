@@ -129,7 +129,7 @@ function validateSingleInstance({ instances, upgradeStrategy }: App): Violation[
     found.push(violation("/instances", "an app labelled MARATHON_SINGLE_INSTANCE_APP may have at most one instance"));
   for (const name of ["minimumHealthCapacity", "maximumOverCapacity"] as const) {
     if (upgradeStrategy[name] === 0) continue;
-    const reason = `got ${upgradeStrategy[name]}, expected 0: both capacities must be 0 for an app labelled MARATHON_SINGLE_INSTANCE_APP`;
+    const reason = `got ${upgradeStrategy[name]}, expected 0: minimumHealthCapacity and maximumOverCapacity must be 0 for an app labelled MARATHON_SINGLE_INSTANCE_APP`;
     found.push(violation(`/upgradeStrategy/${name}`, reason));
   }
   return found;

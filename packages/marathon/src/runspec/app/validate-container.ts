@@ -20,7 +20,7 @@ function validateImage({ type, docker, linuxInfo }: Container): Violation[] {
   const found: Violation[] = [];
   if (type === "DOCKER" && !docker) found.push(violation("/container/docker", "a DOCKER container needs docker.image"));
   if (docker?.credential) {
-    const advice = "name a secret in pullConfig, or give the agents the registry's credentials with --docker_config";
+    const advice = "specify a secret in pullConfig, or set the registry credentials in --docker_config on the agents";
     found.push(violation("/container/docker/credential", `credential is not supported: ${advice}`));
   }
   if (linuxInfo) found.push(...validateLinuxInfo(linuxInfo, "/container/linuxInfo"));

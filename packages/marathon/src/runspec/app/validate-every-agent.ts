@@ -18,7 +18,7 @@ export function validateEveryAgent(app: App): Violation[] {
 
 export const notScalable = violation(
   "/instances",
-  "cannot be combined with onEveryAgent, which runs one instance per matching agent; omit it and select the agents with constraints",
+  "cannot be combined with onEveryAgent, which runs one instance per matching agent. Omit instances, and select the agents with constraints",
 );
 
 /**

@@ -56,7 +56,12 @@ export function validateNetworks(app: Pick<App, "networks" | "container">): Viol
   }
   app.networks.forEach((network, i) => {
     if (network.mode === "container" && network.name === undefined) {
-      found.push(violation(`/networks(${i})/name`, "a container network needs a name, here or in --default_network_name"));
+      found.push(
+        violation(
+          `/networks(${i})/name`,
+          "a container network needs a name: set this field, or start Marathon with --default_network_name",
+        ),
+      );
     }
     if (network.mode !== "container" && network.name !== undefined) {
       found.push(violation(`/networks(${i})/name`, "only a container network can have a name"));

@@ -14,7 +14,9 @@ export function validateResident(app: App): readonly Violation[] {
   const found: Violation[] = [];
   if (app.role === "*") {
     const advice = 'Omit "role", or set another allowed role';
-    found.push(violation("/role", `Resident apps cannot have the role *: resources cannot be reserved for it. ${advice}`));
+    found.push(
+      violation("/role", `Resident apps cannot have the role *, because resources cannot be reserved for that role. ${advice}`),
+    );
   }
   if (app.acceptedResourceRoles?.join() !== undefined && app.acceptedResourceRoles.join() !== "*")
     found.push(violation("/acceptedResourceRoles", 'A resident app must have `acceptedResourceRoles = ["*"]`.'));
@@ -29,7 +31,7 @@ export function validateResident(app: App): readonly Violation[] {
   // The volume ID, `APP#PATH#UUID`, is used as a directory name on the agent.
   const maxPathBytes = maxIdLength - underscoredId(app.id).length - "##".length - uuidLength;
   if (localVolumesOf(app).some(({ containerPath }) => encodeUtf8(containerPath).length > maxPathBytes)) {
-    const message = `the name of a persistent volume must not be longer than ${Math.max(maxPathBytes, 0)} bytes with this app ID: shorten the volume name or the app ID`;
+    const message = `the name of a persistent volume must not be longer than ${Math.max(maxPathBytes, 0)} bytes. This limit depends on the length of the app ID: shorten the volume name or the app ID`;
     found.push(violation("/container/volumes", message));
   }
   return found;
@@ -38,7 +40,7 @@ export function validateResident(app: App): readonly Violation[] {
 export function validateLocalVolume({ containerPath, mode, persistent }: LocalVolume, path: string): readonly Violation[] {
   const found: Violation[] = [];
   if (containerPath.includes("/")) {
-    const reason = `value must not contain "/": the volume appears in the sandbox. To mount it at ${containerPath}, add a second volume with that containerPath, and with this volume's name as its hostPath`;
+    const reason = `value must not contain "/", because it is a directory name in the sandbox. To mount the volume at ${containerPath}, add a second volume with that containerPath. Set the hostPath of the second volume to this volume's name`;
     found.push(violation(`${path}/containerPath`, reason));
   }
   if (containerPath === "." || containerPath === "..")

@@ -179,7 +179,7 @@ function validateForMesoliteAgents(pod: Pod): Violation[] {
 function validateForProcesses({ networks, containers }: Pod): Violation[] {
   const found: Violation[] = [];
   const needs = (what: string): string =>
-    `${what}: containers without images run as plain processes on the agent. Give each container an image or, for Apache Mesos agents, start Marathon with --enable_features ${isolation}`;
+    `${what}: containers without images run as plain processes on the agent. Give each container an image. If your agents run Apache Mesos, you can instead start Marathon with --enable_features ${isolation}`;
   networks.forEach(({ mode }, i) => {
     if (mode !== "host") found.push(violation(`/networks(${i})/mode`, needs(`${mode} is not supported, only host`)));
   });

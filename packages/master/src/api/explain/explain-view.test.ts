@@ -113,7 +113,7 @@ describe("GET /explain", () => {
     const limited = cluster(undefined, used);
     limited.updateQuota(role, { guarantees: new Map(), limits: limitsFromNumbers({ cpus: 0, mem: 16 }) });
     expect(text(limited, commandFramework)).toMatch(
-      new RegExp(`^the quota limit of role .* \\(cpus 0 and mem 16\\) leaves too little for an offer: the role consumes `),
+      new RegExp(`^the quota limit of role .* \\(cpus 0 and mem 16\\) leaves too few resources for an offer: the role consumes `),
     );
   });
 

@@ -34,7 +34,7 @@ export function unbanText(ban: OfferBan): string {
 }
 
 export function lostText(because: string): string {
-  return `${because}, but --agent_removal_rate_limit delays its removal, so its tasks still count as running`;
+  return `${because}, but --agent_removal_rate_limit delays its removal. Its tasks still count as running`;
 }
 
 export function throttledText(messages: number, { perSecond, principal }: Throttle["limit"]): string {
@@ -43,7 +43,7 @@ export function throttledText(messages: number, { perSecond, principal }: Thrott
 }
 
 export function unacknowledgedText(tasks: number, waitedMs: number): string {
-  return `${tasks === 1 ? "1 task has" : `${tasks} tasks have`} a status update that the framework has not acknowledged (longest wait: ${spanText(waitedMs)}): later updates are not sent until the framework acknowledges it`;
+  return `${tasks === 1 ? "1 task has" : `${tasks} tasks have`} a status update that the framework has not acknowledged (longest wait: ${spanText(waitedMs)}). Later updates of a task are not sent until the pending update is acknowledged`;
 }
 
 export function reasonText(reason: OfferReason, nowMs: number): string {
@@ -63,7 +63,7 @@ export function reasonText(reason: OfferReason, nowMs: number): string {
     case "region":
       return `the agent is in region ${reason.agentRegion}, the master is in ${reason.masterRegion ?? "no region"}, and the framework lacks the REGION_AWARE capability`;
     case "incapable":
-      return "the framework lacks the capability that is needed to use the free resources (they are shared, are revocable or have refined reservations)";
+      return "the free resources need a capability that the framework lacks (for shared resources, revocable resources or reservation refinement)";
     case "quotaLimit":
       return quotaText(reason);
     case "headroom":
@@ -83,8 +83,8 @@ export function reasonText(reason: OfferReason, nowMs: number): string {
 
 function quotaText({ role, limit, consumed }: ReasonOf<"quotaLimit">): string {
   if (!limit || !consumed)
-    return `the quota limit of role ${role} leaves too little for an offer (viewing the amounts requires the get_quotas permission)`;
-  return `the quota limit of role ${role} (${amounts(limit)}) leaves too little for an offer: the role consumes ${amounts(consumed)}`;
+    return `the quota limit of role ${role} leaves too few resources for an offer. You need the get_quotas permission to view the amounts`;
+  return `the quota limit of role ${role} (${amounts(limit)}) leaves too few resources for an offer: the role consumes ${amounts(consumed)}`;
 }
 
 function tooSmall({ free, least }: ReasonOf<"tooSmall">): string {
@@ -127,12 +127,12 @@ const summaries: Readonly<Record<ReasonCount["kind"], string>> = {
   machineDown: "down for maintenance until an operator brings the machine up",
   agentInactive: "disconnected, drained, deactivated, or excluded by a flag of the master",
   constraint: "excluded by the framework's offer constraints",
-  nothingFree: "nothing free: held by frameworks or reserved for other roles",
+  nothingFree: "no free resources: they are held by frameworks or reserved for other roles",
   tooSmall: "not enough free resources for an offer",
   gpus: "has GPUs, and the framework lacks the GPU_RESOURCES capability",
   region: "in a different region from the master",
   incapable: "the free resources require a capability that the framework lacks",
-  quotaLimit: "the role's quota limit leaves too little for an offer",
+  quotaLimit: "the role's quota limit leaves too few resources for an offer",
   headroom: "held for the quota guarantees of other roles",
   multiRole: "too old to support MULTI_ROLE frameworks",
   hierarchicalRole: "too old to support hierarchical roles",
@@ -152,7 +152,7 @@ export function roleReasonText(reason: NonNullable<RoleOffers["reason"]>, role: 
     case "inactive":
       return `the framework has not been connected for ${spanText(nowMs - reason.sinceMs)}`;
     case "suppressed":
-      return `the framework suppressed offers for role ${role} ${spanText(nowMs - reason.sinceMs)} ago and receives none until it revives them`;
+      return `the framework suppressed offers for role ${role} ${spanText(nowMs - reason.sinceMs)} ago. It receives no offers for that role until it revives offers`;
     case "recovering":
       return "the master was elected recently and makes no offers until enough agents have reregistered";
     case "noAgents":

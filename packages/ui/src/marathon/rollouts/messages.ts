@@ -37,7 +37,7 @@ export const rolloutMessages = catalogue({
     healthNotes: {
       never: "This version was never healthy. It is deployed like a new change, with any canaries and deadline that it defines.",
       unknown:
-        "The health of this version is unknown: it never had an instance, or it predates the last upgrade or import of Marathon.",
+        "The health of this version is unknown. Either it never had an instance, or it was created before Marathon was last upgraded or imported.",
     },
   },
   zh: {

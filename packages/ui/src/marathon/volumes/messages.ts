@@ -58,7 +58,7 @@ export const volumeMessages = catalogue({
     } satisfies Record<VolumeAction, (n: number) => string>,
     plannedNotes: {
       delete: "This cannot be undone, not even by a rollback.",
-      retain: "The data stays on the agent until its owner is created again or you delete the volume.",
+      retain: "The data stays on the agent until you create the app or pod again, or delete the volume.",
       reuse: "Instances start with the existing data. To start without it, delete the volume first.",
       skip: "The new definition uses a different role, or has no volume at that path. The data is still retained.",
     } satisfies Record<VolumeAction, string>,

@@ -18,7 +18,7 @@ export const overviewMessages = catalogue({
     unhealthyTasks: (name: string, tasks: number) =>
       `${name}: ${plural(tasks, "task")} ${tasks === 1 ? "fails its" : "fail their"} health check`,
     failingTasks: (name: string, tasks: number) => `${name} failed ${tasks} times in 10 min`,
-    frameworkAway: (name: string) => `${name} has no scheduler; its tasks keep running`,
+    frameworkAway: (name: string) => `${name} has no connected scheduler; its tasks keep running`,
     heldLong: (name: string, cpus: string, time: string) => `${name} has held ${cpus} CPUs in offers for ${time}`,
     drainingAgent: (name: string, tasks: number) => `${name} is waiting for ${plural(tasks, "task")} to stop`,
     drainedAgent: (name: string) => `${name} is drained and accepts no tasks`,
