@@ -15,7 +15,7 @@ beforeAll(async () => {
   marathon = `http://127.0.0.1:${port}`;
   const ports = ["--master-port", `${master}`, "--agent-port", `${agent}`, "--marathon-port", `${port}`];
   up = start("mesolite", ["up", "--dir", dir, ...ports, `--artifact_store=${scratch.path}/store`]);
-  await up.waitForOutput("Ctrl-C stops Mesolite");
+  await up.waitForOutput("Ctrl-C ends it");
 });
 afterAll(async () => {
   await up.stop();

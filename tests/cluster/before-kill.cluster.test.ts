@@ -15,7 +15,7 @@ let ports: readonly string[] = [];
 
 async function startUp(): Promise<void> {
   up = start("mesolite", ["up", "--dir", dir, ...ports]);
-  await up.waitForOutput("Ctrl-C stops Mesolite");
+  await up.waitForOutput("Ctrl-C ends it");
 }
 
 beforeAll(async () => {

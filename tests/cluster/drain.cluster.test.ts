@@ -27,7 +27,7 @@ describe("mesolite drain", () => {
     const [masterPort, agentPort, , marathonPort] = await freePorts(4);
     const ports = ["--master-port", `${masterPort}`, "--agent-port", `${agentPort}`, "--marathon-port", `${marathonPort}`];
     running = start("mesolite", ["up", "--dir", dir, ...ports, "--agents", "2", "--resources", "cpus:2;mem:512"]);
-    await running.waitForOutput("Ctrl-C stops Mesolite");
+    await running.waitForOutput("Ctrl-C ends it");
     const [master, marathon] = [`http://127.0.0.1:${masterPort}`, `http://127.0.0.1:${marathonPort}`];
     const definition = {
       id: "/web",

@@ -18,7 +18,7 @@ beforeAll(async () => {
   env = { MESOLITE_MASTER: `127.0.0.1:${master}`, MESOLITE_MARATHON: marathon };
   const ports = ["--master-port", `${master}`, "--agent-port", `${agent}`, "--marathon-port", `${port}`];
   up = start("mesolite", ["up", "--dir", dir, ...ports]);
-  await up.waitForOutput("Ctrl-C stops Mesolite");
+  await up.waitForOutput("Ctrl-C ends it");
 });
 
 afterAll(async () => {

@@ -26,7 +26,7 @@ async function startCluster(): Promise<void> {
   const flags = [`--docker_socket=${engine?.socket}`, "--containerizers=docker,mesos", "--docker_remove_delay=0secs"];
   const resources = "--resources=cpus:4;mem:2048;disk:4096;ports:[31000-31999]";
   cluster = start(...inside(`${repository}/bin/mesolite`, "up", "--dir", `${scratch.path}/var`, resources, "--", ...flags));
-  await cluster.waitForOutput("Ctrl-C stops Mesolite");
+  await cluster.waitForOutput("Ctrl-C ends it");
 }
 
 const { beforeAll } = onMachineWith("docker", "netns");

@@ -27,7 +27,7 @@ beforeAll(async () => {
   const ports = ["--master-port", `${master}`, "--agent-port", `${agent}`, "--marathon-port", `${marathon}`];
   url = `http://127.0.0.1:${marathon}`;
   running = start("mesolite", ["up", "--dir", dir, ...ports]);
-  await running.waitForOutput("Ctrl-C stops Mesolite");
+  await running.waitForOutput("Ctrl-C ends it");
 });
 
 afterAll(async () => {

@@ -32,7 +32,7 @@ afterAll(async () => {
 
 async function begin(): Promise<void> {
   up = start("mesolite", ["up", ...flags, "--", `--record=${dir}/recording`, "--marathon.logging_level=debug"]);
-  await up.waitForOutput("Ctrl-C stops Mesolite");
+  await up.waitForOutput("Ctrl-C ends it");
 }
 
 async function mesolite(...args: readonly string[]): Promise<string> {

@@ -39,7 +39,7 @@ describe("mesolite up", () => {
     up = start("mesolite", ["up", "--dir", dir, ...ports, ...more], { env: { NODE_OPTIONS: `--import=${planted}` } });
     const url = (port: number | undefined): string => `http://127.0.0.1:${port}`;
     urls = { master: url(master), agent: url(agent), marathon: url(marathon) };
-    await up.waitForOutput("Ctrl-C stops Mesolite");
+    await up.waitForOutput("Ctrl-C ends it");
     await json(`${urls.marathon}/v2/apps`, { method: "POST", body: { id: "/s", cmd: "sleep 1000", cpus: 0.1, mem: 32 } });
     before = await eventually("the task runs", running);
   });

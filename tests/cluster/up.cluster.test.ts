@@ -49,7 +49,7 @@ describe("mesolite up", () => {
     need(context, "python3");
     ports = await freePorts(3);
     running = start("mesolite", ["up", ...flags()]);
-    await running.waitForOutput("Ctrl-C stops Mesolite");
+    await running.waitForOutput("Ctrl-C ends it");
     for (const port of ports) expect(running.output()).toContain(`http://127.0.0.1:${port}`);
     const definition = { id: "/web", cmd: "python3 -m http.server $PORT0 --bind 127.0.0.1", cpus: 0.1, mem: 32, instances: 1 };
     expect(await json(`${marathon()}/v2/apps`, { method: "POST", body: definition })).toMatchObject({ id: "/web", tasks: [] });
@@ -68,7 +68,7 @@ describe("mesolite up", () => {
     expect(running?.output()).toContain("1 task keeps running");
     expect(running?.output()).toContain(`bin/mesolite down --dir ${dir}`);
     running = start("mesolite", ["up", ...flags()]);
-    await running.waitForOutput("Ctrl-C stops Mesolite");
+    await running.waitForOutput("Ctrl-C ends it");
     const { tasks } = await settled(1);
     expect(tasks[0]?.id).toBe(before);
     await fetch(`http://127.0.0.1:${tasks[0]?.ports[0]}`);
@@ -79,7 +79,7 @@ describe("mesolite up", () => {
     const before = (await settled(1)).tasks[0]?.id;
     await running?.stop("SIGKILL");
     running = start("mesolite", ["up", ...flags()]);
-    await running.waitForOutput("Ctrl-C stops Mesolite");
+    await running.waitForOutput("Ctrl-C ends it");
     expect((await settled(1)).tasks[0]?.id).toBe(before);
   });
 
@@ -168,18 +168,18 @@ test("agents with running tasks are restarted even if fewer agents are requested
       .filter(({ state }) => state === "TASK_RUNNING")
       .map(({ id }) => id);
   try {
-    await running.waitForOutput("Ctrl-C stops Mesolite");
+    await running.waitForOutput("Ctrl-C ends it");
     const app = { id: "/there", cmd: "sleep 1000", cpus: 0.1, mem: 16, constraints: [["hostname", "CLUSTER", "127.0.0.2"]] };
     await json(`http://127.0.0.1:${marathon}/v2/apps`, { method: "POST", body: app });
     const before = await eventually("the task runs", async () => ((await runningNow()).length === 1 ? runningNow() : undefined));
     await running.stop("SIGINT");
     running = up();
-    await running.waitForOutput("Ctrl-C stops Mesolite");
+    await running.waitForOutput("Ctrl-C ends it");
     expect(running.output()).toContain("Started 2 agents instead of 1, because the additional agents still have running tasks");
     await running.stop("SIGINT");
     expect(running.output()).toContain("1 task keeps running");
     running = up();
-    await running.waitForOutput("Ctrl-C stops Mesolite");
+    await running.waitForOutput("Ctrl-C ends it");
     expect(await runningNow()).toEqual(before);
   } finally {
     await running.stop();
@@ -194,7 +194,7 @@ test("up warns when tasks have no resource limits, and gives the reason", async 
   const ports = ["--master-port", `${master}`, "--agent-port", `${agent}`, "--marathon-port", `${marathon}`];
   const up = start("mesolite", ["up", "--dir", scratch.path, ...ports, `--cgroups_hierarchy=${scratch.path}`]);
   try {
-    await up.waitForOutput("Ctrl-C stops Mesolite");
+    await up.waitForOutput("Ctrl-C ends it");
     expect(up.output()).toMatch(new RegExp(`^  Tasks run without CPU, memory and process limits: .*${scratch.path}`, "m"));
   } finally {
     await up.stop();

@@ -25,7 +25,7 @@ export async function openPlayground(name: string): Promise<Playground> {
   const into = network.prefix.slice(1);
   const launch = async (): Promise<Program> => {
     const program = start(nsenter, [...into, `${repository}/bin/mesolite`, "up", "--dir", scratch.path, ...up]);
-    await program.waitForOutput("Ctrl-C stops Mesolite", 60_000);
+    await program.waitForOutput("Ctrl-C ends it", 60_000);
     return program;
   };
   let cluster: Program | undefined;

@@ -42,7 +42,7 @@ test("a non-root user can run and stop tasks, and is warned about missing featur
   const ports = ["--master-port", `${master}`, "--agent-port", `${agent}`, "--marathon-port", `${port}`];
   const up = start(setpriv, typed("up", ...ports), options);
   try {
-    await up.waitForOutput("Ctrl-C stops Mesolite", 60_000);
+    await up.waitForOutput("Ctrl-C ends it", 60_000);
     expect(up.output()).toMatch(/Tasks run without CPU, memory and process limits: .+/);
     const app = {
       id: "/web",

@@ -20,7 +20,7 @@ ${notes.map((note) => `\n  ${note}`).join("")}${notes.length === 0 ? "" : "\n"}
     curl ${marathonUrl}/v2/apps/web/tasks
     ${typed("mesos-execute")} --master=${masterUrl.replace("http://", "")} --name=hello --command='echo hi'
 
-  Ctrl-C stops Mesolite; tasks keep running.
+  Ctrl-C ends it; tasks keep running.
 
 `;
 }
