@@ -1,0 +1,36 @@
+/** IPv4 addresses as unsigned 32-bit numbers, and ranges in CIDR notation. */
+
+export interface Ipv4Range {
+  /** The range in CIDR notation. */
+  readonly text: string;
+  readonly first: number;
+  readonly size: number;
+}
+
+const octet = String.raw`(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)`;
+const addressPattern = new RegExp(`^${octet}\\.${octet}\\.${octet}\\.${octet}$`);
+
+/** Accepts only the canonical form, so that an accepted text is safe to put into an nftables script. */
+export function parseIpv4(text: string): number | undefined {
+  return addressPattern
+    .exec(text)
+    ?.slice(1)
+    .reduce((value, part) => value * 256 + Number(part), 0);
+}
+
+export function formatIpv4(address: number): string {
+  return [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join(".");
+}
+
+/** Returns undefined unless the address is the first one of the range. */
+export function parseRange(text: string): Ipv4Range | undefined {
+  const [, address = "", prefixLength] = /^([\d.]+)\/(3[0-2]|[12]?\d)$/.exec(text) ?? [];
+  const first = parseIpv4(address);
+  const size = 2 ** (32 - Number(prefixLength));
+  return first === undefined || first % size !== 0 ? undefined : { text, first, size };
+}
+
+export function rangeContains({ first, size }: Ipv4Range, address: string): boolean {
+  const value = parseIpv4(address);
+  return value !== undefined && value >= first && value < first + size;
+}

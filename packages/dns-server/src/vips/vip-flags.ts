@@ -1,0 +1,46 @@
+import { flag, type FlagValues, oneOf } from "@mesolite/runtime";
+import { type Ipv4Range, parseRange } from "./ipv4-range.ts";
+
+function parseVipRange(text: string): Ipv4Range | undefined {
+  const range = parseRange(text);
+  const isLoopback = range !== undefined && range.first >>> 24 === 127;
+  return range && !isLoopback && range.size >= 2 ** 4 && range.size <= 2 ** 20 ? range : undefined;
+}
+
+function parseRanges(texts: readonly string[]): readonly Ipv4Range[] | undefined {
+  const ranges = texts.map(parseRange);
+  return ranges.every((range) => range !== undefined) ? ranges : undefined;
+}
+
+/** The flags for virtual IPs, and for the resolver that tasks use. */
+export const vipFlags = [
+  flag(
+    "vip_mode",
+    "string",
+    "auto",
+    "How virtual IPs are implemented. nftables needs root. loopback is a TCP proxy on 127.x addresses. auto uses nftables if it is available",
+    { meaning: oneOf("auto", "nftables", "loopback", "off") },
+  ),
+  flag(
+    "vip_range",
+    "string",
+    "198.18.0.0/16",
+    "Addresses for virtual IPs and for the resolver of tasks. Your network must not use them. Set the same range on every machine",
+    { meaning: { expected: "an IPv4 range from /12 to /28 outside 127.0.0.0/8, such as 198.18.0.0/16", convert: parseVipRange } },
+  ),
+  flag(
+    "vip_allowed_ranges",
+    "list",
+    undefined,
+    "Ranges besides --vip_range in which a VIP label may name a fixed address. An app can then intercept this machine's traffic to any address in them",
+    { meaning: { expected: "IPv4 ranges, such as 192.168.0.0/24,1.2.3.4/32", convert: parseRanges } },
+  ),
+  flag(
+    "resolver_dir",
+    "path",
+    "/run/mesolite/dns",
+    "Directory in which the resolv.conf for tasks is published. It must match the agent's --resolver_dir. An empty value disables the resolver for tasks",
+  ),
+] as const;
+
+export type VipFlags = FlagValues<typeof vipFlags>;
