@@ -1,1 +1,1 @@
-export {};
+export { startProxy } from "./start-proxy.ts";

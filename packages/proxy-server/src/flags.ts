@@ -1,0 +1,62 @@
+/** The flags of `mesolite proxy`. This module must not load daemon code. */
+import { flag, type Flags, inRange, notNegative } from "@mesolite/runtime";
+import { loggingFlags } from "@mesolite/service/common-flags";
+
+const port = { meaning: inRange(0, 65_535, "0 to 65535") };
+const count = { meaning: inRange(1, Infinity, "1 or more") };
+/** Node.js cannot set a timer for more than 24 days. */
+const timeout = { meaning: inRange(1, 14 * 86_400_000, "1ms to 14days") };
+
+export const proxyFlags = [
+  ...loggingFlags,
+
+  flag("group", "list", "external", "Proxy groups whose routes this proxy serves, separated by commas. * serves all groups"),
+  flag(
+    "work_dir",
+    "path",
+    undefined,
+    "Directory for the access log and for the last routes, which the proxy serves if it restarts while Marathon is down",
+  ),
+  flag("hostname", "string", undefined, "Host name that the proxy reports to Marathon. Default: --ip, or the machine's name"),
+
+  flag("ip", "string", "0.0.0.0", "IP address to listen on for HTTP, HTTPS and the dedicated ports of services"),
+  flag("port", "int", "80", "HTTP port", port),
+  flag("https", "bool", "true", "Listen for HTTPS"),
+  flag("https_port", "int", "443", "HTTPS port", port),
+  flag("admin_ip", "string", "127.0.0.1", "IP address of the admin port, which requires no authentication"),
+  flag("admin_port", "int", "9090", "Port for health checks, metrics and the list of routes", port),
+  flag("port_fallback", "bool", "false", "Use a free port if --https_port or --admin_port is in use, instead of exiting"),
+  flag(
+    "trusted_proxies",
+    "list",
+    undefined,
+    "Addresses or CIDR ranges of load balancers in front of this proxy. Only their X-Forwarded-* headers are kept",
+  ),
+
+  flag("access_log", "bool", "true", "Write one JSON line for each request and each TCP connection"),
+  flag("access_log_file", "path", undefined, "File for the access log. Default: access.log in --work_dir"),
+  flag("max_route_metrics", "int", "1000", "Maximum number of routes with their own Prometheus series", { meaning: notNegative }),
+
+  flag("header_timeout", "duration", "15secs", "Time limit for a TLS handshake, and for the headers of a request", timeout),
+  flag("keep_alive_timeout", "duration", "75secs", "Time after which an idle HTTP connection of a client is closed", timeout),
+  flag("connect_timeout", "duration", "2secs", "Time limit for connecting to an instance, before another one is tried", timeout),
+  flag("instance_timeout", "duration", "3secs", "Time that a request waits if its service has no usable instance", timeout),
+  flag("stall_timeout", "duration", "60secs", "Time after which a request fails if neither side has sent any data", timeout),
+  flag(
+    "tunnel_timeout",
+    "duration",
+    "1hrs",
+    "Time after which an idle TCP connection, WebSocket or event stream is closed",
+    timeout,
+  ),
+  flag("max_connections", "int", "10000", "Maximum number of client connections, and of requests in flight", count),
+  flag(
+    "max_connections_per_client",
+    "int",
+    "2000",
+    "Maximum number of connections, and of requests in flight, from one IP address that is not in --trusted_proxies",
+    count,
+  ),
+] as const;
+
+export type ProxyFlags = Flags<typeof proxyFlags>;
