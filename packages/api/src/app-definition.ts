@@ -32,6 +32,7 @@ import {
   unreachableStrategy,
   upgradeStrategy,
 } from "./definition-parts.ts";
+import { clusterPort, drainSeconds, expose } from "./expose.ts";
 import {
   array,
   boolean,
@@ -62,6 +63,7 @@ const portDefinition = object(
     protocol: protocol.lateDefault("tcp"),
     name: portName.optional(),
     labels: portLabels.lateDefault({}),
+    clusterPort,
   },
   "A host port that is allocated to each task. The task reads its port numbers from the environment variables `PORT0`, `PORT1` and so on.",
 );
@@ -77,6 +79,7 @@ const portMapping = object(
     ),
     servicePort: port("A cluster-wide port for load balancers. If it is 0, Marathon assigns a port.").lateDefault(0),
     networkNames: array(string(), "The container networks that the mapping applies to.").optional("all networks"),
+    clusterPort,
   },
   "A container port and the host port that is forwarded to it.",
 ).named("PortMapping");
@@ -318,6 +321,8 @@ export const appFields = object(
     requirePorts: boolean(
       "Whether tasks must use exactly the host ports in `portDefinitions`. Otherwise they use any offered ports.",
     ).lateDefault(false),
+    expose,
+    drainSeconds,
     container: container.optional(),
     healthChecks: array(
       healthCheck,

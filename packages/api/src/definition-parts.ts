@@ -166,6 +166,10 @@ export const upgradeStrategy = object(
         pauseSeconds: natural("How long the canary instances run before the update is promoted automatically.").optional(
           "wait for a manual promotion",
         ),
+        weight: number("The percentage of new traffic that the canary instances receive together until the update is promoted.")
+          .min(0)
+          .max(100)
+          .optional("each canary instance receives as much traffic as any other instance"),
       },
       "Canary settings. The update replaces a few instances first, and then pauses until the deployment is promoted. Mesolite only.",
     ).optional(),

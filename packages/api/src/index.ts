@@ -18,6 +18,7 @@ export type {
 } from "./definition-parts.ts";
 export { constraintOperatorDescriptions, constraintOperators } from "./definition-parts.ts";
 export * from "./app-definition.ts";
+export { defaultDrainSeconds, defaultProxyGroup, type Exposure } from "./expose.ts";
 export * from "./pod-definition.ts";
 export * from "./job-definition.ts";
 

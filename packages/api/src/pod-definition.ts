@@ -30,6 +30,7 @@ import {
   unreachableStrategy,
   upgradeStrategy,
 } from "./definition-parts.ts";
+import { clusterPort, drainSeconds, expose } from "./expose.ts";
 import {
   array,
   boolean,
@@ -71,6 +72,7 @@ const endpoint = object(
       .default(["tcp"]),
     labels: labels("Labels for service discovery and load balancers.").default({}),
     networkNames: array(name(), "The container networks that the host port is mapped to.").optional("all networks"),
+    clusterPort,
   },
   "A port of a container.",
 ).named("Endpoint");
@@ -233,6 +235,8 @@ export const podFields = object(
       "Volumes that the containers can mount. If a volume does not set `host`, `persistent` or `secret`, it is an empty directory that exists for the lifetime of the instance.",
     ).lateDefault([]),
     networks: array(network, "The networks that all containers share.").lateDefault([{ mode: "host" }]),
+    expose,
+    drainSeconds,
     scaling: object(
       {
         kind: enumOf(["fixed"], "The scaling policy.", anyCase),

@@ -9,11 +9,12 @@ import { viewOf } from "../permissions/permissions.ts";
 import { servicePortsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
 import { inCurrentFormat } from "../runspec/app/read-app.ts";
-import { isSameConfig } from "../runspec/app/same-config.ts";
+import { hasSameLiveSettings, isSameConfig } from "../runspec/app/same-config.ts";
 import { assignServicePorts, type PortsInUse } from "../runspec/app/service-ports.ts";
 import { groupByPath, violation, type Violation } from "../runspec/failure.ts";
 import { tallyAfter } from "../runspec/root-tally.ts";
 import { changeOf, draftOf, type Root, type RootChange, type RootDraft, rootOf } from "../runspec/root.ts";
+import { listenerKey } from "../runspec/service/claims.ts";
 import { msOfTimestamp, timestampOf } from "../runspec/timestamp.ts";
 import { validateRoot } from "../runspec/validate-root.ts";
 import type { Sliced } from "../slices.ts";
@@ -235,10 +236,13 @@ function* assignPorts({ root, config, random }: MarathonState, draft: RootDraft)
   const open = newApps(draft).filter((app) => servicePortsOf(app).includes(0));
   if (open.length === 0) return [];
   yield open.length / appsPerWorkUnit;
-  const { servicePorts } = tallyAfter(root.tally, changeOf(draft));
+  const { servicePorts, claims } = tallyAfter(root.tally, changeOf(draft));
   yield open.length / appsPerWorkUnit;
   const assigned = new Set<number>();
-  const taken: PortsInUse = { has: (port) => assigned.has(port) || servicePorts.has(port), add: (port) => assigned.add(port) };
+  const taken: PortsInUse = {
+    has: (port) => assigned.has(port) || servicePorts.has(port) || claims.has(listenerKey(port)),
+    add: (port) => assigned.add(port),
+  };
   const range = { min: config.localPortMin, max: config.localPortMax };
   for (const app of open) {
     const result = assignServicePorts(app, root.apps.get(app.id), taken, range, random);
@@ -268,7 +272,7 @@ function versioned(old: App, app: App, version: string): App {
   // Restart the app only if its configuration really changed. Two definitions can also differ merely because different releases
   // stored them in different formats.
   if (!isSameConfig(old, app) && !isSameConfig(inCurrentFormat(old), inCurrentFormat(app))) return app;
-  if (old.instances === app.instances) return old;
+  if (hasSameLiveSettings(old, app)) return old;
   return { ...app, versionInfo: { lastScalingAt: version, lastConfigChangeAt: old.versionInfo.lastConfigChangeAt } };
 }
 

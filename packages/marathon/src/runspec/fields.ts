@@ -32,7 +32,7 @@ export function withNewFields<T extends Table>(table: T, stored: Infer<T> & obje
 }
 
 /** The fields that can change without restarting the running tasks. */
-const keepsTasks: ReadonlySet<string> = new Set(["instances", "scaling", "version", "versionInfo"]);
+const keepsTasks: ReadonlySet<string> = new Set(["instances", "scaling", "expose", "drainSeconds", "version", "versionInfo"]);
 
 /**
  * Whether two definitions run the same tasks, so that a change between them needs only scaling, not a restart. An absent field
@@ -43,7 +43,8 @@ export function runsSameTasks<T extends Table>(table: T, a: Infer<T>, b: Infer<T
   return Object.keys(table.fields).every((name) => keepsTasks.has(name) || isSame(left[name], right[name]));
 }
 
-function isSame(a: unknown, b: unknown): boolean {
+/** Deep equality of JSON values. An absent field equals `undefined`. */
+export function isSame(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
   if (Array.isArray(a) || Array.isArray(b)) {

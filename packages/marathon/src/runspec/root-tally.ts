@@ -1,6 +1,7 @@
 import type { App } from "./app/app.ts";
 import { servicePortsOf } from "./app/app-ports.ts";
 import { LayeredMap } from "./layered-map.ts";
+import { claimsOf } from "./service/claims.ts";
 
 /**
  * Totals over all apps, which are needed for every change to the root group. They are updated incrementally, because scanning ten
@@ -13,6 +14,8 @@ export interface RootTally {
   readonly roles: ReadonlyMap<string, number>;
   /** The number of apps that use each service port. */
   readonly servicePorts: ReadonlyMap<number, number>;
+  /** The IDs of the apps that make each claim, in sorted order. See `claims.ts`. */
+  readonly claims: ReadonlyMap<string, readonly string[]>;
 }
 
 interface Sides<T> {
@@ -30,7 +33,7 @@ interface Change {
   readonly groups: Readonly<Record<string, Sides<Dependant>>>;
 }
 
-const nothing: RootTally = { dependants: 0, roles: new Map(), servicePorts: new Map() };
+const nothing: RootTally = { dependants: 0, roles: new Map(), servicePorts: new Map(), claims: new Map() };
 
 export function tallyOf(apps: Iterable<App>, groups: Iterable<Dependant>): RootTally {
   const added = <T>(items: Iterable<T>): { before: null; after: T }[] => Array.from(items, (after) => ({ before: null, after }));
@@ -44,21 +47,30 @@ export function tallyAfter(before: RootTally, change: Change): RootTally {
 function counted(tally: RootTally, apps: readonly Sides<App>[], groups: readonly Sides<Dependant>[]): RootTally {
   const roles = new LayeredMap(tally.roles);
   const servicePorts = new LayeredMap(tally.servicePorts);
+  const claims = new LayeredMap(tally.claims);
   for (const { before, after } of apps) {
     if (before) {
       add(roles, before.role, -1);
       for (const port of servicePortsOf(before)) add(servicePorts, port, -1);
+      for (const key of claimsOf(before).keys()) removeClaimant(claims, key, before.id);
     }
     if (after) {
       add(roles, after.role, 1);
       for (const port of servicePortsOf(after)) add(servicePorts, port, 1);
+      for (const key of claimsOf(after).keys()) claims.set(key, [...(claims.get(key) ?? []), after.id].sort());
     }
   }
   const dependants = [...apps, ...groups].reduce(
     (sum, { before, after }) => sum + depends(after) - depends(before),
     tally.dependants,
   );
-  return { dependants, roles, servicePorts };
+  return { dependants, roles, servicePorts, claims };
+}
+
+function removeClaimant(claims: LayeredMap<string, readonly string[]>, key: string, appId: string): void {
+  const others = (claims.get(key) ?? []).filter((id) => id !== appId);
+  if (others.length === 0) claims.delete(key);
+  else claims.set(key, others);
 }
 
 function add<K>(counts: LayeredMap<K, number>, key: K, amount: number): void {

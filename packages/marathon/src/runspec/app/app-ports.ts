@@ -14,6 +14,7 @@ export interface AppPort {
   /** The required host port, or 0 for any offered port. Absent if the port is not mapped to the host. */
   readonly hostPort?: number;
   readonly networkNames?: readonly string[];
+  readonly clusterPort?: number;
 }
 
 export function portsOf(app: App): readonly AppPort[] {
@@ -26,15 +27,17 @@ export function portsOf(app: App): readonly AppPort[] {
       labels: port.labels,
       servicePort: port.port,
       hostPort: app.requirePorts ? port.port : 0,
+      clusterPort: port.clusterPort,
     }));
   }
   return (app.container?.portMappings ?? []).map((mapping: PortMapping, index) => ({ ...mapping, index }));
 }
 
 /** Pods have no service ports, so `servicePort` is always 0. */
-function portOf({ name, labels, containerPort, hostPort, networkNames, protocol: each }: Endpoint, index: number): AppPort {
+function portOf(endpoint: Endpoint, index: number): AppPort {
+  const { name, labels, containerPort, hostPort, networkNames, clusterPort, protocol: each } = endpoint;
   const protocol = each.includes("udp") ? (each.length > 1 ? "udp,tcp" : "udp") : "tcp";
-  return { index, name, protocol, labels, containerPort, hostPort, networkNames, servicePort: 0 };
+  return { index, name, protocol, labels, containerPort, hostPort, networkNames, clusterPort, servicePort: 0 };
 }
 
 export function servicePortsOf(app: App): readonly number[] {

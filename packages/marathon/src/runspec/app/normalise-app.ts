@@ -10,6 +10,7 @@ import {
 } from "./normalise-networks.ts";
 import { definitionOf } from "../fields.ts";
 import { absoluteId } from "../path-id.ts";
+import { normaliseExpose } from "../service/exposures.ts";
 import { isResident, normaliseResidency, residentRole } from "./resident.ts";
 import { hasExternalVolume } from "./external-volumes.ts";
 
@@ -45,6 +46,7 @@ export function normaliseApp(raw: RawApp, base: string, defaults: AppDefaults, v
       : (raw.uris ?? []).map((uri) => toArtifact({ uri, extract: archive.test(uri) })),
     portDefinitions,
     requirePorts: isHostNetworking(networks) && (raw.requirePorts ?? false),
+    expose: normaliseExpose(raw.expose),
     container,
     healthChecks: normaliseHealthChecks(raw, hasPorts),
     check: raw.check && normaliseCheck(raw.check),

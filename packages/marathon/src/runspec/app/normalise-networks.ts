@@ -45,7 +45,13 @@ export function normalisePortDefinitions(raw: RawApp, networks: readonly Network
 }
 
 function toPortDefinition(raw: NonNullable<RawApp["portDefinitions"]>[number]): PortDefinition {
-  return { port: raw.port ?? 0, protocol: raw.protocol ?? "tcp", name: raw.name, labels: raw.labels ?? {} };
+  return {
+    port: raw.port ?? 0,
+    protocol: raw.protocol ?? "tcp",
+    name: raw.name,
+    labels: raw.labels ?? {},
+    clusterPort: raw.clusterPort,
+  };
 }
 
 /**
@@ -117,5 +123,6 @@ function toPortMapping(raw: RawPortMapping, isBridge: boolean, servicePort: numb
     name: raw.name,
     labels: raw.labels ?? {},
     networkNames: raw.networkNames,
+    clusterPort: raw.clusterPort,
   };
 }

@@ -30,6 +30,8 @@ export function podAsApp(pod: Pod, versionInfo: VersionInfo): App {
     ]),
     fetch: [],
     requirePorts: false,
+    expose: pod.expose,
+    drainSeconds: pod.drainSeconds,
     container: isResident ? { type: "MESOS", volumes: dataVolumes(pod) } : undefined,
     healthChecks: containers.flatMap(({ healthCheck }) => (healthCheck ? [asHealthCheck(healthCheck)] : [])),
     readinessChecks: [],

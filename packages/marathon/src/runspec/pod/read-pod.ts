@@ -10,6 +10,7 @@ import { definitionOf, withNewFields } from "../fields.ts";
 import { parserOf } from "../parser-of.ts";
 import { absoluteId } from "../path-id.ts";
 import { missingField, readDefinition } from "../read-json.ts";
+import { normaliseExpose } from "../service/exposures.ts";
 import type { Pod } from "./pod.ts";
 
 export type RawPod = Parsed<typeof podFields>;
@@ -33,6 +34,7 @@ export function newPod(raw: RawPod, base: string, config: MarathonConfig, versio
     version,
     containers: raw.containers ?? [],
     networks: networksOf(raw, defaults),
+    expose: normaliseExpose(raw.expose),
     scheduling: schedulingOf(raw, hasData, defaults),
     executorResources: { cpus, mem, disk },
     role: raw.role ?? (hasData && defaults.role === "*" ? residentRole(id) : defaults.role),

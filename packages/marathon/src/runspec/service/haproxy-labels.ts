@@ -1,0 +1,236 @@
+/**
+ * Reads the `HAPROXY_` labels of marathon-lb. Labels are free text that older releases stored without any check, so this module
+ * never rejects a definition. It skips what it cannot use, and reports an issue.
+ */
+import type { ServiceListener, ServiceRoute } from "@mesolite/api";
+import type { AppPort } from "../app/app-ports.ts";
+import type { App } from "../app/app.ts";
+import { isTcp } from "./exposures.ts";
+import type { LabelIssue } from "./label-issue.ts";
+import {
+  isValidHost,
+  isValidProxyGroup,
+  isValidRoutePath,
+  normaliseHost,
+  normaliseRoutePath,
+  parsePort,
+} from "./route-syntax.ts";
+
+/** A route or listener, with the path of the field that defines it. */
+export interface Sourced<T> {
+  readonly value: T;
+  readonly field: string;
+}
+
+export interface LabelRouting {
+  readonly routes: Sourced<ServiceRoute>[];
+  readonly listeners: Sourced<ServiceListener>[];
+  /** The indexes of the ports that must not be served, because a label restricts access in a way that the proxy cannot enforce. */
+  readonly restrictedPorts: Set<number>;
+}
+
+const prefix = "HAPROXY_";
+
+/** The number of routes is the product of hosts and paths, so a short label could otherwise define millions. */
+export const maxRoutesPerPort = 1_000;
+
+const supported: ReadonlySet<string> = new Set([
+  "GROUP",
+  "VHOST",
+  "PATH",
+  "PORT",
+  "MODE",
+  "ENABLED",
+  "STICKY",
+  "REDIRECT_TO_HTTPS",
+  "USE_HSTS",
+  "HTTP_BACKEND_PROXYPASS_PATH",
+]);
+
+/** These labels hold a plain value, although their names resemble those of templates. */
+const valueLabels: ReadonlySet<string> = new Set([
+  "BACKEND_WEIGHT",
+  "BACKEND_HEALTHCHECK_PORT_INDEX",
+  "HTTP_BACKEND_REVPROXY_PATH",
+  "HTTP_BACKEND_REDIR",
+]);
+
+const templateName = /FRONTEND|BACKEND|USERLIST|HEAD$/;
+const accessLabel = /^AUTH$|NETWORK_ALLOWED_ACL$|ACL_ALLOW_DENY$/;
+/** HAProxy directives that reject clients. */
+const accessDirective = /\b(deny|reject|tarpit|silent-drop|auth|http_auth|reqi?deny|block)\b/;
+
+export function hasHaproxyLabels({ labels }: App): boolean {
+  return Object.keys(labels).some((label) => label.startsWith(prefix));
+}
+
+/** Apps with the same deployment group are the two colours of a blue-green deployment. */
+export function deploymentGroupOf({ labels }: App): string | undefined {
+  return labels["HAPROXY_DEPLOYMENT_GROUP"] || undefined;
+}
+
+/** Returns the routes and listeners that the labels define, and adds the labels that have no effect to `issues`. */
+export function labelRoutingOf(app: App, ports: readonly AppPort[], issues: LabelIssue[]): LabelRouting {
+  const routing: LabelRouting = { routes: [], listeners: [], restrictedPorts: new Set() };
+  if (!hasHaproxyLabels(app)) return routing;
+  const restrictedListeners = new Set<number>();
+  for (const [label, value] of Object.entries(app.labels)) {
+    if (!label.startsWith(prefix) || label === "HAPROXY_GROUP" || label.startsWith("HAPROXY_DEPLOYMENT_")) continue;
+    const [, index, name] = /^HAPROXY_(0|[1-9]\d*)_(.+)$/.exec(label) ?? [];
+    const port = ports[Number(index)];
+    const reason = name === undefined ? "unsupported" : port && isTcp(port) ? issueOf(name, value) : "noSuchPort";
+    if (reason) issues.push({ label, reason });
+    if (reason === "restrictsPort") routing.restrictedPorts.add(Number(index));
+    if (reason === "restrictsListener") restrictedListeners.add(Number(index));
+  }
+  const appGroups = parseGroups(app.labels["HAPROXY_GROUP"] ?? "");
+  if (!appGroups) issues.push({ label: "HAPROXY_GROUP", reason: "invalidValue" });
+  for (const port of ports.filter(isTcp)) {
+    const labels = new PortLabels(app, port.index, issues);
+    const groups = labels.has("GROUP") ? labels.read("GROUP", parseGroups) : appGroups;
+    if (labels.has("ENABLED") && !labels.read("ENABLED", parseBoolean)) continue;
+    if (groups?.length === 0) labels.reportFirst(["VHOST", "PORT", "ENABLED"], "noGroup");
+    if (!groups?.length) continue;
+    const options = httpOptionsOf(labels, port.index, groups);
+    routing.routes.push(...routesOf(labels, options));
+    if (!restrictedListeners.has(port.index)) routing.listeners.push(...listenersOf(app, port, labels, options));
+  }
+  return routing;
+}
+
+function issueOf(name: string, value: string): LabelIssue["reason"] | undefined {
+  if (supported.has(name) || value.trim() === "") return undefined;
+  if (accessLabel.test(name)) return "restrictsPort";
+  if (name === "BALANCE" && value === "roundrobin") return undefined;
+  if (name === "BIND_ADDR") return value === "*" || value === "0.0.0.0" ? undefined : "restrictsListener";
+  if (name === "SSL_CERT" || name === "BIND_OPTIONS") return "restrictsListener";
+  if (valueLabels.has(name) || !templateName.test(name)) return "unsupported";
+  return accessDirective.test(value) ? "restrictsPort" : "rawTemplate";
+}
+
+/** The labels `HAPROXY_n_NAME` of one port. An empty label counts as absent, because package templates leave unused ones empty. */
+class PortLabels {
+  private readonly app: App;
+  private readonly index: number;
+  private readonly issues: LabelIssue[];
+
+  constructor(app: App, index: number, issues: LabelIssue[]) {
+    this.app = app;
+    this.index = index;
+    this.issues = issues;
+  }
+
+  has(name: string): boolean {
+    return this.text(name) !== "";
+  }
+
+  /** Returns undefined if the label is absent or invalid. */
+  read<T>(name: string, parse: (text: string) => T | undefined): T | undefined {
+    if (!this.has(name)) return undefined;
+    const value = parse(this.text(name));
+    if (value === undefined) this.reportFirst([name], "invalidValue");
+    return value;
+  }
+
+  /** Returns the valid items of a list. */
+  readList(name: string, separator: RegExp, parse: (item: string) => string | undefined): string[] {
+    const items = splitList(this.text(name), separator).map(parse);
+    if (items.includes(undefined)) this.reportFirst([name], "invalidValue");
+    return [...new Set(items.filter((item) => item !== undefined))];
+  }
+
+  /** Reports an issue for the first of these labels that is present. */
+  reportFirst(names: readonly string[], reason: LabelIssue["reason"]): void {
+    const name = names.find((one) => this.has(one));
+    if (name !== undefined) this.issues.push({ label: this.label(name), reason });
+  }
+
+  field(name: string): string {
+    return `/labels/${this.has(name) ? this.label(name) : "HAPROXY_GROUP"}`;
+  }
+
+  private label(name: string): string {
+    return `${prefix}${this.index}_${name}`;
+  }
+
+  private text(name: string): string {
+    return this.app.labels[this.label(name)]?.trim() ?? "";
+  }
+}
+
+type HttpOptions = Omit<ServiceListener, "port" | "mode">;
+
+function httpOptionsOf(labels: PortLabels, portIndex: number, groups: readonly string[]): HttpOptions {
+  const stripPrefix = labels.read("HTTP_BACKEND_PROXYPASS_PATH", parsePath);
+  return {
+    portIndex,
+    groups,
+    ...(stripPrefix === undefined || stripPrefix === "/" ? {} : { stripPrefix }),
+    sticky: labels.read("STICKY", parseBoolean) ?? false,
+    redirectToHttps: labels.read("REDIRECT_TO_HTTPS", parseBoolean) ?? false,
+    hsts: labels.read("USE_HSTS", parseBoolean) ?? false,
+  };
+}
+
+function routesOf(labels: PortLabels, options: HttpOptions): Sourced<ServiceRoute>[] {
+  if (!labels.has("VHOST")) labels.reportFirst(["PATH", "REDIRECT_TO_HTTPS", "USE_HSTS"], "noHost");
+  const hosts = labels.readList("VHOST", /,/, parseHost);
+  // An invalid path gives no route. Falling back to `/` would publish more than the definition intends.
+  const paths = labels.has("PATH") ? labels.readList("PATH", /\s/, parsePath) : ["/"];
+  if (hosts.length * paths.length > maxRoutesPerPort) {
+    labels.reportFirst(["VHOST"], "tooManyRoutes");
+    return [];
+  }
+  const field = labels.field("VHOST");
+  return hosts.flatMap((host) => paths.map((path) => ({ value: { host, path, ...options }, field })));
+}
+
+function listenersOf(app: App, port: AppPort, labels: PortLabels, options: HttpOptions): Sourced<ServiceListener>[] {
+  const mode = labels.read("MODE", parseMode) ?? (labels.has("VHOST") || hasHttpCheck(app, port) ? "http" : "tcp");
+  const listenPort = labels.has("PORT") ? labels.read("PORT", parsePort) : port.servicePort;
+  if (!listenPort) return [];
+  // The redirect and HSTS labels apply to the virtual hosts. A dedicated port has no HTTPS counterpart.
+  return [{ value: { port: listenPort, mode, ...options, redirectToHttps: false, hsts: false }, field: labels.field("PORT") }];
+}
+
+function hasHttpCheck({ pod, healthChecks }: App, { index, name }: AppPort): boolean {
+  if (pod)
+    return pod.containers.some(({ healthCheck }) => healthCheck?.http?.endpoint === name && healthCheck?.http?.scheme === "HTTP");
+  return healthChecks.some(
+    ({ protocol, portIndex }) => portIndex === index && (protocol === "HTTP" || protocol === "MESOS_HTTP"),
+  );
+}
+
+function splitList(text: string, separator: RegExp): string[] {
+  return text
+    .split(separator)
+    .map((item) => item.trim())
+    .filter((item) => item !== "");
+}
+
+function parseGroups(text: string): readonly string[] | undefined {
+  const groups = [...new Set(splitList(text, /,/))];
+  return groups.length <= maxGroups && groups.every(isValidProxyGroup) ? groups : undefined;
+}
+
+/** Each route repeats the list of groups in the watch stream. */
+const maxGroups = 16;
+
+function parseHost(text: string): string | undefined {
+  const host = normaliseHost(text);
+  return isValidHost(host) ? host : undefined;
+}
+
+function parsePath(text: string): string | undefined {
+  return isValidRoutePath(text) ? normaliseRoutePath(text) : undefined;
+}
+
+function parseMode(text: string): ServiceListener["mode"] | undefined {
+  const mode = text.toLowerCase();
+  return mode === "http" || mode === "tcp" ? mode : undefined;
+}
+
+function parseBoolean(text: string): boolean | undefined {
+  if (/^(true|t|yes|y)$/i.test(text)) return true;
+  return /^(false|f|no|n)$/i.test(text) ? false : undefined;
+}

@@ -1,0 +1,95 @@
+/** Derives how an app or pod is reached from its `expose` field, its ports and its labels. */
+import {
+  defaultProxyGroup,
+  type Exposure,
+  type ServiceDefinition,
+  serviceDomain,
+  type ServiceListener,
+  type ServicePort,
+  type ServiceRoute,
+} from "@mesolite/api";
+import { type AppPort, portsOf } from "../app/app-ports.ts";
+import type { App } from "../app/app.ts";
+import { hostnameOf } from "../path-id.ts";
+import { certificateSecretOf, exposedPort, exposurePath, exposuresOf } from "./exposures.ts";
+import { labelRoutingOf, type Sourced } from "./haproxy-labels.ts";
+import type { LabelIssue } from "./label-issue.ts";
+import { normaliseHost, normaliseRoutePath } from "./route-syntax.ts";
+import { virtualIpsOf } from "./vip-labels.ts";
+
+export interface DerivedService {
+  readonly definition: ServiceDefinition;
+  /** The path of the field that defines each route and listener, by claim key. */
+  readonly claims: ReadonlyMap<string, Sourced<ServiceRoute | ServiceListener>>;
+  readonly labelIssues: readonly LabelIssue[];
+}
+
+const derived = new WeakMap<App, DerivedService>();
+
+/**
+ * Returns the service that a definition asks for. The result is cached, so the same definition object gives the same result
+ * object. Proxies receive `servedDefinitionOf` instead, which omits the routes that another app holds.
+ */
+export function serviceDefinitionOf(app: App): ServiceDefinition {
+  return derivedServiceOf(app).definition;
+}
+
+export function derivedServiceOf(app: App): DerivedService {
+  const service = derived.get(app) ?? derive(app);
+  derived.set(app, service);
+  return service;
+}
+
+/** Returns the text that identifies a claim: `shop.example.com/api` for a route, and `:8080` for a listener. */
+export function claimKeyOf(claim: Pick<ServiceRoute, "host" | "path"> | Pick<ServiceListener, "port">): string {
+  return "host" in claim ? `${claim.host}${claim.path}` : `:${claim.port}`;
+}
+
+function derive(app: App): DerivedService {
+  const appPorts = portsOf(app);
+  const labelIssues: LabelIssue[] = [];
+  const labelled = labelRoutingOf(app, appPorts, labelIssues);
+  const claims = new Map<string, Sourced<ServiceRoute | ServiceListener>>();
+  // The first definition of a claim wins, so `expose` overrides the labels.
+  for (const claim of [...exposedClaims(app, appPorts), ...labelled.routes, ...labelled.listeners]) {
+    const key = claimKeyOf(claim.value);
+    if (!claims.has(key) && !labelled.restrictedPorts.has(claim.value.portIndex)) claims.set(key, claim);
+  }
+  const values = [...claims.values()].map(({ value }) => value);
+  const definition = {
+    id: app.id,
+    dnsName: `${hostnameOf(app.id)}.${serviceDomain}`,
+    ports: appPorts.map((port) => servicePortOf(port, labelIssues)),
+    routes: values.filter((value) => "host" in value),
+    listeners: values.filter((value) => "port" in value),
+  };
+  return { definition, claims, labelIssues };
+}
+
+function servicePortOf(port: AppPort, issues: LabelIssue[]): ServicePort {
+  const protocols = port.protocol === "udp,tcp" ? (["tcp", "udp"] as const) : [port.protocol];
+  return { ...(port.name === undefined ? {} : { name: port.name }), protocols, vips: virtualIpsOf(port, issues) };
+}
+
+/** Skips entries without a port or a target. Such an entry exists only in a definition that validation is about to reject. */
+function exposedClaims(app: App, ports: readonly AppPort[]): Sourced<ServiceRoute | ServiceListener>[] {
+  return exposuresOf(app).flatMap((exposure, i) => {
+    const port = exposedPort(exposure, ports);
+    const value = port && claimOf(exposure, port.index);
+    return value ? [{ value, field: `${exposurePath(app, i)}/${"host" in value ? "host" : "listenPort"}` }] : [];
+  });
+}
+
+function claimOf(exposure: Exposure, portIndex: number): ServiceRoute | ServiceListener | undefined {
+  const { host, listenPort, mode = "tcp", tls, sticky = false, hsts = false, redirectToHttps = tls !== undefined } = exposure;
+  const options = { portIndex, groups: [exposure.group ?? defaultProxyGroup], sticky, redirectToHttps, hsts };
+  if (host === undefined) return listenPort === undefined ? undefined : { port: listenPort, mode, ...options };
+  const path = normaliseRoutePath(exposure.path ?? "/");
+  return {
+    host: normaliseHost(host),
+    path,
+    ...options,
+    ...(exposure.stripPrefix && path !== "/" ? { stripPrefix: path } : {}),
+    ...(tls && { tls: tls === "acme" ? { acme: true } : { secret: certificateSecretOf(exposure) } }),
+  };
+}
