@@ -7,6 +7,19 @@ import { array, boolean, enumOf, type Infer, type Input, integer, literal, numbe
 /** The DNS domain of services. The app `/shop/db` is `db.shop.mesolite.internal`. */
 export const serviceDomain = "mesolite.internal";
 
+/** The timing and limits of the watch protocol, on which Marathon and the watchers must agree. */
+export const watchProtocol = {
+  heartbeatIntervalMs: 1_000,
+  /** A watcher reconnects after this long without data. */
+  idleTimeoutMs: 4_000,
+  /** A watcher sends a report at least this often, even if nothing has changed. */
+  reportIntervalMs: 5_000,
+  /** Marathon closes the stream of a watcher that has sent no report for this long. */
+  reportTimeoutMs: 15_000,
+  /** The maximum length of `busyEndpoints`. It keeps the time to process one report at a few milliseconds. */
+  maxBusyEndpoints: 10_000,
+} as const;
+
 const portIndex = integer("The index in the service's `ports`.");
 const groups = array(string(), "The proxy groups that serve it. A proxy serves the groups in its `--group` flag.");
 
@@ -120,7 +133,7 @@ export const serviceWatchEventSchema = union(
     object(
       {
         type: literal("update"),
-        revision: integer("Increases with each update of this stream."),
+        revision: integer("Increases with each change. The parts of one large change or snapshot may have the same revision."),
         services: array(
           object({
             id: string("The ID of the service."),
@@ -140,6 +153,18 @@ export const serviceWatchEventSchema = union(
   "An event of the service watch stream.",
 ).named("ServiceWatchEvent");
 
+/** The fields are the query parameters of the watch stream. */
+export const serviceWatcherSchema = object(
+  {
+    kind: enumOf(["dns", "proxy"], "The kind of daemon."),
+    host: string("The host name or IP address at which clients reach the daemon."),
+    port: integer("The daemon's DNS or HTTP port.").optional(),
+    httpsPort: integer("The HTTPS port of a proxy.").optional(),
+    groups: array(string(), "The groups that a proxy serves.").optional(),
+  },
+  "A DNS server or proxy that follows the services.",
+).named("ServiceWatcher");
+
 export const watchReportSchema = object(
   {
     revision: integer("The last update that the watcher has applied."),
@@ -155,4 +180,5 @@ export type ServiceRoute = Infer<typeof route>;
 export type ServiceListener = Infer<typeof listener>;
 export type ServiceEndpoint = Infer<typeof endpoint>;
 export type ServiceWatchEvent = Infer<typeof serviceWatchEventSchema>;
+export type ServiceWatcher = Infer<typeof serviceWatcherSchema>;
 export type WatchReport = Input<typeof watchReportSchema>;

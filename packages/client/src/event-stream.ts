@@ -108,6 +108,26 @@ export async function* serverSentEvents({ body, context, status }: OpenResponse)
   }
 }
 
+/** The maximum length of a JSON line. The largest lines contain one definition, which is far smaller. */
+const maxLineChars = 16 * 2 ** 20;
+
+/** Parses an `application/x-ndjson` body. A line that is incomplete when the stream ends is dropped. */
+export async function* jsonLines<Event>(response: OpenResponse): AsyncGenerator<Event, void> {
+  const { body, headers, context, status } = response;
+  if (!headers["content-type"]?.startsWith("application/x-ndjson"))
+    throw new ClientError("invalidResponse", `${context.url} did not return a stream of JSON lines`, { ...context, status });
+  const decoder = new TextDecoder();
+  let partialLine = "";
+  for await (const chunk of body) {
+    const lines = decoder.decode(chunk, { stream: true }).split("\n");
+    lines[0] = partialLine + lines[0];
+    partialLine = lines.pop() ?? "";
+    for (const line of lines) if (line !== "") yield parseEvent(line, response);
+    if (partialLine.length > maxLineChars)
+      throw new ClientError("invalidResponse", `${context.url} sent an event that is too large`, { ...context, status });
+  }
+}
+
 /** Parses a RecordIO stream of JSON events. */
 export async function* recordEvents<Event>(response: OpenResponse): AsyncGenerator<StreamItem<Event>> {
   const { RecordDecoder } = await import("./record-decoder.ts");

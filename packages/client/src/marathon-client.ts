@@ -2,6 +2,7 @@ import type * as api from "@mesolite/api";
 import { ClientError } from "./client-error.ts";
 import { type CallOptions, type ClientOptions, Connection, encodeSegment, type RequestOptions } from "./connection.ts";
 import {
+  jsonLines,
   parseEvent,
   reconnecting,
   requireEventStream,
@@ -38,6 +39,16 @@ export interface RollbackOptions extends ChangeOptions {
 export interface EventOptions<Type extends api.EventType> extends StreamOptions {
   /** Default: all types except those of jobs, which Marathon sends only on request. */
   readonly types?: readonly Type[] | undefined;
+}
+
+export interface WatchOptions extends CallOptions {
+  /**
+   * Registers the caller as a watcher, which must send reports and can delay the stop of an instance. `id` must be unique, and
+   * stay the same when the caller reconnects. Without this option, the caller only observes.
+   */
+  readonly watcher?: (api.ServiceWatcher & { readonly id: string }) | undefined;
+  /** The stream fails with the code `timeout` after this long without data. The default is the client's `timeoutMs`. */
+  readonly idleTimeoutMs?: number | undefined;
 }
 
 type JobEmbed = "activeRuns" | "history" | "historySummary";
@@ -269,6 +280,20 @@ export class MarathonClient {
       },
       options,
     );
+  }
+
+  /**
+   * Streams all services and then their changes. The stream ends when the leader changes. It does not reconnect, because every
+   * connection starts with a new snapshot.
+   */
+  async *watchServices({ watcher, idleTimeoutMs, signal }: WatchOptions = {}): AsyncGenerator<api.ServiceWatchEvent, void> {
+    const request = { signal, query: { ...watcher }, bodyTimeoutMs: idleTimeoutMs };
+    yield* jsonLines(await this.connection.open("GET", "/v2/services::watch", request));
+  }
+
+  /** Reports the progress of a watcher. Fails with the code `notFound` if the stream is closed. */
+  async reportWatch(watchId: string, report: api.WatchReport, options?: CallOptions): Promise<void> {
+    await this.write("POST", `/v2/services::watch/${encodeSegment(watchId)}`, { ...options, body: report });
   }
 
   /** Sends any write, and collects its deployment ID and warnings. */

@@ -59,3 +59,19 @@ export const zookeeperFlags = [
     "File with the user name and password for ZooKeeper SASL authentication. The format is JSON, or one line of the form USER PASSWORD",
   ),
 ] as const;
+
+/** How a DNS server or a proxy connects to Marathon. */
+export const marathonClientFlags = [
+  flag(
+    "marathon",
+    "list",
+    "http://127.0.0.1:8080",
+    "URL of Marathon. For high availability, list the URLs of all Marathon instances, separated by commas",
+  ),
+  flag(
+    "marathon_credential",
+    "path",
+    undefined,
+    "File with the credential for Marathon's API. The format is JSON, or one line of the form PRINCIPAL SECRET",
+  ),
+] as const;

@@ -1,0 +1,135 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { silentLog } from "@mesolite/runtime";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { fakeEndpoint, fakeService, FakeServiceFeed } from "../../test/fake-service-feed.ts";
+import { followServices } from "./follow-services.ts";
+
+const web = fakeService("/web", { endpoints: [fakeEndpoint("a"), fakeEndpoint("b")] });
+const db = fakeService("/db", { endpoints: [fakeEndpoint("c")] });
+const poll = (read) => expect.poll(read, { interval: 5, timeout: 20_000 });
+
+function follow(feed, options = {}) {
+  const [changes, logged] = [[], []];
+  const follower = followServices({
+    marathon: feed.client(),
+    log: { ...silentLog, warn: (line) => logged.push(line), error: (line) => logged.push(line) },
+    watcher: { kind: "proxy", host: "edge", port: 80, groups: ["external", "internal"] },
+    onChange: (id, service) => void changes.push(service ? id : `-${id}`),
+    isBusy: () => false,
+    ...options,
+  });
+  onTestFinished(() => follower.stop());
+  return { follower, changes, logged };
+}
+
+async function connected(services, options = {}) {
+  const feed = await FakeServiceFeed.start(services);
+  const following = follow(feed, options);
+  await poll(() => following.follower.isConnected).toBe(true);
+  return { feed, ...following };
+}
+
+function cachePath() {
+  const dir = mkdtempSync(join(tmpdir(), "service-cache-"));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  return join(dir, "services.jsonl");
+}
+
+describe("followServices", () => {
+  it("applies the snapshot and later updates", async () => {
+    const { feed, follower, changes } = await connected([web, db]);
+    expect([...feed.streams.values()][0].query.getAll("groups")).toEqual(["external", "internal"]);
+    feed.setEndpoint("/web", fakeEndpoint("d"));
+    feed.remove("/db");
+    await poll(() => changes).toEqual(["/web", "/db", "/web", "-/db"]);
+    expect([...follower.services.get("/web").endpoints.keys()]).toEqual(["a", "b", "d"]);
+    expect(follower.frameworkId).toBe("marathon-framework");
+  });
+
+  it("keeps its services until a new stream is synced, and then reports only the differences", async () => {
+    const { feed, follower, changes } = await connected([web, db, fakeService("/same")]);
+    const kept = follower.services.get("/web").endpoints.get("a");
+    changes.length = 0;
+    feed.isStalled = true;
+    feed.disconnect();
+    feed.remove("/db");
+    feed.setEndpoint("/web", fakeEndpoint("b", 31001));
+    await poll(() => feed.streams.size).toBe(1);
+    expect([follower.isConnected, follower.services.size, changes]).toEqual([false, 3, []]);
+    feed.send({ type: "synced" });
+    await poll(() => changes).toEqual(["/web", "-/db"]);
+    expect(follower.services.get("/web").endpoints.get("a")).toBe(kept);
+  });
+
+  it("keeps its services while a Marathon with another framework ID is empty", async () => {
+    const { feed, follower, logged } = await connected([web]);
+    feed.disconnect();
+    feed.remove("/web");
+    feed.frameworkId = "new";
+    await poll(() => logged.join()).toContain("Keeping the last 1 services");
+    expect([...follower.services.keys()]).toEqual(["/web"]);
+    feed.set(db);
+    await poll(() => [...follower.services.keys()]).toEqual(["/db"]);
+  });
+
+  it("releases a draining endpoint only after onChange has finished and the endpoint is idle, also on a new stream", async () => {
+    let [finish, isBusy, polls] = [undefined, true, 0];
+    const { feed } = await connected([web], {
+      onChange: (_, { endpoints }) =>
+        endpoints.get("a").state === "draining" ? new Promise((done) => (finish = done)) : undefined,
+      isBusy: () => ++polls > 0 && isBusy,
+    });
+    const isReleased = feed.drain("/web", "a");
+    await poll(() => finish).toBeDefined();
+    expect([isReleased(), polls]).toEqual([false, 0]);
+    finish();
+    const busy = () => [...feed.streams.values()][0]?.report?.busyEndpoints;
+    await poll(busy).toEqual(["a"]);
+    feed.disconnect();
+    await poll(busy).toEqual(["a"]);
+    isBusy = false;
+    await poll(isReleased).toBe(true);
+  });
+
+  it("logs a rejected credential and keeps retrying", async () => {
+    const feed = await FakeServiceFeed.start([web]);
+    feed.failWith = 401;
+    const { follower, logged } = follow(feed);
+    await poll(() => logged[0]).toMatch(/--marathon_credential.*retrying/);
+    feed.failWith = undefined;
+    await poll(() => follower.services.size).toBe(1);
+  });
+
+  it("reconnects after an invalid update without applying it, and survives an onChange that throws", async () => {
+    const { feed, follower, logged } = await connected([web], { onChange: () => Promise.reject(new Error("no nft")) });
+    feed.send({ type: "update", revision: 9, services: [{ id: "/web", endpoints: [null] }], removedServices: ["/web"] });
+    await poll(() => feed.connectionCount).toBe(2);
+    expect(follower.services.get("/web").endpoints.size).toBe(2);
+    expect(logged).toEqual(["Cannot apply the change of service /web: Error: no nft"]);
+  });
+
+  it("starts from its cache file while Marathon is down", async () => {
+    const cacheFile = cachePath();
+    const large = fakeService("/large", { endpoints: Array.from({ length: 450 }, (_, i) => fakeEndpoint(`e${i}`)) });
+    const { feed, follower } = await connected([large], { cacheFile });
+    feed.set(db);
+    await poll(() => follower.services.size).toBe(2);
+    await follower.stop();
+    await feed.close();
+    const restarted = follow(feed, { cacheFile });
+    await poll(() => restarted.changes).toEqual(["/large", "/db"]);
+    expect(restarted.follower.services).toEqual(follower.services);
+    expect(restarted.follower.frameworkId).toBe("marathon-framework");
+  });
+
+  it.each(["{", "null\n", '{"format":1}\n{"id":3}\n'])("replaces the damaged cache file %j", async (content) => {
+    const cacheFile = cachePath();
+    writeFileSync(cacheFile, content);
+    const { follower, logged } = await connected([web], { cacheFile });
+    await follower.stop();
+    expect(logged).toEqual([expect.stringContaining("Ignoring the cached services")]);
+    expect(readFileSync(cacheFile, "utf8")).toContain("web.mesolite.internal");
+  });
+});

@@ -1,0 +1,70 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { type WatchReport, watchProtocol } from "@mesolite/api";
+import { ClientError, type MarathonClient } from "@mesolite/client";
+
+const busyPollIntervalMs = 50;
+const retryDelayMs = 250;
+
+/** Sends the reports of one stream, one at a time. */
+export class WatchReporter {
+  readonly #send: (report: WatchReport) => Promise<void>;
+  readonly #connection: AbortController;
+  readonly #progress: () => WatchReport;
+  #isDue = false;
+  #wake: (() => void) | undefined;
+
+  /**
+   * @param connection stops the reporter; the reporter aborts it if Marathon rejects a report
+   * @param progress returns the current report
+   */
+  constructor(marathon: MarathonClient, watchId: string, connection: AbortController, progress: () => WatchReport) {
+    this.#send = (report) => marathon.reportWatch(watchId, report, { signal: connection.signal });
+    this.#connection = connection;
+    this.#progress = progress;
+    connection.signal.addEventListener("abort", () => this.#wake?.());
+    this.#run().catch((error: unknown) => connection.abort(error));
+  }
+
+  /** Sends a report as soon as possible. */
+  reportNow(): void {
+    this.#isDue = true;
+    this.#wake?.();
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#connection;
+    let sentAtMs = performance.now();
+    let sentBusyCount = 0;
+    while (!signal.aborted) {
+      const report = this.#progress();
+      const busyCount = report.busyEndpoints.length;
+      // Between two calls of `reportNow`, the list can only shrink, so its length shows whether it has changed.
+      this.#isDue ||= busyCount !== sentBusyCount || performance.now() - sentAtMs >= watchProtocol.reportIntervalMs;
+      if (!this.#isDue) {
+        await this.#pause(busyCount > 0 ? busyPollIntervalMs : sentAtMs + watchProtocol.reportIntervalMs - performance.now());
+        continue;
+      }
+      this.#isDue = false;
+      try {
+        // A truncated list would release busy endpoints. A report of revision 0 releases nothing.
+        await this.#send(busyCount > watchProtocol.maxBusyEndpoints ? { revision: 0, busyEndpoints: [] } : report);
+        [sentAtMs, sentBusyCount] = [performance.now(), busyCount];
+        if (busyCount > 0) await this.#pause(busyPollIntervalMs);
+      } catch (error) {
+        if (!(error instanceof ClientError && error.isTransient)) throw error;
+        this.#isDue = true;
+        await sleep(retryDelayMs, undefined, { signal });
+      }
+    }
+  }
+
+  async #pause(ms: number): Promise<void> {
+    if (this.#isDue || this.#connection.signal.aborted) return;
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise<void>((resolve) => {
+      this.#wake = resolve;
+      timer = setTimeout(resolve, ms);
+    });
+    clearTimeout(timer);
+  }
+}
