@@ -1,1 +1,1 @@
-export {};
+export { startDns } from "./server.ts";

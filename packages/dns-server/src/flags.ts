@@ -1,0 +1,57 @@
+import { flag, type Flags, inRange, positiveDuration } from "@mesolite/runtime";
+import { loggingFlags, zookeeperFlags } from "@mesolite/service/common-flags";
+
+const port = { meaning: inRange(0, 65_535, "a port from 0 to 65535") };
+
+export const dnsFlags = [
+  // Sources of records
+  flag(
+    "master",
+    "string",
+    undefined,
+    "Masters to follow: host1:5050,host2:5050, zk://host1:2181/mesos, or the file:// URL of a file that contains one of these. Required unless --config names the masters",
+  ),
+  flag("credential", "path", undefined, "File with the principal and secret for the master's HTTP API"),
+  flag("zk_session_timeout", "duration", "10secs", "ZooKeeper session timeout"),
+  ...zookeeperFlags,
+  flag(
+    "work_dir",
+    "path",
+    undefined,
+    "Directory for the last known records, which are served after a restart while the masters or Marathon are down",
+  ),
+  flag("config", "path", undefined, "The config.json file of mesos-dns. Flags override its values"),
+
+  // Listeners
+  flag("ip", "list", "127.0.0.1", "IP addresses to serve DNS on. 0.0.0.0 means every IPv4 address of this machine"),
+  flag("port", "int", "53", "Port to serve DNS on, over UDP and TCP", port),
+  flag("http_ip", "string", "127.0.0.1", "IP address of the HTTP API, which has no authentication"),
+  flag("http_port", "int", "8123", "Port of the HTTP API, /health and /metrics", port),
+
+  // Records
+  flag("domain", "string", "mesos", "Domain of the mesos-dns records"),
+  flag("ttl", "int", "60", "TTL of the mesos-dns records, in seconds", { meaning: inRange(0, 2 ** 31 - 1, "0 or more seconds") }),
+
+  // Forwarding
+  flag("forward", "bool", "true", "Forward queries for other domains"),
+  flag(
+    "resolvers",
+    "list",
+    undefined,
+    "Resolvers for other domains, as IP or IP:PORT. The default is the name servers in --resolv_conf",
+  ),
+  flag("resolv_conf", "path", "/etc/resolv.conf", "File that lists this machine's resolvers. Changes apply without a restart"),
+  flag("forward_timeout", "duration", "2secs", "Time to wait for one resolver before trying the next", {
+    meaning: positiveDuration,
+  }),
+  flag(
+    "forward_clients",
+    "list",
+    undefined,
+    "Additional clients whose queries are forwarded, as CIDR ranges. This machine, its containers and the cluster's machines are always allowed",
+  ),
+
+  ...loggingFlags,
+] as const;
+
+export type DnsFlags = Flags<typeof dnsFlags>;
