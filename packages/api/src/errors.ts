@@ -21,6 +21,7 @@ export const errorCodes = {
   jobNotFound: "The job does not exist.",
   runNotFound: "The job run does not exist or has finished.",
   scheduleNotFound: "The schedule does not exist.",
+  serviceNotFound: "No app or pod has this ID.",
   secretNotFound: "The secret does not exist.",
   volumeNotFound: "The persistent volume does not exist.",
   artifactNotFound: "The artifact does not exist.",

@@ -5,6 +5,7 @@
  */
 import { agentOffersSchema, agentSizeSchema, amountsSchema, roleOffersSchema, textSchema as text } from "./offer-explanation.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, number, object, record, string, union } from "./schema.ts";
+import { serviceAddressSchema, serviceProblemSchema } from "./service-status.ts";
 import { taskFailureSchema } from "./tasks.ts";
 
 /** The code and parameters of a diagnosis, before it is rendered. */
@@ -599,6 +600,8 @@ export const appExplanationSchema = object(
       rejectStepSchema,
       "The results of each offer check, for only the most recent offer from each agent.",
     ).optional(),
+    addresses: array(serviceAddressSchema, "The addresses of the app. Absent if there are none.").optional(),
+    trafficProblems: array(serviceProblemSchema, "Why the app receives no traffic. Absent if there is no problem.").optional(),
     lastTaskFailure: taskFailureSchema.optional(),
     master: union(
       [roleOffersSchema, masterProblemSchema],

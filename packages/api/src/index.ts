@@ -34,5 +34,6 @@ export * from "./pods.ts";
 export * from "./queue.ts";
 export * from "./secrets.ts";
 export * from "./server-info.ts";
+export * from "./service-status.ts";
 export * from "./services.ts";
 export * from "./tasks.ts";

@@ -206,6 +206,15 @@ export class MarathonClient {
     remove: (name: string, options?: ChangeOptions): Promise<WriteResult> => this.write("DELETE", secretPath(name), options),
   };
 
+  /** Apps and pods as targets of traffic, with their addresses and the reasons why they receive no traffic. */
+  readonly services = {
+    /** `app` limits the list to an app, a pod or a group. */
+    list: async ({ app, signal }: CallOptions & { readonly app?: string } = {}): Promise<readonly api.ServiceStatus[]> =>
+      (await this.connection.get<api.ServiceList>("/v2/services", { signal, query: { app } })).services,
+    get: async (id: string, options?: CallOptions): Promise<api.ServiceStatus> =>
+      (await this.connection.get<api.ServiceResponse>(`/v2/services${encodeId(id)}`, options)).service,
+  };
+
   readonly volumes = {
     /** `app` limits the list to an app, a pod or a group. */
     list: async ({ app, signal }: CallOptions & { readonly app?: string } = {}): Promise<readonly api.Volume[]> =>

@@ -2,11 +2,10 @@
  * Reads the `HAPROXY_` labels of marathon-lb. Labels are free text that older releases stored without any check, so this module
  * never rejects a definition. It skips what it cannot use, and reports an issue.
  */
-import type { ServiceListener, ServiceRoute } from "@mesolite/api";
+import type { LabelIssue, ServiceListener, ServiceRoute } from "@mesolite/api";
 import type { AppPort } from "../app/app-ports.ts";
 import type { App } from "../app/app.ts";
 import { isTcp } from "./exposures.ts";
-import type { LabelIssue } from "./label-issue.ts";
 import {
   isValidHost,
   isValidProxyGroup,

@@ -2,6 +2,7 @@
 import {
   defaultProxyGroup,
   type Exposure,
+  type LabelIssue,
   type ServiceDefinition,
   serviceDomain,
   type ServiceListener,
@@ -13,7 +14,6 @@ import type { App } from "../app/app.ts";
 import { hostnameOf } from "../path-id.ts";
 import { certificateSecretOf, exposedPort, exposurePath, exposuresOf } from "./exposures.ts";
 import { labelRoutingOf, type Sourced } from "./haproxy-labels.ts";
-import type { LabelIssue } from "./label-issue.ts";
 import { normaliseHost, normaliseRoutePath } from "./route-syntax.ts";
 import { virtualIpsOf } from "./vip-labels.ts";
 

@@ -1,7 +1,6 @@
 /** Reads the `VIP_n` port labels of DC/OS. Their value is `NAME:PORT`, `/NAME:PORT` or `IP:PORT`. */
-import type { ServicePort } from "@mesolite/api";
+import type { LabelIssue, ServicePort } from "@mesolite/api";
 import type { AppPort } from "../app/app-ports.ts";
-import type { LabelIssue } from "./label-issue.ts";
 import { isIpv4Address, parsePort } from "./route-syntax.ts";
 
 type VirtualIp = ServicePort["vips"][number];

@@ -1,0 +1,109 @@
+/**
+ * What operators see of a service: its addresses, and why it receives no traffic. Like a diagnosis, a problem has a code, its
+ * parameters, and an English `text`.
+ */
+import { textSchema as text } from "./offer-explanation.ts";
+import { array, enumOf, type Infer, integer, literal, object, record, string, union } from "./schema.ts";
+import { appServiceSchema } from "./services.ts";
+
+export const serviceAddressSchema = object(
+  {
+    kind: enumOf(
+      ["url", "tcp", "dns"],
+      "`url`: an HTTP or HTTPS URL that the proxies serve. `tcp`: a TCP port of a proxy. `dns`: a name or virtual IP address inside the cluster.",
+    ),
+    address: string("The address, such as `http://shop.localhost:8000` or `db.shop.mesolite.internal:5432`."),
+    portIndex: integer("The index in the service's `ports`. Absent for a DNS name without a port.").optional(),
+  },
+  "An address at which clients reach a service.",
+).named("ServiceAddress");
+
+/** The parameters of a load balancer label that does not have the effect that it has in marathon-lb or DC/OS. */
+export const labelIssueFields = {
+  label: string("The name of the label."),
+  reason: enumOf(
+    [
+      "rawTemplate",
+      "unsupported",
+      "invalidValue",
+      "noSuchPort",
+      "noGroup",
+      "noHost",
+      "tooManyRoutes",
+      "restrictsPort",
+      "restrictsListener",
+    ],
+    "Why the label has no effect. `restrictsPort`: the label restricts access, so the proxies do not serve the port. `restrictsListener`: the proxies serve the port's hosts, but not its service port.",
+  ),
+};
+
+export const serviceProblemSchema = union(
+  [
+    object(
+      { code: literal("noProxy"), groups: array(string(), "The proxy groups."), text },
+      "No connected proxy serves any of the groups of a route or listener.",
+    ),
+    object(
+      { code: literal("noHttpsPort"), host: string("The host of the route."), text },
+      "A route needs HTTPS, but none of its proxies has an HTTPS port.",
+    ),
+    object({ code: literal("noDnsServer"), text }, "The service has a virtual IP, but no DNS server is connected."),
+    object(
+      {
+        code: literal("noServingInstance"),
+        states: record(integer(), "The number of endpoints in each state. It is empty if no instance has a task."),
+        text,
+      },
+      "No instance may receive traffic.",
+    ),
+    object(
+      {
+        code: literal("conflict"),
+        claim: string("The host and path, such as `shop.example.com/api`, or the listen port, such as `:8080`."),
+        holder: string("The app or pod that receives the traffic. Absent if the caller may not view it.").optional(),
+        text,
+      },
+      "Another app or pod holds a route or listen port of this service.",
+    ),
+    object({ code: literal("ignoredLabel"), ...labelIssueFields, text }, "A load balancer label has no effect."),
+    object(
+      { code: literal("noHostPort"), port: string("The name or index of the port."), text },
+      "A port on a container network is not mapped to the host, so only machines with a route to that network reach it.",
+    ),
+    object(
+      {
+        code: literal("certificate"),
+        host: string("The host of the route."),
+        status: enumOf(["valid", "pending", "expired", "failed"], "The status of the certificate."),
+        problem: string("What is wrong, and how to fix it.").optional(),
+        text,
+      },
+      "The certificate of a route is not available, or cannot be renewed.",
+    ),
+  ],
+  "A reason why a service receives no traffic, or only a part of it.",
+).named("ServiceProblem");
+
+export const serviceStatusSchema = appServiceSchema
+  .extend(
+    {
+      addresses: array(serviceAddressSchema, "The addresses, with those of the proxies first."),
+      problems: array(serviceProblemSchema, "The problems, most important first."),
+    },
+    "A service with its addresses and problems.",
+  )
+  .named("ServiceStatus");
+
+export const serviceListSchema = object(
+  { services: array(serviceStatusSchema, "The services, sorted by ID.") },
+  "A list of services.",
+).named("ServiceList");
+
+export const serviceResponseSchema = object({ service: serviceStatusSchema }, "One service.").named("ServiceResponse");
+
+export type ServiceAddress = Infer<typeof serviceAddressSchema>;
+export type ServiceProblem = Infer<typeof serviceProblemSchema>;
+export type ServiceStatus = Infer<typeof serviceStatusSchema>;
+export type ServiceList = Infer<typeof serviceListSchema>;
+export type ServiceResponse = Infer<typeof serviceResponseSchema>;
+export type LabelIssue = Pick<Extract<ServiceProblem, { code: "ignoredLabel" }>, "label" | "reason">;
