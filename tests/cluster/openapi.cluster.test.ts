@@ -113,6 +113,9 @@ test("every route of the server returns documented responses", async () => {
   await send(405, "GET", "/v2/events");
   JSON.parse(await send(200, "GET", "/v2/events/recent")).forEach(checkEvent);
 
+  await send(200, "GET", "/v2/certificates/keys?group=external");
+  await send(422, "GET", "/v2/certificates/keys");
+
   await send(200, "GET", "/logging");
   await send(200, "POST", "/logging", '{ "level": "error" }');
   await send(400, "POST", "/logging", "{");

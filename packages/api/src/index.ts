@@ -23,6 +23,7 @@ export * from "./pod-definition.ts";
 export * from "./job-definition.ts";
 
 export * from "./apps.ts";
+export * from "./certificates.ts";
 export * from "./deployments.ts";
 export * from "./events.ts";
 export * from "./explain.ts";

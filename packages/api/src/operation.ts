@@ -38,6 +38,7 @@ export const pathParameters: Readonly<Record<string, { readonly description: str
   instanceId: { description: "The instance ID." },
   deploymentId: { description: "The ID of the deployment." },
   volumeId: { description: "The ID or the persistence ID of the volume." },
+  host: { description: "The host name." },
   jobId: { description: "The ID of the job." },
   scheduleId: { description: "The ID of the schedule." },
   runId: { description: "The ID of the run." },

@@ -1,6 +1,7 @@
 /** The route table: every route that Marathon serves. The keys are the operation IDs of the OpenAPI document. */
 import { appDefinitionSchema, appFields, appUpdateSchema } from "./app-definition.ts";
 import { appListSchema, appResponseSchema, appSchema, appWildcardSchema, versionListSchema, versionsSchema } from "./apps.ts";
+import { certificateKeysSchema, certificateListSchema } from "./certificates.ts";
 import { deploymentResultSchema, deploymentSchema } from "./deployments.ts";
 import type { ErrorCode } from "./errors.ts";
 import { callbackListSchema, eventSchema, eventSchemas } from "./events.ts";
@@ -643,6 +644,20 @@ const core = {
     errors: { 404: ["secretNotFound"], 409: ["inUse"] },
   },
 
+  listCertificates: {
+    method: "GET",
+    path: "/v2/certificates",
+    summary: "List the TLS certificates of routes (without their keys) and their problems",
+    responses: { 200: returns(certificateListSchema) },
+  },
+  resetCertificateDelay: {
+    method: "DELETE",
+    path: "/v2/certificates/{host}/delay",
+    summary: "Retry a failed ACME order now",
+    responses: { 204: { description: "The delay was reset." } },
+    errors: { 404: ["notFound"] },
+  },
+
   listVolumes: {
     method: "GET",
     path: "/v2/volumes",
@@ -886,6 +901,21 @@ const server = {
     path: "/v2/events/recent",
     summary: "List recent events",
     responses: { 200: returns(array(eventSchema, "Up to 1,000 events since the leader was elected, oldest first.")) },
+  },
+  getCertificateKeys: {
+    method: "GET",
+    path: "/v2/certificates/keys",
+    summary: "Fetch certificates with their private keys, for proxies",
+    query: {
+      group: array(
+        string(),
+        "The proxy groups, or `*` for all. The caller needs the permission `fetch_certificate_keys` for each group.",
+      ),
+      after: optionalText("The `cursor` of the previous response. If nothing has changed since, the request waits up to 5 s."),
+      proxy: optionalText("A unique ID of the proxy. Marathon starts an ACME challenge only after the proxies have fetched it."),
+    },
+    responses: { 200: returns(certificateKeysSchema) },
+    errors: { 422: ["invalidParameter"] },
   },
   getLogLevel: { method: "GET", path: "/logging", summary: "Get the log level", responses: { 200: returns(logLevelsSchema) } },
   setLogLevel: {

@@ -215,6 +215,19 @@ export class MarathonClient {
       (await this.connection.get<api.ServiceResponse>(`/v2/services${encodeId(id)}`, options)).service,
   };
 
+  readonly certificates = {
+    list: async (options?: CallOptions): Promise<readonly api.Certificate[]> =>
+      (await this.#get<api.CertificateList>("/v2/certificates", options)).certificates,
+    /** Retries a failed ACME order without waiting for its backoff. */
+    retry: (host: string, options?: CallOptions): Promise<WriteResult> =>
+      this.write("DELETE", `/v2/certificates/${encodeSegment(host)}/delay`, options),
+    /** Returns the changes after the cursor `after`, with private keys. If there are none, Marathon waits a few seconds for one. */
+    keys: (
+      query: { readonly group: readonly string[]; readonly after?: string | undefined; readonly proxy?: string | undefined },
+      options?: CallOptions,
+    ): Promise<api.CertificateKeys> => this.connection.get("/v2/certificates/keys", { ...options, query }),
+  };
+
   readonly volumes = {
     /** `app` limits the list to an app, a pod or a group. */
     list: async ({ app, signal }: CallOptions & { readonly app?: string } = {}): Promise<readonly api.Volume[]> =>

@@ -106,6 +106,21 @@ export const marathonFlags = [
     "File with the 32-byte key that encrypts secrets. All Marathon instances that share a ZooKeeper path need the same key",
   ),
 
+  // Certificates for the proxies
+  flag(
+    "acme_directory",
+    "string",
+    undefined,
+    "ACME directory to order certificates from: letsencrypt, letsencrypt-staging or a URL. Setting it accepts the CA's terms of service",
+  ),
+  flag("acme_email", "string", undefined, "Contact address of the ACME account"),
+  flag(
+    "acme_ca_file",
+    "path",
+    undefined,
+    "PEM file with the CA certificates to trust for --acme_directory. Default: the machine's",
+  ),
+
   // Storage and high availability
   flag(
     "data_dir",

@@ -23,6 +23,7 @@ import {
   withoutCredentials,
   zookeeperSecurity,
 } from "@mesolite/service";
+import { acmeOptionsFromFlags } from "./certificates/acme-options.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
 import type { MarathonServerFlags } from "./flags.ts";
 
@@ -71,6 +72,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
       secretKeyId: secrets?.keyId,
     },
     secrets,
+    acme: acmeOptionsFromFlags(flags, secrets !== undefined),
     proxyTimeouts: {
       connectTimeoutMs: flags.leader_proxy_connection_timeout,
       readTimeoutMs: flags.leader_proxy_read_timeout,

@@ -3,6 +3,7 @@ import type { MarathonConfig } from "@mesolite/marathon";
 import type { IdentityFiles } from "@mesolite/net";
 import type { Logger } from "@mesolite/runtime";
 import type { SecretBox, CoordinationOptions } from "@mesolite/service";
+import type { AcmeOptions } from "./certificates/acme-options.ts";
 import type { MarathonServerFlags } from "./flags.ts";
 
 export interface HttpsOptions {
@@ -45,6 +46,8 @@ export interface MarathonOptions {
     | undefined;
   /** Encrypts and decrypts secrets. If absent, there is no key and secrets cannot be set. */
   readonly secrets?: SecretBox | undefined;
+  /** If absent, Marathon orders no certificates. */
+  readonly acme?: AcmeOptions | undefined;
   /** Origins whose pages may call the API, or `*`. */
   readonly allowOrigins: readonly string[];
   /** The connection counts as lost after this many missed heartbeats from the master. Default 5. */

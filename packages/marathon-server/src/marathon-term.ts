@@ -3,6 +3,7 @@ import type { RequestListener } from "node:http";
 import { ok } from "@mesolite/base";
 import { basicAuthorization } from "@mesolite/http-api";
 import {
+  type AcmeChange,
   Marathon,
   type MarathonConfig,
   type MarathonEffect,
@@ -14,6 +15,7 @@ import { fetchText, createSchedulerClient, groupLocator, masterLocator, type Sch
 import { type CoreRunner, nodeEnv, readTextFile, runCore } from "@mesolite/runtime";
 import {
   asMarathonError,
+  type AuditLog,
   trackWork,
   buildInfo,
   type HttpAuthenticator,
@@ -28,6 +30,7 @@ import {
   watchMasters,
 } from "@mesolite/service";
 import type { scheduler } from "@mesolite/wire";
+import { CertificateManager } from "./certificates/certificate-manager.ts";
 import { Webhooks } from "./events/webhooks.ts";
 import { EventBus } from "./events/event-bus.ts";
 import { exitStatus } from "./exit-status.ts";
@@ -51,6 +54,7 @@ export interface MarathonTermParts extends TermStart {
   /** Includes the address at which this Marathon is reachable. */
   readonly config: MarathonConfig;
   readonly authenticator: HttpAuthenticator;
+  readonly audit: AuditLog | undefined;
   readonly diskShortage: () => string | undefined;
   readonly readNodes: ReadNodes | undefined;
   /** Called after DELETE /v2/leader. */
@@ -69,6 +73,7 @@ export class MarathonTerm implements Term {
   readonly #client: SchedulerClient;
   readonly #events: EventBus;
   readonly #callbacks: Webhooks | undefined;
+  readonly #certificates: CertificateManager;
   readonly #runner: CoreRunner<MarathonEvent>;
   readonly #parts: MarathonTermParts;
   readonly #masters: ReturnType<typeof watchMasters> | undefined;
@@ -100,6 +105,14 @@ export class MarathonTerm implements Term {
       },
     });
     this.#callbacks = options.callbacks && new Webhooks({ ...options.callbacks, log: (message) => log.warn(message) });
+    this.#certificates = new CertificateManager({
+      state: () => this.#core.state,
+      box: options.secrets,
+      acme: options.acme,
+      store: (change) => this.#storeAcmeChange(change),
+      report: (changed, removed) => this.#feed({ kind: "certificatesChecked", changed, removed }),
+      log,
+    });
     this.#runner = this.#drive();
     const { masterCredential } = options;
     const authorization = masterCredential && basicAuthorization(masterCredential);
@@ -116,6 +129,8 @@ export class MarathonTerm implements Term {
       agentAddress: (agentId) => agentAddress(this.#client.masterUrl, agentId, authorization),
       authorization,
       authenticator: parts.authenticator,
+      certificates: this.#certificates,
+      audit: parts.audit,
     });
   }
 
@@ -128,12 +143,14 @@ export class MarathonTerm implements Term {
     const term = new MarathonTerm(parts);
     term.#feed({ kind: "started", seed: nodeEnv().randomInt(2 ** 32), recovered, config: parts.config });
     await term.#runner.idleOrFull();
+    term.#certificates.start();
     return term;
   }
 
   /** Discards the core. The framework stays registered until its failover timeout. */
   async end(): Promise<void> {
     clearInterval(this.#clockWatch);
+    this.#certificates.stop();
     this.#client.close();
     this.#outage.clear();
     this.#events.closeAll();
@@ -168,7 +185,10 @@ export class MarathonTerm implements Term {
       onFull: (why) => this.#pending.full(why),
       isUrgent,
       executors: {
-        reply: ({ requestId, ...reply }) => this.#pending.settle(requestId, reply),
+        reply: ({ requestId, ...reply }) => {
+          this.#pending.settle(requestId, reply);
+          this.#certificates.refresh();
+        },
         // The client reconnects by itself, so `subscribe` effects after the first one only update the subscription.
         subscribe: ({ frameworkInfo, suppressedRoles }) => {
           if (this.#isSubscribing) return client.updateSubscription({ frameworkInfo, suppressedRoles });
@@ -201,6 +221,14 @@ export class MarathonTerm implements Term {
       if (!value) log.error(`The stored secret ${name} is corrupt: set it again with \`mesolite secret set ${name}\``);
       return value;
     });
+  }
+
+  /** Resolves when the change is durable. @throws if the term has ended or the core is overloaded */
+  async #storeAcmeChange(change: AcmeChange): Promise<void> {
+    const requestId = randomUUID();
+    const dispatch = (): boolean => this.#runner.dispatch({ kind: "acmeRecordChanged", requestId, change });
+    const { status } = await this.#pending.request(requestId, undefined, dispatch, true);
+    if (status !== 204) throw new Error("Marathon could not store the state of the order");
   }
 
   async #probe(probe: ProbeEffect): Promise<void> {

@@ -43,6 +43,7 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
           options,
           config,
           authenticator,
+          audit: server.audit,
           diskShortage: () => coordinator.space?.shortage(),
           readNodes: coordinator.readNodes,
           onAbdicated: () => leadership.abdicate(),

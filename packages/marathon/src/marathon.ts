@@ -22,6 +22,7 @@ import { watchHealth } from "./probes/watch-health.ts";
 import { recoverState } from "./recover.ts";
 import { isResident } from "./runspec/app/resident.ts";
 import { onCallFailed, onDisconnected, onSchedulerEvent, subscribe } from "./scheduler/scheduler-events.ts";
+import { onCertificatesChecked, storeAcmeChange } from "./secrets/record-certificates.ts";
 import { settle } from "./settle.ts";
 import type { MarathonState } from "./state/marathon-state.ts";
 import { storeKeys } from "./store-keys.ts";
@@ -66,6 +67,11 @@ function handle(turn: Turn, event: MarathonEvent, changes: ChangeState): void {
       return onReservationsListed(turn, event.agents);
     case "clockSet":
       return onClockSet(turn, event.aheadMs);
+    case "acmeRecordChanged":
+      storeAcmeChange(turn, event.change);
+      return void turn.effects.push({ kind: "reply", requestId: event.requestId, status: 204 });
+    case "certificatesChecked":
+      return onCertificatesChecked(turn, event.changed, event.removed);
     case "eventStreamAttached":
       return turn.publish("event_stream_attached", { remoteAddress: event.remoteAddress });
     case "eventStreamDetached":

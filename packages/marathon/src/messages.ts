@@ -1,7 +1,9 @@
+import type { Certificate } from "@mesolite/api";
 import type { CommonEffect } from "@mesolite/base";
 import type { FrameworkInfo, Resource, scheduler } from "@mesolite/wire";
 import type { MarathonConfig } from "./config.ts";
 import type { PublishedEvent } from "./events/event-types.ts";
+import type { AcmeChange } from "./model/acme-records.ts";
 import type { AgentInfo } from "./model/instance.ts";
 
 /** The input events of the Marathon core. */
@@ -26,6 +28,10 @@ export type MarathonEvent =
    * suspended. Job schedules follow the wall clock.
    */
   | { readonly kind: "clockSet"; readonly aheadMs: number }
+  /** Stores an ACME record. The `reply` effect for `requestId` confirms that the record is durable. */
+  | { readonly kind: "acmeRecordChanged"; readonly requestId: string; readonly change: AcmeChange }
+  /** The server process has checked the certificates that routes use. `removed` lists values of `certificateId`. */
+  | { readonly kind: "certificatesChecked"; readonly changed: readonly Certificate[]; readonly removed: readonly string[] }
   | { readonly kind: "eventStreamAttached"; readonly remoteAddress: string }
   | { readonly kind: "eventStreamDetached"; readonly remoteAddress: string }
   | { readonly kind: "timer"; readonly timer: MarathonTimer };

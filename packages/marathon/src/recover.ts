@@ -2,6 +2,7 @@ import { appFields } from "@mesolite/api";
 import { Random } from "@mesolite/base";
 import { decodeUtf8 } from "@mesolite/wire";
 import type { MarathonConfig } from "./config.ts";
+import type { AcmeAccount } from "./model/acme-records.ts";
 import { withDerivedHealth } from "./model/containers.ts";
 import { beginDeployment, type DeploymentPlan } from "./model/deployment.ts";
 import type { Instance } from "./model/instance.ts";
@@ -13,6 +14,7 @@ import { podOf } from "./runspec/pod/pod.ts";
 import { savedPod } from "./runspec/pod/read-pod.ts";
 import { emptyRoot, type GroupNode, newRoot, type RootChange } from "./runspec/root.ts";
 import { timestampOf } from "./runspec/timestamp.ts";
+import { newCertificateState } from "./state/certificate-state.ts";
 import { DeploymentIndex } from "./state/deployment-index.ts";
 import { newHealthState } from "./state/health-state.ts";
 import { InstanceIndex } from "./state/instance-index.ts";
@@ -63,6 +65,7 @@ export function recoverState(
     volumes: newVolumeState(all(storeKeys.retainedVolumes("")), all(storeKeys.volumeDeletion(""))),
     jobs: recoverJobs(all, config),
     secrets: new Map(all<StoredSecret>("secrets/").map((secret) => [secret.name, secret])),
+    certificates: newCertificateState(read(storeKeys.acmeAccount) as AcmeAccount | undefined, all(storeKeys.acmeHost(""))),
     deployments: recoverDeployments(all<DeploymentPlan>("deployments/").map(upgradeChange).map(upgradeProven)),
     queue: new Map(),
     coverage: new Map(),

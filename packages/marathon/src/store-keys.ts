@@ -31,5 +31,7 @@ export const storeKeys = {
   jobHistory: (id: string): string => `job-history/${id}`,
   jobRun: (specId: string): string => `job-runs${specId}`,
   secret: (name: string): string => `secrets/${name}`,
+  acmeAccount: "acme-account",
+  acmeHost: (host: string): string => `acme-hosts/${host}`,
   unknownFields: (appId: string): string => `unknown-fields${appId}`,
 };

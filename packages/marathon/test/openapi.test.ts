@@ -35,6 +35,14 @@ it("every route of the core returns a success that matches the document", () => 
   get("/v2/openapi.json", "/v2/schemas/app");
   for (const method of ["POST", "GET", "DELETE"]) send(method, "/v2/eventSubscriptions?callbackUrl=http://localhost/hook");
 
+  c.dispatch({
+    kind: "certificatesChecked",
+    changed: [{ host: "a.example.com", services: ["/g/a"], status: "pending" }],
+    removed: [],
+  });
+  get("/v2/certificates");
+  send("DELETE", "/v2/certificates/a.example.com/delay");
+
   const { version } = change("POST", "/v2/apps", sleepApp("/g/a", 3, { healthChecks: [{ intervalSeconds: 1 }] }));
   change("PUT", "/v2/apps", [{ id: "/g/a", mem: 20 }]);
   change("PATCH", "/v2/apps", [{ id: "/g/a", mem: 21 }]);

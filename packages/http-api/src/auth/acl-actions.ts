@@ -87,6 +87,7 @@ const table = {
   delete_apps: apps,
   view_marathon: parts,
   update_marathon: parts,
+  fetch_certificate_keys: { member: "proxy_groups", kind: "name" },
 } as const satisfies Readonly<Record<string, AclObjects>>;
 
 export type AclAction = keyof typeof table;

@@ -24,6 +24,7 @@ import { decodePath, type HttpAuthenticator, type PendingReplies } from "@mesoli
 import { agentHandlers } from "./agent-routes.ts";
 import { artifactHandlers } from "../artifacts/artifact-routes.ts";
 import { ArtifactStore } from "../artifacts/artifact-store.ts";
+import { type CertificateRouteParts, getCertificateKeys, sealFor } from "../certificates/certificate-routes.ts";
 import type { EventBus } from "../events/event-bus.ts";
 import { indexPage } from "./index-page.ts";
 import { explainWithCluster } from "../explain/explain-with-cluster.ts";
@@ -37,7 +38,7 @@ import type { MarathonOptions } from "../marathon-options.ts";
 import { isMetronomePath, withContentLength } from "./with-content-length.ts";
 import { errorResponse, errorPage } from "./error-response.ts";
 
-export interface MarathonHttpParts {
+export interface MarathonHttpParts extends CertificateRouteParts {
   readonly options: MarathonOptions;
   readonly state: () => MarathonState;
   readonly nowMs: () => number;
@@ -113,6 +114,7 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
       contentType: "application/json",
       body: parts.events.recent.toJson(sees),
     })),
+    getCertificateKeys: (request) => getCertificateKeys(parts, request, caller(request)),
     getLogLevel: (request) => refuse(request, "view_marathon", "config") ?? logging.show(),
     setLogLevel: async (request) =>
       refuse(request, "update_marathon", "config") ?? logging.change(Buffer.from(await request.readBody(4096)).toString()),
@@ -163,7 +165,7 @@ async function handleApiRequest(
       headers: plainHeaders(request),
       remoteAddress: request.remoteAddress,
       principal,
-      seal: parts.options.secrets,
+      seal: parts.options.secrets && sealFor(parts, parts.options.secrets, { principal }),
       process: { upMs: process.uptime() * 1000, openRequests },
     },
     parts.nowMs(),

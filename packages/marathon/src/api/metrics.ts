@@ -23,8 +23,20 @@ export const getPrometheusMetrics: Read = (state, _params, { process }, nowMs) =
     return refusalResponse({ kind: "notFound", code: "featureDisabled", message });
   }
   const body = prometheusText(gauges(state, nowMs, process), "gauge") + prometheusText(counters(state), "counter");
-  return { status: 200, body, contentType: prometheusType };
+  return { status: 200, body: body + certificateExpiries(state), contentType: prometheusType };
 };
+
+/** A host without a usable certificate has the value 0, so that one alert covers missing and expiring certificates. */
+function certificateExpiries({ certificates: { statuses } }: MarathonState): string {
+  if (statuses.size === 0) return "";
+  const name = "marathon_certificates_expiry_gauge_seconds";
+  // Label values need no escaping, because hosts and secret names are validated.
+  const lines = [...statuses.values()].map(({ host, secret, expiresAt }) => {
+    const seconds = expiresAt === undefined ? 0 : Date.parse(expiresAt) / 1000;
+    return `${name}{host="${host}",source="${secret === undefined ? "acme" : `secret:${secret}`}"} ${seconds}\n`;
+  });
+  return `# TYPE ${name} gauge\n${lines.join("")}`;
+}
 
 type Metrics = readonly (readonly [name: string, value: number])[];
 

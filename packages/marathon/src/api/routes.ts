@@ -7,6 +7,7 @@ import { json, refusalResponse } from "./responses.ts";
 import { applyDefinitions } from "./apply.ts";
 import { getApp, getAppVersion, listApps, listAppTasks, listAppVersions } from "./apps-read.ts";
 import { createApp, deleteApp, patchApps, patchOneApp, putApps, putOneApp, restartApp, restartPod } from "./apps-write.ts";
+import { listCertificates, resetCertificateDelay } from "./certificates.ts";
 import { deleteDeployment, listDeployments, promoteDeployment } from "./deployments.ts";
 import { addCallback, listCallbacks, removeCallback } from "./event-subscriptions.ts";
 import { explainApp, explainJob } from "./explain.ts";
@@ -159,6 +160,8 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   listSecrets: { read: listSecrets },
   putSecret: { write: putSecret, sealBody },
   deleteSecret: { write: deleteSecret },
+  listCertificates: { read: listCertificates },
+  resetCertificateDelay: { write: resetCertificateDelay },
   listVolumes: { read: listVolumes },
   deleteVolume,
   getQueue: { read: listQueue },

@@ -40,6 +40,8 @@ export function sealBody([name = ""]: Params, body: unknown, seal: SecretSeal | 
   const value = readValue(body);
   if (!value.ok) return err(refusalResponse(value.error));
   if (!seal) return err(refusalResponse({ kind: "conflict", code: "featureDisabled", message: noKey }));
+  const unusable = seal.certificateProblem?.(value.value, name);
+  if (unusable !== undefined) return err(refusalResponse(invalid([violation("/", unusable)])));
   return ok({ sealed: encodeBase64(seal.encrypt(value.value, name)), keyId: seal.keyId });
 }
 

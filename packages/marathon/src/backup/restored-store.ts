@@ -1,4 +1,5 @@
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
+import type { AcmeHost } from "../model/acme-records.ts";
 import type { Instance } from "../model/instance.ts";
 import { volumesExcept } from "../model/reservation.ts";
 import { retainedOf, type RetainedVolumes, type VolumeDeletion } from "../state/volume-state.ts";
@@ -30,6 +31,11 @@ export function restoredStore(current: Contents, backup: Contents, nowMs: number
     const deleted = read<VolumeDeletion>(current, storeKeys.volumeDeletion(kept.instanceId))?.volumes;
     const volumes = volumesExcept(kept.volumes, deleted);
     if (volumes.length > 0 && !isOwned(kept.instanceId)) put(storeKeys.retainedVolumes(kept.instanceId), { ...kept, volumes });
+  }
+  // Keep ACME certificates that are newer than those of the backup. Ordering them again would count towards the CA's rate limits.
+  for (const record of records<AcmeHost>(current, storeKeys.acmeHost(""))) {
+    const restored = read<AcmeHost>(backup, storeKeys.acmeHost(record.host))?.certificate;
+    if ((record.certificate?.expiresAtMs ?? 0) > (restored?.expiresAtMs ?? 0)) put(storeKeys.acmeHost(record.host), record);
   }
   return result;
 }

@@ -19,6 +19,8 @@ export interface SecretSeal {
   readonly keyId: string;
   /** @param name the name of the secret. The ciphertext can be decrypted only with the same name. */
   readonly encrypt: (value: Uint8Array, name: string) => Uint8Array;
+  /** Returns an error message if routes use the secret as a certificate and the value cannot serve them. */
+  readonly certificateProblem?: ((value: Uint8Array, name: string) => string | undefined) | undefined;
 }
 
 export type UnavailableSecrets = WithoutText<Extract<Cause, { kind: "waitsForSecrets" }>>;

@@ -1,5 +1,5 @@
 /** Authorization with the rules of `--acls`, which grant permission to view and change apps and groups by ID. */
-import { type AclAction, denialMessage, refusalText, Viewer } from "@mesolite/http-api";
+import { type AclAction, allowsAll, decide, denialMessage, refusalText, Viewer } from "@mesolite/http-api";
 import type { Forbidden } from "../refusal.ts";
 import { isRunSpecId } from "../runspec/job/run-spec.ts";
 import { ancestorsOf, parentId } from "../runspec/path-id.ts";
@@ -68,4 +68,23 @@ export function forbidden(
 ): Forbidden | undefined {
   const message = acls && refusalText(acls, { principal, action, object });
   return message === undefined ? undefined : { kind: "forbidden", message };
+}
+
+/**
+ * Returns an error unless a rule allows the caller to fetch the private keys of a proxy group. `permissive` does not apply, so that
+ * an ACL file that was written without this permission grants it to no principal.
+ */
+export function forbiddenCertificateKeys(
+  { config: { acls } }: AclState,
+  { principal }: Caller,
+  group: string,
+): Forbidden | undefined {
+  const request = { principal, action: "fetch_certificate_keys", object: group } as const;
+  if (!acls) return undefined;
+  const strict = { ...acls, permissive: false };
+  if (group === "*" ? allowsAll(strict, principal, request.action) : decide(strict, request).isAllowed) return undefined;
+  return {
+    kind: "forbidden",
+    message: `${denialMessage(request)}. This permission requires an explicit rule in Marathon's --acls`,
+  };
 }

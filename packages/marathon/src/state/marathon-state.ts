@@ -4,6 +4,7 @@ import type { MarathonConfig } from "../config.ts";
 import type { StoredSecret } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
+import type { CertificateState } from "./certificate-state.ts";
 import type { Coverage } from "./coverage.ts";
 import type { DeploymentIndex } from "./deployment-index.ts";
 import type { HealthState } from "./health-state.ts";
@@ -39,6 +40,7 @@ export interface MarathonState {
   readonly jobs: JobState;
   /** Keyed by secret name. */
   readonly secrets: Map<string, StoredSecret>;
+  readonly certificates: CertificateState;
   readonly deployments: DeploymentIndex;
   /** The launch queue, with one entry for each app that has had something to launch. */
   readonly queue: Map<string, QueueEntry>;

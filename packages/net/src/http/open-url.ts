@@ -44,14 +44,15 @@ export async function fetchText(
   const signal = deadlineMs === undefined ? undefined : AbortSignal.timeout(deadlineMs);
   try {
     const message = await openUrl(url, { ...options, signal });
-    const text = await textOf(message, maxBytes);
+    const text = await readResponseText(message, maxBytes);
     return { status: message.statusCode ?? 0, text, headers: message.headers };
   } catch (error) {
     throw signal?.aborted ? new Error(`no complete response within ${(deadlineMs ?? 0) / 1000} s`) : error;
   }
 }
 
-async function textOf(message: IncomingMessage, maxBytes: number): Promise<string> {
+/** @throws if the body is larger than `maxBytes` */
+export async function readResponseText(message: IncomingMessage, maxBytes: number): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of message as AsyncIterable<Buffer>) {

@@ -41,18 +41,24 @@ export class PendingReplies {
   /**
    * Dispatches an event and waits for the reply to `requestId`. Returns 503 if too many requests are pending or the core's queue
    * is full.
+   * @param response undefined if the request comes from the daemon itself
    * @param waitsForDisk whether to keep waiting while the disk is full. This is for scheduler calls, which would be lost if they
    * were rejected. A user can simply retry a rejected request
    */
-  request(requestId: string, response: ServerResponse, dispatch: () => boolean, waitsForDisk = false): Promise<CoreReply> {
+  request(
+    requestId: string,
+    response: ServerResponse | undefined,
+    dispatch: () => boolean,
+    waitsForDisk = false,
+  ): Promise<CoreReply> {
     return new Promise((resolve) => {
       if (this.#full !== undefined && !waitsForDisk) return resolve(this.#refusal(`${this.#full}. Nothing was changed`));
       if (this.#waiting.size >= this.#maxPending) return resolve(this.#refusal("Overloaded: try again later"));
       this.#waiting.set(requestId, { resolve, waitsForDisk });
       const onDisconnect = (): void => this.settle(requestId, this.#refusal("The client disconnected"));
-      response.once("close", onDisconnect);
+      response?.once("close", onDisconnect);
       if (!dispatch()) this.settle(requestId, this.#refusal("Overloaded: try again later"));
-      if (response.destroyed) onDisconnect(); // The client is already gone, so no "close" event will fire. The request is still performed.
+      if (response?.destroyed) onDisconnect(); // The client is already gone, so no "close" event will fire. The request is still performed.
     });
   }
 

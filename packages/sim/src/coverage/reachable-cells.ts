@@ -205,8 +205,8 @@ export const machines: Readonly<Record<string, Machine>> = {
       ),
       rule(
         "ScaleApplication|RestartApplication|StopApplication",
-        "clockSet eventStreamAttached eventStreamDetached matchOffers readinessCheck",
-        "the simulation has no clock changes, event streams, readiness checks, or offer batches that need several steps",
+        "acmeRecordChanged certificatesChecked clockSet eventStreamAttached eventStreamDetached matchOffers readinessCheck",
+        "the simulation has no certificates, clock changes, event streams, readiness checks, or offer batches that need several steps",
       ),
     ],
   },

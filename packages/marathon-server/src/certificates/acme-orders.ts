@@ -1,0 +1,119 @@
+import { createHash, createPublicKey, generateKeyPairSync } from "node:crypto";
+import { oneLine } from "@mesolite/base";
+import type { AcmeAccount, AcmeChange, AcmeHost } from "@mesolite/marathon";
+import type { Log } from "@mesolite/runtime";
+import type { SecretBox } from "@mesolite/service";
+import { AcmeError } from "./acme-error.ts";
+import type { AcmeOptions } from "./acme-options.ts";
+import { accountFreeAtMs, renewalTimeMs, retryDelayMs, withOrderAt } from "./acme-schedule.ts";
+import type { AcmeSession } from "./acme-session.ts";
+import { acmeLabels, decryptText, encryptText } from "./encrypted-text.ts";
+import { hostProblem, parseCertificate } from "./parse-certificate.ts";
+
+/** Each order sends about one request per second, and Let's Encrypt limits the request rate of a client. */
+const maxConcurrentOrders = 4;
+
+export interface AcmeOrdersParts {
+  readonly options: AcmeOptions;
+  readonly box: SecretBox;
+  readonly account: AcmeAccount | undefined;
+  /** Resolves when the change is durable. Rejects if this Marathon is no longer the leader. */
+  readonly store: (change: AcmeChange) => Promise<void>;
+  readonly onFinished: () => void;
+  readonly signal: AbortSignal;
+  readonly log: Log;
+}
+
+/** Runs ACME orders, and stores their progress so that the next leader can resume them. */
+export class AcmeOrders {
+  readonly #parts: AcmeOrdersParts;
+  readonly #accountKey: string;
+  readonly #running = new Set<string>();
+  #account: AcmeAccount;
+  #session: Promise<AcmeSession> | undefined;
+  /** The JWK thumbprint (RFC 7638) of the account key. It is public, and proxies need it to respond to challenges. */
+  readonly thumbprint: string;
+
+  /** Generates an account key if none is stored or it cannot be decrypted. The key is stored before the first order. */
+  constructor(parts: AcmeOrdersParts) {
+    this.#parts = parts;
+    const { box, account } = parts;
+    this.#accountKey = (account && decryptText(box, account.key, acmeLabels.account)) ?? newKey();
+    this.#account = { key: encryptText(box, this.#accountKey, acmeLabels.account), orderTimesMs: account?.orderTimesMs ?? [] };
+    const { crv, kty, x, y } = createPublicKey(this.#accountKey).export({ format: "jwk" });
+    this.thumbprint = createHash("sha256").update(JSON.stringify({ crv, kty, x, y })).digest("base64url");
+  }
+
+  isRunning(host: string): boolean {
+    return this.#running.has(host);
+  }
+
+  /** The earliest time at which the account's rate limit allows a new order. */
+  get freeAtMs(): number {
+    return accountFreeAtMs(this.#account.orderTimesMs);
+  }
+
+  /** Starts or resumes an order, unless a limit is reached. */
+  start(record: AcmeHost): void {
+    const { host } = record;
+    if (this.#running.size >= maxConcurrentOrders || this.#running.has(host) || Date.now() < this.freeAtMs) return;
+    this.#running.add(host);
+    void this.#run(record)
+      .catch(() => {}) // The failure could not be stored. The next check or the next leader resumes the order.
+      .finally(() => {
+        this.#running.delete(host);
+        this.#parts.onFinished();
+      });
+  }
+
+  async #run(stored: AcmeHost): Promise<void> {
+    const { options, box, store, signal, log } = this.#parts;
+    const { directory } = options;
+    const { host } = stored;
+    const label = acmeLabels.host(host);
+    let order = stored.order?.directory === directory ? stored.order : undefined;
+    const save = (record: AcmeHost): Promise<void> => store({ kind: "host", host, record });
+    try {
+      let key = order && decryptText(box, order.key, label);
+      if (order === undefined || key === undefined) {
+        log.info(`Ordering a certificate for ${host} from ${directory}`);
+        key = newKey();
+        order = { directory, url: await this.#createOrder(host), key: encryptText(box, key, label) };
+        await save({ ...stored, order });
+      } else log.info(`Resuming the order of a certificate for ${host}`);
+      const chain = await (await this.#openSession()).completeOrder(order.url, host, key);
+      const parsed = parseCertificate(`${chain}\n${key}`);
+      const problem = parsed.ok ? hostProblem(parsed.value, host) : parsed.error;
+      if (!parsed.ok || problem !== undefined) throw new AcmeError(`the CA's response is not usable: ${problem}`, true);
+      const { pem, expiresAtMs } = parsed.value;
+      const renewAtMs = renewalTimeMs(parsed.value, Date.now());
+      await save({ host, certificate: { directory, pem: encryptText(box, pem, label), renewAtMs, expiresAtMs } });
+      log.info(`Obtained a certificate for ${host} that expires at ${new Date(expiresAtMs).toISOString()}`);
+    } catch (error) {
+      if (signal.aborted) return;
+      this.#session = undefined; // Register again, in case the CA has lost the account.
+      const reported = error instanceof AcmeError ? error : undefined;
+      const count = (stored.failure?.directory === directory ? stored.failure.count : 0) + 1;
+      const retryAtMs = Date.now() + retryDelayMs(count, reported?.retryAfterMs);
+      const message = oneLine((error as Error).message, 600);
+      log.warn(`Failed to obtain a certificate for ${host}: ${message}. Retrying at ${new Date(retryAtMs).toISOString()}`);
+      await save({ ...stored, order: reported?.isFinal ? undefined : order, failure: { directory, message, count, retryAtMs } });
+    }
+  }
+
+  async #createOrder(host: string): Promise<string> {
+    this.#account = { ...this.#account, orderTimesMs: withOrderAt(this.#account.orderTimesMs, Date.now()) };
+    await this.#parts.store({ kind: "account", account: this.#account });
+    return (await this.#openSession()).createOrder(host);
+  }
+
+  #openSession(): Promise<AcmeSession> {
+    const { options, signal } = this.#parts;
+    this.#session ??= import("./acme-session.ts").then((module) => module.AcmeSession.open(options, this.#accountKey, signal));
+    return this.#session;
+  }
+}
+
+function newKey(): string {
+  return String(generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey.export({ type: "pkcs8", format: "pem" }));
+}

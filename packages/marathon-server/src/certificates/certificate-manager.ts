@@ -1,0 +1,281 @@
+import { setMaxListeners } from "node:events";
+import type { Certificate, CertificateKeys } from "@mesolite/api";
+import type { Result } from "@mesolite/base";
+import {
+  type AcmeChange,
+  type AcmeHost,
+  certificateId,
+  type Encrypted,
+  type MarathonState,
+  type Sliced,
+} from "@mesolite/marathon";
+import type { Log } from "@mesolite/runtime";
+import type { SecretBox } from "@mesolite/service";
+import { inSlices } from "../in-slices.ts";
+import type { AcmeOptions } from "./acme-options.ts";
+import { AcmeOrders } from "./acme-orders.ts";
+import { keepUntilMs, nextOrderMs } from "./acme-schedule.ts";
+import { acmeStatus, type SecretContents, secretStatus } from "./certificate-status.ts";
+import { type CertificateUse, type CertificateUses, certificateUses } from "./certificate-uses.ts";
+import { acmeLabels, decryptText } from "./encrypted-text.ts";
+import { KeyFeed, type KeyRequest, proxyTimeoutMs } from "./key-feed.ts";
+import { hostProblem, parseCertificate, type ParsedCertificate, validityProblem } from "./parse-certificate.ts";
+
+/** The minimum time between two checks. A poll that finds no change costs one comparison. */
+const pollIntervalMs = 100;
+/** Parsing a certificate takes about as long as this much work in a slice. */
+const parseCost = 20;
+
+export interface CertificateManagerParts {
+  readonly state: () => Pick<MarathonState, "root" | "secrets" | "certificates">;
+  readonly box: SecretBox | undefined;
+  /** Undefined if ACME is disabled. */
+  readonly acme: AcmeOptions | undefined;
+  /** Resolves when the change is durable. */
+  readonly store: (change: AcmeChange) => Promise<void>;
+  /** Reports changed statuses to the core. */
+  readonly report: (changed: readonly Certificate[], removed: readonly string[]) => void;
+  readonly log: Log;
+}
+
+/** What one check of all certificates has found so far. */
+interface Check {
+  readonly nowMs: number;
+  /** The status of each certificate as JSON, by `certificateId`. */
+  readonly statuses: Map<string, string>;
+  readonly changed: Certificate[];
+  readonly keyIds: Set<string>;
+  /** The hosts whose order can start. */
+  readonly due: AcmeHost[];
+}
+
+/**
+ * Keeps the certificates in line with the routes while this Marathon is the leader. It validates the certificates in secrets, starts
+ * ACME orders, reports statuses to the core and publishes keys to the proxies. It is outside the core, because the core never sees
+ * a plaintext secret (ADR 13).
+ */
+export class CertificateManager {
+  readonly #parts: CertificateManagerParts;
+  readonly #feed = new KeyFeed(() => this.#onProxyProgress());
+  readonly #stop = new AbortController();
+  readonly #parsed = new WeakMap<Encrypted, Result<ParsedCertificate, string> | undefined>();
+  #orders: AcmeOrders | undefined;
+  #uses: CertificateUses = { secrets: new Map(), acme: new Map() };
+  #statuses: ReadonlyMap<string, string> = new Map();
+  #root: MarathonState["root"] | undefined;
+  #nextCheckMs = 0;
+  #isWaitingForProxies = false;
+  #timer: NodeJS.Timeout | undefined;
+  /** Whether the feed is complete. An incomplete feed would make the proxies drop certificates. */
+  #isReady = false;
+
+  constructor(parts: CertificateManagerParts) {
+    this.#parts = parts;
+    setMaxListeners(0, this.#stop.signal);
+  }
+
+  /** Call this once the core has recovered its state. */
+  start(): void {
+    void this.#poll();
+  }
+
+  stop(): void {
+    this.#stop.abort();
+    clearTimeout(this.#timer);
+    this.#feed.wake();
+  }
+
+  /** Requests a check, because a secret or an ACME record may have changed. */
+  refresh(): void {
+    this.#nextCheckMs = 0;
+  }
+
+  /** Returns undefined until the first check has finished. */
+  async keys(request: KeyRequest, signal: AbortSignal): Promise<CertificateKeys | undefined> {
+    return this.#isReady && !this.#stop.signal.aborted ? this.#feed.read(request, signal) : undefined;
+  }
+
+  /**
+   * Returns why a new value must not replace a secret that routes use as a certificate. A host that the current value does not
+   * cover is ignored, so that one wrong route cannot block the renewal for the others.
+   */
+  replacementProblem(value: Uint8Array, name: string): string | undefined {
+    const uses = this.#uses.secrets.get(name);
+    if (!uses) return undefined;
+    const parsed = parseCertificate(Buffer.from(value).toString());
+    const prefix = `the secret ${name} is used as a TLS certificate, and the new value cannot be served`;
+    if (!parsed.ok) return `${prefix}: ${parsed.error}`;
+    const served = servedUses(uses, this.#contentsOf(name));
+    const problems = (served.length > 0 ? served : uses).flatMap(({ host }) => hostProblem(parsed.value, host) ?? []);
+    const isHarmful = served.length > 0 || problems.length === uses.length;
+    const problem = validityProblem(parsed.value, Date.now()) ?? (isHarmful ? problems[0] : undefined);
+    return problem && `${prefix}: ${problem}`;
+  }
+
+  #onProxyProgress(): void {
+    if (this.#isWaitingForProxies) this.refresh();
+  }
+
+  async #poll(): Promise<void> {
+    try {
+      if (this.#parts.state().root !== this.#root || Date.now() >= this.#nextCheckMs) await inSlices(this.#check());
+    } catch (error) {
+      this.#parts.log.error("Failed to check the certificates", { error });
+      this.#nextCheckMs = Date.now() + 10_000;
+    }
+    if (!this.#stop.signal.aborted) this.#timer = setTimeout(() => void this.#poll(), pollIntervalMs).unref();
+  }
+
+  *#check(): Sliced<void> {
+    const { state, report } = this.#parts;
+    const { root } = state();
+    this.#nextCheckMs = Infinity;
+    this.#isWaitingForProxies = false;
+    if (root !== this.#root) this.#uses = yield* certificateUses(root);
+    this.#root = root;
+    const check: Check = { nowMs: Date.now(), statuses: new Map(), changed: [], keyIds: new Set(), due: [] };
+    for (const [name, uses] of this.#uses.secrets) yield* this.#checkSecret(check, name, uses);
+    for (const use of this.#uses.acme.values()) yield* this.#checkAcme(check, use);
+    if (this.#stop.signal.aborted) return;
+    this.#feed.retain(check.keyIds);
+    this.#isReady = true;
+    const removed = [...this.#statuses.keys()].filter((id) => !check.statuses.has(id));
+    this.#statuses = check.statuses;
+    if (check.changed.length + removed.length > 0) report(check.changed, removed);
+    this.#startOrders(check.due);
+    this.#deleteUnusedRecords(check.nowMs);
+  }
+
+  *#checkSecret(check: Check, name: string, uses: readonly CertificateUse[]): Sliced<void> {
+    if (this.#needsParsing(this.#parts.state().secrets.get(name))) yield parseCost;
+    const contents = this.#contentsOf(name);
+    const certificate = typeof contents === "object" && contents.ok ? contents.value : undefined;
+    // If Marathon has the wrong key, the entry has no `pem`, and the proxies keep serving what they have.
+    const hosts = contents === "undecryptable" ? uses : servedUses(uses, contents);
+    const id = `secret:${name}`;
+    if (hosts.length > 0) {
+      check.keyIds.add(id);
+      this.#feed.set({ id, hosts: hosts.map(({ host, groups }) => ({ host, groups })), pem: certificate?.pem });
+    }
+    if (certificate) for (const timeMs of [certificate.notBeforeMs, certificate.expiresAtMs]) this.#checkAgainAt(timeMs, check);
+    for (const use of uses) {
+      this.#addStatus(check, secretStatus(use, contents, check.nowMs));
+      yield 1;
+    }
+  }
+
+  *#checkAcme(check: Check, use: CertificateUse): Sliced<void> {
+    const { host, groups } = use;
+    const { acmeHosts } = this.#parts.state().certificates;
+    yield this.#needsParsing(acmeHosts.get(host)?.certificate?.pem) ? parseCost : 1;
+    const record = acmeHosts.get(host) ?? { host };
+    const parsed = record.certificate && this.#parse(record.certificate.pem, acmeLabels.host(host));
+    const certificate = parsed?.ok ? parsed.value : undefined;
+    const id = `acme:${host}`;
+    check.keyIds.add(id);
+    this.#feed.set({ id, hosts: [{ host, groups }], pem: certificate?.pem, acmeThumbprint: this.#acmeOrders()?.thumbprint });
+    if (certificate) this.#checkAgainAt(certificate.expiresAtMs, check);
+    this.#addStatus(
+      check,
+      acmeStatus(use, certificate, this.#planOrder(check, use, record, certificate !== undefined), check.nowMs),
+    );
+  }
+
+  /** Adds the host to `check.due` if its order can start. Returns the time of the next order, and what is wrong. */
+  #planOrder(
+    check: Check,
+    { host, groups }: CertificateUse,
+    record: AcmeHost,
+    isUsable: boolean,
+  ): Parameters<typeof acmeStatus>[2] {
+    const { acme } = this.#parts;
+    const orders = this.#acmeOrders();
+    if (!acme || !orders)
+      return { problem: "ACME is disabled. Start Marathon with --acme_directory, such as --acme_directory=letsencrypt" };
+    const failure = record.failure?.directory === acme.directory ? record.failure : undefined;
+    const problem = failure && `The last ACME order for ${host} failed: ${failure.message}`;
+    if (orders.isRunning(host)) return { problem };
+    const dueMs = nextOrderMs(record, acme.directory, isUsable);
+    const atMs = Math.max(dueMs, orders.freeAtMs);
+    this.#checkAgainAt(atMs, check);
+    if (dueMs > check.nowMs) return { atMs, problem };
+    if (atMs > check.nowMs) return { atMs, problem: problem ?? "The order is waiting for the rate limit of the ACME account" };
+    const delivery = this.#feed.delivery(`acme:${host}`, groups);
+    if (delivery === "delivered") check.due.push(record);
+    else {
+      this.#isWaitingForProxies = true;
+      this.#checkAgainAt(check.nowMs + proxyTimeoutMs / 2, check);
+    }
+    if (delivery !== "noProxy") return { problem };
+    const advice = "Check that `mesolite proxy` is running and has the permission fetch_certificate_keys";
+    return { problem: `No proxy of the group ${groups.join(" or ")} is connected to respond to the ACME challenge. ${advice}` };
+  }
+
+  /** Renewals go first, so that many new hosts cannot make an existing certificate expire. */
+  #startOrders(due: readonly AcmeHost[]): void {
+    const { acmeHosts } = this.#parts.state().certificates;
+    const urgency = ({ certificate }: AcmeHost): number => certificate?.expiresAtMs ?? Number.MAX_SAFE_INTEGER;
+    for (const record of due.toSorted((a, b) => urgency(a) - urgency(b)))
+      this.#orders?.start(acmeHosts.get(record.host) ?? record);
+  }
+
+  #deleteUnusedRecords(nowMs: number): void {
+    const { state, store } = this.#parts;
+    const unused = [...state().certificates.acmeHosts.values()].filter(
+      (record) => !this.#uses.acme.has(record.host) && !this.#orders?.isRunning(record.host) && keepUntilMs(record) < nowMs,
+    );
+    // Each deletion triggers another check, which deletes the next records. A deletion fails only when the term has ended.
+    for (const { host } of unused.slice(0, 50)) store({ kind: "host", host, record: undefined }).catch(() => {});
+  }
+
+  #addStatus(check: Check, status: Certificate): void {
+    const id = certificateId(status);
+    const json = JSON.stringify(status);
+    check.statuses.set(id, json);
+    if (this.#statuses.get(id) !== json) check.changed.push(status);
+  }
+
+  #checkAgainAt(timeMs: number, { nowMs }: Check): void {
+    if (timeMs > nowMs) this.#nextCheckMs = Math.min(this.#nextCheckMs, timeMs);
+  }
+
+  #acmeOrders(): AcmeOrders | undefined {
+    const { acme: options, box, state, store, log } = this.#parts;
+    if (this.#orders || !options || !box) return this.#orders;
+    const account = state().certificates.acmeAccount;
+    this.#orders = new AcmeOrders({
+      options,
+      box,
+      account,
+      store,
+      log,
+      signal: this.#stop.signal,
+      onFinished: () => this.refresh(),
+    });
+    return this.#orders;
+  }
+
+  #contentsOf(name: string): SecretContents {
+    const secret = this.#parts.state().secrets.get(name);
+    return secret ? (this.#parse(secret, name) ?? "undecryptable") : "missing";
+  }
+
+  #needsParsing(value: Encrypted | undefined): boolean {
+    return value !== undefined && !this.#parsed.has(value);
+  }
+
+  /** Returns undefined if the value cannot be decrypted. */
+  #parse(value: Encrypted, label: string): Result<ParsedCertificate, string> | undefined {
+    if (this.#needsParsing(value)) {
+      const text = decryptText(this.#parts.box, value, label);
+      this.#parsed.set(value, text === undefined ? undefined : parseCertificate(text));
+    }
+    return this.#parsed.get(value);
+  }
+}
+
+/** Returns the uses whose host the secret's certificate covers. */
+function servedUses(uses: readonly CertificateUse[], contents: SecretContents): readonly CertificateUse[] {
+  if (typeof contents !== "object" || !contents.ok) return [];
+  return uses.filter(({ host }) => hostProblem(contents.value, host) === undefined);
+}

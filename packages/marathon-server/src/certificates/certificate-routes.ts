@@ -1,0 +1,54 @@
+import {
+  type Caller,
+  forbidden,
+  forbiddenCertificateKeys,
+  type MarathonState,
+  type SecretSeal,
+  secretPath,
+} from "@mesolite/marathon";
+import { type HttpRequest, type HttpResponse, jsonResponse, responseSignal } from "@mesolite/net";
+import type { AuditLog, SecretBox } from "@mesolite/service";
+import { errorResponse } from "../http/error-response.ts";
+import type { CertificateManager } from "./certificate-manager.ts";
+
+export interface CertificateRouteParts {
+  readonly state: () => MarathonState;
+  readonly certificates: CertificateManager;
+  readonly audit?: AuditLog | undefined;
+}
+
+/** Handles `GET /v2/certificates/keys`. Each response that contains a key is recorded in the audit log. */
+export async function getCertificateKeys(
+  parts: CertificateRouteParts,
+  request: HttpRequest,
+  caller: Caller,
+): Promise<HttpResponse> {
+  const { query } = request;
+  const groups = [...new Set(query.getAll("group"))];
+  const proxy = query.get("proxy") ?? undefined;
+  if (groups.length === 0 || groups.length > 100 || (proxy?.length ?? 0) > 100)
+    return errorResponse(422, "invalidParameter", "Specify 1 to 100 `group` parameters, and a `proxy` of at most 100 characters");
+  const [refusal] = groups.flatMap((group) => forbiddenCertificateKeys(parts.state(), caller, group) ?? []);
+  if (refusal) return errorResponse(403, "forbidden", refusal.message);
+  const after = query.get("after") ?? undefined;
+  const page = await parts.certificates.keys({ groups, after, proxy }, responseSignal(request.response));
+  if (!page) return errorResponse(503, "unavailable", "Marathon is loading the certificates; retry later");
+  const ids = page.changed.filter(({ pem }) => pem !== undefined).map(({ id }) => id);
+  if (ids.length > 0) parts.audit?.recordAction(request.raw, `GET /v2/certificates/keys (${ids.length}): ${ids.join(", ")}`);
+  return { ...jsonResponse(page), headers: { "Cache-Control": "no-store" } };
+}
+
+/**
+ * Returns the encryption for a caller's `PUT /v2/secrets/NAME`, which also validates certificates. The validation is skipped if the
+ * core is going to deny the request, because its error message names hosts.
+ */
+export function sealFor({ state, certificates }: CertificateRouteParts, box: SecretBox, caller: Caller): SecretSeal {
+  return {
+    keyId: box.keyId,
+    encrypt: (value, name) => box.encrypt(value, name),
+    certificateProblem: (value, name) =>
+      forbidden(state(), caller, state().secrets.has(name) ? "update_apps" : "create_apps", secretPath(name))
+        ? undefined
+        : certificates.replacementProblem(value, name),
+  };
+}

@@ -1,0 +1,164 @@
+import { randomUUID } from "node:crypto";
+import type { CertificateKey, CertificateKeys } from "@mesolite/api";
+
+/** A certificate for the proxies, with the proxy groups of each host. */
+export interface KeyEntry extends Omit<CertificateKey, "hosts"> {
+  readonly hosts: readonly { readonly host: string; readonly groups: readonly string[] }[];
+}
+
+export interface KeyRequest {
+  readonly groups: readonly string[];
+  readonly after: string | undefined;
+  readonly proxy: string | undefined;
+}
+
+interface Change {
+  readonly revision: number;
+  readonly atMs: number;
+  /** Undefined if the certificate was removed. */
+  readonly entry: KeyEntry | undefined;
+}
+
+interface Proxy {
+  readonly groups: readonly string[];
+  readonly revision: number;
+  readonly seenAtMs: number;
+}
+
+/** A request waits this long for a change. It is shorter than the read timeouts of clients and of standby Marathons. */
+const maxWaitMs = 5_000;
+/** A proxy counts as connected for this long after a request. Orders also wait this long for a proxy that lags behind. */
+export const proxyTimeoutMs = 10_000;
+/** About 500 KB. */
+const pageSize = 100;
+/** Above this number of remembered removals, they are discarded and the proxies fetch everything again. */
+const maxRemovals = 10_000;
+const maxProxies = 10_000;
+
+/** The certificates that proxies serve, as a log of changes that each proxy follows with a cursor. */
+export class KeyFeed {
+  /** The last change of each certificate, oldest first. */
+  readonly #changes = new Map<string, Change>();
+  /** Least recently seen first. */
+  readonly #proxies = new Map<string, Proxy>();
+  readonly #waiting = new Set<() => void>();
+  readonly #onProgress: () => void;
+  readonly #nowMs: () => number;
+  /** A cursor is valid only within its epoch. */
+  #epoch = randomUUID();
+  #revision = 0;
+  #removals = 0;
+
+  /** @param onProgress called when a proxy connects or confirms a change */
+  constructor(onProgress: () => void, nowMs = () => performance.now()) {
+    this.#onProgress = onProgress;
+    this.#nowMs = nowMs;
+  }
+
+  set(entry: KeyEntry): void {
+    const previous = this.#changes.get(entry.id);
+    if (previous?.entry && isSame(previous.entry, entry)) return;
+    if (previous && !previous.entry) this.#removals--;
+    this.#append(entry.id, entry);
+  }
+
+  /** Removes all other certificates. */
+  retain(ids: ReadonlySet<string>): void {
+    for (const [id, { entry }] of this.#changes) {
+      if (!entry || ids.has(id)) continue;
+      this.#append(id, undefined);
+      this.#removals++;
+    }
+    if (this.#removals <= maxRemovals) return;
+    for (const [id, { entry }] of this.#changes) if (!entry) this.#changes.delete(id);
+    this.#removals = 0;
+    this.#epoch = randomUUID();
+  }
+
+  /** Returns whether the proxies of these groups have a certificate's last change, so that they can respond to its challenge. */
+  delivery(id: string, groups: readonly string[]): "delivered" | "waiting" | "noProxy" {
+    const change = this.#changes.get(id);
+    if (!change) return "waiting";
+    const sinceMs = this.#nowMs() - proxyTimeoutMs;
+    const proxies = [...this.#proxies.values()].filter((proxy) => proxy.seenAtMs > sinceMs && servesAny(proxy.groups, groups));
+    const current = proxies.filter(({ revision }) => revision >= change.revision).length;
+    const isOverdue = change.atMs <= sinceMs;
+    if (current > 0 && (current === proxies.length || isOverdue)) return "delivered";
+    return isOverdue && proxies.length === 0 ? "noProxy" : "waiting";
+  }
+
+  /** Returns the next page of changes. If there is none, it waits for one until `maxWaitMs` has passed or `signal` aborts. */
+  async read(request: KeyRequest, signal: AbortSignal): Promise<CertificateKeys> {
+    const after = this.#revisionOf(request.after);
+    this.#recordProxy(request, after ?? 0);
+    if (after === this.#revision && !signal.aborted) await this.#nextChange(signal);
+    return this.#page(request.groups, this.#revisionOf(request.after));
+  }
+
+  /** Completes the requests that are waiting. */
+  wake(): void {
+    for (const resume of this.#waiting) resume();
+  }
+
+  #append(id: string, entry: KeyEntry | undefined): void {
+    this.#changes.delete(id);
+    this.#changes.set(id, { revision: ++this.#revision, atMs: this.#nowMs(), entry });
+    this.wake();
+  }
+
+  #revisionOf(cursor: string | undefined): number | undefined {
+    const [epoch, revision = ""] = cursor?.split(".") ?? [];
+    return epoch === this.#epoch && /^\d+$/.test(revision) && Number(revision) <= this.#revision ? Number(revision) : undefined;
+  }
+
+  #recordProxy({ proxy: id, groups }: KeyRequest, revision: number): void {
+    if (id === undefined) return;
+    const seenAtMs = this.#nowMs();
+    for (const [oldId, old] of this.#proxies) {
+      if (old.seenAtMs > seenAtMs - proxyTimeoutMs && this.#proxies.size < maxProxies) break;
+      this.#proxies.delete(oldId);
+    }
+    const previous = this.#proxies.get(id);
+    this.#proxies.delete(id);
+    this.#proxies.set(id, { groups, revision, seenAtMs });
+    if (previous?.revision !== revision) this.#onProgress();
+  }
+
+  #nextChange(signal: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      const resume = (): void => {
+        clearTimeout(timer);
+        signal.removeEventListener("abort", resume);
+        this.#waiting.delete(resume);
+        resolve();
+      };
+      const timer = setTimeout(resume, maxWaitMs);
+      signal.addEventListener("abort", resume);
+      this.#waiting.add(resume);
+    });
+  }
+
+  #page(groups: readonly string[], after: number | undefined): CertificateKeys {
+    const changed: CertificateKey[] = [];
+    const removed: string[] = [];
+    let last = this.#revision;
+    for (const [id, { revision, entry }] of after === last ? [] : this.#changes) {
+      if (revision <= (after ?? 0)) continue;
+      const hosts = entry?.hosts.filter((use) => servesAny(groups, use.groups)).map(({ host }) => host) ?? [];
+      if (entry && hosts.length > 0) changed.push({ ...entry, hosts });
+      else if (after !== undefined) removed.push(id);
+      if (changed.length < pageSize) continue;
+      last = revision;
+      break;
+    }
+    return { cursor: `${this.#epoch}.${last}`, isReset: after === undefined, hasMore: last < this.#revision, changed, removed };
+  }
+}
+
+function isSame(a: KeyEntry, b: KeyEntry): boolean {
+  return a.pem === b.pem && a.acmeThumbprint === b.acmeThumbprint && JSON.stringify(a.hosts) === JSON.stringify(b.hosts);
+}
+
+function servesAny(proxyGroups: readonly string[], groups: readonly string[]): boolean {
+  return proxyGroups.some((group) => group === "*" || groups.includes(group));
+}

@@ -1,0 +1,24 @@
+/** Handles the events of the server process's certificate manager. */
+import type { Certificate } from "@mesolite/api";
+import type { AcmeChange } from "../model/acme-records.ts";
+import { certificateId } from "../state/certificate-state.ts";
+import { storeKeys } from "../store-keys.ts";
+import type { Turn } from "../turn.ts";
+
+export function storeAcmeChange(turn: Turn, change: AcmeChange): void {
+  const { certificates } = turn.state;
+  if (change.kind === "account") {
+    certificates.acmeAccount = change.account;
+    turn.persist(storeKeys.acmeAccount, change.account);
+    return;
+  }
+  if (change.record) certificates.acmeHosts.set(change.host, change.record);
+  else certificates.acmeHosts.delete(change.host);
+  turn.persist(storeKeys.acmeHost(change.host), change.record);
+}
+
+export function onCertificatesChecked(turn: Turn, changed: readonly Certificate[], removed: readonly string[]): void {
+  const { statuses } = turn.state.certificates;
+  for (const id of removed) statuses.delete(id);
+  for (const certificate of changed) statuses.set(certificateId(certificate), certificate);
+}
