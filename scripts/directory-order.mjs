@@ -69,6 +69,7 @@ export const directoryOrder = {
   marathon: [
     // Definitions, records, and pure functions of them.
     "slices.ts",
+    "core-flags.ts",
     "config.ts",
     "store-keys.ts",
     "runspec/",

@@ -2,7 +2,8 @@ import { type AgentConfig, defaultAgentConfig, routes } from "@mesolite/agent";
 import { ioLimit, hostProcessLimit, pidsLimit } from "@mesolite/containers";
 import { masterLocator } from "@mesolite/net";
 import { agentResources, parseAttributes, scalarTotal } from "@mesolite/resources";
-import { type Logger, readTextFile } from "@mesolite/runtime";
+import { agentCoreFlags } from "@mesolite/agent/core-flags";
+import { coreFlagValues, type Logger, readTextFile } from "@mesolite/runtime";
 import {
   aclsFlag,
   coordinationAddress,
@@ -150,6 +151,7 @@ function infoOf(flags: AgentServerFlags, { hostname, port }: { hostname: string;
 function configOf(flags: AgentServerFlags, workDir: string): AgentConfig {
   return {
     ...defaultAgentConfig,
+    ...coreFlagValues(agentCoreFlags, flags),
     workDir,
     containerizers: flags.containerizers,
     switchUser: flags.switch_user,
@@ -165,7 +167,6 @@ function configOf(flags: AgentServerFlags, workDir: string): AgentConfig {
     gcDelayMs: flags.gc_delay,
     gcDiskHeadroom: flags.gc_disk_headroom,
     diskWatchIntervalMs: flags.disk_watch_interval,
-    maxCompletedExecutorsPerFramework: flags.max_completed_executors_per_framework,
     reconfigurationPolicy: flags.reconfiguration_policy,
     recover: flags.recover,
     executorEnvironment: environmentOf(flags.executor_environment_variables),

@@ -1,6 +1,7 @@
 /** The flags of `mesos-agent`. Names, aliases and defaults are those of Mesos 1.12. This module must not load daemon code. */
 import { parseBytes } from "@mesolite/base";
-import { flag, type FlagMeaning, type Flags, inRange, notNegative, oneOf } from "@mesolite/runtime";
+import { agentCoreFlags } from "@mesolite/agent/core-flags";
+import { coreFlagTable, flag, type FlagMeaning, type Flags, inRange, notNegative, oneOf } from "@mesolite/runtime";
 import { auditLogFlag, loggingFlags, tokenFlags, zookeeperFlags } from "@mesolite/service/common-flags";
 import { ignoredFlags } from "./ignored-flags.ts";
 
@@ -166,13 +167,7 @@ export const agentFlags = [
     undefined,
     "Path of the Unix domain socket for executors. The default is agent.sock in --runtime_dir",
   ),
-  flag(
-    "max_completed_executors_per_framework",
-    "int",
-    "150",
-    "Maximum number of completed executors kept per framework for the web UI and the API",
-    { meaning: notNegative },
-  ),
+  ...coreFlagTable(agentCoreFlags),
 
   // Sandboxes, task logs and the fetcher
   flag(

@@ -1,5 +1,6 @@
 /** The flags of `marathon`. Names and defaults are those of Marathon 1.11 and 0.15. This module must not load daemon code. */
-import { flag, type Flags, inRange, oneOf } from "@mesolite/runtime";
+import { marathonCoreFlags } from "@mesolite/marathon/core-flags";
+import { coreFlagTable, flag, type Flags, inRange, oneOf } from "@mesolite/runtime";
 import { auditLogFlag, tokenFlags, zookeeperFlags } from "@mesolite/service/common-flags";
 import { ignoredFlags } from "./ignored-flags.ts";
 
@@ -135,7 +136,7 @@ export const marathonFlags = [
     "ZooKeeper URL for state and leader election. By default, Marathon uses the path /marathon on the ZooKeeper servers of --master. If --master is not a zk:// URL either, Marathon uses the embedded store in --data_dir",
   ),
   flag("zk_session_timeout", "int", "10000", "ZooKeeper session timeout in milliseconds"),
-  flag("zk_max_versions", "int", "50", "Maximum number of versions kept per app"),
+  ...coreFlagTable(marathonCoreFlags),
   flag(
     "ha",
     "toggle",

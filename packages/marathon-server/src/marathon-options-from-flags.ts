@@ -3,7 +3,8 @@ import type { Credentials } from "@mesolite/http-api";
 import { defaultConfig, type MarathonConfig, pathOfUri } from "@mesolite/marathon";
 import { masterLocator, ownUser } from "@mesolite/net";
 import { hostname } from "node:os";
-import { type Logger, readTextFile } from "@mesolite/runtime";
+import { marathonCoreFlags } from "@mesolite/marathon/core-flags";
+import { coreFlagValues, type Logger, readTextFile } from "@mesolite/runtime";
 import {
   aclsFlag,
   canOthersRead,
@@ -244,6 +245,7 @@ function coreConfig(flags: MarathonServerFlags, master: string, url: string, zk:
   const backupLocation = backupLocationOf(flags);
   const base: MarathonConfig = {
     ...defaultConfig,
+    ...coreFlagValues(marathonCoreFlags, flags),
     leaderHostPort: url.replace(/^https?:\/\//, ""),
     leaderUrl: url,
     master,
@@ -279,7 +281,6 @@ function coreConfig(flags: MarathonServerFlags, master: string, url: string, zk:
     maxRunningDeployments: flags.max_running_deployments,
     killChunkSize: flags.kill_chunk_size,
     killRetryTimeoutMs: flags.kill_retry_timeout,
-    zkMaxVersions: flags.zk_max_versions,
     maxConcurrentHealthChecks: flags.max_concurrent_marathon_health_checks,
     takesCallbacks: callbacksOf(flags) !== undefined,
     ...(defaultNetworkName === undefined ? {} : { defaultNetworkName }),

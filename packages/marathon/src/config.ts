@@ -1,10 +1,12 @@
+import { coreFlagDefaults, type CoreFlagValues } from "@mesolite/base/flags";
 import type { Acls } from "@mesolite/http-api";
+import { marathonCoreFlags } from "./core-flags.ts";
 
 /**
  * The flags that the core needs, with the names and defaults of Marathon 1.11. Durations are in milliseconds unless the name says
  * otherwise.
  */
-export interface MarathonConfig {
+export interface MarathonConfig extends CoreFlagValues<typeof marathonCoreFlags> {
   /** The `host:port` and the URL at which this process serves HTTP. */
   readonly leaderHostPort: string;
   readonly leaderUrl: string;
@@ -56,7 +58,6 @@ export interface MarathonConfig {
   readonly maxRunningDeployments: number;
   readonly killChunkSize: number;
   readonly killRetryTimeoutMs: number;
-  readonly zkMaxVersions: number;
   /** The path of the file given by --backup_location. */
   readonly backupLocation?: string;
   readonly maxConcurrentHealthChecks: number;
@@ -75,6 +76,7 @@ export interface InfoConfig {
 }
 
 export const defaultConfig: MarathonConfig = {
+  ...coreFlagDefaults(marathonCoreFlags),
   leaderHostPort: "localhost:8080",
   leaderUrl: "http://localhost:8080",
   version: "1.11.24",
@@ -115,7 +117,6 @@ export const defaultConfig: MarathonConfig = {
   maxRunningDeployments: 100,
   killChunkSize: 100,
   killRetryTimeoutMs: 30_000,
-  zkMaxVersions: 50,
   maxConcurrentHealthChecks: 256,
   takesCallbacks: false,
   info: {

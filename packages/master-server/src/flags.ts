@@ -1,6 +1,16 @@
 /** The flags of `mesos-master`. Names, aliases and defaults are those of Mesos 1.12. This module must not load daemon code. */
 import { parseDurationMs } from "@mesolite/base";
-import { flag, type FlagMeaning, type Flags, inRange, notNegative, oneOf, positiveDuration } from "@mesolite/runtime";
+import { masterCoreFlags } from "@mesolite/master/core-flags";
+import {
+  coreFlagTable,
+  flag,
+  type FlagMeaning,
+  type Flags,
+  inRange,
+  notNegative,
+  oneOf,
+  positiveDuration,
+} from "@mesolite/runtime";
 import { auditLogFlag, loggingFlags, tokenFlags, zookeeperFlags } from "@mesolite/service/common-flags";
 import { ignoredFlags } from "./ignored-flags.ts";
 
@@ -263,9 +273,7 @@ export const masterFlags = [
     "/usr/local/share/mesos/webui",
     "Directory of the web UI files. The built-in web UI is served if the directory does not exist",
   ),
-  flag("max_completed_frameworks", "int", "50", "Maximum number of completed frameworks kept for the web UI and the API", {
-    meaning: notNegative,
-  }),
+  ...coreFlagTable(masterCoreFlags),
   flag("max_completed_tasks_per_framework", "int", "1000", "Maximum number of completed tasks kept per framework", {
     meaning: notNegative,
   }),

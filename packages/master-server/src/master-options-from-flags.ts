@@ -1,5 +1,6 @@
 import { defaultMasterFlags, type MasterFlags, parseMinAllocatable, routes } from "@mesolite/master";
-import type { Logger } from "@mesolite/runtime";
+import { masterCoreFlags } from "@mesolite/master/core-flags";
+import { coreFlagValues, type Logger } from "@mesolite/runtime";
 import {
   aclsFlag,
   coordinationAddress,
@@ -99,6 +100,7 @@ function coreFlags(flags: MasterServerFlags): MasterFlags {
   const maxExecutorsPerAgent = flags.max_executors_per_agent;
   return {
     ...defaultMasterFlags,
+    ...coreFlagValues(masterCoreFlags, flags),
     ...(cluster === undefined ? {} : { cluster }),
     ...(offerTimeoutMs === undefined ? {} : { offerTimeoutMs }),
     ...(roles.length === 0 ? {} : { roles }),
@@ -107,7 +109,6 @@ function coreFlags(flags: MasterServerFlags): MasterFlags {
     agentReregisterTimeoutMs: flags.agent_reregister_timeout,
     recoveryAgentRemovalLimit: flags.recovery_agent_removal_limit,
     allocationIntervalMs: flags.allocation_interval,
-    maxCompletedFrameworks: flags.max_completed_frameworks,
     maxCompletedTasksPerFramework: flags.max_completed_tasks_per_framework,
     maxUnreachableTasksPerFramework: flags.max_unreachable_tasks_per_framework,
     weights: flags.weights ?? {},

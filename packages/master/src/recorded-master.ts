@@ -1,10 +1,13 @@
 import { allocatorStateClasses } from "@mesolite/allocator";
 import { Random, type Recordable } from "@mesolite/base";
+import { coreFlagDefaults } from "@mesolite/base/flags";
 import { masterDigest } from "./digest.ts";
 import type { MasterEvent } from "./events.ts";
 import { type Job, jobKey } from "./state/job.ts";
 import { Master } from "./master.ts";
 import { ConstraintExclusion } from "./offers/constraints.ts";
+import { masterCoreFlags } from "./state/core-flags.ts";
+import type { MasterFlags } from "./state/flags.ts";
 import { CompletedTasks } from "./state/framework-tasks.ts";
 import type { MasterState } from "./state/master-state.ts";
 import type { ReturningOffer } from "./state/offer.ts";
@@ -33,12 +36,22 @@ const legacyEvents: Readonly<Record<string, Job["kind"]>> = {
 
 function upgradeEvent({ state }: Master, recorded: unknown): MasterEvent {
   const event = recorded as MasterEvent;
+  if (event.kind === "started") addNewFlags(event.flags);
   const kind = legacyEvents[event.kind];
   if (kind === undefined) return event;
   const job = { ...event, kind } as unknown as Job;
   const key = jobKey(job);
   if (!state.jobs.has(key)) state.jobs.set(key, job); // Snapshots from the first release have no job queue.
   return { kind: "jobDue", job };
+}
+
+/**
+ * Gives each flag that is newer than the recording its default. The properties are not enumerable, because the digest must match
+ * the recorded one.
+ */
+function addNewFlags(flags: MasterFlags): void {
+  for (const [field, value] of Object.entries(coreFlagDefaults(masterCoreFlags)))
+    if (!(field in flags)) Object.defineProperty(flags, field, { value });
 }
 
 /** State fields that the first release did not have. */
@@ -68,6 +81,7 @@ type LaterField =
  */
 function upgradeState({ state }: Master): void {
   const former = state as { -readonly [Field in LaterField]?: MasterState[Field] };
+  addNewFlags(state.flags);
   former.jobs ??= new Map();
   former.operations ??= new Map();
   former.operationsByFramework ??= new Map();

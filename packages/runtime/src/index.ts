@@ -8,7 +8,7 @@ export * from "./run-core.ts";
 export * from "./start-error.ts";
 export * from "./step-batch.ts";
 export * from "./timer-heap.ts";
-export * from "./flags/flag-spec.ts";
+export * from "@mesolite/base/flags";
 export { didYouMean } from "./flags/usage.ts";
 export type { Flags, FlagsInput, FlagsOutcome, FlagValues } from "./flags/flags.ts";
 export * from "./flags/parse-marathon-flags.ts";

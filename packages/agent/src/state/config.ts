@@ -1,10 +1,12 @@
+import { coreFlagDefaults, type CoreFlagValues } from "@mesolite/base/flags";
 import type { ExecutorInfo } from "@mesolite/wire";
+import { agentCoreFlags } from "./core-flags.ts";
 
 /**
  * The flags that affect the agent core. The field names follow the flag names and include units. The agent server validates all
  * values.
  */
-export interface AgentConfig {
+export interface AgentConfig extends CoreFlagValues<typeof agentCoreFlags> {
   /** Absolute path without a trailing slash. */
   readonly workDir: string;
   /** In the order of `--containerizers`. Never empty. */
@@ -43,7 +45,6 @@ export interface AgentConfig {
   /** Fraction of the disk that GC tries to keep free. */
   readonly gcDiskHeadroom: number;
   readonly diskWatchIntervalMs: number;
-  readonly maxCompletedExecutorsPerFramework: number;
   readonly reconfigurationPolicy: "equal" | "additive" | "any";
   /** "cleanup" kills all recovered containers, deletes the agent ID and exits. "endTasks" does the same but keeps the ID. */
   readonly recover: "reconnect" | "cleanup" | "endTasks";
@@ -59,6 +60,7 @@ export interface AgentConfig {
 
 /** The defaults of the Apache Mesos agent flags. */
 export const defaultAgentConfig: Omit<AgentConfig, "workDir"> = {
+  ...coreFlagDefaults(agentCoreFlags),
   containerizers: ["mesos"],
   switchUser: true,
   frameworksHome: "",
@@ -73,7 +75,6 @@ export const defaultAgentConfig: Omit<AgentConfig, "workDir"> = {
   gcDelayMs: 7 * 24 * 3_600_000,
   gcDiskHeadroom: 0.1,
   diskWatchIntervalMs: 60_000,
-  maxCompletedExecutorsPerFramework: 150,
   reconfigurationPolicy: "equal",
   recover: "reconnect",
   executorEnvironment: {},

@@ -5,6 +5,9 @@ import { agentFlags } from "@mesolite/agent-server/flags";
 import { executeFlags } from "../execute/flags.ts";
 import { marathonFlags } from "@mesolite/marathon-server/flags";
 import { masterFlags } from "@mesolite/master-server/flags";
+import { agentCoreFlags } from "@mesolite/agent/core-flags";
+import { marathonCoreFlags } from "@mesolite/marathon/core-flags";
+import { masterCoreFlags } from "@mesolite/master/core-flags";
 import { expect, test } from "vitest";
 
 const packages = join(import.meta.dirname, "../../..");
@@ -24,7 +27,7 @@ function sources(...directories: readonly string[]): string {
     .flatMap((directory) =>
       readdirSync(join(packages, directory), { recursive: true, encoding: "utf8" }).map((name) => join(directory, name)),
     )
-    .filter((name) => name.endsWith(".ts") && !/(\.test|\/(common-|ignored-)?flags)\.ts$/.test(name))
+    .filter((name) => name.endsWith(".ts") && !/(\.test|\/(common-|core-|ignored-)?flags)\.ts$/.test(name))
     .map((name) => readFileSync(join(packages, name), "utf8"))
     .join("\n");
 }
@@ -36,12 +39,14 @@ test.each<[string, readonly FlagSpec[], readonly string[]]>([
   ["mesos-execute", executeFlags, ["cli/src/execute"]],
 ])("%s reads the flags that its table says have an effect, and no others", (_program, table, directories) => {
   const text = sources(...directories);
-  const coreSources = sources("master/src", "agent/src"); // The cores receive the flags as a map.
+  const coreSources = sources("master/src", "agent/src", "marathon/src"); // The cores also receive the flags as a map.
+  const coreRows = [masterCoreFlags, agentCoreFlags, marathonCoreFlags].flatMap((rows) => Object.entries<FlagSpec>(rows));
   const flags = table.filter(({ name }) => !exceptions.has(name));
   const isRead = ({ name }: FlagSpec): boolean =>
     text.includes(`"${name}"`) ||
     new RegExp(`[fF]lags\\??\\.${name}\\b`).test(text) ||
     text.includes(`\`${name.replace(/egress|ingress/, "${direction}")}\``) || // One template reads both directions.
+    coreRows.some(([field, row]) => row.name === name && table.includes(row) && coreSources.includes(`.${field}`)) ||
     coreSources.includes(`flags.get("${name}")`);
   const names = (wrong: readonly FlagSpec[]): readonly string[] => wrong.map(({ name }) => name);
   expect(names(flags.filter((spec) => spec.effect === "yes" && !isRead(spec)))).toEqual([]); // These would silently have no effect.

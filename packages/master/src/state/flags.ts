@@ -1,8 +1,10 @@
+import { coreFlagDefaults, type CoreFlagValues } from "@mesolite/base/flags";
 import type { Acls } from "@mesolite/http-api";
 import type { RateLimits } from "@mesolite/wire";
+import { masterCoreFlags } from "./core-flags.ts";
 
 /** The parsed flags that affect the master's core. Names and defaults follow Mesos. */
-export interface MasterFlags {
+export interface MasterFlags extends CoreFlagValues<typeof masterCoreFlags> {
   readonly cluster?: string;
   readonly agentPingTimeoutMs: number;
   readonly maxAgentPingTimeouts: number;
@@ -12,7 +14,6 @@ export interface MasterFlags {
   readonly allocationIntervalMs: number;
   /** If absent, offers never time out. */
   readonly offerTimeoutMs?: number;
-  readonly maxCompletedFrameworks: number;
   readonly maxCompletedTasksPerFramework: number;
   readonly maxUnreachableTasksPerFramework: number;
   readonly registryGcIntervalMs: number;
@@ -78,12 +79,12 @@ export function sliceOf(flags: MasterFlags, defaultSize: number): number {
 
 /** Defaults from Mesos's flag table. */
 export const defaultMasterFlags: MasterFlags = {
+  ...coreFlagDefaults(masterCoreFlags),
   agentPingTimeoutMs: 15_000,
   maxAgentPingTimeouts: 5,
   agentReregisterTimeoutMs: 600_000,
   recoveryAgentRemovalLimit: 1,
   allocationIntervalMs: 1_000,
-  maxCompletedFrameworks: 50,
   maxCompletedTasksPerFramework: 1_000,
   maxUnreachableTasksPerFramework: 1_000,
   registryGcIntervalMs: 900_000,

@@ -1,8 +1,14 @@
 /** Turns the texts that a parser has collected into typed flags. This part is the same for Mesos and Marathon syntax. */
-import { assert } from "@mesolite/base";
+import {
+  defaultValue,
+  type Flag,
+  type FlagSpec,
+  type FlagTable,
+  type FlagValue,
+  parseFlagValue,
+  resolveFileValue,
+} from "@mesolite/base/flags";
 import { StartError } from "../start-error.ts";
-import type { Flag, FlagSpec, FlagTable } from "./flag-spec.ts";
-import { type FlagValue, parseFlagValue, resolveFileValue } from "./flag-value.ts";
 
 export interface FlagsInput<Table extends FlagTable = FlagTable> {
   /** The name that the program was started with, such as `mesos-master`. */
@@ -114,13 +120,6 @@ export function finishFlags<Table extends FlagTable>(
 
 function ignoredClause({ instead }: FlagSpec): string {
   return instead === undefined ? "is accepted, but has no effect yet" : `has no effect: ${instead}`;
-}
-
-function defaultValue({ name, type, default: text }: FlagSpec): FlagValue | undefined {
-  if (text === undefined) return type === "list" ? [] : type === "bool" || type === "toggle" ? false : undefined;
-  const parsed = parseFlagValue(type, text);
-  assert(parsed.ok, `the default of --${name} is invalid`);
-  return parsed.value;
 }
 
 function effectiveTexts(specs: FlagTable, given: ReadonlyMap<string, GivenFlag>): Readonly<Record<string, string>> {

@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "@mesolite/base";
-import type { FlagSpec, FlagTable } from "./flag-spec.ts";
+import type { FlagSpec, FlagTable } from "@mesolite/base/flags";
 import { environmentVariables, finishFlags, type FlagsInput, type FlagsOutcome, type RawFlag, refuse } from "./flags.ts";
 import { didYouMean, usageText } from "./usage.ts";
 

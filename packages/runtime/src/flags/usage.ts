@@ -1,5 +1,5 @@
 import { nearestNames } from "@mesolite/base";
-import type { FlagSpec } from "./flag-spec.ts";
+import type { FlagSpec } from "@mesolite/base/flags";
 
 const column = 34;
 const width = 120;

@@ -1,4 +1,7 @@
-import { err, ok, parseBytes, parseDurationMs, type Result } from "@mesolite/base";
+import { assert } from "../assert.ts";
+import { parseBytes } from "../bytes.ts";
+import { parseDurationMs } from "../duration.ts";
+import { err, ok, type Result } from "../result.ts";
 import type { FlagSpec, FlagType } from "./flag-spec.ts";
 
 /** A parsed value: milliseconds for durations, bytes for sizes. */
@@ -60,4 +63,12 @@ export function resolveFileValue(
   } catch (error) {
     return err(`cannot read the file ${path}: ${error instanceof Error ? error.message : String(error)}`);
   }
+}
+
+/** Returns the parsed value of a flag that is not set. */
+export function defaultValue({ name, type, default: text }: FlagSpec): FlagValue | undefined {
+  if (text === undefined) return type === "list" ? [] : type === "bool" || type === "toggle" ? false : undefined;
+  const parsed = parseFlagValue(type, text);
+  assert(parsed.ok, `the default of --${name} is invalid`);
+  return parsed.value;
 }

@@ -1,0 +1,3 @@
+export * from "./core-flags.ts";
+export * from "./flag-spec.ts";
+export * from "./flag-value.ts";
