@@ -11,3 +11,9 @@ export async function main(name) {
   }
   await import(program.href);
 }
+
+/** Runs a daemon from the list of services, like `mesolite NAME`. */
+export async function service(name) {
+  process.argv.splice(2, 0, name);
+  await main("mesolite");
+}

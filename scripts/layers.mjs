@@ -10,13 +10,15 @@ import { root as thisRepository } from "./prepare.mjs";
 
 const root = resolve(process.argv[2] ?? thisRepository);
 
+const packages = readdirSync(join(root, "packages"));
+
 /** The layers, lowest first. An import within one layer must be listed in `sideways`. */
 const layers = [
   ["base", "api", "wire", "resources", "http-api", "allocator"],
   ["master", "agent", "marathon"],
   ["runtime", "net", "coordination", "zookeeper", "containers"],
   ["client", "service"],
-  ["master-server", "agent-server", "marathon-server", "dns-server", "proxy-server"],
+  packages.filter((name) => name.endsWith("-server")),
   ["cluster", "sim"],
   ["sdk"],
   ["cli", "ui"],
@@ -42,7 +44,7 @@ const pure = new Set([...layers[0], ...layers[1]]);
 const layerOf = (name) => layers.findIndex((floor) => floor.includes(name));
 const problems = [];
 
-for (const name of readdirSync(join(root, "packages"))) checkPackage(name);
+for (const name of packages) checkPackage(name);
 report();
 
 function checkPackage(name) {

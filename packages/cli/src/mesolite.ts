@@ -18,9 +18,22 @@ if (name === "--version" || name === "-V") {
 } else if (Object.hasOwn(commands, aliases[name] ?? name)) {
   await run(aliases[name] ?? name);
 } else {
-  const { unknownCommand } = await import("./unknown-command.ts");
-  process.stderr.write(`${unknownCommand(name, Object.keys(commands))}\n`);
-  process.exitCode = 1;
+  await runService();
+}
+
+/** Runs the daemon that has this name. The service definitions are loaded only here, so that other commands start without them. */
+async function runService(): Promise<void> {
+  const { services } = await import("@mesolite/cluster/services");
+  const service = services.find((each) => each.name === name);
+  if (service === undefined) {
+    const { unknownCommand } = await import("./unknown-command.ts");
+    process.stderr.write(`${unknownCommand(name, [...Object.keys(commands), ...services.map((each) => each.name)])}\n`);
+    process.exitCode = 1;
+    return;
+  }
+  const { runDaemon } = await import("./daemon/run-daemon.ts");
+  process.argv.splice(2, Infinity, ...args);
+  await runDaemon(service);
 }
 
 async function run(command: string): Promise<void> {
