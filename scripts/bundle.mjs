@@ -26,6 +26,8 @@ const { output } = await build.write({
   // The index.ts of every package would be named "src".
   chunkFileNames: (chunk) =>
     chunk.isDynamicEntry && chunk.name !== "src" ? "[name].js" : `${largestPackage(chunk.moduleIds)}.js`,
+  // Every program loads these small modules. One file for all of them shortens each start.
+  codeSplitting: { groups: [{ name: "base", test: /packages\/base\/src\/(flags\/|(assert|bytes|duration|result)\.ts)/ }] },
   comments: false,
 });
 await build.close();

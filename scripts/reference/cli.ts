@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { aliases, commands, programWith } from "../../packages/cli/src/commands.ts";
 import { executeFlags } from "../../packages/cli/src/execute/flags.ts";
 import { ownLocalFlags } from "../../packages/cluster/src/local/local-flags.ts";
+import { services } from "../../packages/cluster/src/services.ts";
 import { flagSections, flagTable } from "./flags.ts";
 import { blocks, code, codeBlock, sentence, table } from "./markdown.ts";
 
@@ -28,6 +29,7 @@ export async function cliPage(): Promise<string> {
       ["Command", "Description"],
       all.map((command) => [`[${code(command.name())}](#mesolite-${command.name()})`, sentence(command.description())]),
     ),
+    `\`mesolite NAME\` also runs a daemon: ${services.map(({ name }) => `[${code(name)}](${name}-flags.md)`).join(", ")}.`,
     "## Connection options",
     "Commands that connect to a cluster share these options.",
     optionTable(connecting),

@@ -20,7 +20,7 @@ const types: Readonly<Record<FlagType, { readonly name: string; readonly syntax?
 
 const mesosSyntax = `Write a flag as \`--NAME=VALUE\`. A boolean flag is enabled with \`--NAME\` and disabled with \`--no-NAME\`. Every flag can also be
 set with an environment variable: \`MESOS_WORK_DIR\` sets \`--work_dir\`. The command line overrides the environment. An unknown flag or an
-invalid value makes the program exit with status 1. The endpoint \`/flags\` returns the values in use.`;
+invalid value makes the program exit with status 1.`;
 
 const marathonSyntax = `Write a flag as \`--NAME VALUE\` or \`--NAME=VALUE\`. A boolean flag takes no value. Every flag can also be set with an
 environment variable: \`MARATHON_HTTP_PORT\` sets \`--http_port\`. The command line overrides the environment. An unknown flag or an invalid
@@ -28,15 +28,17 @@ value makes Marathon exit with status 112.`;
 
 export const flagPages = Object.fromEntries(services.map((service) => [`${service.name}-flags.md`, () => flagsPage(service)]));
 
-function flagsPage({ name: service, reference, flagSyntax, flags }: Service): string {
+function flagsPage({ name: service, title, up, reference, flagSyntax, flags }: Service): string {
   const typeNotes = Object.entries(types)
     .filter(([type, { syntax: note }]) => note !== undefined && flags.some((spec) => spec.type === type))
     .map(([, { name, syntax: note }]) => `- A value of type *${name}* ${note}.`);
   return blocks(
-    `# ${service.charAt(0).toUpperCase()}${service.slice(1)} flags`,
+    `# ${up.optional ? title : service.charAt(0).toUpperCase() + service.slice(1)} flags`,
     reference.intro,
     codeBlock(reference.example),
-    flagSyntax === "marathon" ? marathonSyntax : mesosSyntax,
+    flagSyntax === "marathon"
+      ? marathonSyntax
+      : `${mesosSyntax}${up.optional ? "" : " The endpoint `/flags` returns the values in use."}`,
     [...typeNotes, "- Except for paths and URLs, a value of the form `file:///PATH` is read from that file."].join("\n"),
     flagSections(flags, "##"),
   );

@@ -21,14 +21,17 @@ export interface Program {
 interface Options {
   readonly env?: Record<string, string>;
   readonly cwd?: string;
+  /** Lets `mesolite up` start its DNS server and proxy. Most tests need neither, and as root they change the machine's network. */
+  readonly withServiceDiscovery?: boolean;
 }
 
 /** Starts a program from the repository's `bin/`, or any program by absolute path. */
 export function start(program: string, args: readonly string[], options: Options = {}): Program {
   const file = program.startsWith("/") ? program : join(repository, "bin", program);
+  const without = options.withServiceDiscovery ? {} : { MESOLITE_NO_DNS: "1", MESOLITE_NO_PROXY: "1" };
   const child = spawn(file, args, {
     cwd: options.cwd ?? repository,
-    env: { PATH: process.env["PATH"], HOME: process.env["HOME"], ...options.env },
+    env: { PATH: process.env["PATH"], HOME: process.env["HOME"], ...without, ...options.env },
     stdio: ["ignore", "pipe", "pipe"],
   });
   let text = "";

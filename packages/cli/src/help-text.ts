@@ -5,8 +5,14 @@ export const manual = `Usage: mesolite COMMAND [options]
 Apache Mesos and Marathon in TypeScript. Run a local cluster, or manage any cluster.
 
 Local cluster
-  up                  run a master, agents and Marathon in one process, on 127.0.0.1
+  up                  run a master, agents, Marathon, DNS and a load balancer in one process, on 127.0.0.1
   down                stop the tasks that are still running after "up" has exited
+
+Daemons
+  dns                 serve the names and virtual IPs of services; run it on every agent machine
+  proxy               run the load balancer for the apps and pods that have an "expose" field
+  master, agent, marathon
+                      run that daemon, like mesos-master, mesos-agent and marathon with flags
 
 Apps
   apply FILE          create or update apps from a JSON or YAML file or directory, and wait until they are running
@@ -71,7 +77,7 @@ Examples
 
 Commands connect to the master at --master (or MESOLITE_MASTER; default http://127.0.0.1:5050) and to Marathon at --marathon
 (or MESOLITE_MARATHON; default http://127.0.0.1:8080). If only Marathon is specified, they use the master that Marathon uses.
-This does not apply to up, down, can, token, certs, import, spark-driver and replay. For https:// addresses, set
+This does not apply to the daemons, up, down, can, token, certs, import, spark-driver and replay. For https:// addresses, set
 MESOLITE_CA_FILE to trust a certificate authority in addition to those of the system.
 
 Run "mesolite COMMAND --help" for the options of a command, and "mesolite --version" for the version.

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
 import { services } from "./services.ts";
-import { allAddresses, defaultUpOptions } from "./up/up-options.ts";
-import { placeOf, readFlags } from "./up/component.ts";
+import { defaultUpOptions, fixedAddresses } from "./up/up-options.ts";
+import { overridesOf, placeOf, readFlags } from "./up/component.ts";
 
 const each = services.map((service) => [service.name, service] as const);
 
@@ -12,7 +12,14 @@ test.each(each)("%s has a launcher for each of its command names", (_, { program
 
 test.each(each)("the definition of %s refers only to flags that exist", (_, { flags, up, security }) => {
   const names = flags.map(({ name }) => name);
-  expect(names).toEqual(expect.arrayContaining(["logging_level", up.portFlag, ...Object.keys(security.authenticationFlags)]));
+  expect(names).toEqual(
+    expect.arrayContaining([
+      "logging_level",
+      up.portFlag,
+      ...Object.keys(up.optional?.morePorts ?? {}),
+      ...Object.keys(security.authenticationFlags),
+    ]),
+  );
 });
 
 test.each(each)("up sets the port of %s", (name, service) => {
@@ -21,7 +28,18 @@ test.each(each)("up sets the port of %s", (name, service) => {
 });
 
 test("no two daemons of up have the same default port", () => {
-  const ports = allAddresses({ ...defaultUpOptions, agents: 3 }).map(({ port }) => port);
-  expect(ports).toEqual(expect.arrayContaining([5050, 5051, 5052, 5053, 8080]));
+  const ports = [
+    ...fixedAddresses({ ...defaultUpOptions, agents: 3, explicitPorts: services.map(({ name }) => name) }).map(
+      ({ port }) => port,
+    ),
+    ...services.flatMap(({ up }) => Object.values(up.optional?.morePorts ?? {})),
+    8443, // Marathon's HTTPS port
+  ];
+  expect(ports).toEqual(expect.arrayContaining([5050, 5051, 5052, 5053, 8080, 8000]));
   expect(new Set(ports).size).toBe(ports.length);
+});
+
+test("a page that the proxy serves may not send requests to the daemons", () => {
+  const { guardOrigin } = overridesOf({ ...defaultUpOptions, explicitPorts: ["proxy"] });
+  expect(guardOrigin.ports()).toEqual([5050, 5051, 8080]);
 });

@@ -1,12 +1,14 @@
-// Every kind of daemon. This list is used by `mesolite up`, `mesolite certs`, `mesolite doctor` and the flag reference. Importing
+// Every kind of daemon. This list is used by `mesolite NAME`, `mesolite up`, `mesolite certs`, `mesolite doctor` and the flag reference. Importing
 // it loads no server code.
 import { agentService } from "@mesolite/agent-server/service";
 import { must } from "@mesolite/base";
+import { dnsService } from "@mesolite/dns-server/service";
 import { marathonService } from "@mesolite/marathon-server/service";
 import { masterService } from "@mesolite/master-server/service";
+import { proxyService } from "@mesolite/proxy-server/service";
 import type { Service } from "@mesolite/service/define-service";
 
-const definitions = [masterService, agentService, marathonService] as const;
+const definitions = [masterService, agentService, marathonService, dnsService, proxyService] as const;
 
 export type ServiceName = (typeof definitions)[number]["name"];
 

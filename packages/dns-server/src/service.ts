@@ -20,13 +20,15 @@ export const dnsService = defineService({
     portFlag: "port",
     portHelp: "port of the DNS server",
     afterMaster: { preload: load },
-    env: ({ ip, port, dir, master }) => ({
+    optional: { addressText: ({ ip, port }) => `${ip}:${port}` },
+    env: ({ ip, port, dir, master, marathon }) => ({
       MESOS_IP: ip,
       MESOS_PORT: String(port),
       MESOS_HTTP_IP: ip,
       // Any free port, so that several clusters can run on one machine.
       MESOS_HTTP_PORT: "0",
       MESOS_MASTER: master,
+      MESOS_MARATHON: marathon,
       MESOS_WORK_DIR: dir,
     }),
   },

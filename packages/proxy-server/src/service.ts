@@ -1,13 +1,15 @@
 import { defineService } from "@mesolite/service/define-service";
 import { proxyFlags } from "./flags.ts";
 
+const load = () => import("./index.ts");
+
 export const proxyService = defineService({
   name: "proxy",
   title: "Proxy",
   programs: ["mesolite-proxy"],
   version: "mesolite-proxy 0.1.0",
   flags: proxyFlags,
-  start: async (flags, log) => (await import("./index.ts")).startProxy(flags, log),
+  start: async (flags, log) => (await load()).startProxy(flags, log),
   reference: {
     intro:
       "`mesolite proxy` is the load balancer. It sends HTTP requests and TCP connections to the instances of Marathon's services.",
@@ -17,13 +19,13 @@ export const proxyService = defineService({
     defaultPort: 8000,
     portFlag: "port",
     portHelp: "HTTP port of the load balancer",
-    env: ({ ip, port, dir }) => ({
+    afterMaster: { preload: load },
+    // Marathon's HTTPS port is 8443, and 9090 is the port of Prometheus, which a developer may run on the same machine.
+    optional: { morePorts: { https_port: 8444, admin_port: 8404 } },
+    env: ({ ip, port, dir, marathon }) => ({
       MESOS_IP: ip,
       MESOS_PORT: String(port),
-      MESOS_HTTPS_PORT: "8443",
-      // The default, 9090, is also the port of Prometheus, which a developer may want to run on the same machine.
-      MESOS_ADMIN_PORT: "8404",
-      MESOS_PORT_FALLBACK: "true",
+      MESOS_MARATHON: marathon,
       MESOS_WORK_DIR: dir,
     }),
   },

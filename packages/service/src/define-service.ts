@@ -47,7 +47,7 @@ export interface StartOverrides {
 /** One kind of daemon in a cluster. */
 export interface Service<Name extends string = string, Table extends FlagTable = FlagTable> extends DaemonProgram<Table> {
   /**
-   * The service's name, as one lowercase word. It appears in the names of the certificate files. `mesolite up` also uses it for
+   * The service's name, as one lowercase word. `mesolite NAME` runs it, and it appears in the names of the certificate files. `mesolite up` also uses it for
    * the state directory and for the options `--NAME-port` and `--NAME.FLAG`.
    */
   readonly name: Name;
@@ -73,6 +73,20 @@ export interface UpSettings {
    * during that wait.
    */
   readonly afterMaster?: { readonly preload: () => Promise<unknown> };
+  /**
+   * Set for a service that the cluster can run without. `mesolite up` starts it after Marathon, skips it with `--no-NAME`, and
+   * moves it to another port if its default port is in use.
+   */
+  readonly optional?: OptionalUpSettings;
+}
+
+export interface OptionalUpSettings {
+  /** The default of each further port, by its flag. These ports also move if they are in use. */
+  readonly morePorts?: Readonly<Record<string, number>>;
+  /** Returns the address that `up` prints. The default is the daemon's URL. */
+  readonly addressText?: (place: UpPlace) => string;
+  /** Removes what the stopped daemon has left on the machine for running tasks. `mesolite down` calls it. */
+  readonly cleanUp?: (place: UpPlace) => Promise<void>;
 }
 
 export interface UpPlace {
@@ -82,6 +96,8 @@ export interface UpPlace {
   readonly dir: string;
   /** The master's `host:port`. */
   readonly master: string;
+  /** Marathon's URL. */
+  readonly marathon: string;
 }
 
 /** What `mesolite doctor` and `mesolite certs` need to know. */

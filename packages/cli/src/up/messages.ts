@@ -5,8 +5,9 @@ import { type AllInOne, defaultUpOptions, type UpOptions } from "@mesolite/clust
 /** Returns the message that is printed once the cluster is up. */
 export function startupMessage({ urls, notes }: AllInOne, { dir }: UpOptions, tookMs: number): string {
   const [masterUrl = "", marathonUrl = ""] = [urls.master[0], urls.marathon[0]];
-  const addresses = services.map(({ name, title }) => {
+  const addresses = services.flatMap(({ name, title }) => {
     const [first, ...others] = urls[name];
+    if (first === undefined) return [];
     return `    ${title.padEnd(14)} ${first}${others.length === 0 ? "" : ` and ${others.length} more`}`;
   });
   return `

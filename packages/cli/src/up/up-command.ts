@@ -14,14 +14,17 @@ type Typed = Pick<UpOptions, "dir" | keyof UpPorts | "agents"> & {
   readonly cgroups_root?: string;
 };
 
+const optionalServices = services.filter(({ up }) => up.optional);
+
 const moreHelp = `
-You can add any flag of mesos-master, mesos-agent or marathon as --name=value; see the --help of those programs. A flag is
-passed to every daemon that supports it. To pass it to one daemon only, use --master.NAME, --agent.NAME or --marathon.NAME.
-"up" sets the directories and ports itself.
+You can add any flag of a daemon as --name=value; see "mesolite DAEMON --help". The daemons are ${services.map(({ name }) => name).join(", ")}.
+A flag is passed to every daemon that supports it. To pass it to one daemon only, use --DAEMON.NAME. That form is required for a
+flag of ${optionalServices.map(({ name }) => name).join(" or ")} whose name has another meaning for the master, an agent or Marathon.
+"up" sets the directories and ports itself. If a default port of ${optionalServices.map(({ name }) => name).join(" or ")} is in use, "up" takes the next free one.
 
   mesolite up --resources="cpus:4;mem:4096" --attributes=rack:a
   mesolite up -- --offer_timeout=5secs --max_instances_per_offer=20
-  mesolite up -- --marathon.logging_level=debug
+  mesolite up -- --marathon.logging_level=debug --proxy.https_port=9443
 `;
 
 /** Adds `up` and `down`. */
@@ -29,13 +32,20 @@ export function addUpCommands(program: Command): void {
   const up = program
     .command("up")
     .usage("[options] [--] [daemon flags]")
-    .description("Run a whole cluster on this machine: a master, agents and Marathon in one process, on 127.0.0.1")
+    .description(
+      "Run a whole cluster on this machine: a master, agents, Marathon, DNS and a load balancer in one process, on 127.0.0.1",
+    )
     .addHelpText("after", moreHelp)
     // Accept the daemons' flags. The `--` before them is optional, because npm removes the first `--` from the arguments.
     .allowUnknownOption()
     .allowExcessArguments();
   for (const option of [...options, ...agentOptions]) up.addOption(option);
-  up.action((typed: Typed) => report(() => runUp({ ...defaultUpOptions, ...typed, flags: flagsOf(typed, up.args) })));
+  up.action((typed: Typed) => {
+    const names = services.map(({ name }) => name);
+    const disabled = names.filter((name) => up.getOptionValue(name) === false);
+    const explicitPorts = names.filter((name) => up.getOptionValueSource(`${name}Port`) !== "default");
+    return report(() => runUp({ ...defaultUpOptions, ...typed, disabled, explicitPorts, flags: flagsOf(typed, up.args) }));
+  });
   const down = program.command("down").description("Stop the tasks that are still running after `up` has exited");
   down.addOption(options[0] as Option);
   down.action((typed: Pick<Typed, "dir">) => report(() => runDown({ ...defaultUpOptions, ...typed })));
@@ -45,6 +55,9 @@ const options: readonly Option[] = [
   new Option("--dir <path>", "directory for the cluster's state and logs").default(defaultUpOptions.dir).env("MESOLITE_DIR"),
   ...services.map(({ name, up }) =>
     portOption(`${portOptionOf(name)} <port>`, up.portHelp, up.defaultPort, `MESOLITE_${name.toUpperCase()}_PORT`),
+  ),
+  ...optionalServices.map(({ name }) =>
+    new Option(`--no-${name}`, `do not run "mesolite ${name}"`).env(`MESOLITE_NO_${name.toUpperCase()}`),
   ),
   new Option("--agents <count>", "number of agents on this machine")
     .default(defaultUpOptions.agents)

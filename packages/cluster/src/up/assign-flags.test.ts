@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { assignFlags } from "./assign-flags.ts";
 
-const nothing = { master: [], agent: [], marathon: [] };
+const nothing = { master: [], agent: [], marathon: [], dns: [], proxy: [] };
 
 test.each([
   [["--offer_timeout=5secs"], { master: ["--offer_timeout=5secs"] }],
@@ -11,13 +11,24 @@ test.each([
   [["--slave_ping_timeout=5secs"], { master: ["--slave_ping_timeout=5secs"] }],
   [
     ["--logging_level=ERROR"],
-    { master: ["--logging_level=ERROR"], agent: ["--logging_level=ERROR"], marathon: ["--logging_level=ERROR"] },
+    {
+      master: ["--logging_level=ERROR"],
+      agent: ["--logging_level=ERROR"],
+      marathon: ["--logging_level=ERROR"],
+      dns: ["--logging_level=ERROR"],
+      proxy: ["--logging_level=ERROR"],
+    },
   ],
   [
     ["--http_credentials=u:p", "--agent.http_credentials=/f"],
     { marathon: ["--http_credentials=u:p"], agent: ["--http_credentials=/f"] },
   ],
   [["--marathon.logging_level=error"], { marathon: ["--logging_level=error"] }],
+  [
+    ["--https_port=1", "--domain={}", "--credential=/f"],
+    { marathon: ["--https_port=1"], master: ["--domain={}"], agent: ["--domain={}", "--credential=/f"] },
+  ],
+  [["--proxy.https_port=1", "--dns.http_port=2", "--ttl=5"], { proxy: ["--https_port=1"], dns: ["--http_port=2", "--ttl=5"] }],
 ])("assigns %j to the daemons that have the flag", (args, expected) => {
   expect(assignFlags(args)).toEqual({ ...nothing, ...expected });
 });
@@ -25,6 +36,8 @@ test.each([
 test.each([
   ["--work_dir=/x", /--work_dir is set by up: use --dir/],
   ["--port=1", /--master-port or --agent-port/],
+  ["--proxy.port=1", /use --proxy-port\./],
+  ["--no-dsn", /Did you mean --no-dns/],
   ["--http_port=1", /--marathon-port/],
   ["--zk=zk://h/x", /remove the flag/],
   ["--ofer_timeout=5secs", /unknown option --ofer_timeout\. Did you mean --offer_timeout\?/],

@@ -27,6 +27,7 @@ const reserved: Readonly<Record<string, string>> = {
   hostname: loopback,
   hostname_lookup: loopback,
   master: loopback,
+  marathon: loopback,
   zk: loopback,
   quiet: "the daemons log only to files; remove the flag",
   version: "see mesolite --version",
@@ -52,14 +53,24 @@ export function assignFlags(args: readonly string[]): ServiceFlags {
     if (hasNext) i++;
     const value = typed ?? (hasNext ? `=${next}` : "");
     const only = prefix ?? defaultOwners[name.toLowerCase()];
-    const owners = services.filter((service) => (only === undefined || service.name === only) && specOf(service, name));
+    const owners = ownersOf(name, only);
     const spec = owners[0] && specOf(owners[0], name);
     if (!spec) throw usageError(`unknown option --${prefix === undefined ? "" : `${prefix}.`}${name}.${suggestion(name)}`);
-    const instead = alternativeTo(spec.name);
+    const instead = alternativeTo(spec.name, owners);
     if (instead !== undefined) throw usageError(`--${name} is set by up: ${instead}.`);
     for (const owner of owners) assigned[owner.name].push(`--${name}${value}`);
   }
   return assigned;
+}
+
+/**
+ * Returns the services that get a flag. If a required service has a flag of that name, an optional service gets it only if both use
+ * the same row, such as --logging_level. Otherwise Marathon's --https_port would also move the proxy's port.
+ */
+function ownersOf(name: string, only: string | undefined): readonly Service<ServiceName>[] {
+  const all = services.filter((service) => (only === undefined || service.name === only) && specOf(service, name));
+  const required = all.filter(({ up }) => !up.optional).map((service) => specOf(service, name));
+  return all.filter((service) => required.length === 0 || required.includes(specOf(service, name)));
 }
 
 function usageError(problem: string): StartError {
@@ -76,15 +87,16 @@ function specOf({ flags, flagSyntax }: Service, typed: string): FlagSpec | undef
 }
 
 /** For a flag that `up` sets itself, returns advice on what to use instead. Returns undefined for any other flag. */
-function alternativeTo(flag: string): string | undefined {
-  const portOptions = services.filter(({ up }) => up.portFlag === flag).map(({ name }) => portOptionOf(name));
+function alternativeTo(flag: string, owners: readonly Service<ServiceName>[]): string | undefined {
+  const portOptions = owners.filter(({ up }) => up.portFlag === flag).map(({ name }) => portOptionOf(name));
   return portOptions.length > 0 ? `use ${portOptions.join(" or ")}` : reserved[flag];
 }
 
 function suggestion(typed: string): string {
-  const own = ["dir", "agents", ...services.map(({ name }) => portOptionOf(name).slice(2))];
+  const switches = services.filter(({ up }) => up.optional).map(({ name }) => `no-${name}`);
+  const own = ["dir", "agents", ...services.map(({ name }) => portOptionOf(name).slice(2)), ...switches];
   const flags = services
     .flatMap(({ flags }) => flags.map(({ name }) => name))
-    .filter((name) => alternativeTo(name) === undefined);
+    .filter((name) => alternativeTo(name, services) === undefined);
   return didYouMean(typed, [...new Set([...own, ...flags])]);
 }

@@ -3,7 +3,14 @@ import type { Flags, FlagTable, Logger } from "@mesolite/runtime";
 import { type Failure, type LogFlags, logUncaughtErrors, openLog, StartError } from "@mesolite/service";
 import { parseDaemonFlags, type Service, type StartOverrides, type UpPlace } from "@mesolite/service/define-service";
 import { type ServiceName, serviceNamed } from "../services.ts";
-import { addressOf, allAddresses, type ComponentData, type ComponentReady, type UpOptions } from "./up-options.ts";
+import {
+  addressOf,
+  type ComponentData,
+  type ComponentReady,
+  fixedAddresses,
+  type StartContext,
+  type UpOptions,
+} from "./up-options.ts";
 
 export interface RunningComponent {
   readonly ready: ComponentReady;
@@ -16,7 +23,7 @@ export interface RunningComponent {
   stop(): Promise<void>;
 }
 
-export interface ComponentStart extends ComponentData {
+export interface ComponentStart extends ComponentData, StartContext {
   /** Why the previous thread exited; undefined at the first start. */
   readonly lastExit: string | undefined;
   /** Exits the thread. */
@@ -37,8 +44,14 @@ export async function startComponent(start: ComponentStart): Promise<RunningComp
 
 export function placeOf(options: UpOptions, service: ServiceName, index = 0): UpPlace {
   const master = addressOf(options, "master");
+  const marathon = addressOf(options, "marathon");
   const dir = `${options.dir}/${service === "agent" ? `agent-${index + 1}` : service}`;
-  return { ...addressOf(options, service, index), dir, master: `${master.ip}:${master.port}` };
+  return {
+    ...addressOf(options, service, index),
+    dir,
+    master: `${master.ip}:${master.port}`,
+    marathon: `http://${marathon.ip}:${marathon.port}`,
+  };
 }
 
 /**
@@ -46,7 +59,8 @@ export function placeOf(options: UpOptions, service: ServiceName, index = 0): Up
  * cluster's own host names, and a browser can make changes only from the cluster's own web UI.
  */
 export function overridesOf(options: UpOptions): StartOverrides {
-  const addresses = allAddresses(options);
+  // The proxy serves the pages of apps, so its port must not count as the origin of a web UI.
+  const addresses = fixedAddresses(options).filter(({ service }) => !serviceNamed(service).up.optional);
   const ports = addresses.map(({ port }) => port);
   return { guardOrigin: { hosts: [...new Set([...addresses.map(({ ip }) => ip), "localhost"])], ports: () => ports } };
 }

@@ -9,13 +9,15 @@ afterAll(() => rmSync(dir, { recursive: true }));
 const file = join(dir, "secrets");
 writeFileSync(file, "ann a\nmarathon m\n");
 
-const given = { master: [`--credentials=${file}`], agent: ["--authenticate_http_readonly"], marathon: [] };
+const given = { master: [`--credentials=${file}`], agent: ["--authenticate_http_readonly"], marathon: [], dns: [], proxy: [] };
 
 test("agents accept the master's credentials, and Marathon authenticates with one of them", () => {
   expect(shareCredentials(given, dir)).toEqual({
     master: given.master,
     agent: ["--authenticate_http_readonly", `--http_credentials=${file}`],
     marathon: ["--mesos_authentication_principal=marathon", "--mesos_authentication_secret=m"],
+    dns: [`--credential=${dir}/dns-credential.json`],
+    proxy: [],
   });
 });
 
@@ -34,12 +36,37 @@ test("agents that must authenticate get a credential file that only the daemons'
 });
 
 test("explicit flags take precedence, and nothing is added without credentials", () => {
-  const own = { ...given, agent: ["--http_credentials=/x"], marathon: ["--disable_mesos_authentication"] };
+  const own = {
+    ...given,
+    dns: ["--credential=/y"],
+    agent: ["--http_credentials=/x"],
+    marathon: ["--disable_mesos_authentication"],
+  };
   expect(shareCredentials(own, dir)).toEqual(own);
-  const none = { master: [], agent: ["--authenticate_http_readonly"], marathon: [] };
+  const none = { ...given, master: [] };
   expect(shareCredentials(none, dir)).toEqual(none);
 });
 
 test("errors in the credentials file are left for the master to report", () => {
   expect(shareCredentials({ ...given, master: ["--credentials=/nowhere"] }, dir).marathon).toEqual([]);
+});
+
+const credentialIn = (args: readonly string[]): unknown =>
+  JSON.parse(readFileSync(args.at(-1)?.replace("--marathon_credential=", "") ?? "", "utf8"));
+
+test("the DNS server and the proxy log in to Marathon under their own names if possible", () => {
+  const users = join(dir, "users");
+  writeFileSync(users, "ann a\nproxy p\n");
+  const fromFile = shareCredentials({ ...given, master: [], marathon: [`--http_credentials_file=${users}`] }, dir);
+  expect(credentialIn(fromFile.proxy)).toEqual({ principal: "proxy", secret: "p" });
+  expect(credentialIn(fromFile.dns)).toEqual({ principal: "ann", secret: "a" });
+  const inline = shareCredentials({ ...given, master: [], marathon: ["--http_credentials=u:p:q"] }, dir);
+  expect(credentialIn(inline.dns)).toEqual({ principal: "u", secret: "p:q" });
+});
+
+test("a Marathon that accepts only tokens gets generated passwords for the DNS server and the proxy", () => {
+  const { marathon, proxy } = shareCredentials({ ...given, master: [], marathon: ["--http_token_keys=/key"] }, dir);
+  const path = marathon.at(-1)?.replace("--http_credentials_file=", "") ?? "";
+  expect(credentialIn(proxy)).toEqual({ principal: "proxy", secret: /^proxy (.{36})$/m.exec(readFileSync(path, "utf8"))?.[1] });
+  expect(statSync(path).mode & 0o777).toBe(0o600);
 });

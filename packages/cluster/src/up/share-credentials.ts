@@ -1,8 +1,15 @@
+import { randomUUID } from "node:crypto";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Credential, parseCredentials } from "@mesolite/http-api";
 import { readTextFile } from "@mesolite/runtime";
+import { services } from "../services.ts";
 import type { ServiceFlags } from "./up-options.ts";
+
+/** Adds the flags with which the daemons authenticate to each other. @param dir the directory for their credential files */
+export function shareCredentials(flags: ServiceFlags, dir: string): ServiceFlags {
+  return addClientCredentials(shareMasterCredentials(flags, dir), dir);
+}
 
 /**
  * Applies the master's --credentials to the whole `up` cluster. Agents accept the same credentials, and so does Marathon if the
@@ -11,10 +18,9 @@ import type { ServiceFlags } from "./up-options.ts";
  * @param dir the directory in which to write the agents' credential file. They need their own file, because it must contain only
  * one credential
  */
-export function shareCredentials(flags: ServiceFlags, dir: string): ServiceFlags {
-  const given = flags.master.findLast((arg) => /^--credentials=/i.test(arg));
-  if (given === undefined) return flags;
-  const path = given.slice(given.indexOf("=") + 1).replace(/^file:\/\//, "");
+function shareMasterCredentials(flags: ServiceFlags, dir: string): ServiceFlags {
+  const path = pathOf(flags.master, "credentials");
+  if (path === undefined) return flags;
   const has = (args: readonly string[], name: RegExp): boolean => args.some((arg) => name.test(arg));
   const login = has(flags.marathon, /^--(disable_)?mesos_authentication/) ? undefined : credentialOf("marathon", path);
   const requiresHttpAuth =
@@ -34,6 +40,56 @@ export function shareCredentials(flags: ServiceFlags, dir: string): ServiceFlags
       ...(login ? [`--mesos_authentication_principal=${login.principal}`, `--mesos_authentication_secret=${login.secret}`] : []),
     ],
   };
+}
+
+/**
+ * Gives each optional service a credential for the master (--credential) and for Marathon (--marathon_credential), if it has that
+ * flag and the user has not set it. A service uses the principal of its own name if there is one.
+ */
+function addClientCredentials(flags: ServiceFlags, dir: string): ServiceFlags {
+  const clients = services.filter(({ up }) => up.optional);
+  const result = { ...flags };
+  const masterFile = pathOf(flags.master, "credentials");
+  const inline = inlineCredential(valueOf(flags.marathon, "http_credentials"));
+  let marathonFile = pathOf(flags.marathon, "http_credentials_file");
+  if (marathonFile === undefined && inline === undefined && valueOf(flags.marathon, "http_token_keys") !== undefined) {
+    // Marathon accepts only tokens. A token would expire, and `up` may not have the key that signs one.
+    marathonFile = join(dir, "service-credentials");
+    const lines = clients.map(({ name }) => `${name} ${randomUUID()}\n`);
+    if (!existsSync(marathonFile)) writeFileSync(marathonFile, lines.join(""), { mode: 0o600 });
+    result.marathon = [...flags.marathon, `--http_credentials_file=${marathonFile}`];
+  }
+  for (const { name, flags: table } of clients) {
+    const listed = marathonFile === undefined ? undefined : credentialOf(name, marathonFile);
+    const credentials = {
+      credential: masterFile === undefined ? undefined : credentialOf(name, masterFile),
+      marathon_credential: listed?.principal === name ? listed : (inline ?? listed),
+    };
+    for (const [flag, credential] of Object.entries(credentials)) {
+      if (!credential || !table.some((row) => row.name === flag) || valueOf(flags[name], flag) !== undefined) continue;
+      result[name] = [...result[name], `--${flag}=${saved(credential, join(dir, `${name}-${flag.replace("_", "-")}.json`))}`];
+    }
+  }
+  return result;
+}
+
+/** Parses the value of Marathon's --http_credentials. Returns undefined if it is invalid; Marathon reports that error. */
+function inlineCredential(value = ""): Credential | undefined {
+  try {
+    const text = (value.startsWith("file://") ? readTextFile(value.slice("file://".length)) : value).trim();
+    const colon = text.indexOf(":");
+    return colon < 1 ? undefined : { principal: text.slice(0, colon), secret: text.slice(colon + 1) };
+  } catch {
+    return undefined;
+  }
+}
+
+function valueOf(args: readonly string[], flag: string): string | undefined {
+  return args.findLast((arg) => arg.toLowerCase().startsWith(`--${flag}=`))?.slice(flag.length + 3);
+}
+
+function pathOf(args: readonly string[], flag: string): string | undefined {
+  return valueOf(args, flag)?.replace(/^file:\/\//, "");
 }
 
 /**

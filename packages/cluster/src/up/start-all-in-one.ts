@@ -5,11 +5,19 @@ import { Cleanup, makeDir } from "@mesolite/service";
 import { mapServices, type ServiceName, serviceNamed, services } from "../services.ts";
 import { portsInUse, withAllPorts } from "./ports-in-use.ts";
 import { Supervisor, type SupervisorOptions } from "./supervisor.ts";
-import { type ComponentData, type ComponentReady, maxUpAgents, type ServiceFlags, type UpOptions } from "./up-options.ts";
+import {
+  type ComponentData,
+  type ComponentReady,
+  maxUpAgents,
+  type Ports,
+  type ServiceFlags,
+  type StartContext,
+  type UpOptions,
+} from "./up-options.ts";
 
 /** A whole cluster in this process. Each service runs in its own thread, which is restarted when it exits. */
 export interface AllInOne {
-  /** The URL of each instance of each service. */
+  /** The address of each instance of each service. The list is empty for an optional service that does not run. */
   readonly urls: Readonly<Record<ServiceName, readonly string[]>>;
   /** Warnings for the terminal, about features that are unavailable and flags that have no effect. */
   readonly notes: readonly string[];
@@ -20,7 +28,7 @@ export interface AllInOne {
 const program = programBeside(import.meta.url, "up-component-program");
 
 /**
- * Starts the master, the agents and Marathon on loopback addresses, each with its own store under `dir`.
+ * Starts every service on loopback addresses, each with its own directory under `dir`.
  * @param notify receives a one-line message for the user whenever a component has exited and will be restarted
  * @throws StartError
  */
@@ -33,11 +41,14 @@ export function startAllInOne(given: UpOptions, notify: (line: string) => void):
 async function start(given: UpOptions, notify: (line: string) => void, cleanup: Cleanup): Promise<AllInOne> {
   makeDir("up", "dir", given.dir);
   const options = { ...given, agents: await agentsNeeded(given) };
-  const flags = await assign(options.flags, options.dir);
+  const { flags, configured } = await assign(options.flags, options.dir);
   const inUse = await portsInUse(options);
   const started = new Map<ServiceName, Promise<ComponentReady>>();
   let runningTasks: number | undefined;
-  const supervise = (service: ServiceName, more: Pick<SupervisorOptions<ComponentReady>, "after" | "onReady"> = {}) => {
+  const supervise = (
+    service: ServiceName,
+    more: Pick<SupervisorOptions<ComponentReady>, "after" | "context" | "onReady"> = {},
+  ) => {
     const data: ComponentData = { service, options, flags: flags[service] };
     const supervisor = new Supervisor<ComponentReady>({
       name: serviceNamed(service).programs[0],
@@ -56,7 +67,26 @@ async function start(given: UpOptions, notify: (line: string) => void, cleanup: 
   // Services stop in reverse order. The agents stop last, so that the master does not see them disconnect.
   const agents = supervise("agent");
   const master = supervise("master", { onReady: () => agents.send({ kind: "masterStarted" }) });
-  for (const { name, up } of services) if (!started.has(name)) supervise(name, up.afterMaster && { after: master.started });
+  for (const { name, up } of services)
+    if (!started.has(name) && !up.optional) supervise(name, up.afterMaster && { after: master.started });
+  // An optional service starts last, so that it changes nothing on the machine if the cluster cannot start.
+  const required = Promise.all(started.values());
+  let marathon: string | undefined;
+  const after = required.then(async () => (marathon = (await started.get("marathon"))?.urls[0]));
+  after.catch(() => {}); // The error is thrown below.
+  for (const { name, title } of services.filter((service) => !started.has(service.name))) {
+    if (options.disabled.includes(name)) {
+      started.set(name, Promise.resolve({ urls: [], notes: [] }));
+      continue;
+    }
+    let ports: Ports | undefined;
+    const context = (): StartContext => ({ marathon, ports });
+    const supervisor = supervise(name, { after, context, onReady: (ready) => (ports = ready.ports) });
+    // The cluster runs without a service that the user has not asked for.
+    const withoutIt = (error: Error): ComponentReady => ({ urls: [], notes: [`${title} did not start: ${error.message}`] });
+    if (!configured.includes(name) && !options.explicitPorts.includes(name))
+      started.set(name, supervisor.started.catch(withoutIt));
+  }
   const ready = await Promise.all(services.map(({ name }) => must(started.get(name), name))).catch((error: unknown) => {
     throw withAllPorts(inUse, error);
   });
@@ -91,10 +121,20 @@ function moreAgents(requested: UpOptions, { agents }: UpOptions): readonly strin
       ];
 }
 
-/** The code that reads credentials is loaded only if the user gives flags. */
-async function assign(flags: readonly string[], dir: string): Promise<ServiceFlags> {
-  if (flags.length === 0) return mapServices(() => []);
+/**
+ * The code that reads credentials is loaded only if the user gives flags.
+ * @returns the flags of each service, and the services for which the user has given one
+ */
+async function assign(
+  args: readonly string[],
+  dir: string,
+): Promise<{ readonly flags: ServiceFlags; readonly configured: readonly ServiceName[] }> {
+  if (args.length === 0) return { flags: mapServices(() => []), configured: [] };
   const { assignFlags } = await import("./assign-flags.ts");
   const { shareCredentials } = await import("./share-credentials.ts");
-  return shareCredentials(assignFlags(flags), dir);
+  const given = assignFlags(args);
+  return {
+    flags: shareCredentials(given, dir),
+    configured: services.map(({ name }) => name).filter((name) => given[name].length > 0),
+  };
 }

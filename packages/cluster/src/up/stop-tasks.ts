@@ -3,7 +3,9 @@ import { createLogger } from "@mesolite/runtime";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { InUseError, StartError } from "@mesolite/service";
+import { services } from "../services.ts";
 import { agentOptionsOfUp, flagsFile, readAgentFlags } from "./agents-component.ts";
+import { placeOf } from "./component.ts";
 import { whyNoDocker } from "./docker-availability.ts";
 import type { UpOptions } from "./up-options.ts";
 
@@ -32,6 +34,7 @@ export async function endTasks(given: UpOptions): Promise<number> {
     await agent.failed;
     await agent.stop();
   }
+  for (const { name, up } of services) await up.optional?.cleanUp?.(placeOf(options, name));
   return killed;
 }
 

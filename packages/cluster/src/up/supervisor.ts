@@ -18,7 +18,7 @@ export type FromComponent<Ready> =
 
 /** The messages from the supervisor to a component's thread. */
 export type ToComponent =
-  | { readonly kind: "start"; readonly lastExit: string | undefined }
+  | { readonly kind: "start"; readonly lastExit: string | undefined; readonly context: unknown }
   | { readonly kind: "masterStarted" }
   | { readonly kind: "stop" };
 
@@ -28,6 +28,8 @@ export interface SupervisorOptions<Ready> {
   /** The file URL of the thread's program, which waits for the `start` message. */
   readonly program: string;
   readonly data: unknown;
+  /** Returns the `context` of each `start` message. */
+  readonly context?: () => unknown;
   /** The first start waits for this promise. Restarts do not. */
   readonly after?: Promise<unknown>;
   /** Called after every successful start, including restarts. */
@@ -55,7 +57,7 @@ const defaultTiming: SupervisionTiming = {
 };
 
 /**
- * Limits the young generation of each thread's heap to a third of the default size. Across the three threads, a limit of 4 MB
+ * Limits the young generation of each thread's heap to a third of the default size. Across three threads, a limit of 4 MB
  * saves 50 MB of memory compared with 16 MB, at the cost of slightly more frequent garbage collections.
  */
 const resourceLimits = { maxYoungGenerationSizeMb: 4 };
@@ -90,7 +92,7 @@ export class Supervisor<Ready> {
     this.started.catch(() => {}); // Avoids an unhandled rejection if this start fails while the caller is still awaiting another supervisor.
     const worker = this.#run();
     void (options.after ?? Promise.resolve()).then(
-      () => send(worker, { kind: "start", lastExit: undefined }),
+      () => send(worker, { kind: "start", lastExit: undefined, context: options.context?.() }),
       () => {}, // `after` was rejected, so the caller will stop this component.
     );
   }
@@ -160,7 +162,10 @@ export class Supervisor<Ready> {
     const backoffMs = this.#backoffMs;
     this.#backoffMs = Math.min(backoffMs * 2, maxBackoffMs);
     this.#options.notify(`${why}. Restarting in ${backoffMs / 1_000} s; tasks keep running`);
-    this.#restart = setTimeout(() => send(this.#run(), { kind: "start", lastExit: why }), backoffMs);
+    this.#restart = setTimeout(
+      () => send(this.#run(), { kind: "start", lastExit: why, context: this.#options.context?.() }),
+      backoffMs,
+    );
   }
 }
 

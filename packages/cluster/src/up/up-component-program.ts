@@ -6,7 +6,7 @@ import { serviceNamed } from "../services.ts";
 import { type RunningComponent, startComponent } from "./component.ts";
 import type { FromComponent, ToComponent } from "./supervisor.ts";
 import { translateStartError } from "./translate-start-error.ts";
-import type { ComponentData, ComponentReady } from "./up-options.ts";
+import type { ComponentData, ComponentReady, StartContext } from "./up-options.ts";
 
 const port = must(parentPort ?? undefined, "a thread's port");
 const data = workerData as ComponentData;
@@ -14,7 +14,7 @@ const loaded = load();
 let running: Promise<RunningComponent> | undefined;
 
 port.on("message", (message: ToComponent) => {
-  if (message.kind === "start") running = start(message.lastExit);
+  if (message.kind === "start") running = start(message.lastExit, message.context as StartContext | undefined);
   else if (message.kind === "masterStarted") void running?.then((component) => component.onMasterStarted?.());
   else void running?.then(stop);
 });
@@ -22,14 +22,15 @@ port.on("message", (message: ToComponent) => {
 /** Each thread loads only the code of its own server, because loaded code accounts for most of an idle cluster's memory. */
 async function load(): Promise<typeof startComponent> {
   if (data.service === "agent") return (await import("./agents-component.ts")).startAgents;
-  await serviceNamed(data.service).up.afterMaster?.preload();
-  return startComponent;
+  const { afterMaster, optional } = serviceNamed(data.service).up;
+  await afterMaster?.preload();
+  return optional ? (await import("./optional-component.ts")).startOptionalComponent : startComponent;
 }
 
-async function start(lastExit: string | undefined): Promise<RunningComponent> {
+async function start(lastExit: string | undefined, context: StartContext | undefined): Promise<RunningComponent> {
   const startLoaded = await loaded;
   try {
-    const component = await startLoaded({ ...data, lastExit, exit });
+    const component = await startLoaded({ ...data, ...context, lastExit, exit });
     report({ kind: "ready", ready: component.ready });
     void component.failed.then(async ({ reason, exitStatus }) => {
       await component.stop();

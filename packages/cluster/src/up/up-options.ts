@@ -13,6 +13,10 @@ export interface UpOptions extends UpPorts {
   /** How many agents share this machine's resources. */
   readonly agents: number;
   readonly dockerSocket: string;
+  /** The optional services that are not started. */
+  readonly disabled: readonly ServiceName[];
+  /** The services whose port the user has chosen. Such a port is never replaced by another. */
+  readonly explicitPorts: readonly ServiceName[];
   /** Flags for the daemons, as on their own command lines: `--offer_timeout=5secs`. */
   readonly flags: readonly string[];
 }
@@ -22,6 +26,8 @@ export const defaultUpOptions: UpOptions = {
   dir: "var",
   agents: 1,
   dockerSocket: "/var/run/docker.sock",
+  disabled: [],
+  explicitPorts: [],
   flags: [],
 };
 
@@ -41,9 +47,14 @@ export function addressOf(options: UpOptions, service: ServiceName, index = 0): 
   return { ip: `127.0.0.${index + 1}`, port: options[`${service}Port`] + index };
 }
 
-/** Returns the address of every daemon in the cluster. Only the agent has more than one instance. */
-export function allAddresses(options: UpOptions): readonly (Address & { readonly service: ServiceName })[] {
-  return services.flatMap(({ name }) =>
+/**
+ * Returns the address of every daemon in the cluster whose port cannot change. Only the agent has more than one instance.
+ */
+export function fixedAddresses(options: UpOptions): readonly (Address & { readonly service: ServiceName })[] {
+  const fixed = services.filter(
+    ({ name, up }) => !up.optional || (options.explicitPorts.includes(name) && !options.disabled.includes(name)),
+  );
+  return fixed.flatMap(({ name }) =>
     Array.from({ length: name === "agent" ? options.agents : 1 }, (_, index) => ({
       service: name,
       ...addressOf(options, name, index),
@@ -64,9 +75,22 @@ export interface ComponentData {
   readonly flags: readonly string[];
 }
 
+/** Port numbers by the name of the flag that sets them. */
+export type Ports = Readonly<Record<string, number>>;
+
+/** What an optional service needs to know that is not known when its thread is created. */
+export interface StartContext {
+  /** Marathon's URL, which depends on Marathon's flags. */
+  readonly marathon?: string | undefined;
+  /** The ports of the first start. A restart uses the same ports. */
+  readonly ports?: Ports | undefined;
+}
+
 /** What a component reports when it has started. */
 export interface ComponentReady {
   readonly urls: readonly string[];
+  /** The ports that an optional service has chosen. */
+  readonly ports?: Ports;
   /** Warnings for the terminal, about features that are unavailable and flags that have no effect. */
   readonly notes: readonly string[];
 }
