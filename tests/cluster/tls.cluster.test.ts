@@ -28,7 +28,7 @@ test("a TLS-only cluster runs apps and serves the CLI and other clients", async 
   const { master, agent, marathon, https } = cluster.ports;
   cluster.master(variables("master"));
   cluster.agent(variables("agent"));
-  cluster.marathon(variables("marathon"), "--disable_http");
+  cluster.marathon(variables("marathon"), "--disable_http", '--acls={"permissive":true}');
   const urls = { MESOLITE_MASTER: `https://127.0.0.1:${master}`, MESOLITE_MARATHON: `https://127.0.0.1:${https}` };
   const run = (program: string, ...args: string[]) =>
     runProgram(program, args, { env: variables("you", urls), timeoutMs: 60_000 });
@@ -48,7 +48,11 @@ test("a TLS-only cluster runs apps and serves the CLI and other clients", async 
   expect((await run("mesos-ps", `--master=${urls.MESOLITE_MASTER}`)).output).toContain("marathon");
 
   const { frameworkId } = JSON.parse(await curl(`${urls.MESOLITE_MARATHON}/v2/info`)) as { frameworkId: string };
-  const [task] = (JSON.parse(await curl(`${urls.MESOLITE_MARATHON}/v2/apps//web/tasks`)) as { tasks: { id: string }[] }).tasks;
+  const [task] = (
+    JSON.parse(await curl(`${urls.MESOLITE_MARATHON}/v2/apps//web/tasks`)) as { tasks: { id: string; slaveId: string }[] }
+  ).tasks;
+  // With ACLs, Marathon fetches and filters the statistics itself.
+  expect(await curl(`${urls.MESOLITE_MARATHON}/agents/${task?.slaveId}/monitor/statistics`)).toContain(task?.id);
   const terminal = `${urls.MESOLITE_MASTER}/terminals?framework_id=${frameworkId}&task_id=${task?.id}`;
   expect(await curl(terminal, "-X", "POST", "-i", "-N", "--max-time", "3")).toMatch(
     /^HTTP\/1.1 200 OK\r\n[^]*Mesolite-Terminal: /,

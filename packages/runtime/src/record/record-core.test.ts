@@ -1,7 +1,8 @@
-import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import fs, { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { recordingName } from "./record-core.ts";
 import { listRecordings, openRecording, RecordingError } from "./read-recording.ts";
 import { dir, logged, name, record, replay, useTempDirectory } from "../../test/recorded-sums.ts";
@@ -16,6 +17,21 @@ test("a replay reaches the state that was recorded", async () => {
   const replayed = replay();
   expect(replayed).toMatchObject({ events: 100, firstMs: 1_000, lastMs: 1_099, compared: 1, differing: [], end: "closed" });
   expect(replayed.core.sums).toEqual(original.sums);
+});
+
+test("a recording is complete if the operating system accepts only a part of each write", async () => {
+  const { writeSync } = fs;
+  const replace = (replacement: unknown): void => {
+    Object.assign(fs, { writeSync: replacement });
+    syncBuiltinESMExports();
+  };
+  onTestFinished(() => replace(writeSync));
+  replace((file: number, bytes: Uint8Array, offset = 0) => writeSync(file, bytes, offset, Math.min(50, bytes.length - offset)));
+  const { core, flush, close } = record();
+  feed(core, 0, 100);
+  await flush();
+  await close();
+  expect(replay()).toMatchObject({ events: 100, differing: [], end: "closed" });
 });
 
 test("a replay stops at a given time", async () => {
