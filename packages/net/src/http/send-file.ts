@@ -26,10 +26,13 @@ export async function sendFile(
     response.end();
     return taken;
   }
-  // The `end` option below is inclusive. If the file has shrunk since it was opened, the body is shorter than the Content-Length
-  // that was already sent, and the client sees an incomplete response.
   closeWhenStalled(response);
-  const stream = handle.createReadStream({ start: 0, end: size - 1 });
+  const stream = handle.createReadStream({ start: 0, end: size - 1 }); // `end` is inclusive.
+  // If the file has shrunk, the body is shorter than the Content-Length that was already sent. Only a closed connection shows that
+  // to the client. This listener runs before the one that ends the response.
+  stream.once("end", () => {
+    if (stream.bytesRead < size) response.destroy();
+  });
   pipeline(stream, response, (error) => {
     if (error) response.destroy();
   });
