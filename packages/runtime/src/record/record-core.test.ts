@@ -145,7 +145,7 @@ test("without snapshots, recording stops at the size limit, the core continues, 
   expect(logged[0]).toMatch(
     /^failed to create a snapshot of the recording \S+ before segment 2: the disk is full; retrying later/,
   );
-  expect(logged.join()).toMatch(/stopped: the recording reached the limit of 4000 bytes, .* no snapshot is ready/);
+  expect(logged.join()).toMatch(/stopped: the recording reached the limit of 4000 bytes\. .* no snapshot is ready/);
   expect([...original.sums.values()].at(-1)?.atMs).toBeGreaterThanOrEqual(1_070);
   expect(replay().events).toBeLessThan(80);
   expect(replay()).toMatchObject({ end: "cut", differing: [] });

@@ -1,4 +1,4 @@
-import { closeSync, openSync, writeSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 import type { Log } from "../log.ts";
 import { makeDirectory } from "../make-directory.ts";
@@ -7,6 +7,7 @@ import { pruneRecordings } from "./prune-recordings.ts";
 import { segmentName } from "./recording-files.ts";
 import { formatLine, isEventLine, type RecordingLine, type SegmentHead } from "./recording-line.ts";
 import { SnapshotSchedule, type TakeSnapshot } from "./snapshot-schedule.ts";
+import { writeAll } from "./write-all.ts";
 
 export interface RecordingLimits {
   /** A new segment is started when the current one reaches this size. */
@@ -118,7 +119,7 @@ export class RecordingWriter {
       // Also write the lines that are still being compressed in the background. The background task discards its lines when it
       // finds the writer closed.
       const lines = [...this.#packing, ...this.#waiting];
-      if (lines.length > 0) writeSync(this.#file, packFrameSync(lines));
+      if (lines.length > 0) writeAll(this.#file, packFrameSync(lines));
       this.#end();
     } catch (error) {
       this.#fail(messageOf(error));
@@ -167,7 +168,7 @@ export class RecordingWriter {
 
   /** A synchronous write to the page cache takes a few hundred microseconds per frame, and keeps the frames in order. */
   #append(frame: Uint8Array): void {
-    writeSync(this.#file, frame);
+    writeAll(this.#file, frame);
     this.#segmentBytes += frame.length;
   }
 

@@ -1,8 +1,9 @@
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeSync } from "node:fs";
+import { closeSync, fsyncSync, openSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { frame, FrameError, framesOf } from "./frame.ts";
 import { snapshotName } from "./recording-files.ts";
+import { writeAll } from "./write-all.ts";
 
 /** Identifies the point in the recording that a snapshot captures. */
 export interface SnapshotHead {
@@ -36,7 +37,7 @@ export function writeSnapshotFile(directory: string, { head, image }: Snapshot):
   const path = join(directory, snapshotName(head.segment));
   const file = openSync(`${path}.tmp`, "w");
   try {
-    writeSync(file, frame(Buffer.from(JSON.stringify(head))));
+    writeAll(file, frame(Buffer.from(JSON.stringify(head))));
     writeAll(file, frame(deflateRawSync(image, { level: 1 })));
     fsyncSync(file);
   } finally {
@@ -68,9 +69,4 @@ function nextOf(frames: ReturnType<typeof framesOf>): Uint8Array {
   const { value, done } = frames.next();
   if (done) throw new FrameError("the snapshot is incomplete");
   return value;
-}
-
-/** Loops because a single write call handles at most 2 GB. */
-function writeAll(file: number, bytes: Uint8Array): void {
-  for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at);
 }
