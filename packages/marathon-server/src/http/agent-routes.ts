@@ -1,6 +1,6 @@
 import { agentFilesProxy, UnknownAgentError } from "@mesolite/service";
 import { forbiddenFile, type MarathonState, canViewStatistics, type Caller } from "@mesolite/marathon";
-import { fetchText, type Handler, HttpError, type HttpRequest, jsonResponse } from "@mesolite/net";
+import { clusterUrl, fetchText, type Handler, HttpError, type HttpRequest, jsonResponse } from "@mesolite/net";
 import { errorResponse } from "./error-response.ts";
 
 export interface AgentRouteParts {
@@ -27,7 +27,7 @@ export function agentHandlers({ state, caller, agentAddress, own }: AgentRoutePa
       const address = await agentAddress(request.params["agentId"] ?? "");
       if (address === undefined) throw new UnknownAgentError(request.params["agentId"] ?? "");
       const { authorization } = own ?? request.headers;
-      const { status, text } = await fetchText(`http://${address}/monitor/statistics`, { authorization });
+      const { status, text } = await fetchText(`${clusterUrl(address)}/monitor/statistics`, { authorization });
       if (status !== 200) throw new HttpError(502, `The agent at ${address} responded with ${status}: ${text.slice(0, 200)}`);
       const sees = canViewStatistics(state(), caller(request));
       const all = JSON.parse(text) as readonly { readonly framework_id: string; readonly executor_id: string }[];
