@@ -39,6 +39,7 @@ export const pathParameters: Readonly<Record<string, { readonly description: str
   deploymentId: { description: "The ID of the deployment." },
   volumeId: { description: "The ID or the persistence ID of the volume." },
   host: { description: "The host name." },
+  watchId: { description: "The `watchId` in the first event of the stream." },
   jobId: { description: "The ID of the job." },
   scheduleId: { description: "The ID of the schedule." },
   runId: { description: "The ID of the run." },

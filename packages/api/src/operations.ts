@@ -26,6 +26,7 @@ import {
   metronomeInfoSchema,
   pluginListSchema,
 } from "./server-info.ts";
+import { serviceWatchEventSchema, watchReportSchema } from "./services.ts";
 import { killedTaskSchema, taskIdsSchema, taskListSchema, volumeListSchema, volumeResponseSchema } from "./tasks.ts";
 
 function json(schema: AnySchema): Readonly<Record<string, AnySchema>> {
@@ -895,6 +896,37 @@ const server = {
       },
     },
     errors: { 405: ["methodNotAllowed"] },
+  },
+  watchServices: {
+    method: "GET",
+    path: "/v2/services::watch",
+    summary: "Stream all services and their changes",
+    query: {
+      kind: enumOf(
+        ["dns", "proxy"],
+        "Registers the client as a watcher, which must send reports and can delay kills.",
+      ).optional(),
+      id: optionalText("Required with `kind`. A unique ID that the watcher keeps when it reconnects."),
+      host: optionalText("Required with `kind`. The host name or IP address at which clients reach the watcher."),
+      port: integer("The watcher's DNS or HTTP port.").optional(),
+      httpsPort: integer("The HTTPS port of a proxy.").optional(),
+      groups: array(string(), "The groups that a proxy serves.").optional(),
+    },
+    responses: {
+      200: {
+        description: "One JSON event on each line. The stream ends when the leader changes.",
+        content: { "application/x-ndjson": serviceWatchEventSchema },
+      },
+    },
+    errors: { 422: ["invalidParameter"] },
+  },
+  reportWatch: {
+    method: "POST",
+    path: "/v2/services::watch/{watchId}",
+    summary: "Report which draining endpoints a watcher still uses; required at least every 15 s",
+    body: json(watchReportSchema),
+    responses: { 204: { description: "The report was accepted." } },
+    errors: { 404: ["notFound"], 422: ["invalidField"] },
   },
   listRecentEvents: {
     method: "GET",

@@ -133,7 +133,7 @@ export const serviceWatchEventSchema = union(
     object(
       {
         type: literal("update"),
-        revision: integer("Increases with each change. The parts of one large change or snapshot may have the same revision."),
+        revision: integer("Increases with each change. The updates of a snapshot have the same revision."),
         services: array(
           object({
             id: string("The ID of the service."),
@@ -154,7 +154,7 @@ export const serviceWatchEventSchema = union(
 ).named("ServiceWatchEvent");
 
 /** The fields are the query parameters of the watch stream. */
-export const serviceWatcherSchema = object(
+const serviceWatcherSchema = object(
   {
     kind: enumOf(["dns", "proxy"], "The kind of daemon."),
     host: string("The host name or IP address at which clients reach the daemon."),

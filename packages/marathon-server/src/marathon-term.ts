@@ -41,6 +41,7 @@ import type { MarathonOptions } from "./marathon-options.ts";
 import { masterListener } from "./mesos/master-listener.ts";
 import { Probes } from "./health/probe.ts";
 import { listReservations } from "./mesos/list-reservations.ts";
+import { ServiceFeed } from "./services/service-feed.ts";
 
 /**
  * The interval at which Marathon checks whether the system clock has been changed. That is frequent enough, because job schedules
@@ -72,6 +73,7 @@ export class MarathonTerm implements Term {
   readonly #probes = new Probes();
   readonly #client: SchedulerClient;
   readonly #events: EventBus;
+  readonly #services: ServiceFeed;
   readonly #callbacks: Webhooks | undefined;
   readonly #certificates: CertificateManager;
   readonly #runner: CoreRunner<MarathonEvent>;
@@ -104,6 +106,12 @@ export class MarathonTerm implements Term {
         this.#feed({ kind: "eventStreamDetached", remoteAddress });
       },
     });
+    this.#services = new ServiceFeed({
+      feed: (event) => this.#feed(event),
+      dispatch: (event) => this.#runner.dispatch(event),
+      frameworkId: () => this.#core.state.frameworkId,
+      warn: (client, message) => peerLog.write(client, message),
+    });
     this.#callbacks = options.callbacks && new Webhooks({ ...options.callbacks, log: (message) => log.warn(message) });
     this.#certificates = new CertificateManager({
       state: () => this.#core.state,
@@ -125,6 +133,7 @@ export class MarathonTerm implements Term {
       pending: this.#pending,
       diskShortage: parts.diskShortage,
       events: this.#events,
+      services: this.#services,
       page: staticFiles({ root: options.pagesDir, index: "marathon.html", headers: pageHeaders }),
       agentAddress: (agentId) => agentAddress(this.#client.masterUrl, agentId, authorization),
       authorization,
@@ -154,6 +163,7 @@ export class MarathonTerm implements Term {
     this.#client.close();
     this.#outage.clear();
     this.#events.closeAll();
+    this.#services.close();
     this.#callbacks?.close();
     this.#pending.abandon();
     await this.#runner.stop();
@@ -202,9 +212,12 @@ export class MarathonTerm implements Term {
           });
         },
         publish: (event) => {
+          if (event.eventType === "scheduler_registered_event") this.#services.checkFrameworkId();
           this.#events.publish(event);
           this.#callbacks?.publish(event, this.#core.state.callbackUrls);
         },
+        updateServices: ({ update }) => this.#services.update(update),
+        servicesSynced: () => this.#services.markSynced(),
         probe: (probe) => void this.#probe(probe),
         listReservations: () => void this.#listReservations(),
         abdicate: onAbdicated,
@@ -287,9 +300,10 @@ async function agentAddress(
 }
 
 /**
- * Whether an event is processed ahead of a backlog of status updates from the master. API requests are independent of status
- * updates, so their relative order does not matter.
+ * Whether an event is processed ahead of a backlog of status updates from the master. API requests and watchers are independent of
+ * status updates, so their relative order does not matter.
  */
 function isUrgent(event: MarathonEvent): boolean {
+  if (event.kind === "watchOpened" || event.kind === "watchClosed" || event.kind === "watchReported") return true;
   return event.kind === "apiRequest" || (event.kind === "timer" && event.timer.kind === "changeContinued");
 }

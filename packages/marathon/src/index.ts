@@ -37,3 +37,6 @@ export { restoredStore } from "./backup/restored-store.ts";
 export { pendingBackupIn, pathOfUri } from "./backup/pending-backup.ts";
 export { storeKeys } from "./store-keys.ts";
 export { sandboxOfTask } from "./model/task-id.ts";
+export { ServiceTable } from "./services/service-table.ts";
+export { watcherName } from "./services/watchers.ts";
+export { forbiddenToWatch } from "./permissions/permissions.ts";

@@ -23,6 +23,15 @@ import { recoverState } from "./recover.ts";
 import { isResident } from "./runspec/app/resident.ts";
 import { onCallFailed, onDisconnected, onSchedulerEvent, subscribe } from "./scheduler/scheduler-events.ts";
 import { onCertificatesChecked, storeAcmeChange } from "./secrets/record-certificates.ts";
+import { resumeEndpoints } from "./services/resume-endpoints.ts";
+import {
+  onDrainTimedOut,
+  onWatchClosed,
+  onWatcherExpired,
+  onWatchOpened,
+  onWatchReported,
+  resumeWatchers,
+} from "./services/watchers.ts";
 import { settle } from "./settle.ts";
 import type { MarathonState } from "./state/marathon-state.ts";
 import { storeKeys } from "./store-keys.ts";
@@ -76,6 +85,12 @@ function handle(turn: Turn, event: MarathonEvent, changes: ChangeState): void {
       return turn.publish("event_stream_attached", { remoteAddress: event.remoteAddress });
     case "eventStreamDetached":
       return turn.publish("event_stream_detached", { remoteAddress: event.remoteAddress });
+    case "watchOpened":
+      return onWatchOpened(turn, event.watcher);
+    case "watchClosed":
+      return onWatchClosed(turn, event.watcherId);
+    case "watchReported":
+      return onWatchReported(turn, event.watcherId, event.report);
     case "timer":
       return onTimer(turn, event.timer, changes);
     default:
@@ -94,6 +109,8 @@ function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void
     turn.effects.push({ kind: "exit", code: 108, message: lostFrameworkId });
     return;
   }
+  resumeWatchers(turn);
+  resumeEndpoints(turn);
   for (const instance of [...state.instances.all()]) {
     turn.touchedApps.add(instance.appId);
     if (instance.goal === "Decommissioned") decommission(turn, instance);
@@ -154,6 +171,12 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
       return checkUnreachable(turn);
     case "killRetry":
       return retryKills(turn);
+    case "drainTimedOut":
+      return onDrainTimedOut(turn, timer.instanceId);
+    case "watcherExpired":
+      return onWatcherExpired(turn, timer.watcherId);
+    case "publishServices":
+      return; // Nothing to do here, because changes are published after every event.
     case "revive":
       return onReviveTimer(turn);
     case "backoffEnded":

@@ -1,4 +1,5 @@
 import type { Certificate } from "@mesolite/api";
+import type { ServiceWatcher, ServiceWatchEvent, WatchReport } from "@mesolite/api";
 import type { CommonEffect } from "@mesolite/base";
 import type { FrameworkInfo, Resource, scheduler } from "@mesolite/wire";
 import type { MarathonConfig } from "./config.ts";
@@ -34,7 +35,14 @@ export type MarathonEvent =
   | { readonly kind: "certificatesChecked"; readonly changed: readonly Certificate[]; readonly removed: readonly string[] }
   | { readonly kind: "eventStreamAttached"; readonly remoteAddress: string }
   | { readonly kind: "eventStreamDetached"; readonly remoteAddress: string }
+  /** A client has opened a service watch stream. `watcher` is absent if the client only observes. */
+  | { readonly kind: "watchOpened"; readonly watcher?: IdentifiedWatcher | undefined }
+  | { readonly kind: "watchClosed"; readonly watcherId: string }
+  | { readonly kind: "watchReported"; readonly watcherId: string; readonly report: WatchReport }
   | { readonly kind: "timer"; readonly timer: MarathonTimer };
+
+/** A watcher chooses its ID when it starts, and keeps it across reconnects and failovers. */
+export type IdentifiedWatcher = ServiceWatcher & { readonly id: string };
 
 /** An agent that is registered with the master, and the reservations that any Marathon has made on it. */
 export interface AgentReservations {
@@ -84,6 +92,12 @@ export type MarathonTimer =
   | { readonly kind: "overdueCheck" }
   | { readonly kind: "unreachableCheck" }
   | { readonly kind: "killRetry" }
+  /** An instance has been draining for its `drainSeconds`. */
+  | { readonly kind: "drainTimedOut"; readonly instanceId: string }
+  /** A disconnected watcher has not reconnected in time. */
+  | { readonly kind: "watcherExpired"; readonly watcherId: string }
+  /** Publishes the next slice of a large change to services. */
+  | { readonly kind: "publishServices" }
   | { readonly kind: "revive" }
   | { readonly kind: "backoffEnded"; readonly appId: string }
   | { readonly kind: "matchOffers" }
@@ -120,12 +134,18 @@ export type MarathonEffect =
   | { readonly kind: "callScheduler"; readonly call: scheduler.Call }
   | ({ readonly kind: "publish" } & PublishedEvent)
   | ProbeEffect
+  /** Sends an update to all service watch streams. The first updates of a term contain all services. */
+  | { readonly kind: "updateServices"; readonly update: ServiceUpdate }
+  /** The updates so far contain all services. Emitted once per term. */
+  | { readonly kind: "servicesSynced" }
   /** Requests the reservations on all agents from the master. The driver responds with `reservationsListed`. */
   | { readonly kind: "listReservations" }
   /** Gives up leadership after DELETE /v2/leader. The driver stops this core once the replies are written. */
   | { readonly kind: "abdicate" }
   /** A fatal error. `code` is one of Apache Marathon's exit codes. */
   | { readonly kind: "exit"; readonly code: number; readonly message: string };
+
+export type ServiceUpdate = Extract<ServiceWatchEvent, { type: "update" }>;
 
 export interface ReplyEffect extends ApiResponse {
   readonly kind: "reply";

@@ -23,6 +23,7 @@ import { newKillState } from "./state/kill-state.ts";
 import type { HealthyVersions, MarathonState, RootVersion, TaskFailure, UnknownFields } from "./state/marathon-state.ts";
 import { newCounters } from "./state/metrics.ts";
 import { newReviveState } from "./state/revive-state.ts";
+import { newServiceState } from "./state/service-state.ts";
 import { newVolumeState } from "./state/volume-state.ts";
 import { storeKeys } from "./store-keys.ts";
 
@@ -75,6 +76,7 @@ export function recoverState(
     unknownFields: new Map(all<UnknownFields>("unknown-fields/").map((fields) => [fields.appId, fields])),
     health: newHealthState(),
     kills: newKillState(),
+    services: newServiceState(all(storeKeys.watcher("")), all(storeKeys.endpoint(""))),
     revive: newReviveState(),
     counters: newCounters(),
     offers: new Map(),

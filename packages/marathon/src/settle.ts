@@ -7,6 +7,8 @@ import { processOffers } from "./launch-queue/process-offers.ts";
 import { refreshQueue } from "./launch-queue/refresh-queue.ts";
 import { settleOfferDemand } from "./launch-queue/revive.ts";
 import { decommissionAll, scaleTo } from "./scaling/scale-app.ts";
+import { publishServices } from "./services/publish-services.ts";
+import { markServiceChanged } from "./state/service-state.ts";
 import { specOf } from "./state/spec-of.ts";
 import { setTimer, type Turn } from "./turn.ts";
 import { recordIfSteady } from "./versions/version-health.ts";
@@ -19,14 +21,15 @@ import { preferRetained } from "./volumes/reuse-retained.ts";
 const maxRounds = 50;
 
 /**
- * Runs after every event: compares the desired and actual state of the affected apps, advances deployments, matches offers and
- * requests more offers. If too many apps are affected, some are deferred.
+ * Runs after every event: compares the desired and actual state of the affected apps, advances deployments, matches offers,
+ * requests more offers and publishes the changes to services. If too many apps are affected, some are deferred.
  */
 export function settle(turn: Turn): void {
   settleApps(turn);
   processOffers(turn);
   settleApps(turn);
   settleOfferDemand(turn);
+  publishServices(turn);
   if (turn.state.unsettledApps.size > 0) setTimer(turn, "settle", turn.nowMs, { kind: "unsettledApps" });
 }
 
@@ -45,6 +48,7 @@ function settleApps(turn: Turn): void {
       else keepScale(turn, appId);
       refreshQueue(turn, appId);
       recordIfSteady(turn, appId);
+      markServiceChanged(turn.state.services, appId);
     }
   }
 }

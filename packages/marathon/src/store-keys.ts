@@ -17,6 +17,8 @@ export const storeKeys = {
   group: (id: string): string => `groups${id}`,
   rootVersion: (version: string): string => `root-versions/${version}`,
   instance: (id: string): string => `instances/${id}`,
+  endpoint: (instanceId: string): string => `endpoints/${instanceId}`,
+  watcher: (id: string): string => `watchers/${id}`,
   retainedVolumes: (instanceId: string): string => `retained-volumes/${instanceId}`,
   volumeDeletion: (instanceId: string): string => `volume-deletions/${instanceId}`,
   /**

@@ -16,6 +16,7 @@ import type {
   AvailableCapacity,
   ReplyEffect,
   SecretSeal,
+  ServiceUpdate,
 } from "../src/index.ts";
 import { defaultConfig, eventJson, handleApi, Marathon, runToCompletion, withSecretValues } from "../src/index.ts";
 import { FakeReservations } from "./fake-reservations.ts";
@@ -102,6 +103,7 @@ export class FakeCluster {
   probe: (probe: ProbeEffect) => ProbeResult | undefined = () => ({ kind: "http", status: 200 });
   /** Called after every event, so that tests can check invariants continuously. */
   afterEach: () => void = () => {};
+  onServices: (update: ServiceUpdate | "synced") => void = () => {};
   /** Called with each timer event that fires as time advances. */
   afterTimer: (event: MarathonEvent) => void = () => {};
   readonly #timers = new Map<string, { atMs: number; event: MarathonEvent }>();
@@ -421,6 +423,10 @@ export class FakeCluster {
       case "listReservations":
         this.#inbox.push({ kind: "reservationsListed", agents: this.listsReservations ? this.#listReservations() : undefined });
         return;
+      case "updateServices":
+        return this.onServices(effect.update);
+      case "servicesSynced":
+        return this.onServices("synced");
       case "abdicate":
       case "exit":
         this.logs.push(effect.kind === "exit" ? `exit ${effect.code}` : effect.kind);

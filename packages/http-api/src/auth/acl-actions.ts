@@ -87,6 +87,7 @@ const table = {
   delete_apps: apps,
   view_marathon: parts,
   update_marathon: parts,
+  watch_services: { member: "watcher_kinds", kind: "name" },
   fetch_certificate_keys: { member: "proxy_groups", kind: "name" },
 } as const satisfies Readonly<Record<string, AclObjects>>;
 

@@ -1,6 +1,8 @@
 import type { ApiError } from "@mesolite/api";
 import type { RequestListener } from "node:http";
 
+const streamPaths: ReadonlySet<string | undefined> = new Set(["/v2/events", "/v2/services::watch"]);
+
 /**
  * Rejects requests while too many are in progress. Event streams do not count, because they stay open indefinitely.
  * @param max undefined for no limit
@@ -9,7 +11,7 @@ export function limitRequests(listener: RequestListener, max: number | undefined
   if (max === undefined) return listener;
   let inProgress = 0;
   return (request, response) => {
-    if (request.url?.split("?", 1)[0] === "/v2/events") return listener(request, response);
+    if (streamPaths.has(request.url?.split("?", 1)[0])) return listener(request, response);
     if (inProgress >= max) {
       const message = `Too many concurrent requests! Allowed: ${max}.`;
       return void response

@@ -21,6 +21,7 @@ import {
   taken,
 } from "@mesolite/net";
 import { decodePath, type HttpAuthenticator, type PendingReplies } from "@mesolite/service";
+import { reportWatch, type WatchRouteParts, watchServices } from "../services/watch-routes.ts";
 import { agentHandlers } from "./agent-routes.ts";
 import { artifactHandlers } from "../artifacts/artifact-routes.ts";
 import { ArtifactStore } from "../artifacts/artifact-store.ts";
@@ -38,7 +39,7 @@ import type { MarathonOptions } from "../marathon-options.ts";
 import { isMetronomePath, withContentLength } from "./with-content-length.ts";
 import { errorResponse, errorPage } from "./error-response.ts";
 
-export interface MarathonHttpParts extends CertificateRouteParts {
+export interface MarathonHttpParts extends CertificateRouteParts, WatchRouteParts {
   readonly options: MarathonOptions;
   readonly state: () => MarathonState;
   readonly nowMs: () => number;
@@ -115,6 +116,8 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
       body: parts.events.recent.toJson(sees),
     })),
     getCertificateKeys: (request) => getCertificateKeys(parts, request, caller(request)),
+    watchServices: (request) => watchServices(parts, request, caller(request)),
+    reportWatch: (request) => reportWatch(parts, request, caller(request)),
     getLogLevel: (request) => refuse(request, "view_marathon", "config") ?? logging.show(),
     setLogLevel: async (request) =>
       refuse(request, "update_marathon", "config") ?? logging.change(Buffer.from(await request.readBody(4096)).toString()),

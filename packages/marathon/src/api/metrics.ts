@@ -57,6 +57,8 @@ function gauges(state: MarathonState, nowMs: number, process: ProcessView | unde
     "instances.running": running.length,
     "instances.staged": all.filter((instance) => ["Provisioned", "Staging", "Starting"].includes(instance.condition)).length,
     "instances.inflight-kills": state.kills.inFlight.size,
+    "instances.draining": state.kills.draining.size,
+    "service-watchers.active": state.services.watchers.size,
     "health-checks.active": state.health.inFlight.size,
     ...(process && { "http.requests.active": process.openRequests }),
     "uptime.seconds": Math.floor(leadsMs / 1000), // Mesolite's first release reported this metric as "uptime.seconds".

@@ -196,7 +196,11 @@ function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): 
       oldDying: instances.filter((instance) => !counts(instance) && !isUnreachable(instance)).length,
       newTotal: fresh.length,
       newReady: fresh.filter(
-        (instance) => isFit(instance) && isReady(turn.state, app, instance) && isProven(turn, app, instance, old.length > 0),
+        (instance) =>
+          isFit(instance) &&
+          !turn.state.kills.draining.has(instance.id) &&
+          isReady(turn.state, app, instance) &&
+          isProven(turn, app, instance, old.length > 0),
       ).length,
       staying: { healthy: healthyStay, unhealthy: stay - healthyStay },
     },

@@ -1,5 +1,6 @@
 import type { App } from "../runspec/app/app.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
+import { markServiceChanged } from "../state/service-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
 import type { EncodedUpdate } from "./encode-update.ts";
@@ -18,7 +19,10 @@ export function saveRoot(turn: Turn, after: Root, change: RootChange, encoded: E
     if (app) keepVersion(turn, app, encoded.evicted.get(id));
     else state.versions.delete(id); // The app can still be restored from a root version.
     publishHealthChecks(turn, id, before, app);
+    markServiceChanged(state.services, id);
   }
+  // A changed app may have claimed a route of a deleted app that is still draining.
+  for (const id of state.services.deletedApps) markServiceChanged(state.services, id);
   for (const [id, { after: group }] of Object.entries(change.groups)) turn.persist(storeKeys.group(id), group ?? undefined);
   keepRootVersion(turn, after.version, change, encoded.rootVersion);
   turn.publish("group_change_success", { groupId: "/", version: after.version });

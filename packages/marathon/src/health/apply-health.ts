@@ -1,4 +1,4 @@
-import { requestKill } from "../instances/kill-service.ts";
+import { killWithoutDrain } from "../instances/kill-service.ts";
 import { recordTaskFailure } from "../instances/task-failure.ts";
 import { putInstance } from "../instances/update-instance.ts";
 import type { Instance } from "../model/instance.ts";
@@ -37,7 +37,7 @@ export function applyHealth(
 function killUnhealthy(turn: Turn, instance: Instance, result: HealthResult): void {
   if (turn.state.kills.inFlight.has(instance.id) || turn.state.kills.waiting.has(instance.id)) return;
   reportUnhealthyKill(turn, instance, result.lastFailureCause ?? "health check failed");
-  requestKill(turn, instance.id);
+  killWithoutDrain(turn, instance.id);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { recordHealth } from "../endpoints/endpoint-records.ts";
 import type { ProbeResult } from "../messages.ts";
 import { instanceAddress } from "../model/instance-address.ts";
 import { requestProbe } from "../probes/probe-queue.ts";
@@ -69,6 +70,8 @@ export function onHealthProbed(turn: Turn, instanceId: string, index: number, re
   if (verdict.kind === "failed" && isInGrace(turn, instanceId, check, before)) {
     const untilMs = graceEndMs(turn, instanceId, check);
     turn.state.health.excused.set(instanceId, { cause: verdict.cause, untilMs });
+    // The grace period starts again after a failover, but an instance that now fails must not keep receiving traffic.
+    recordHealth(turn, instance, false);
     return;
   }
   const next = nextResult(index, before, verdict.kind === "failed" ? verdict.cause : undefined, turn.nowMs);

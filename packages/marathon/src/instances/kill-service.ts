@@ -1,19 +1,58 @@
+import { defaultDrainSeconds } from "@mesolite/api";
+import { recordKill } from "../endpoints/endpoint-records.ts";
+import { mayHaveTraffic, serviceAppOf } from "../endpoints/endpoint-state.ts";
 import { liveTasks } from "../model/containers.ts";
-import { hasLiveTask } from "../model/instance.ts";
-import { setTimer, type Turn } from "../turn.ts";
+import { hasLiveTask, type Instance } from "../model/instance.ts";
+import { isKillRequested } from "../state/kill-state.ts";
+import { clearTimer, setTimer, type Turn } from "../turn.ts";
 
 const retryTimer = "kill-retry";
 
-/** @param id an instance ID, or the ID of a task that belongs to no instance */
+/**
+ * Kills a task. If a watcher may be sending traffic to it, the KILL waits until the instance has drained.
+ * @param id an instance ID, or the ID of a task that belongs to no instance
+ */
 export function requestKill(turn: Turn, id: string): void {
-  const { waiting, inFlight } = turn.state.kills;
-  if (inFlight.has(id)) return;
-  waiting.add(id);
+  const { kills, instances } = turn.state;
+  if (kills.draining.has(id)) return;
+  const instance = isKillRequested(kills, id) ? undefined : instances.get(id);
+  if (!instance || !startDrain(turn, instance)) killWithoutDrain(turn, id);
+}
+
+/** Kills a task without waiting for any watcher, even if the instance is draining. */
+export function killWithoutDrain(turn: Turn, id: string): void {
+  const { kills, instances } = turn.state;
+  if (kills.inFlight.has(id)) return;
+  const instance = instances.get(id);
+  if (instance) recordKill(turn, instance, true);
+  endDrain(turn, id);
+  kills.waiting.add(id);
   sendKills(turn);
 }
 
+/** @returns false if the instance needs no draining */
+function startDrain(turn: Turn, instance: Instance): boolean {
+  const { state, nowMs } = turn;
+  const { id, task } = instance;
+  const app = state.services.watchers.size > 0 ? serviceAppOf(state, instance.appId) : undefined;
+  if (!app || !task || app.drainSeconds === 0 || !mayHaveTraffic(state, app, instance)) return false;
+  const untilMs = nowMs + (app.drainSeconds ?? defaultDrainSeconds) * 1000;
+  state.kills.draining.set(id, { endpointId: task.id, untilMs, revision: Infinity, busyWatchers: new Set() });
+  recordKill(turn, instance, true);
+  setTimer(turn, `drain/${id}`, untilMs, { kind: "drainTimedOut", instanceId: id });
+  return true;
+}
+
+function endDrain(turn: Turn, id: string): void {
+  if (turn.state.kills.draining.delete(id)) clearTimer(turn, `drain/${id}`);
+}
+
 /** Cancels a pending kill. */
-export function cancelKill({ state: { kills } }: Turn, id: string): void {
+export function cancelKill(turn: Turn, id: string): void {
+  const { kills, instances } = turn.state;
+  const instance = instances.get(id);
+  if (instance) recordKill(turn, instance, false);
+  endDrain(turn, id);
   kills.waiting.delete(id);
   kills.inFlight.delete(id);
 }
@@ -21,6 +60,7 @@ export function cancelKill({ state: { kills } }: Turn, id: string): void {
 /** Called when the task has terminated or its instance has been expunged. */
 export function killFinished(turn: Turn, id: string): void {
   const { waiting, inFlight } = turn.state.kills;
+  endDrain(turn, id);
   waiting.delete(id);
   if (inFlight.delete(id)) {
     turn.state.counters["tasks.killed"]++;

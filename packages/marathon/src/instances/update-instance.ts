@@ -1,7 +1,8 @@
 /**
- * All changes to instances go through these functions. They keep the store, events, health check timers and kill queue
- * consistent.
+ * All changes to instances go through these functions. They keep the store, events, health check timers, endpoints and kill
+ * queue consistent.
  */
+import { forgetEndpoint, trackEndpoint } from "../endpoints/endpoint-records.ts";
 import { isTerminal } from "../model/condition.ts";
 import { hasLiveTask, isUnreachable, type Instance } from "../model/instance.ts";
 import { publishHealthChanged, publishInstanceChanged } from "../outbox/instance-events.ts";
@@ -19,6 +20,7 @@ export function putInstance(turn: Turn, next: Instance): void {
   const before = instances.get(next.id);
   instances.set(next);
   turn.touchedApps.add(next.appId);
+  trackEndpoint(turn, before, next);
   if (hasChanged(before, next)) {
     turn.persist(storeKeys.instance(next.id), storedForm(next));
     publishInstanceChanged(turn, next);
@@ -56,6 +58,7 @@ function storedForm(instance: Instance): Instance {
 /** Removes an instance. Its volumes are retained unless a client has deleted them. */
 export function expungeInstance(turn: Turn, instance: Instance): void {
   turn.state.instances.delete(instance.id);
+  forgetEndpoint(turn, instance);
   releaseReservation(turn, instance);
   recordVacancy(turn, instance);
   turn.touchedApps.add(instance.appId);

@@ -88,3 +88,18 @@ export function forbiddenCertificateKeys(
     message: `${denialMessage(request)}. This permission requires an explicit rule in Marathon's --acls`,
   };
 }
+
+/**
+ * Returns an error unless the caller may open the service watch stream. The stream shows every app, and a watcher can delay every
+ * kill. An ACL file that predates `watch_services` must not grant that through `permissive`, so without a matching rule the caller
+ * must be allowed to view and update all apps.
+ * @param kind absent for an observer, which cannot delay kills
+ */
+export function forbiddenToWatch(state: AclState, caller: Caller, kind: string | undefined): Forbidden | undefined {
+  const { acls } = state.config;
+  if (!acls || kind === undefined) return forbiddenToViewAll(state, caller);
+  const { principal } = caller;
+  const request = { principal, action: "watch_services", object: kind } as const;
+  const permissive = acls.permissive && allowsAll(acls, principal, "view_apps") && allowsAll(acls, principal, "update_apps");
+  return decide({ ...acls, permissive }, request).isAllowed ? undefined : { kind: "forbidden", message: denialMessage(request) };
+}

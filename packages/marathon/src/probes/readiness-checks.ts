@@ -1,4 +1,5 @@
 import type { ReadinessCheck } from "@mesolite/api";
+import { pendingReadinessOf, recordReadiness } from "../endpoints/endpoint-records.ts";
 import type { ProbeResult } from "../messages.ts";
 import { instanceAddress } from "../model/instance-address.ts";
 import type { Instance } from "../model/instance.ts";
@@ -10,16 +11,24 @@ import { setTimer, type Turn } from "../turn.ts";
 import { requestProbe } from "./probe-queue.ts";
 
 /**
- * Starts the readiness checks of a running instance if a deployment includes its app. The checks repeat until they have passed
- * once or the deployment ends.
+ * Starts the readiness checks of a running instance if its task has never passed them, or if a deployment includes its app. The
+ * checks repeat until they have passed once. Only the results for a deployment are kept, because the API shows them.
  */
 export function awaitReadiness(turn: Turn, instance: Instance, app = definitionOf(turn.state, instance)): void {
   const { readiness } = turn.state.health;
-  if (!app?.readinessChecks.length || !turn.state.deployments.hasApp(instance.appId)) return;
+  if (!app?.readinessChecks.length) return;
+  if (!turn.state.deployments.hasApp(instance.appId)) return resumeReadiness(turn, instance);
   if (!readiness.has(instance.id)) readiness.set(instance.id, new Map());
-  app.readinessChecks.forEach((_, index) => {
-    setTimer(turn, `readiness/${instance.id}/${index}`, turn.nowMs, { kind: "readinessCheck", instanceId: instance.id, index });
-  });
+  app.readinessChecks.forEach((_, index) => scheduleCheck(turn, instance.id, index, turn.nowMs));
+}
+
+/** Starts the readiness checks that the task of an instance has never passed. */
+export function resumeReadiness(turn: Turn, { id }: Instance): void {
+  for (const index of pendingReadinessOf(turn.state, id)) scheduleCheck(turn, id, index, turn.nowMs);
+}
+
+function scheduleCheck(turn: Turn, instanceId: string, index: number, atMs: number): void {
+  setTimer(turn, `readiness/${instanceId}/${index}`, atMs, { kind: "readinessCheck", instanceId, index });
 }
 
 /**
@@ -40,9 +49,10 @@ export function onReadinessCheckDue(turn: Turn, instanceId: string, index: numbe
   const app = instance && definitionOf(state, instance);
   const check = app?.readinessChecks[index];
   const results = state.health.readiness.get(instanceId);
-  if (!instance || !check || instance.condition !== "Running" || !results || results.get(index)?.ready) return;
-  const nextMs = turn.nowMs + Math.max(1, check.intervalSeconds) * 1000;
-  setTimer(turn, `readiness/${instanceId}/${index}`, nextMs, { kind: "readinessCheck", instanceId, index });
+  const isNeeded = (results !== undefined && !results.get(index)?.ready) || pendingReadinessOf(state, instanceId).includes(index);
+  if (instance && !check) recordReadiness(turn, instance, index); // The version that defined the check is no longer stored.
+  if (!instance || !check || instance.condition !== "Running" || !isNeeded) return;
+  scheduleCheck(turn, instanceId, index, turn.nowMs + Math.max(1, check.intervalSeconds) * 1000);
   const portIndex = portsOf(app).findIndex((port) => port.name === check.portName);
   const address = instanceAddress(app, instance, undefined, portIndex);
   if (!address || !instance.task) return;
@@ -62,9 +72,11 @@ export function onReadinessProbed(turn: Turn, instanceId: string, index: number,
   const instance = state.instances.get(instanceId);
   const check = instance && definitionOf(state, instance)?.readinessChecks[index];
   const results = state.health.readiness.get(instanceId);
-  if (!instance || !check || instance.condition !== "Running" || !results) return;
+  if (!instance || !check || instance.condition !== "Running") return;
   const isResponse = result.kind === "http";
   const ready = isResponse && check.httpStatusCodesForReady.includes(result.status);
+  if (ready) recordReadiness(turn, instance, index);
+  if (!results) return;
   const lastResponse =
     isResponse && check.preserveLastResponse
       ? { status: result.status, contentType: result.contentType ?? "application/octet-stream", body: result.body ?? "" }

@@ -5,6 +5,8 @@ import type { Instance } from "../model/instance.ts";
  * are queued. The queue cannot grow beyond the number of instances and unknown tasks.
  */
 export interface KillState {
+  /** The kills that wait until no watcher sends traffic to the instance, by instance ID. */
+  readonly draining: Map<string, Drain>;
   /** The IDs of instances or unknown tasks, in request order. */
   readonly waiting: Set<string>;
   /** For each ID, when the last KILL was sent. */
@@ -13,8 +15,18 @@ export interface KillState {
   subscribedAtMs: number;
 }
 
+export interface Drain {
+  readonly endpointId: string;
+  /** When the task is killed even if a watcher has not released it. */
+  readonly untilMs: number;
+  /** The revision that published the endpoint as draining, or Infinity until then. */
+  revision: number;
+  /** The IDs of the watchers whose last report lists the endpoint as busy. */
+  readonly busyWatchers: Set<string>;
+}
+
 export function newKillState(): KillState {
-  return { waiting: new Set(), inFlight: new Map(), subscribedAtMs: 0 };
+  return { draining: new Map(), waiting: new Set(), inFlight: new Map(), subscribedAtMs: 0 };
 }
 
 /** Whether a kill was requested or the task reports TASK_KILLING. */
@@ -22,6 +34,6 @@ export function isBeingKilled(kills: KillState, { id, condition }: Instance): bo
   return condition === "Killing" || isKillRequested(kills, id);
 }
 
-export function isKillRequested({ waiting, inFlight }: KillState, id: string): boolean {
-  return waiting.has(id) || inFlight.has(id);
+export function isKillRequested({ draining, waiting, inFlight }: KillState, id: string): boolean {
+  return draining.has(id) || waiting.has(id) || inFlight.has(id);
 }

@@ -14,6 +14,7 @@ import type { KillState } from "./kill-state.ts";
 import type { Counters } from "./metrics.ts";
 import type { QueueEntry } from "./queue-entry.ts";
 import type { ReviveState } from "./revive-state.ts";
+import type { ServiceState } from "./service-state.ts";
 import type { VolumeState } from "./volume-state.ts";
 
 /**
@@ -58,6 +59,7 @@ export interface MarathonState {
   readonly unknownFields: Map<string, UnknownFields>;
   readonly health: HealthState;
   readonly kills: KillState;
+  readonly services: ServiceState;
   readonly revive: ReviveState;
   readonly counters: Counters;
   /** Offers that are waiting to be matched. They are matched in batches of limited size. */

@@ -17,11 +17,12 @@ const taskStates: readonly TaskState[] = [
   "TASK_UNKNOWN",
 ];
 
-/** Apache Marathon's metric names, without the prefix and the type suffix. */
+/** The metric names, without the prefix and the type suffix. Where Apache Marathon has the metric, the name is the same. */
 const names = [
   "deployments",
   "deployments.dismissed",
   "deployments.finished",
+  "drains.timed-out",
   "health-checks.failed",
   "mesos.calls.revive",
   "mesos.calls.suppress",

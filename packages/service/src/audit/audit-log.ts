@@ -16,6 +16,9 @@ const maxActionLength = 500;
  */
 const terminalInput = /^\/terminals\/./;
 
+/** Matches the reports that each DNS server and proxy sends to Marathon every few seconds. They are not logged. */
+const watchReport = /^\/v2\/services::watch\/[^/]+$/;
+
 /** @param path the value of --audit_log, or undefined to disable the audit log */
 export function openAuditLog(program: string, path: string | undefined, log: Log, cleanup: Cleanup): AuditLog | undefined {
   if (path === undefined) return undefined;
@@ -91,7 +94,7 @@ export class AuditLog {
     const path = url.split("?", 1)[0] ?? "";
     const isRefused = status === 401 || status === 403 || status === 429;
     const isRead = /^(GET|HEAD|OPTIONS)$/.test(method) || /\/api\/v1(\/|$)/.test(path) || terminalInput.test(path);
-    const isChange = did !== undefined || !isRead;
+    const isChange = did !== undefined || !(isRead || (method === "POST" && watchReport.test(path)));
     if (!isRefused && !isChange) return;
     const what = did ?? `${method} ${path}`;
     this.#write(`${JSON.stringify({ ...origin, by, did: what.slice(0, maxActionLength), status })}\n`);

@@ -175,4 +175,10 @@ export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "
   steadyCheck: true,
   deploymentOverdue: true,
   pauseEnded: true,
+  drainTimedOut: true,
+  publishServices: true,
+  watchClosed: true,
+  watcherExpired: true,
+  watchOpened: true,
+  watchReported: true,
 });

@@ -200,7 +200,7 @@ export const machines: Readonly<Record<string, Machine>> = {
       ),
       rule(
         "ScaleApplication|RestartApplication|StopApplication",
-        "unsettledApps",
+        "unsettledApps publishServices",
         "requires a change to more than 50 apps, which Marathon's own tests cover",
       ),
       rule(

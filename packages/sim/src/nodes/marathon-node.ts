@@ -289,6 +289,9 @@ export class MarathonNode implements SchedulerClient {
         return this.#abdicate();
       case "listReservations":
         return this.#listReservations();
+      case "updateServices":
+      case "servicesSynced":
+        return;
       case "exit":
         throw new InvariantError(`Marathon tried to exit: ${effect.message}`);
       case "persist":

@@ -1,0 +1,94 @@
+import { watchProtocol, type WatchReport } from "@mesolite/api";
+import { err, ok, type Result, unreachable } from "@mesolite/base";
+import { type Caller, forbiddenToWatch, type IdentifiedWatcher, type MarathonState } from "@mesolite/marathon";
+import { type HttpRequest, type HttpResponse, taken } from "@mesolite/net";
+import { errorResponse } from "../http/error-response.ts";
+import type { ServiceFeed } from "./service-feed.ts";
+
+export interface WatchRouteParts {
+  readonly state: () => MarathonState;
+  readonly services: ServiceFeed;
+}
+
+/** A cluster has one DNS server for each agent machine. Each watcher costs a heartbeat a second and a stored record. */
+const maxWatchers = 5_000;
+/** Observers send no reports, so Marathon cannot detect that one is gone. They are meant for people and scripts. */
+const maxObservers = 32;
+const maxGroups = 64;
+/** Allows for `maxBusyEndpoints` IDs of ordinary length, and is parsed within a few milliseconds. */
+const maxReportBytes = 4 * 2 ** 20;
+
+export function watchServices(parts: WatchRouteParts, request: HttpRequest, caller: Caller): HttpResponse | typeof taken {
+  const parsed = watcherOf(request.query);
+  if (!parsed.ok) return errorResponse(422, "invalidParameter", parsed.error);
+  const { services } = parts;
+  const [state, watcher] = [parts.state(), parsed.value];
+  const refusal = forbiddenToWatch(state, caller, watcher?.kind);
+  if (refusal) return errorResponse(403, "forbidden", refusal.message);
+  if (request.method === "HEAD") return { status: 200, contentType: "application/x-ndjson" };
+  const { watchers } = state.services;
+  const isFull = watcher
+    ? !watchers.has(watcher.id) && Math.max(watchers.size, services.watcherCount) >= maxWatchers
+    : services.observerCount >= maxObservers;
+  if (isFull) {
+    const limit = watcher ? `${maxWatchers} DNS servers and proxies` : `${maxObservers} clients without \`kind\``;
+    return errorResponse(503, "tooManyRequests", `At most ${limit} can watch the services`);
+  }
+  services.open(request.response, { watcher, principal: caller.principal, remoteAddress: request.remoteAddress });
+  return taken;
+}
+
+function watcherOf(query: URLSearchParams): Result<IdentifiedWatcher | undefined> {
+  const [kind, id, host, groups] = [query.get("kind"), query.get("id") ?? "", query.get("host") ?? "", query.getAll("groups")];
+  if (kind === null) return ok(undefined);
+  if (kind !== "dns" && kind !== "proxy") return err("kind: expected dns or proxy");
+  if (!/^[\w-]{1,64}$/.test(id)) return err("id: expected 1 to 64 letters, digits, dashes or underscores");
+  if (!/^[\w.:%[\]-]{1,253}$/.test(host)) return err("host: expected a host name or an IP address");
+  if (groups.length > maxGroups || groups.some((group) => !/^[\x21-\x7e]{1,63}$/.test(group)))
+    return err(`groups: expected at most ${maxGroups} names of proxy groups`);
+  const ports: { port?: number; httpsPort?: number } = {};
+  for (const name of ["port", "httpsPort"] as const) {
+    const text = query.get(name);
+    if (text === null) continue;
+    if (!/^\d{1,5}$/.test(text) || Number(text) > 65_535) return err(`${name}: expected a port number`);
+    ports[name] = Number(text);
+  }
+  return ok({ id, kind, host, ...ports, ...(groups.length > 0 && { groups }) });
+}
+
+/** Needs no permission of its own, because only the principal that opened a stream can report for it. */
+export async function reportWatch({ services }: WatchRouteParts, request: HttpRequest, caller: Caller): Promise<HttpResponse> {
+  const text = new TextDecoder().decode(await request.readBody(maxReportBytes));
+  const report = reportOf(text);
+  if (!report) {
+    const expected = `a whole number \`revision\` and at most ${watchProtocol.maxBusyEndpoints} strings in \`busyEndpoints\``;
+    return errorResponse(422, "invalidField", `Invalid report: expected a JSON object with ${expected}`);
+  }
+  const outcome = services.report(request.params["watchId"] ?? "", caller.principal, report);
+  switch (outcome) {
+    case "accepted":
+      return { status: 204 };
+    case "unknownStream":
+      return errorResponse(404, "notFound", "No watcher has an open stream with this ID. Open a new stream");
+    case "futureRevision":
+      return errorResponse(422, "invalidField", `Invalid report: Marathon has not sent revision ${report.revision}`);
+    case "overloaded":
+      return errorResponse(503, "unavailable", "Marathon is overloaded; retry later");
+    default:
+      return unreachable(outcome);
+  }
+}
+
+function reportOf(text: string): WatchReport | undefined {
+  // Reject a body with millions of values before the parser allocates them. Endpoint IDs contain none of these characters.
+  const separators = /[[{,]/g;
+  for (let count = 0; separators.test(text); count++) if (count > watchProtocol.maxBusyEndpoints + 100) return undefined;
+  try {
+    const { revision, busyEndpoints } = JSON.parse(text) as Record<string, unknown>;
+    if (typeof revision !== "number" || !Number.isSafeInteger(revision) || revision < 0) return undefined;
+    if (!Array.isArray(busyEndpoints) || busyEndpoints.length > watchProtocol.maxBusyEndpoints) return undefined;
+    return busyEndpoints.every((id) => typeof id === "string") ? { revision, busyEndpoints } : undefined;
+  } catch {
+    return undefined;
+  }
+}

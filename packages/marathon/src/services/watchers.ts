@@ -1,0 +1,104 @@
+/** The registry of watchers, and the rule that decides when they have released a draining instance. */
+import type { WatchReport } from "@mesolite/api";
+import { killWithoutDrain } from "../instances/kill-service.ts";
+import type { IdentifiedWatcher } from "../messages.ts";
+import type { Drain } from "../state/kill-state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import type { Watcher } from "../state/service-state.ts";
+import { storeKeys } from "../store-keys.ts";
+import { clearTimer, log, setTimer, type Turn } from "../turn.ts";
+import { startPublishing } from "./publish-services.ts";
+
+/** How long a disconnected watcher still delays kills. It keeps sending traffic, and normally reconnects within a second. */
+const reconnectTimeoutMs = 5_000;
+/** The same for the watchers of the previous leader. They may need two timeouts to give up on a leader that has gone silent. */
+const failoverTimeoutMs = 10_000;
+
+export function resumeWatchers(turn: Turn): void {
+  const { watchers } = turn.state.services;
+  for (const id of watchers.keys()) expireAfter(turn, id, failoverTimeoutMs);
+  if (watchers.size > 0) startPublishing(turn);
+}
+
+export function onWatchOpened(turn: Turn, identity: IdentifiedWatcher | undefined): void {
+  startPublishing(turn);
+  if (!identity) return;
+  const { watchers } = turn.state.services;
+  const known = watchers.get(identity.id);
+  watchers.set(identity.id, { identity, isConnected: true, revision: known?.revision ?? 0 });
+  clearTimer(turn, `watcher/${identity.id}`);
+  if (JSON.stringify(known?.identity) === JSON.stringify(identity)) return;
+  turn.persist(storeKeys.watcher(identity.id), identity);
+  log(turn, "info", `The ${watcherName(identity)} follows the services`);
+}
+
+export function onWatchClosed(turn: Turn, id: string): void {
+  const { watchers } = turn.state.services;
+  const watcher = watchers.get(id);
+  if (!watcher?.isConnected) return;
+  watchers.set(id, { ...watcher, isConnected: false });
+  expireAfter(turn, id, reconnectTimeoutMs);
+}
+
+function expireAfter(turn: Turn, watcherId: string, timeoutMs: number): void {
+  setTimer(turn, `watcher/${watcherId}`, turn.nowMs + timeoutMs, { kind: "watcherExpired", watcherId });
+}
+
+export function onWatcherExpired(turn: Turn, id: string): void {
+  const { watchers } = turn.state.services;
+  const watcher = watchers.get(id);
+  if (!watcher || watcher.isConnected) return;
+  watchers.delete(id);
+  turn.persist(storeKeys.watcher(id), undefined);
+  log(turn, "info", `The ${watcherName(watcher.identity)} has disconnected, and no longer delays kills`);
+  for (const drain of turn.state.kills.draining.values()) drain.busyWatchers.delete(id);
+  killReleased(turn);
+}
+
+export function onWatchReported(turn: Turn, id: string, { revision, busyEndpoints }: WatchReport): void {
+  const { services, kills } = turn.state;
+  const watcher = services.watchers.get(id);
+  // A revision from the future would release endpoints that the watcher has not seen.
+  if (!watcher || revision > services.revision) return;
+  services.watchers.set(id, { ...watcher, revision });
+  if (kills.draining.size === 0) return;
+  const busy = new Set(busyEndpoints);
+  for (const { endpointId, busyWatchers } of kills.draining.values()) {
+    if (busy.has(endpointId)) busyWatchers.add(id);
+    else busyWatchers.delete(id);
+  }
+  killReleased(turn);
+}
+
+function killReleased(turn: Turn): void {
+  const { services, kills } = turn.state;
+  let appliedByAll = Infinity;
+  for (const { revision } of services.watchers.values()) appliedByAll = Math.min(appliedByAll, revision);
+  for (const [instanceId, drain] of kills.draining) {
+    if (drain.revision <= appliedByAll && drain.busyWatchers.size === 0) killWithoutDrain(turn, instanceId);
+  }
+}
+
+export function onDrainTimedOut(turn: Turn, instanceId: string): void {
+  const { state } = turn;
+  const drain = state.kills.draining.get(instanceId);
+  if (!drain || drain.untilMs > turn.nowMs) return;
+  const names = holdersOf(state, drain, 3).map(({ identity }) => `the ${watcherName(identity)}`);
+  log(turn, "warn", `Killing task ${drain.endpointId} after drainSeconds, although ${names.join(" and ")} did not release it`);
+  state.counters["drains.timed-out"]++;
+  killWithoutDrain(turn, instanceId);
+}
+
+/** Returns up to `limit` of the watchers that have not released a draining instance. */
+export function holdersOf({ services }: MarathonState, drain: Drain, limit: number): Watcher[] {
+  const holders: Watcher[] = [];
+  for (const [id, watcher] of services.watchers) {
+    if (holders.length === limit) break;
+    if (watcher.revision < drain.revision || drain.busyWatchers.has(id)) holders.push(watcher);
+  }
+  return holders;
+}
+
+export function watcherName({ kind, host, port }: Pick<IdentifiedWatcher, "kind" | "host" | "port">): string {
+  return `${kind === "dns" ? "DNS server" : "proxy"} at ${host}${port === undefined ? "" : `:${port}`}`;
+}
