@@ -17,6 +17,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   restart: async () => (await import("./change/change-command.ts")).addChangeCommands,
   remove: async () => (await import("./change/change-command.ts")).addChangeCommands,
   ps: async () => (await import("./ps/ps-command.ts")).addPsCommand,
+  services: async () => (await import("./services/services-command.ts")).addServicesCommand,
   logs: async () => (await import("./logs/logs-command.ts")).addLogsCommand,
   exec: async () => (await import("./exec/exec-command.ts")).addExecCommand,
   explain: async () => (await import("./explain/explain-command.ts")).addExplainCommand,
@@ -32,7 +33,12 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
 };
 
 /** Alternative command names that are familiar from other tools. */
-export const aliases: Readonly<Record<string, string>> = { rm: "remove", delete: "remove", volume: "volumes" };
+export const aliases: Readonly<Record<string, string>> = {
+  rm: "remove",
+  delete: "remove",
+  volume: "volumes",
+  service: "services",
+};
 
 /** Returns the `mesolite` program with the given command loaded. @param name a key of `commands` */
 export async function programWith(name: string): Promise<Command> {

@@ -42,6 +42,7 @@ Jobs (create them with apply)
 
 Monitoring and troubleshooting
   ps [NAME]           list tasks with their host, age and last exit reason
+  services [APP]      show the addresses of apps, which instances receive traffic, and why an app receives none
   logs APP|JOB|TASK   print task logs; -f follows them across restarts
   exec TASK -- COMMAND
                       run a command in a task's container; for a shell: exec -it web -- sh

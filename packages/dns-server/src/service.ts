@@ -34,6 +34,12 @@ export const dnsService = defineService({
   },
   security: {
     authenticationFlags: {},
+    openPort: {
+      flag: "http_port",
+      path: "/v1/version",
+      risk: "list all tasks with their addresses",
+      remedy: "--http_ip=127.0.0.1",
+    },
     tlsSetting: "LIBPROCESS_SSL_ENABLED",
     exampleCommand: "mesolite dns --master=HOST:5050 …",
   },

@@ -31,6 +31,12 @@ export const proxyService = defineService({
   },
   security: {
     authenticationFlags: {},
+    openPort: {
+      flag: "admin_port",
+      path: "/metrics",
+      risk: "list all routes with their instances",
+      remedy: "--admin_ip=127.0.0.1",
+    },
     tlsSetting: "LIBPROCESS_SSL_ENABLED",
     exampleCommand: "mesolite proxy --marathon=https://HOST:8443 …",
   },

@@ -107,6 +107,11 @@ export interface SecuritySettings {
    * is off.
    */
   readonly authenticationFlags: Readonly<Record<string, string>>;
+  /**
+   * An HTTP port that has no authentication, and so must not be reachable from other machines. `mesolite doctor --NAME URL` checks
+   * it by requesting `path`.
+   */
+  readonly openPort?: { readonly flag: string; readonly path: string; readonly risk: string; readonly remedy: string };
   /** The setting that encrypts the traffic on all of the daemon's ports. */
   readonly tlsSetting: string;
   /** For a daemon that reads its certificate and key from one file: the environment variable that names the file. */

@@ -6,6 +6,7 @@ import { print } from "../terminal/print.ts";
 import { supportsDryRuns, dryRunOf } from "../plan/dry-run.ts";
 import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
+import { printAppliedServices } from "../services/services.ts";
 import { jobsInOrder } from "./jobs-in-order.ts";
 import { type Definition, readDefinitions } from "./read-definitions.ts";
 import { send } from "./send.ts";
@@ -53,6 +54,8 @@ export async function apply(files: readonly string[], options: WaitOptions & Add
     missing.push(...(await follow(parts, options)));
     if (wait && isPlanned) await requireNotReverted(request, parts, marathon);
   }
+  if (wait && isPlanned && started.size > 0)
+    await printAppliedServices(marathon, (id) => definitions.some(({ route }) => route?.isOurs(id)));
   if (missing.length > 0) {
     const apps = missing.length === 1 ? missing[0] : `${missing.length} apps`;
     throw new CommandError(

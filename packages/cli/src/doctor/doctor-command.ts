@@ -9,13 +9,15 @@ import { CommandError, report } from "../report.ts";
 import { appPolicyWarning } from "./app-policies.ts";
 import { missingAclsWarning } from "./missing-acls.ts";
 import { type Checked, diagnose, type Findings } from "./unauthenticated-access.ts";
-import { checkDowngrade, checkHttpPort } from "./plain-text.ts";
+import { addOpenPortOptions, checkOpenPorts } from "./open-ports.ts";
+import { checkDowngrade, checkHttpPort, isLoopbackUrl } from "./plain-text.ts";
 import { checkZooKeeper } from "./zookeeper-access.ts";
 
 export function addDoctorCommand(program: Command): void {
   const command = program
     .command("doctor")
     .description("Check a cluster for missing authentication, TLS and ACLs, and list the flags to set");
+  addOpenPortOptions(command);
   addAddresses(command)
     .addHelpText(
       "after",
@@ -24,7 +26,8 @@ export function addDoctorCommand(program: Command): void {
     .action((addresses: Addresses) =>
       report(async () => {
         const daemons = await examine(addresses);
-        const { text, hasRisks } = diagnose(daemons);
+        const others = await checkOpenPorts((service) => command.getOptionValue(service) as readonly string[] | undefined);
+        const { text, hasRisks } = diagnose([...daemons, ...others]);
         const { marathon } = addresses;
         await print(text + (await appPolicyWarning(marathon)) + (await missingAclsWarning(marathon, daemons)));
         if (hasRisks) process.exitCode = 1;
@@ -77,8 +80,7 @@ async function checkMarathonConfig(marathon: string): Promise<Findings> {
 
 /** Whether traffic to this URL crosses a network without TLS. */
 function isReadable(url: string): boolean {
-  const { protocol, hostname } = new URL(url);
-  return protocol === "http:" && !/^(127\.|localhost$|\[::1\]$)/.test(hostname);
+  return new URL(url).protocol === "http:" && !isLoopbackUrl(url);
 }
 
 async function agentsOf(master: string): Promise<readonly Checked[]> {

@@ -25,3 +25,7 @@ export async function checkHttpPort(url: string, httpPort: number): Promise<read
     /^pong|Marathon/.test(response?.text ?? "") || /Mesosphere/.test(response?.headers["www-authenticate"] ?? "");
   return isMarathon ? [{ risk: `use ${plain} in plain text, which exposes passwords`, remedy: "--disable_http" }] : [];
 }
+
+export function isLoopbackUrl(url: string): boolean {
+  return /^(127\.|localhost$|\[::1\]$)/.test(new URL(url).hostname);
+}

@@ -55,7 +55,7 @@ export function diagnose(daemons: readonly Checked[]): Diagnosis {
     if (open.length > 0) lines.push(headOf(names), ...open, "");
   }
   const hasRisks = lines.length > 0;
-  const responding = daemons.filter(({ flags }) => flags !== undefined);
+  const responding = daemons.filter(({ kind, flags }) => flags !== undefined && !serviceNamed(kind).security.openPort);
   const text = hasRisks
     ? `An unauthenticated client that can reach these daemons can do the following:\n\n${lines.join("\n")}\n${howText}${unknown && "\n"}`
     : `Authentication is enabled on: ${countOf(responding)}.\n`;

@@ -1,0 +1,75 @@
+import type { ServiceEndpoint, ServiceStatus } from "@mesolite/api";
+import { columns } from "../terminal/columns.ts";
+import { cleanText } from "../terminal/print.ts";
+
+/** The number of addresses in a row of the list. The details of a service show all of them. */
+const maxListedAddresses = 3;
+
+/** Lists services with one row each, followed by their problems. */
+export function serviceTable(services: readonly ServiceStatus[]): string {
+  const rows = services.map((service) => {
+    const all = service.addresses.map(({ address }) => address);
+    const more = all.length > maxListedAddresses ? [`and ${all.length - maxListedAddresses} more`] : [];
+    return [service.id, servingText(service), [...all.slice(0, maxListedAddresses), ...more].join(" ")].map(cleanText);
+  });
+  const problems = services.flatMap(({ id, problems }) => problems.map(({ text }) => `${cleanText(`${id}: ${text}`)}\n`));
+  return columns([["SERVICE", "SERVING", "ADDRESSES"], ...rows]) + (problems.length === 0 ? "" : `\n${problems.join("")}`);
+}
+
+/** Describes one service: its problems, addresses and instances. */
+export function serviceDetails(service: ServiceStatus): string {
+  const { id, ports, addresses, problems, endpoints } = service;
+  const portName = (index: number | undefined): string => (index === undefined ? "" : (ports[index]?.name ?? String(index)));
+  const table = (header: readonly string[], rows: readonly (readonly string[])[]): string =>
+    rows.length === 0 ? "" : columns([header, ...rows.map((row) => row.map(cleanText))]);
+  const totalWeight = endpoints.reduce((sum, endpoint) => sum + weightOf(endpoint), 0);
+  const share = (endpoint: ServiceEndpoint): string =>
+    weightOf(endpoint) === 0 ? "none" : `${Number(((100 * weightOf(endpoint)) / totalWeight).toPrecision(3))}%`;
+  const sections = [
+    `${id}: ${servingText(service)} serving\n${problems.map(({ text }) => `  ${cleanText(text)}\n`).join("")}`,
+    table(
+      ["ADDRESS", "PORT", "FROM"],
+      addresses.map(({ kind, address, portIndex }) => [
+        address,
+        portName(portIndex),
+        kind === "dns" ? "the cluster" : "outside, through a proxy",
+      ]),
+    ),
+    table(
+      ["INSTANCE", "STATE", "TRAFFIC", "ADDRESS"],
+      endpoints.map((one) => [one.id, one.state === "notReady" ? "not ready" : one.state, share(one), targetsOf(one)]),
+    ),
+  ];
+  return sections.filter((section) => section !== "").join("\n");
+}
+
+/** Returns what `apply` prints about a service. */
+export function appliedLines({ id, addresses, problems }: ServiceStatus): Record<"addresses" | "warnings", readonly string[]> {
+  return {
+    // Every service has a name, so only addresses with a port are worth a line.
+    addresses: addresses
+      .filter(({ portIndex }) => portIndex !== undefined)
+      .map(({ kind, address }) => cleanText(`${id} is at ${address}${kind === "dns" ? " inside the cluster" : ""}`)),
+    // `apply` has already printed the state of the instances, and Marathon's warnings about labels.
+    warnings: problems
+      .filter(({ code }) => code !== "noServingInstance" && code !== "ignoredLabel")
+      .map(({ text }) => cleanText(`${id}: warning: ${text}`)),
+  };
+}
+
+function weightOf({ state, weight }: ServiceEndpoint): number {
+  return state === "serving" ? weight : 0;
+}
+
+function servingText({ endpoints }: ServiceStatus): string {
+  return `${endpoints.filter(({ state }) => state === "serving").length} of ${endpoints.length}`;
+}
+
+/** Returns the address of each port of an instance, or its host if it has no ports. */
+function targetsOf({ host, ipAddress = host, ports }: ServiceEndpoint): string {
+  const targets = ports.flatMap(({ hostPort, containerPort }) => {
+    if (hostPort !== undefined) return [`${host}:${hostPort}`];
+    return containerPort === undefined ? [] : [`${ipAddress}:${containerPort}`];
+  });
+  return targets.length === 0 ? host : targets.join(" ");
+}

@@ -1,0 +1,34 @@
+import { idOf } from "../change/find-app.ts";
+import type { Addresses } from "../cluster/addresses.ts";
+import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
+import { CommandError } from "../report.ts";
+import { print, writeErr } from "../terminal/print.ts";
+import { appliedLines, serviceDetails, serviceTable } from "./services-report.ts";
+
+export async function showServices(
+  name: string | undefined,
+  { marathon, json }: Addresses & { readonly json?: true },
+): Promise<void> {
+  const id = name === undefined || name === "/" ? undefined : idOf(name);
+  const services = await optional(marathonAt(marathon).services.list(id === undefined ? {} : { app: id }));
+  if (!services)
+    throw new CommandError(
+      'This Marathon cannot list services: it is Apache Marathon, or an older release of Mesolite. Run "mesolite ps" to list the tasks.',
+    );
+  if (services.length === 0 && id !== undefined)
+    throw new CommandError(`No app or pod matches ${id}. Run "mesolite services" to list them.`);
+  if (json) return print(`${JSON.stringify(services)}\n`);
+  if (services.length === 0) return print("There are no apps or pods.\n", process.stderr);
+  const named = services.find((service) => service.id === id);
+  await print(named ? serviceDetails(named) : serviceTable(services));
+}
+
+/** Prints the addresses and problems of the services that `apply` has deployed. An older Marathon has none. */
+export async function printAppliedServices(marathon: string, isOurs: (id: string) => boolean): Promise<void> {
+  for (const service of (await bestEffort(marathonAt(marathon).services.list())) ?? []) {
+    if (!isOurs(service.id)) continue;
+    const { addresses, warnings } = appliedLines(service);
+    for (const line of addresses) await print(`${line}\n`);
+    for (const line of warnings) writeErr(`${line}\n`);
+  }
+}
