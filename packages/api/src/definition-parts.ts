@@ -166,7 +166,9 @@ export const upgradeStrategy = object(
         pauseSeconds: natural("How long the canary instances run before the update is promoted automatically.").optional(
           "wait for a manual promotion",
         ),
-        weight: number("The percentage of new traffic that the canary instances receive together until the update is promoted.")
+        weight: number(
+          "The percentage of new traffic that the canary instances receive together until the update is promoted. A change does not restart the tasks.",
+        )
           .min(0)
           .max(100)
           .optional("each canary instance receives as much traffic as any other instance"),

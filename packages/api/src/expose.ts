@@ -1,5 +1,5 @@
 /** The fields of apps and pods that control how clients reach them. `services.ts` has the result that Marathon derives from them. */
-import { anyCase, dnsLabel, natural, port, text } from "./definition-parts.ts";
+import { anyCase, natural, port, text } from "./definition-parts.ts";
 import { array, boolean, enumOf, type Infer, integer, object, string, union } from "./schema.ts";
 
 /** The proxy group of an `expose` entry that names none, and of a proxy without `--group`. */
@@ -13,10 +13,9 @@ const exposure = object(
       "The host name that clients request, such as `shop.example.com`. `*.example.com` matches one more label, and `*` matches every host.",
     ).optional(),
     path: text("The path prefix that clients request. It matches whole segments.").max(1024).optional("`/`"),
-    port: union(
-      [string(undefined, dnsLabel), integer().min(0)],
-      "The name or the index of the port that receives the traffic.",
-    ).optional("the first TCP port"),
+    port: union([string(), integer().min(0)], "The name or the index of the port that receives the traffic.").optional(
+      "the first TCP port",
+    ),
     tls: union(
       [
         enumOf(["acme"]),
@@ -49,7 +48,7 @@ export const drainSeconds = natural(
   .optional(String(defaultDrainSeconds));
 
 export const clusterPort = port(
-  "A fixed port at which every task and machine in the cluster reaches this port, under the DNS name of the service. Mesolite only.",
+  "A fixed port at which every task and machine in the cluster reaches this port, under the DNS name of the service. A change does not restart the tasks. Mesolite only.",
 )
   .min(1)
   .optional();

@@ -50,7 +50,7 @@ export const pathParameters: Readonly<Record<string, { readonly description: str
 export const responseHeaders = {
   "Marathon-Deployment-Id": "The ID of the deployment that carries out the change.",
   Location: "The URL of the resource.",
-  Warning: "Lists up to five unknown fields that Marathon ignored in the request.",
+  Warning: "Lists up to five unknown fields and up to five load balancer labels that Marathon ignored in the request.",
 } as const;
 
 export const force = boolean(

@@ -2,6 +2,7 @@
 import { adviceSchema, causeSchema, masterProblemSchema, unmatchedAgentSchema } from "./explain.ts";
 import { reasonCountSchema, textSchema as text } from "./offer-explanation.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, number, object, string, union, unknown } from "./schema.ts";
+import { labelIssueFields } from "./service-status.ts";
 import { volumeSchema } from "./tasks.ts";
 
 const differenceSchema = object(
@@ -43,6 +44,7 @@ const planWarningSchema = union(
       },
       "An existing volume is reused and keeps its current size.",
     ),
+    object({ code: literal("ignoredLabel"), ...labelIssueFields, text }, "A load balancer label has no effect."),
   ],
   "A valid setting that probably does not have the intended effect.",
 ).named("PlanWarning");
@@ -79,6 +81,7 @@ const appPlanSchema = object(
       {
         instances: integer("The number of canary instances, which are replaced before the update pauses."),
         pauseSeconds: number("The length of the pause. If absent, the update pauses until it is promoted.").optional(),
+        weight: number("The percentage of traffic that the canary instances receive.").optional(),
       },
       "The canary phase. Present if the update pauses after it has replaced the canary instances.",
     ).optional(),

@@ -10,7 +10,8 @@ export function appReport(explanation: Explanation, nowMs: number): string {
   const master = explanation.waitsForOffers === false ? undefined : explanation.master;
   const head = explanation.headline ?? `${appId}: ${countText(explanation)}${waiting(explanation, nowMs)}`;
   const reasons = causes.filter(({ kind }) => kind !== "nothingToLaunch");
-  if (reasons.length === 0) return joined([head, ...(running === wanted ? [] : bullet("no problem was found"))]);
+  const traffic = trafficLines(explanation);
+  if (reasons.length === 0) return joined([head, ...(running === wanted ? [] : bullet("no problem was found")), ...traffic]);
   const role = master !== undefined && "role" in master ? master : undefined;
   const lines = [head, "", "Causes", ...reasons.flatMap((cause) => [...bullet(cause.text), ...stderrLines(cause, appId)])];
   if (help.length > 0) lines.push("", "Suggestions", ...help.flatMap(({ text }) => bullet(text)));
@@ -19,7 +20,14 @@ export function appReport(explanation: Explanation, nowMs: number): string {
   if (rest !== undefined) lines.push("", `Offer status on the master for role ${rest.role}`, ...roleLines(rest));
   if (master !== undefined && "problem" in master)
     lines.push("", "The master's offer status is unavailable", ...bullet(master.problem));
-  return joined(lines);
+  return joined([...lines, ...traffic]);
+}
+
+function trafficLines({ addresses = [], trafficProblems = [] }: Explanation): string[] {
+  return [
+    ...(addresses.length > 0 ? ["", "Addresses", ...addresses.map(({ address }) => `  ${address}`)] : []),
+    ...(trafficProblems.length > 0 ? ["", "Traffic problems", ...trafficProblems.flatMap(({ text }) => bullet(text))] : []),
+  ];
 }
 
 function countText({ running, wanted }: Explanation): string {

@@ -46,9 +46,12 @@ function appLines(app: AppPlan): string[] {
 
 function canaryLines({ id, canary }: AppPlan): string[] {
   if (!canary) return [];
-  const { instances, pauseSeconds } = canary;
+  const { instances, pauseSeconds, weight } = canary;
+  const share = weight === undefined ? "" : `, with ${weight} % of the traffic`;
   const until = pauseSeconds === undefined ? `until "mesolite promote ${id}"` : `for ${pauseSeconds} s`;
-  return [`  ${instances} ${instances === 1 ? "canary starts" : "canaries start"} first; the deployment then pauses ${until}`];
+  return [
+    `  ${instances} ${instances === 1 ? "canary starts" : "canaries start"} first${share}; the deployment then pauses ${until}`,
+  ];
 }
 
 const volumeTexts: Readonly<Record<VolumeChange["action"], (volume: string) => string>> = {

@@ -32,6 +32,9 @@ export interface AppPolicy {
   readonly external_volumes?: readonly string[];
   readonly docker_parameters?: readonly string[];
   readonly networks?: readonly string[];
+  readonly hosts?: readonly string[];
+  readonly listen_ports?: readonly string[];
+  readonly virtual_ips?: readonly string[];
   readonly privileged?: boolean;
   readonly custom_executors?: boolean;
 }

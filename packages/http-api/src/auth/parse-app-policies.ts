@@ -15,6 +15,18 @@ const pathProblem: Check = (path) =>
 const nameProblem: Check = (name) =>
   /^[^%*]+%?$|^%$/.test(name) ? undefined : 'expected a name; the only wildcard is a "%" at its end';
 
+const hostProblem: Check = (entry) =>
+  /^(%|(%\.)?[a-z0-9_-]+(\.[a-z0-9_-]+)*)(\/[^/%*\s]+)*$/.test(entry)
+    ? undefined
+    : 'expected a lowercase host name, "%.DOMAIN" for every name below a domain, or "%" for any, optionally followed by a path';
+
+const portProblem: Check = (entry) => {
+  const [first = 0, last = first] = /^\d+(-\d+)?$/.test(entry) ? entry.split("-").map(Number) : [];
+  return entry === "%" || (first >= 1 && first <= last && last <= 65_535)
+    ? undefined
+    : 'expected a port such as "8080", a range such as "10000-10100", or "%" for any';
+};
+
 const lists: Readonly<Record<string, Check>> = {
   apps: appProblem,
   users: userProblem,
@@ -24,6 +36,9 @@ const lists: Readonly<Record<string, Check>> = {
   external_volumes: nameProblem,
   docker_parameters: nameProblem,
   networks: nameProblem,
+  hosts: hostProblem,
+  listen_ports: portProblem,
+  virtual_ips: nameProblem,
 };
 const switches: readonly string[] = ["privileged", "custom_executors", "unrestricted"];
 

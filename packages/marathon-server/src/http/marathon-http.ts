@@ -177,7 +177,7 @@ async function handleApiRequest(
     const rejection = rejectionOnFullDisk(result.event, parts.diskShortage());
     if (rejection !== undefined) return errorResponse(503, "diskFull", rejection);
     const reply = await parts.pending.request(requestId, request.response, () => parts.dispatch(result.event));
-    return toResponse({ ...reply, headers: { ...reply.headers, ...result.headers } });
+    return toResponse({ ...reply, headers: { ...result.headers, ...reply.headers } });
   }
   if (result.kind === "dryRun")
     return toResponse(await dryRunWithCluster(await inSlices(result.work), parts.state(), parts.authorization));

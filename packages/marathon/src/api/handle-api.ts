@@ -9,6 +9,7 @@ import { parseBody } from "./parse-body.ts";
 import type { ApiRequest, Params, PendingExplanation } from "./request.ts";
 import type { Route } from "./routes.ts";
 import { findUnknownFields, isOneDefinition, needsBody } from "./unknown-fields.ts";
+import { warningHeader } from "./warning-header.ts";
 
 /** A read is served immediately from the state. A write becomes an event, and its response arrives as a `reply` effect. */
 export type ApiResult =
@@ -16,7 +17,7 @@ export type ApiResult =
   | {
       readonly kind: "event";
       readonly event: ApiRequestEvent;
-      /** Additional headers for the response. */
+      /** Additional headers for the response. The headers of the reply take precedence. */
       readonly headers?: Readonly<Record<string, string>>;
     }
   | ({ readonly kind: "explain" } & PendingExplanation)
@@ -72,9 +73,7 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
     principal,
   };
   const unknownFields = findUnknownFields(method, path, body.value);
-  // Unknown fields are reported in a `Warning` header, as in Kubernetes. Clients that know the header show it, and others ignore
-  // it.
-  const headers = unknownFields.length > 0 ? { Warning: unknownFields.map((text) => `299 - "${text}"`).join(", ") } : undefined;
+  const headers = warningHeader(unknownFields);
   if ("change" in route && flag(query, "dryRun"))
     return { kind: "dryRun", work: dryRun(state, headers, dryRunChange(state, route.change, params, event, nowMs)) };
   if ("write" in route && route.preview && flag(query, "dryRun")) {

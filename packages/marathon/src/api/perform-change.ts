@@ -4,11 +4,13 @@
  */
 import { prepareOverdueRollback } from "../deployments/roll-back.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
+import { viewOf } from "../permissions/permissions.ts";
 import { runSlice, type Sliced } from "../slices.ts";
 import { type ReadContext, setTimer, type Turn } from "../turn.ts";
 import { errorResponse } from "./responses.ts";
 import type { ChangeState, PreparedChange, OverdueDeployment } from "./change-state.ts";
 import { findRoute, normalizePath, withCommonHeaders } from "./find-route.ts";
+import { labelWarnings, warningHeader } from "./warning-header.ts";
 
 /**
  * The maximum number of requests that may wait behind a long change. Further requests are rejected. The longest change takes only
@@ -56,8 +58,27 @@ function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | Overdu
     reply(turn, event.requestId, route.write(turn, found.params, event));
     return scheduleNextStep(changes, turn);
   }
-  changes.inProgress = { requestId: event.requestId, work: route.change(turn, found.params, event) };
+  changes.inProgress = {
+    requestId: event.requestId,
+    work: withLabelWarnings(turn, event, route.change(turn, found.params, event)),
+  };
   advance(changes, turn);
+}
+
+/** Adds warnings about ignored labels to the response of a successful change. */
+function* withLabelWarnings(now: ReadContext, request: ApiRequestEvent, work: Sliced<PreparedChange>): Sliced<PreparedChange> {
+  const prepared = yield* work;
+  const { update, make } = prepared;
+  const warnings = update?.ok ? yield* labelWarnings(update.value.deployment.plan.change, viewOf(now.state, request)) : [];
+  if (warnings.length === 0) return prepared;
+  const header = warningHeader([...(request.unknownFields ?? []), ...warnings]);
+  return {
+    update,
+    make: (turn) => {
+      const response = make(turn);
+      return response.status < 300 ? { ...response, headers: { ...response.headers, ...header } } : response;
+    },
+  };
 }
 
 function* overdueWork(now: ReadContext, { deploymentId }: OverdueDeployment): Sliced<PreparedChange> {

@@ -14,7 +14,7 @@ import type { App } from "../runspec/app/app.ts";
 import { violation } from "../runspec/failure.ts";
 import { jobPath, runSpecOf } from "../runspec/job/run-spec.ts";
 import { readJson } from "../runspec/read-json.ts";
-import { namedSecrets, secretNameProblem } from "../runspec/secret-uses.ts";
+import { certificateSecrets, namedSecrets, secretNameProblem } from "../runspec/secret-uses.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { definitionOf } from "../state/spec-of.ts";
@@ -115,20 +115,24 @@ function secretJson(state: MarathonState, secret: StoredSecret, { apps, jobs }: 
 function usersBySecret(state: MarathonState, caller: Caller, hiddenName?: () => string): ReadonlyMap<string, Users> {
   const canView = viewOf(state, caller);
   const found = new Map<string, Users>();
-  const add = (kind: keyof Users, id: string, path: string, app: App): void => {
+  const add = (kind: keyof Users, id: string, path: string, names: readonly string[]): void => {
+    if (names.length === 0) return;
     const shown = canView(path) ? id : hiddenName?.();
-    for (const name of shown === undefined ? [] : namedSecrets(app)) {
+    for (const name of shown === undefined ? [] : names) {
       const users = found.get(name) ?? { apps: [], jobs: [] };
       found.set(name, users);
       if (shown !== undefined && !users[kind].includes(shown)) users[kind].push(shown);
     }
   };
-  for (const app of definitionsInUse(state)) add("apps", app.id, app.id, app);
-  for (const { run, spec } of state.jobs.runs.all()) add("jobs", run.job.id, jobPath(run.job.id), spec);
+  for (const app of definitionsInUse(state)) add("apps", app.id, app.id, namedSecrets(app));
+  // The definitions of running instances do not count here, because the proxies serve only the current routes.
+  for (const app of [...state.root.apps.values(), ...rollbackTargets(state)])
+    add("apps", app.id, app.id, certificateSecrets(app));
+  for (const { run, spec } of state.jobs.runs.all()) add("jobs", run.job.id, jobPath(run.job.id), namedSecrets(spec));
   for (const job of state.jobs.jobs.values()) {
     if (Object.keys(job.run.secrets).length === 0) continue;
     const path = jobPath(job.id);
-    add("jobs", job.id, path, runSpecOf(job, path, state.config, state.root.version));
+    add("jobs", job.id, path, namedSecrets(runSpecOf(job, path, state.config, state.root.version)));
   }
   return found;
 }
@@ -138,19 +142,24 @@ function usersBySecret(state: MarathonState, caller: Caller, hiddenName?: () => 
  * running, and the rollback targets of deployments in progress.
  */
 function definitionsInUse(state: MarathonState): ReadonlySet<App> {
-  const { root, instances, deployments } = state;
-  const found = new Set<App | null | undefined>(root.apps.values());
+  const { root, instances } = state;
+  const found = new Set<App | undefined>(root.apps.values());
   for (const instance of instances.all()) {
     if (instance.goal === "Running" && root.apps.has(instance.appId)) found.add(definitionOf(state, instance));
   }
-  for (const { plan } of deployments.values()) {
+  return new Set([...found, ...rollbackTargets(state)].flatMap((app) => app ?? []));
+}
+
+function rollbackTargets(state: MarathonState): readonly App[] {
+  const found = new Set<App | null | undefined>();
+  for (const { plan } of state.deployments.values()) {
     if (plan.isReturn) continue;
     const mayTimeOut = deadlineSeconds(plan) !== undefined;
     for (const [id, { before, after }] of Object.entries(plan.change.apps)) {
       if (after || mayTimeOut) found.add(before).add(plan.proven?.[id]).add(lastHealthy(state, id));
     }
   }
-  return new Set([...found].flatMap((app) => app ?? []));
+  return [...found].flatMap((app) => app ?? []);
 }
 
 /**

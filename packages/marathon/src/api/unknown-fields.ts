@@ -32,7 +32,10 @@ const responseOnlyFields = [...Object.keys(appStatusSchema.fields), "storeUrls"]
 
 function knownOf({ shape }: AnySchema): KnownFields {
   if (shape.type === "array") return { items: knownOf(shape.items) };
-  if (shape.type === "union") return shape.options.map(knownOf).find(({ fields }) => fields) ?? anything;
+  if (shape.type === "union") {
+    const options = shape.options.map(knownOf);
+    return { fields: options.find(({ fields }) => fields)?.fields, items: options.find(({ items }) => items)?.items };
+  }
   if (shape.type !== "object") return anything;
   return { fields: new Map(Object.entries(shape.fields).map(([name, field]) => [name, knownOf(field)])) };
 }

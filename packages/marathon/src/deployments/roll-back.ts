@@ -3,7 +3,9 @@ import type { DeploymentPlan } from "../model/deployment.ts";
 import type { CancelReason } from "../outbox/deployment-events.ts";
 import type { Refusal } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
-import { putApp, revertChange, type RootChange } from "../runspec/root.ts";
+import { putApp, revertChange, type RootChange, type RootDraft } from "../runspec/root.ts";
+import { claimsOf, sharesClaims } from "../runspec/service/claims.ts";
+import { withoutClaims } from "../runspec/service/without-claims.ts";
 import type { Sliced } from "../slices.ts";
 import { log, type ReadContext, type Turn } from "../turn.ts";
 import { healthOf } from "../versions/version-health.ts";
@@ -69,6 +71,7 @@ function* revert(
       yield 0.2;
     }
     revertChange(draft, { ...plan.change, apps });
+    if (by === "marathon") yield* releaseTakenClaims(draft, apps);
     return ok(undefined);
   };
   const { prepared, make } = yield* updateRoot(now, edit, { by, force: true, returnsBecause: reason });
@@ -82,6 +85,24 @@ function* revert(
       return result;
     },
   };
+}
+
+/**
+ * While a deployment runs, another app may claim a host or port that the deployment released. An automatic rollback must neither
+ * fail nor take that traffic, so it restores the definition without the claim.
+ */
+function* releaseTakenClaims(draft: RootDraft, reverted: RootChange["apps"]): Sliced<void> {
+  const { apps, tally } = draft.before;
+  for (const { before: app } of Object.values(reverted)) {
+    if (!app) continue;
+    const isRival = (id: string): boolean => reverted[id] === undefined && !sharesClaims(app, apps.get(id)!);
+    const taken = [...claimsOf(app).keys()].filter((key) => {
+      const claimants = tally.claims.get(key) ?? [];
+      return !claimants.includes(app.id) && claimants.some(isRival);
+    });
+    if (taken.length > 0) putApp(draft, asVersion(withoutClaims(app, new Set(taken)), draft.version));
+    yield 0.05;
+  }
 }
 
 function cancelIfActive(turn: Turn, deploymentId: string, reason: CancelReason): void {

@@ -5,7 +5,7 @@ import { type CancelReason, planText } from "../outbox/deployment-events.ts";
 import { errorResponseOf, invalid, type Refusal } from "../refusal.ts";
 import type { Requester } from "../permissions/conceal.ts";
 import { forbiddenChange } from "../permissions/forbidden-change.ts";
-import { viewOf } from "../permissions/permissions.ts";
+import { accessOf } from "../permissions/permissions.ts";
 import { servicePortsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
 import { inCurrentFormat } from "../runspec/app/read-app.ts";
@@ -131,11 +131,8 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
       : forbiddenChange(state, options.by, { ...diff, named, cancelled: options.force && !options.detaches ? conflicting : [] });
   if (refusal) return err(refusal);
   yield changed;
-  const canView = options.by === "marathon" ? () => true : viewOf(state, options.by);
-  const violations = groupByPath([
-    ...ports,
-    ...(yield* validateRoot(before, after, diff, newApps(draft), state.config, canView)),
-  ]);
+  const access = options.by === "marathon" ? undefined : accessOf(state, options.by);
+  const violations = groupByPath([...ports, ...(yield* validateRoot(before, after, diff, newApps(draft), state.config, access))]);
   if (violations.length > 0) return err(invalid(violations));
   const restarting = unfinishedRestarts(conflicting, after);
   // A new deployment normally finishes the rolling updates that it interrupts. A rollback finishes them only for the apps that the

@@ -5,6 +5,7 @@ import { counts, hasLiveTask, isNew, type Instance } from "../model/instance.ts"
 import type { App } from "../runspec/app/app.ts";
 import { ancestorsOf } from "../runspec/path-id.ts";
 import type { GroupNode, RootChange } from "../runspec/root.ts";
+import { newLabelIssuesOf } from "../runspec/service/service-definition.ts";
 import type { Sliced } from "../slices.ts";
 import { sized } from "../state/coverage.ts";
 import type { ReadContext } from "../turn.ts";
@@ -39,7 +40,9 @@ export function* summarizeChange(
     const canaries = restarts && after ? canariesOf(plan, sized(state, after)) : undefined;
     const volumes = volumeChanges(now, before, after, deletesVolumes);
     const replacesAll = restarts && canaries === undefined && !plan.isReturn && state.instances.countWhere(id, counts) > 0;
-    const warnings = after ? warningsOf(sized(state, after), root, { replacesAll, volumes }) : [];
+    const warnings = after
+      ? warningsOf(sized(state, after), root, { replacesAll, volumes, labelIssues: newLabelIssuesOf(before, after) })
+      : [];
     apps.push({
       id,
       isPod: (after ?? before)?.pod && true,

@@ -1,4 +1,4 @@
-import type { PlanWarning, VolumeChange, WithoutText } from "@mesolite/api";
+import type { LabelIssue, PlanWarning, VolumeChange, WithoutText } from "@mesolite/api";
 import { warningText } from "../explain/messages.ts";
 import type { App } from "../runspec/app/app.ts";
 import { localVolumesOf } from "../runspec/app/resident.ts";
@@ -9,10 +9,11 @@ interface Planned {
   /** Running instances are replaced, and the deployment does not pause. */
   readonly replacesAll: boolean;
   readonly volumes: readonly VolumeChange[];
+  readonly labelIssues: readonly LabelIssue[];
 }
 
 /** Returns warnings about settings that are valid but probably do not have the intended effect. */
-export function warningsOf(app: App, root: Root, { replacesAll, volumes }: Planned): readonly PlanWarning[] {
+export function warningsOf(app: App, root: Root, { replacesAll, volumes, labelIssues }: Planned): readonly PlanWarning[] {
   const { deadlineSeconds = Infinity, canary } = app.upgradeStrategy;
   const warnings: WithoutText<PlanWarning>[] = app.dependencies
     .filter((id) => !root.apps.has(id) && !root.groups.has(id))
@@ -27,5 +28,6 @@ export function warningsOf(app: App, root: Root, { replacesAll, volumes }: Plann
     if (reused?.sizeMiB !== undefined)
       warnings.push({ code: "volumeKeepsSize", containerPath, sizeMiB: reused.sizeMiB, requestedMiB: persistent.size });
   }
+  for (const issue of labelIssues) warnings.push({ code: "ignoredLabel", ...issue });
   return warnings.map((warning) => ({ ...warning, text: warningText(warning) }));
 }

@@ -19,6 +19,7 @@ import type {
 } from "@mesolite/api";
 import { spanText, unreachable } from "@mesolite/base";
 import { fieldOf } from "./patch-for-all.ts";
+import { labelIssueText } from "./traffic-messages.ts";
 
 type CauseOf<K extends Cause["kind"]> = WithoutText<Extract<Cause, { kind: K }>>;
 type ChangeOf<K extends FitChange["kind"]> = WithoutText<Extract<FitChange, { kind: K }>>;
@@ -392,6 +393,8 @@ export function warningText(warning: WithoutText<PlanWarning>): string {
       return "all instances would be canaries, so the update runs without a pause";
     case "volumeKeepsSize":
       return `the volume "${warning.containerPath}" keeps its size of ${warning.sizeMiB} MiB, although the definition requests ${warning.requestedMiB} MiB`;
+    case "ignoredLabel":
+      return labelIssueText(warning);
     default:
       return unreachable(warning);
   }

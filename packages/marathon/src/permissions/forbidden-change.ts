@@ -6,8 +6,9 @@ import type { GroupNode, RootChange } from "../runspec/root.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { forbiddenByPolicy } from "./app-policies.ts";
 import { concealed, forbiddenMember, type Requester } from "./conceal.ts";
+import { forbiddenClaim } from "./forbidden-claims.ts";
 import { forbiddenDependency } from "./forbidden-dependency.ts";
-import { forbiddenSecret } from "./forbidden-secrets.ts";
+import { forbiddenCertificate, forbiddenSecret } from "./forbidden-secrets.ts";
 import type { MarathonAction } from "./permissions.ts";
 
 export interface WantedChange extends RootChange {
@@ -46,7 +47,9 @@ export function forbiddenChange(
     const { before, after } = apps[id] ?? {};
     const refusal =
       forbiddenSecret(state, caller, before, after) ??
+      forbiddenCertificate(state, caller, before, after) ??
       forbiddenByPolicy(state.config, before, after) ??
+      forbiddenClaim(state.config, before, after) ??
       ofDependencies(apps[id]) ??
       ofDependencies(groups[id]);
     return refusal && concealed(state, caller, "this change", id, refusal);

@@ -1,6 +1,7 @@
 import type { Forbidden } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
-import { namedSecrets } from "../runspec/secret-uses.ts";
+import { isSame } from "../runspec/fields.ts";
+import { certificateSecrets, namedSecrets } from "../runspec/secret-uses.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { forbidden, secretPath, type Caller } from "./permissions.ts";
 import { runsSameCode } from "./runs-same-code.ts";
@@ -22,5 +23,22 @@ export function forbiddenSecret(
   return {
     ...refusal,
     message: `${refusal.message}. This permission is required to change the code of an app, pod or job that uses the secret`,
+  };
+}
+
+/** A caller who controls the routes or the code of an app decides what the proxies serve under its certificates. */
+export function forbiddenCertificate(
+  state: Pick<MarathonState, "config">,
+  caller: Caller,
+  before: App | null | undefined,
+  after: App | null | undefined,
+): Forbidden | undefined {
+  const refusal = (after ? certificateSecrets(after) : [])
+    .map((name) => forbidden(state, caller, "update_apps", secretPath(name)))
+    .find((found) => found);
+  if (!refusal || (before && after && isSame(before.expose, after.expose) && runsSameCode(before, after))) return undefined;
+  return {
+    ...refusal,
+    message: `${refusal.message}. This permission is required to change the routes or the code of an app or pod that uses the secret as a certificate`,
   };
 }

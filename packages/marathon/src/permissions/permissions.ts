@@ -4,6 +4,7 @@ import type { Forbidden } from "../refusal.ts";
 import { isRunSpecId } from "../runspec/job/run-spec.ts";
 import { ancestorsOf, parentId } from "../runspec/path-id.ts";
 import { newRoot, type Root } from "../runspec/root.ts";
+import type { AppAccess } from "../runspec/service/validate-claims.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
 /** The client that sent a request. `principal` is absent if authentication is disabled. */
@@ -24,6 +25,10 @@ export function viewOf({ config: { acls } }: AclState, { principal }: Caller): C
   if (!acls) return () => true;
   const viewer = new Viewer(acls, principal);
   return (id) => viewer.may("view_apps", aclIdOf(id));
+}
+
+export function accessOf(state: AclState, caller: Caller): AppAccess {
+  return { canView: viewOf(state, caller), canUpdate: (id) => !forbidden(state, caller, "update_apps", id) };
 }
 
 /** Returns the ID that ACLs are checked against. A job run uses the ID of its job. */

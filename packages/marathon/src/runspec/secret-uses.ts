@@ -1,6 +1,7 @@
 import type { App, EnvValue } from "./app/app.ts";
 import { violation, type Violation } from "./failure.ts";
 import type { Pod } from "./pod/pod.ts";
+import { certificateSecretOf, exposuresOf } from "./service/exposures.ts";
 
 /** A field of a definition that refers to an entry of its `secrets`. */
 interface SecretUse {
@@ -16,6 +17,13 @@ export function namedSecrets(app: App): readonly string[] {
   if (Object.keys(secrets).length === 0) return none;
   const uses = app.pod ? usesOfPod(app.pod) : usesOfApp(app);
   return [...new Set(uses.flatMap(({ key }) => secretName(secrets, key) ?? []))];
+}
+
+/** Returns the names of the stored secrets that the proxies use for an app or pod. Its tasks start without them. */
+export function certificateSecrets(app: App): readonly string[] {
+  return app.expose === undefined
+    ? none
+    : [...new Set(exposuresOf(app).flatMap((exposure) => certificateSecretOf(exposure) ?? []))];
 }
 
 const none: readonly string[] = [];

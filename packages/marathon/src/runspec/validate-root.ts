@@ -10,11 +10,12 @@ import type { App } from "./app/app.ts";
 import { withPodPaths, validatePod } from "./pod/validate-pod.ts";
 import { validateApp, type ValidationRules } from "./app/validate-app.ts";
 import { validateResidentUpdate } from "./app/validate-resident.ts";
+import { type AppAccess, validateClaims } from "./service/validate-claims.ts";
 
 /**
  * Validates the whole tree and each changed app. A violation is tolerated if the previous version of the app had it too. If only
  * one app changed, error paths are relative to that app, as Marathon clients expect.
- * @param isVisible whether the caller may view an app, so that an error message may include its ID
+ * @param access undefined if Marathon makes the change itself. A conflict of claims must not block such a change.
  */
 export function* validateRoot(
   before: Root,
@@ -22,8 +23,9 @@ export function* validateRoot(
   change: RootChange,
   changed: readonly App[],
   config: MarathonConfig,
-  isVisible: (appId: string) => boolean,
+  access: AppAccess | undefined,
 ): Sliced<readonly Violation[]> {
+  const isVisible = access?.canView ?? (() => true);
   const found: Violation[] = [];
   let holders: Holders | undefined;
   for (const [i, app] of changed.entries()) {
@@ -40,6 +42,7 @@ export function* validateRoot(
     if (previous) own.push(...updateProblems(previous, app));
     if (exclusiveVolumeNames(app).length > 0)
       own.push(...heldByOthers(app, previous, (holders ??= holdersOf(after.apps.values())), isVisible));
+    if (access) own.push(...validateClaims(after, previous, app, access));
     for (const one of changed.length === 1 ? own : nested(`/${app.pod ? "pods" : "apps"}(${i})`, own)) found.push(one);
     yield 1;
   }

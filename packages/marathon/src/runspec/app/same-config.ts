@@ -1,17 +1,51 @@
 import { appFields, podFields } from "@mesolite/api";
 import { isSame, runsSameTasks } from "../fields.ts";
-import type { App } from "./app.ts";
+import type { Pod } from "../pod/pod.ts";
+import { portsOf } from "./app-ports.ts";
+import type { App, UpgradeStrategy } from "./app.ts";
 
 /**
- * Returns true if two definitions differ at most in instance count, traffic settings and version. A change between such
- * definitions needs no restart. An absent field equals `undefined`.
+ * Returns true if two definitions differ at most in their version and in the settings that Marathon applies to running tasks. A
+ * change between such definitions needs no restart. An absent field equals `undefined`.
  */
 export function isSameConfig(a: App, b: App): boolean {
-  if (a.pod && b.pod) return runsSameTasks(podFields, a.pod, b.pod);
-  return a.pod === b.pod && runsSameTasks(appFields, a, b);
+  if (a.pod && b.pod) return runsSameTasks(podFields, podWithoutLiveSettings(a.pod), podWithoutLiveSettings(b.pod));
+  return a.pod === b.pod && runsSameTasks(appFields, appWithoutLiveSettings(a), appWithoutLiveSettings(b));
 }
 
-/** Compares the settings that `isSameConfig` ignores, because Marathon applies them to running tasks. */
+/** Compares the settings that `isSameConfig` ignores: the instance count and the traffic settings. */
 export function hasSameLiveSettings(a: App, b: App): boolean {
-  return a.instances === b.instances && a.drainSeconds === b.drainSeconds && isSame(a.expose, b.expose);
+  return isSame(liveSettingsOf(a), liveSettingsOf(b));
+}
+
+function liveSettingsOf(app: App): readonly unknown[] {
+  const clusterPorts = portsOf(app).map(({ clusterPort }) => clusterPort);
+  return [app.instances, app.expose, app.drainSeconds, app.upgradeStrategy.canary?.weight, clusterPorts];
+}
+
+/** Removes the nested settings. `runsSameTasks` ignores those at the top level. */
+function appWithoutLiveSettings(app: App): App {
+  const { upgradeStrategy, portDefinitions, container } = app;
+  return {
+    ...app,
+    upgradeStrategy: withoutWeight(upgradeStrategy),
+    portDefinitions: portDefinitions?.map(withoutClusterPort),
+    container: container && { ...container, portMappings: container.portMappings?.map(withoutClusterPort) },
+  };
+}
+
+function podWithoutLiveSettings(pod: Pod): Pod {
+  return {
+    ...pod,
+    scheduling: { ...pod.scheduling, upgrade: withoutWeight(pod.scheduling.upgrade) },
+    containers: pod.containers.map((container) => ({ ...container, endpoints: container.endpoints.map(withoutClusterPort) })),
+  };
+}
+
+function withoutWeight(strategy: UpgradeStrategy): UpgradeStrategy {
+  return strategy.canary ? { ...strategy, canary: { ...strategy.canary, weight: undefined } } : strategy;
+}
+
+function withoutClusterPort<Port extends { readonly clusterPort?: number | undefined }>(port: Port): Port {
+  return port.clusterPort === undefined ? port : { ...port, clusterPort: undefined };
 }

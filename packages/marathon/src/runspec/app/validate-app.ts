@@ -3,6 +3,7 @@ import { violation, type Violation } from "../failure.ts";
 import { isSingleInstance } from "./normalise-app.ts";
 import { checkAppId, checkId, segmentsOf } from "../path-id.ts";
 import { validateAppSecrets } from "../secret-uses.ts";
+import { validateService } from "../service/validate-service.ts";
 import { validateChecks } from "./validate-checks.ts";
 import { validateContainer } from "./validate-container.ts";
 import { validateConstraints } from "../validate-constraints.ts";
@@ -37,6 +38,7 @@ export function validateApp(app: App, rules: ValidationRules): readonly Violatio
     ...validateLimits(app, rules),
     ...validateAppSecrets(app),
     ...validateEveryAgent(app),
+    ...validateService(app),
   ];
 }
 

@@ -9,6 +9,7 @@ import { nested, violation, type Violation } from "../failure.ts";
 import { validateLinuxInfo } from "../linux-info.ts";
 import { validateConstraints } from "../validate-constraints.ts";
 import { validatePodSecrets } from "../secret-uses.ts";
+import { validateService } from "../service/validate-service.ts";
 import { endpointsOf, type Pod } from "./pod.ts";
 import { transportsOf } from "./transports.ts";
 
@@ -31,6 +32,7 @@ export function validatePod(app: App, pod: Pod, rules: ValidationRules): readonl
     ...pod.containers.flatMap((container, i) => nested(`/containers(${i})`, validateContainer(pod, container))),
     ...validateVolumes(app, pod),
     ...validatePodSecrets(pod),
+    ...validateService(app),
     ...validatePodLinuxInfo(pod),
     ...(pod.legacySharedCgroups
       ? [violation("/legacySharedCgroups", "is not supported: each container has its own limits")]

@@ -24,6 +24,8 @@ export interface DerivedService {
   readonly labelIssues: readonly LabelIssue[];
 }
 
+const maxLabelIssues = 20;
+
 const derived = new WeakMap<App, DerivedService>();
 
 /**
@@ -38,6 +40,11 @@ export function derivedServiceOf(app: App): DerivedService {
   const service = derived.get(app) ?? derive(app);
   derived.set(app, service);
   return service;
+}
+
+/** Returns the label issues to warn about when `app` replaces `before`. Scaling and route changes do not repeat the warnings. */
+export function newLabelIssuesOf(before: App | null, app: App): readonly LabelIssue[] {
+  return before?.versionInfo.lastConfigChangeAt === app.versionInfo.lastConfigChangeAt ? [] : derivedServiceOf(app).labelIssues;
 }
 
 /** Returns the text that identifies a claim: `shop.example.com/api` for a route, and `:8080` for a listener. */
@@ -63,7 +70,10 @@ function derive(app: App): DerivedService {
     routes: values.filter((value) => "host" in value),
     listeners: values.filter((value) => "port" in value),
   };
-  return { definition, claims, labelIssues };
+  // Lists of issues are truncated, so those that stop traffic come first.
+  const stopsTraffic = ({ reason }: LabelIssue): number => Number(reason === "restrictsPort" || reason === "restrictsListener");
+  labelIssues.sort((a, b) => stopsTraffic(b) - stopsTraffic(a));
+  return { definition, claims, labelIssues: labelIssues.slice(0, maxLabelIssues) };
 }
 
 function servicePortOf(port: AppPort, issues: LabelIssue[]): ServicePort {

@@ -1,5 +1,5 @@
 /** Marathon's diagnoses, advice and warnings in the UI's language. */
-import type { Advice, AppPlan, Cause, FitChange, MasterProblem, Mismatch } from "@mesolite/api";
+import type { Advice, AppPlan, Cause, FitChange, MasterProblem, Mismatch, ServiceProblem } from "@mesolite/api";
 import { sentence, translate } from "../../shared/diagnosis/translate.ts";
 import { plural } from "../../shared/language.ts";
 import * as zh from "./zh.ts";
@@ -21,6 +21,10 @@ export const fitChangeText = (change: FitChange): string => translate(change, ch
 
 export function failureAdviceText(advice: Extract<Advice, { kind: "mend" }>): string {
   return sentence(translate(advice, advice.text, ({ failure }) => zh.failureAdvice[failure]));
+}
+
+export function serviceProblemText(problem: ServiceProblem): string {
+  return sentence(translate(problem, problem.text, zh.serviceProblem));
 }
 
 export function warningTexts({ warnings = [], warningDetails }: AppPlan): string[] {

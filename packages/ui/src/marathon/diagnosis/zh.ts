@@ -1,5 +1,15 @@
 /** The Chinese catalogue of Marathon's diagnoses, advice and warnings. Output of a task, a check, an agent or Docker is quoted unchanged. */
-import type { AgentStatus, Cause, FitChange, MasterProblem, Mismatch, PlanWarning, TaskFailureKind } from "@mesolite/api";
+import type {
+  AgentStatus,
+  Cause,
+  FitChange,
+  LabelIssue,
+  MasterProblem,
+  Mismatch,
+  PlanWarning,
+  ServiceProblem,
+  TaskFailureKind,
+} from "@mesolite/api";
 import { agentOffers, amounts, quantity, resourceName, since } from "../../shared/diagnosis/offers-zh.ts";
 import { renderer } from "../../shared/diagnosis/translate.ts";
 import { mib, span } from "../../shared/format.ts";
@@ -211,6 +221,47 @@ export const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
   other: "请查看任务日志，排查任务失败的原因",
 };
 
+const labelReasons: Readonly<Record<LabelIssue["reason"], string>> = {
+  rawTemplate: "已被忽略，因为代理不使用 HAProxy 配置文本",
+  unsupported: "不受支持，已被忽略",
+  invalidValue: "含有无效的值，该值已被忽略",
+  noSuchPort: "已被忽略，因为定义中没有该序号的 TCP 端口",
+  noGroup: "已被忽略，因为该端口不属于任何代理组：请添加标签 HAPROXY_GROUP=external",
+  noHost: "已被忽略，因为该端口没有 VHOST 标签",
+  tooManyRoutes: "已被忽略，因为路由或虚拟 IP 的数量超出了上限",
+  restrictsPort: "用于限制访问，但代理无法执行该限制，因此不会转发此端口。如需不加限制地转发，请删除该标签",
+  restrictsListener: "用于限制或加密服务端口，但代理不支持该功能，因此不会开放该端口。如需作为普通端口开放，请删除该标签",
+};
+
+const ignoredLabel = ({ label, reason }: LabelIssue): string => `标签 ${label} ${labelReasons[reason]}`;
+
+const endpointStates: Readonly<Record<string, string>> = {
+  starting: "正在启动",
+  unhealthy: "不健康",
+  notReady: "未就绪",
+  serving: "的金丝雀权重为 0",
+  draining: "正在排空",
+  unreachable: "不可达",
+};
+
+const certificateStatuses = { valid: "仍然有效，但需要处理", pending: "正在申请", expired: "已过期", failed: "不可用" } as const;
+
+export const serviceProblem = renderer<ServiceProblem, "code">("code", {
+  noProxy: ({ groups }) => `代理组 ${groups.join(" 或 ")} 没有已连接的代理：请运行“mesolite proxy --group=${groups[0]}”`,
+  noHttpsPort: ({ host }) => `${host} 的路由需要 HTTPS，但其代理都没有 HTTPS 端口：请使用 --https_port 启动代理`,
+  noDnsServer: () => "没有已连接的 DNS 服务器，因此无法访问该服务的名称和虚拟 IP：请在每个节点上运行“mesolite dns”",
+  noServingInstance: ({ states }) => {
+    const counts = Object.entries(states).map(([state, count]) => `${count} 个实例${endpointStates[state] ?? state}`);
+    return `没有可以接收流量的实例：${counts.length > 0 ? counts.join("，") : "没有正在运行的实例"}`;
+  },
+  conflict: ({ claim, holder }) =>
+    `${holder === undefined ? "另一个应用或 Pod" : holder} 也声明了${claim.startsWith(":") ? `监听端口 ${claim.slice(1)}` : ` ${claim}`}，并接收其流量：请删除其中一方的声明`,
+  ignoredLabel,
+  noHostPort: ({ port }) =>
+    `端口 ${port} 没有主机端口，只有能路由到容器网络的机器才能访问。如需从所有机器访问，请设置 "hostPort": 0`,
+  certificate: ({ host, status, problem }) => `${host} 的证书${certificateStatuses[status]}${quoted("详情", problem)}`,
+});
+
 export const warning = renderer<PlanWarning, "code">("code", {
   missingDependency: ({ dependency }) => `依赖项 ${dependency} 不存在，将被忽略`,
   deadlineTooShort: ({ deadlineSeconds, minSeconds }) =>
@@ -218,6 +269,7 @@ export const warning = renderer<PlanWarning, "code">("code", {
   canariesCoverAll: () => "金丝雀实例已涵盖全部实例，因此更新不会暂停",
   volumeKeepsSize: ({ containerPath, sizeMiB, requestedMiB }) =>
     `卷“${containerPath}”将保持现有的 ${mib(sizeMiB)}，不会扩大到定义中的 ${mib(requestedMiB)}`,
+  ignoredLabel,
 });
 
 export const masterProblem = renderer<MasterProblem, "code">("code", {

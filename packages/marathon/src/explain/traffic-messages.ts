@@ -1,0 +1,62 @@
+/** The English texts of the problems of services. */
+import type { LabelIssue, ServiceProblem, WithoutText } from "@mesolite/api";
+import { unreachable } from "@mesolite/base";
+
+export function renderServiceProblem(problem: WithoutText<ServiceProblem>): ServiceProblem {
+  return { ...problem, text: problemText(problem) };
+}
+
+function problemText(problem: WithoutText<ServiceProblem>): string {
+  switch (problem.code) {
+    case "noProxy":
+      return `no connected proxy serves the group ${problem.groups.join(" or ")}: start one with "mesolite proxy --group=${problem.groups[0]}"`;
+    case "noHttpsPort":
+      return `the route for ${problem.host} needs HTTPS, but none of its proxies has an HTTPS port: start them with --https_port`;
+    case "noDnsServer":
+      return 'no DNS server is connected, so the name and the virtual IP of the service are unreachable: run "mesolite dns" on every agent';
+    case "noServingInstance": {
+      const states = Object.entries(problem.states).map(([state, count]) => `${count} ${stateTexts[state] ?? state}`);
+      return `no instance can receive traffic: ${states.length > 0 ? states.join(", ") : "none is running"}`;
+    }
+    case "conflict": {
+      const claim = problem.claim.startsWith(":") ? `the listen port ${problem.claim.slice(1)}` : problem.claim;
+      return `${problem.holder ?? "another app or pod"} also claims ${claim} and receives its traffic: remove the claim from one of the two`;
+    }
+    case "ignoredLabel":
+      return labelIssueText(problem);
+    case "noHostPort":
+      return `port ${problem.port} has no host port, so only machines with a route to the container network can reach it. To reach it from all machines, set "hostPort": 0`;
+    case "certificate":
+      return `the certificate for ${problem.host} ${certificateTexts[problem.status]}${problem.problem === undefined ? "" : `: ${problem.problem}`}`;
+    default:
+      return unreachable(problem);
+  }
+}
+
+const stateTexts: Readonly<Record<string, string>> = { notReady: "not ready", serving: "with a canary weight of 0" };
+
+const certificateTexts = {
+  valid: "is valid, but needs attention",
+  pending: "is being ordered",
+  expired: "has expired",
+  failed: "is not available",
+} as const;
+
+const labelTexts: Readonly<Record<LabelIssue["reason"], string>> = {
+  rawTemplate: "is ignored, because the proxy does not use HAProxy configuration text",
+  unsupported: "is not supported and is ignored",
+  invalidValue: "has an invalid value, which is ignored",
+  noSuchPort: "is ignored, because the definition has no TCP port with that index",
+  noGroup: "is ignored, because the port has no proxy group: add the label HAPROXY_GROUP=external",
+  noHost: "is ignored, because the port has no VHOST label",
+  tooManyRoutes: "is ignored, because it exceeds the limit of routes or virtual IPs",
+  restrictsPort:
+    "restricts access, which the proxy cannot enforce, so the proxies do not serve this port. To serve it without the restriction, remove the label",
+  restrictsListener:
+    "restricts or encrypts the service port, which the proxy does not support, so the proxies do not open that port. To open it as a plain port, remove the label",
+};
+
+/** Apart from the label, the text is plain ASCII without quotes, so that a `Warning` header can contain it. */
+export function labelIssueText({ label, reason }: LabelIssue): string {
+  return `the label ${label} ${labelTexts[reason]}`;
+}

@@ -1,0 +1,116 @@
+/** Validates the `expose` and `clusterPort` fields of one app or pod. Labels are never rejected: see `haproxy-labels.ts`. */
+import type { Exposure } from "@mesolite/api";
+import { type AppPort, portsOf } from "../app/app-ports.ts";
+import type { App } from "../app/app.ts";
+import { nested, violation, type Violation } from "../failure.ts";
+import { secretNameProblem } from "../secret-uses.ts";
+import { certificateSecretOf, exposedPort, exposurePath, exposuresOf, isTcp } from "./exposures.ts";
+import {
+  isIpv4Address,
+  isValidHost,
+  isValidProxyGroup,
+  isValidRoutePath,
+  normaliseHost,
+  normaliseRoutePath,
+} from "./route-syntax.ts";
+import { claimKeyOf } from "./service-definition.ts";
+import { virtualIpsOf } from "./vip-labels.ts";
+
+export function validateService(app: App): readonly Violation[] {
+  const ports = portsOf(app);
+  const exposures = exposuresOf(app);
+  const entries = exposures.flatMap((exposure, i) =>
+    nested(exposurePath(app, i), [
+      ...validateTarget(exposure),
+      ...validatePort(exposure, ports),
+      ...validateTls(exposure),
+      ...validateAgainstEarlier(exposure, exposures.slice(0, i)),
+    ]),
+  );
+  return [...entries, ...validateClusterPorts(app, ports)];
+}
+
+const hostOnlyFields = ["path", "tls", "stripPrefix", "redirectToHttps", "hsts"] as const;
+
+function validateTarget(exposure: Exposure): Violation[] {
+  const { host, path, listenPort, mode, sticky, group } = exposure;
+  if (host === undefined && listenPort === undefined)
+    return [violation("/", 'must have a "host", such as "shop.example.com", or a "listenPort"')];
+  if (host !== undefined && listenPort !== undefined)
+    return [violation("/", 'must not have both "host" and "listenPort"; use a list with one entry for each')];
+  const found: Violation[] = [];
+  if (host === undefined) {
+    for (const name of hostOnlyFields) if (exposure[name]) found.push(violation(`/${name}`, 'requires "host"'));
+    if (sticky && mode !== "http") found.push(violation("/sticky", 'requires "mode": "http", because it uses a cookie'));
+  } else {
+    if (!isValidHost(normaliseHost(host))) found.push(violation("/host", hostError(host)));
+    if (path !== undefined && !isValidRoutePath(path)) found.push(violation("/path", pathError));
+    if (mode === "tcp") found.push(violation("/mode", '"tcp" requires "listenPort", because only HTTP requests name a host'));
+  }
+  if (group !== undefined && !isValidProxyGroup(group))
+    found.push(violation("/group", "must be one name that consists of letters, digits, underscores, dots and hyphens"));
+  return found;
+}
+
+function hostError(host: string): string {
+  if (/[:/]/.test(host)) return 'must be a host name without a scheme, port or path, such as "shop.example.com"';
+  if (/[, ]/.test(host)) return "must be one host name; for several hosts, use a list with one entry for each";
+  return 'must be a host name of at most 253 ASCII characters, such as "shop.example.com", "*.example.com" or "*"';
+}
+
+const pathError =
+  'must be a path prefix such as "/api/v1". It must start with "/", and must not contain "*", "?", "#", "%", ";", spaces, non-ASCII characters, or an empty, "." or ".." segment';
+
+function validatePort(exposure: Exposure, ports: readonly AppPort[]): Violation[] {
+  const port = exposedPort(exposure, ports);
+  if (port) return isTcp(port) ? [] : [violation("/port", "refers to a UDP port, but the proxies forward only TCP")];
+  if (!ports.some(isTcp)) return [violation("/port", "the definition has no TCP port to forward to; add one")];
+  const choices = ports.slice(0, maxListedPorts).map(({ index, name }) => (name === undefined ? index : `${index} ("${name}")`));
+  const hint = typeof exposure.port === "number" ? "A number is the index of a port, not a port number. " : "";
+  return [violation("/port", `does not refer to a port of the definition. ${hint}The ports are: ${choices.join(", ")}`)];
+}
+
+const maxListedPorts = 10;
+
+function validateTls(exposure: Exposure): Violation[] {
+  const { host = "", tls } = exposure;
+  if (tls === "acme" && (host.startsWith("*") || isIpv4Address(host)))
+    return [violation("/tls", 'Marathon cannot order a certificate for a wildcard or an IP address; use {"secret": "NAME"}')];
+  const secret = certificateSecretOf(exposure);
+  const problem = secret === undefined ? undefined : secretNameProblem(secret);
+  return problem === undefined ? [] : [violation("/tls/secret", problem)];
+}
+
+function validateAgainstEarlier(exposure: Exposure, earlier: readonly Exposure[]): Violation[] {
+  const { host, listenPort, path = "/", tls } = exposure;
+  if (host === undefined) {
+    const isRepeated = listenPort !== undefined && earlier.some((other) => other.listenPort === listenPort);
+    return isRepeated ? [violation("/listenPort", `an earlier entry already has port ${listenPort}`)] : [];
+  }
+  const route = { host: normaliseHost(host), path: normaliseRoutePath(path) };
+  const ofHost = earlier.filter((other) => other.host !== undefined && normaliseHost(other.host) === route.host);
+  if (ofHost.some((other) => normaliseRoutePath(other.path ?? "/") === route.path))
+    return [violation("/host", `an earlier entry already has ${claimKeyOf(route)}`)];
+  if (tls && ofHost.some((other) => other.tls && certificateSecretOf(other) !== certificateSecretOf(exposure)))
+    return [violation("/tls", "an earlier entry has another certificate for this host")];
+  return [];
+}
+
+/** All virtual IP ports of a service share one address, so two ports cannot use the same number with the same protocol. */
+function validateClusterPorts(app: App, ports: readonly AppPort[]): Violation[] {
+  if (ports.every(({ clusterPort }) => clusterPort === undefined)) return [];
+  const owners = new Map<string, number>();
+  const repeated = new Set<string>();
+  const keysOf = ({ protocol }: AppPort, port: number): string[] => protocol.split(",").map((name) => `${port}/${name}`);
+  for (const port of ports) {
+    for (const key of virtualIpsOf(port, []).flatMap((vip) => keysOf(port, vip.port))) {
+      if ((owners.get(key) ?? port.index) !== port.index) repeated.add(key);
+      owners.set(key, port.index);
+    }
+  }
+  const claimed = new Set(ports.flatMap((port) => (port.clusterPort === undefined ? [] : keysOf(port, port.clusterPort))));
+  const path = app.pod ? "/containers" : app.portDefinitions ? "/portDefinitions" : "/container/portMappings";
+  return [...repeated]
+    .filter((key) => claimed.has(key))
+    .map((key) => violation(path, `two ports use the cluster port ${key}; check "clusterPort" and the VIP labels`));
+}
