@@ -212,7 +212,7 @@ export class FakeCluster {
     this.dispatch(result.event);
     while (!this.#replies.has(requestId) && this.fireDue());
     const reply = this.#replyTo(requestId);
-    return { ...reply, headers: { ...reply.headers, ...result.headers } };
+    return { ...reply, headers: { ...result.headers, ...reply.headers } };
   }
 
   /** Returns the response to a request that was dispatched directly. */

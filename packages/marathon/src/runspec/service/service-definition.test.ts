@@ -1,0 +1,187 @@
+import { describe, expect, it } from "vitest";
+import type { App } from "../app/app.ts";
+import { normaliseApp } from "../app/normalise-app.ts";
+import { claimsOf } from "./claims.ts";
+import { endpointPortsOf } from "./endpoint-ports.ts";
+import { derivedServiceOf, serviceDefinitionOf } from "./service-definition.ts";
+import { withoutClaims } from "./without-claims.ts";
+
+const twoPorts = [
+  { name: "http", port: 10_000 },
+  { name: "admin", port: 10_001 },
+];
+
+function app(fields: object = {}): App {
+  return normaliseApp({ id: "/shop/web", cmd: "serve", portDefinitions: twoPorts, ...fields }, "/", { role: "*" }, "v1");
+}
+
+function labelled(labels: Record<string, string>, fields: object = {}): App {
+  const named = Object.entries({ GROUP: "external", ...labels }).map(([name, value]) => [`HAPROXY_${name}`, value]);
+  return app({ labels: Object.fromEntries(named), ...fields });
+}
+
+const keysOf = (one: App): string[] => [...claimsOf(one).keys()];
+const issuesOf = (one: App): string[] => derivedServiceOf(one).labelIssues.map(({ label, reason }) => `${label} ${reason}`);
+const plain = { groups: ["external"], sticky: false, redirectToHttps: false, hsts: false };
+
+describe("the expose field", () => {
+  it("gives routes and listeners with their defaults", () => {
+    const web = app({
+      expose: [
+        { host: "Shop.Example.com." },
+        { host: "shop.example.com", path: "/admin/", port: "admin", stripPrefix: true, tls: { secret: "/shop/cert" } },
+        { listenPort: 5432, port: 1, group: "internal" },
+      ],
+    });
+    const secure = { redirectToHttps: true, tls: { secret: "shop/cert" } };
+    expect(serviceDefinitionOf(web)).toEqual({
+      id: "/shop/web",
+      dnsName: "web.shop.mesolite.internal",
+      ports: twoPorts.map(({ name }) => ({ name, protocols: ["tcp"], vips: [] })),
+      routes: [
+        { host: "shop.example.com", path: "/", portIndex: 0, ...plain },
+        { host: "shop.example.com", path: "/admin", portIndex: 1, ...plain, stripPrefix: "/admin", ...secure },
+      ],
+      listeners: [{ port: 5432, mode: "tcp", portIndex: 1, ...plain, groups: ["internal"] }],
+    });
+    expect(serviceDefinitionOf(web)).toBe(serviceDefinitionOf(web));
+  });
+
+  it("uses the first TCP port by default", () => {
+    const web = app({ portDefinitions: [{ protocol: "udp" }, { protocol: "udp,tcp" }], expose: { host: "a" } });
+    expect(serviceDefinitionOf(web).routes).toMatchObject([{ portIndex: 1 }]);
+  });
+
+  it("overrides a label for the same host and path", () => {
+    const web = labelled({ "0_VHOST": "a,b" }, { expose: { host: "a", port: "admin" } });
+    expect(serviceDefinitionOf(web).routes).toMatchObject([
+      { host: "a", portIndex: 1 },
+      { host: "b", portIndex: 0 },
+    ]);
+  });
+});
+
+describe("the labels of marathon-lb", () => {
+  it("give a route for each host and path, and a listener for each service port", () => {
+    const web = labelled({
+      "0_VHOST": "a.example.com, B.example.com",
+      "0_PATH": "/api /v2/",
+      "0_STICKY": "True",
+      "0_REDIRECT_TO_HTTPS": "yes",
+      "0_USE_HSTS": "true",
+      "0_HTTP_BACKEND_PROXYPASS_PATH": "/api/",
+      "1_GROUP": "internal,ops",
+      "1_PORT": "8081",
+    });
+    const { routes, listeners } = serviceDefinitionOf(web);
+    expect(keysOf(web)).toEqual([
+      "a.example.com/api",
+      "a.example.com/v2",
+      "b.example.com/api",
+      "b.example.com/v2",
+      ":10000",
+      ":8081",
+    ]);
+    expect(routes[0]).toMatchObject({ portIndex: 0, sticky: true, redirectToHttps: true, hsts: true, stripPrefix: "/api" });
+    expect(listeners).toEqual([
+      { port: 10_000, mode: "http", portIndex: 0, ...plain, sticky: true, stripPrefix: "/api" },
+      { port: 8081, mode: "tcp", portIndex: 1, ...plain, groups: ["internal", "ops"] },
+    ]);
+    expect(issuesOf(web)).toEqual([]);
+  });
+
+  it("select the HTTP mode for a port with an HTTP check, unless MODE is set", () => {
+    const healthChecks = [{ protocol: "MESOS_HTTP", portIndex: 1 }];
+    const modesOf = (one: App): string[] => serviceDefinitionOf(one).listeners.map(({ mode }) => mode);
+    expect(modesOf(labelled({}, { healthChecks }))).toEqual(["tcp", "http"]);
+    expect(modesOf(labelled({ "0_MODE": "HTTP", "1_MODE": "tcp" }, { healthChecks }))).toEqual(["http", "tcp"]);
+  });
+
+  it.each<[Record<string, string>, string[], string[]]>([
+    [{ "0_ENABLED": "false" }, [":10001"], []],
+    [{ "0_ENABLED": "maybe" }, [":10001"], ["HAPROXY_0_ENABLED invalidValue"]],
+    [{ "0_AUTH": "", "0_PATH": " ", "0_BALANCE": "roundrobin", DEPLOYMENT_COLOUR: "blue" }, ["a/", ":10000", ":10001"], []],
+    [{ GROUP: "" }, [], ["HAPROXY_0_VHOST noGroup"]],
+    [{ GROUP: "a b" }, [], ["HAPROXY_GROUP invalidValue"]],
+    [{ "0_VHOST": "a,http://b" }, ["a/", ":10000", ":10001"], ["HAPROXY_0_VHOST invalidValue"]],
+    [{ "0_PATH": "admin" }, [":10000", ":10001"], ["HAPROXY_0_PATH invalidValue"]],
+    [{ "0_PATH": "-i /admin" }, ["a/admin", ":10000", ":10001"], ["HAPROXY_0_PATH invalidValue"]],
+    [{ "0_PORT": "70000" }, ["a/", ":10001"], ["HAPROXY_0_PORT invalidValue"]],
+    [{ "1_PATH": "/x" }, ["a/", ":10000", ":10001"], ["HAPROXY_1_PATH noHost"]],
+    [{ "2_VHOST": "b" }, ["a/", ":10000", ":10001"], ["HAPROXY_2_VHOST noSuchPort"]],
+    [{ VHOST: "b" }, ["a/", ":10000", ":10001"], ["HAPROXY_VHOST unsupported"]],
+    [{ "0_BACKEND_WEIGHT": "1" }, ["a/", ":10000", ":10001"], ["HAPROXY_0_BACKEND_WEIGHT unsupported"]],
+    [{ "0_BACKEND_SERVER_OPTIONS": "  server x" }, ["a/", ":10000", ":10001"], ["HAPROXY_0_BACKEND_SERVER_OPTIONS rawTemplate"]],
+    [{ "0_AUTH": "realm:user:hash" }, [":10001"], ["HAPROXY_0_AUTH restrictsPort"]],
+    [{ "0_BACKEND_NETWORK_ALLOWED_ACL": "10.0.0.0/8" }, [":10001"], ["HAPROXY_0_BACKEND_NETWORK_ALLOWED_ACL restrictsPort"]],
+    [{ "0_BACKEND_HEAD": "http-request deny if !office" }, [":10001"], ["HAPROXY_0_BACKEND_HEAD restrictsPort"]],
+    [{ "0_BIND_ADDR": "127.0.0.1" }, ["a/", ":10001"], ["HAPROXY_0_BIND_ADDR restrictsListener"]],
+    [{ "0_SSL_CERT": "/etc/a.pem" }, ["a/", ":10001"], ["HAPROXY_0_SSL_CERT restrictsListener"]],
+  ])("%j claims %j and reports %j", (labels, keys, issues) => {
+    const web = labelled({ "0_VHOST": "a", ...labels });
+    expect([keysOf(web), issuesOf(web)]).toEqual([keys, issues]);
+  });
+
+  it("that restrict access also close the expose entries of their port", () => {
+    const expose = [{ host: "a" }, { host: "b", port: 1 }];
+    expect(keysOf(labelled({ GROUP: "", "0_AUTH": "realm:user:hash" }, { expose }))).toEqual(["b/"]);
+  });
+
+  it("cannot multiply hosts and paths into more routes than the limit", () => {
+    const many = (name: (i: number) => string, separator: string) =>
+      Array.from({ length: 40 }, (_, i) => name(i)).join(separator);
+    const web = labelled({ "0_VHOST": many((i) => `h${i}`, ","), "0_PATH": many((i) => `/p${i}`, " ") });
+    expect([serviceDefinitionOf(web).routes, issuesOf(web)]).toEqual([[], ["HAPROXY_0_VHOST tooManyRoutes"]]);
+  });
+
+  it("report a restriction even among many other issues", () => {
+    const unknown = Object.fromEntries(Array.from({ length: 50 }, (_, i) => [`0_X${i}`, "x"]));
+    expect(issuesOf(labelled({ ...unknown, "0_AUTH": "x" }))[0]).toBe("HAPROXY_0_AUTH restrictsPort");
+  });
+});
+
+describe("virtual IPs", () => {
+  it("come from clusterPort and from VIP labels", () => {
+    const labels = { VIP_0: "/shop/db:5432", vip_1: "10.1.2.3:80", other: "x" };
+    expect(serviceDefinitionOf(app({ portDefinitions: [{ protocol: "udp,tcp", clusterPort: 53, labels }] })).ports).toEqual([
+      { protocols: ["tcp", "udp"], vips: [{ port: 53 }, { name: "/shop/db", port: 5432 }, { address: "10.1.2.3", port: 80 }] },
+    ]);
+  });
+
+  it.each(["db", "db:0", "db:65536", "/:80", "a b:80", "1.2.3:80", "300.1.1.1:80", "127.0.0.1:80", "224.0.0.1:80", "[::1]:80"])(
+    "ignore the label value %s",
+    (value) => {
+      const db = app({ portDefinitions: [{ labels: { VIP_0: value } }] });
+      expect([serviceDefinitionOf(db).ports[0]?.vips, issuesOf(db)]).toEqual([[], ["VIP_0 invalidValue"]]);
+    },
+  );
+});
+
+describe("the ports of an endpoint", () => {
+  const named = (...names: (string | undefined)[]): App => app({ portDefinitions: names.map((name) => ({ name })) });
+
+  it.each<[string, App, (number | undefined)[]]>([
+    ["reordered", named("admin", "http"), [31_001, 31_000]],
+    ["renamed", named("web", "admin"), [31_000, 31_001]],
+    ["unnamed", named(undefined, undefined), [31_000, 31_001]],
+    ["inserted", named("metrics", "http", "admin"), [undefined, 31_000, 31_001]],
+    ["removed", named("admin"), [31_001]],
+  ])("of an old instance follow %s ports", (_, current, expected) => {
+    expect(endpointPortsOf(current, app(), [31_000, 31_001]).map(({ hostPort }) => hostPort)).toEqual(expected);
+  });
+
+  it("skip the mappings that have no host port", () => {
+    const portMappings = [{ containerPort: 80 }, { containerPort: 81, hostPort: 0 }, { containerPort: 0, hostPort: 0 }];
+    const web = app({ portDefinitions: undefined, networks: [{ name: "overlay" }], container: { portMappings } });
+    expect(endpointPortsOf(web, web, [31_000, 31_001])).toEqual([
+      { containerPort: 80 },
+      { containerPort: 81, hostPort: 31_000 },
+      { containerPort: 31_001, hostPort: 31_001 },
+    ]);
+  });
+});
+
+it("withoutClaims removes a claim from the expose field and from the labels", () => {
+  const web = labelled({ "0_VHOST": "A, b" }, { expose: [{ host: "a" }, { host: "c" }, { listenPort: 80 }] });
+  expect(keysOf(withoutClaims(web, new Set(["a/", ":80", ":10001"])))).toEqual(["c/", "b/", ":10000"]);
+});
