@@ -21,12 +21,12 @@ export function prometheusText(metrics: Iterable<Metric>, type?: "gauge" | "coun
   for (const [family, series] of families) {
     if (type !== undefined) text += `# TYPE ${family} ${type}\n`;
     for (const [name, value] of series)
-      text += `${family}${series.length > 1 ? `{metric="${labelValue(name)}"}` : ""} ${value}\n`;
+      text += `${family}${series.length > 1 ? `{metric="${prometheusLabelValue(name)}"}` : ""} ${value}\n`;
   }
   return text;
 }
 
-function labelValue(text: string): string {
+export function prometheusLabelValue(text: string): string {
   return text.replace(/["\\]/g, "\\$&").replaceAll("\n", "\\n");
 }
 

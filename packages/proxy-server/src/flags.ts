@@ -1,6 +1,6 @@
 /** The flags of `mesolite proxy`. This module must not load daemon code. */
 import { flag, type Flags, inRange, notNegative } from "@mesolite/runtime";
-import { loggingFlags } from "@mesolite/service/common-flags";
+import { loggingFlags, marathonClientFlags } from "@mesolite/service/common-flags";
 
 const port = { meaning: inRange(0, 65_535, "0 to 65535") };
 const count = { meaning: inRange(1, Infinity, "1 or more") };
@@ -9,6 +9,7 @@ const timeout = { meaning: inRange(1, 14 * 86_400_000, "1ms to 14days") };
 
 export const proxyFlags = [
   ...loggingFlags,
+  ...marathonClientFlags,
 
   flag("group", "list", "external", "Proxy groups whose routes this proxy serves, separated by commas. * serves all groups"),
   flag(
@@ -25,7 +26,6 @@ export const proxyFlags = [
   flag("https_port", "int", "443", "HTTPS port", port),
   flag("admin_ip", "string", "127.0.0.1", "IP address of the admin port, which requires no authentication"),
   flag("admin_port", "int", "9090", "Port for health checks, metrics and the list of routes", port),
-  flag("port_fallback", "bool", "false", "Use a free port if --https_port or --admin_port is in use, instead of exiting"),
   flag(
     "trusted_proxies",
     "list",

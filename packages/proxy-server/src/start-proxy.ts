@@ -1,18 +1,167 @@
+import type { AddressInfo, Server, Socket } from "node:net";
+import { hostname } from "node:os";
+import { join } from "node:path";
+import { listenFault } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
-import { type Daemon, startServer } from "@mesolite/service";
+import { type Daemon, makeDir, portHolderText, type ServerContext, StartError, startServer } from "@mesolite/service";
+import { followServices, marathonClientFromFlags, type ServiceFollower } from "@mesolite/service/discovery";
+import { parseTrustedProxies } from "./clients.ts";
+import { DedicatedPorts, listenTcp } from "./dedicated-ports.ts";
 import type { ProxyExtension } from "./extension.ts";
 import type { ProxyFlags } from "./flags.ts";
+import { Frontend } from "./frontend.ts";
+import { AccessLog } from "./monitoring/access-log.ts";
+import { adminListener } from "./monitoring/admin-server.ts";
+import { RouteMetrics } from "./monitoring/route-metrics.ts";
+import type { Limits, ProxyContext } from "./proxy-context.ts";
+import { reasons } from "./reasons.ts";
+import { RouteTable } from "./routing/route-table.ts";
+import type { Traffic } from "./traffic.ts";
 
-/** @throws StartError */
-export function startProxy(flags: ProxyFlags, log: Log): Promise<Daemon> {
+export interface ProxyDaemon extends Daemon {
+  readonly port: number;
+  readonly httpsPort: number | undefined;
+  readonly adminPort: number;
+}
+
+/**
+ * @param moreExtensions take precedence over the built-in extensions
+ * @throws StartError
+ */
+export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly ProxyExtension[] = []): Promise<ProxyDaemon> {
   return startServer({ name: "proxy", subject: "The proxy", tls: { listens: false }, log }, async (server) => {
-    const extensions: ProxyExtension[] = [];
+    const trusted = parseTrustedProxies(flags.trusted_proxies);
+    if (!trusted.ok) throw new StartError(`proxy: --trusted_proxies: ${trusted.error} is not an IP address or a CIDR range`);
+    if (flags.group.length === 0) throw new StartError("proxy: --group is empty: specify a group such as external, or *");
+    if (flags.work_dir !== undefined) makeDir("proxy", "work_dir", flags.work_dir);
+    else log.warn("--work_dir is not set, so the proxy has no routes if it restarts while Marathon is down");
+    const marathon = marathonClientFromFlags(flags, server.tls, { program: "proxy", log });
+    const accessLog = openAccessLog(flags, log);
+    const metrics = new RouteMetrics(flags.max_route_metrics);
+    const extensions = [...moreExtensions];
+    let follower: ServiceFollower | undefined;
 
-    const address = { host: flags.ip, port: flags.port, flags: { address: "--ip", port: "--port" } };
-    const port = await server.listenHttp(address, (request, response) => {
-      const handler = extensions.find(({ adminRoutes }) => adminRoutes?.[request.url ?? ""]);
-      response.writeHead(handler ? 403 : 404).end();
+    const dedicatedPorts: DedicatedPorts = new DedicatedPorts(
+      flags.ip,
+      (socket, port) => frontend.acceptDedicated(socket, port),
+      log,
+    );
+    const routes = new RouteTable(flags.group, {
+      onPortClaimed: (port) => dedicatedPorts.open(port),
+      onPortReleased: (port) => dedicatedPorts.close(port),
+      onClaimRemoved: (claim) => metrics.remove(claim),
     });
-    return { url: `http://${flags.ip}:${port}` };
+    const context: ProxyContext = {
+      limits: limitsOf(flags),
+      routes,
+      extensions,
+      httpsPort: undefined,
+      isStopping: false,
+      requests: 0,
+      hasRoutes: () => follower?.isLoaded ?? false,
+      record(traffic) {
+        const durationMs = performance.now() - traffic.startMs;
+        metrics.add(traffic, durationMs);
+        accessLog?.add(traffic, durationMs);
+        if (traffic.reason) logFailure(server, traffic);
+      },
+    };
+    const frontend = new Frontend(context, trusted.value, log, (address, line) => server.peerLog.write(address, line));
+
+    // The admin port closes last, so that health checks fail while the requests finish.
+    const admin = adminListener(
+      { context, frontend, dedicatedPorts, metrics, accessLog, follower: () => follower, log },
+      flags.admin_ip,
+      () => adminPort,
+    );
+    const adminAddress = { host: flags.admin_ip, port: flags.admin_port, flags: { address: "--admin_ip", port: "--admin_port" } };
+    const adminPort: number = await server.listenHttp(adminAddress, admin);
+
+    const listeners: Server[] = [];
+    server.onStop(async () => {
+      context.isStopping = true;
+      for (const listener of listeners) listener.close();
+      dedicatedPorts.stop();
+      await frontend.stop();
+      // Marathon must keep waiting for this proxy until its requests have finished.
+      await follower?.stop();
+      routes.closeIdleConnections();
+      await accessLog?.flush();
+    });
+    const listen = async (flag: "port" | "https_port", accept: (socket: Socket) => void): Promise<number> => {
+      const listener = await listenAtFlag(flags, flag, accept, log);
+      listeners.push(listener);
+      return (listener.address() as AddressInfo).port;
+    };
+    const port = await listen("port", (socket) => frontend.acceptHttp(socket));
+    const httpsPort = flags.https ? await listen("https_port", (socket) => frontend.acceptHttps(socket)) : undefined;
+    context.httpsPort = httpsPort;
+
+    const host = flags.hostname ?? (["0.0.0.0", "::"].includes(flags.ip) ? hostname() : flags.ip);
+    follower = followServices({
+      marathon,
+      log,
+      watcher: { kind: "proxy", host, port, httpsPort, groups: [...flags.group] },
+      cacheFile: flags.work_dir === undefined ? undefined : join(flags.work_dir, "services.jsonl"),
+      onChange(id, service) {
+        routes.update(id, service);
+        for (const extension of extensions) extension.onServiceChange?.(id);
+      },
+      isBusy: (service, endpoint) => routes.isBusy(service.id, endpoint),
+    });
+
+    const url = `http://${host.includes(":") ? `[${host}]` : host}:${port}`;
+    const https = httpsPort === undefined ? "" : `, HTTPS on port ${httpsPort}`;
+    log.info(
+      `Proxy for ${flags.group.join(", ")} listening on ${flags.ip}:${port}${https}, admin on ${flags.admin_ip}:${adminPort}`,
+    );
+    return { url, port, httpsPort, adminPort };
   });
+}
+
+function limitsOf(flags: ProxyFlags): Limits {
+  return {
+    headerTimeoutMs: Math.ceil(flags.header_timeout),
+    keepAliveTimeoutMs: Math.ceil(flags.keep_alive_timeout),
+    connectTimeoutMs: flags.connect_timeout,
+    instanceTimeoutMs: flags.instance_timeout,
+    stallTimeoutMs: flags.stall_timeout,
+    tunnelTimeoutMs: flags.tunnel_timeout,
+    maxConnections: flags.max_connections,
+    maxConnectionsPerClient: flags.max_connections_per_client,
+  };
+}
+
+function openAccessLog({ access_log, access_log_file, work_dir }: ProxyFlags, log: Log): AccessLog | undefined {
+  const path = access_log_file ?? (work_dir === undefined ? undefined : join(work_dir, "access.log"));
+  return access_log && path !== undefined ? new AccessLog(path, log) : undefined;
+}
+
+async function listenAtFlag(
+  flags: ProxyFlags,
+  flag: "port" | "https_port",
+  accept: (socket: Socket) => void,
+  log: Log,
+): Promise<Server> {
+  try {
+    return await listenTcp(flags.ip, flags[flag], accept, log);
+  } catch (error) {
+    const isInUse = (error as NodeJS.ErrnoException).code === "EADDRINUSE";
+    const holder = isInUse ? portHolderText(flags[flag]) : "";
+    const problem = listenFault(error, flags.ip, flags[flag], { address: "--ip", port: `--${flag}` }, holder);
+    throw new StartError(`proxy: ${problem}`, 1, isInUse ? "addressInUse" : "listenFailed");
+  }
+}
+
+/** Logs the failures that a service or the proxy has caused. Unlike the response, the log names the instance. */
+function logFailure({ peerLog }: ServerContext, { reason, claim, instance, error }: Traffic): void {
+  if (!reason || !claim || reasons[reason].status < 500) return;
+  const { id } = claim.service;
+  const where = instance
+    ? ` Last attempt: ${instance.endpoint.id} at ${instance.host}:${instance.port}${error ? `, ${error}` : ""}.`
+    : "";
+  peerLog.write(
+    id,
+    `${reason} for ${id} at ${claim.balancer.name}: ${reasons[reason].text}${where} Run \`mesolite explain ${id}\``,
+  );
 }

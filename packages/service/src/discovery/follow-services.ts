@@ -37,6 +37,8 @@ export interface ServiceFollower {
   readonly frameworkId: string | undefined;
   /** Whether a stream is open and its snapshot has been applied. */
   readonly isConnected: boolean;
+  /** Whether `services` has been filled completely, from Marathon or from the cache file. */
+  readonly isLoaded: boolean;
   /** When Marathon last sent an event, in milliseconds since the epoch. */
   readonly lastContactMs: number | undefined;
   /** Closes the stream and writes the cache file. */
@@ -64,6 +66,7 @@ class Follower implements ServiceFollower {
   readonly services = new Map<string, FollowedService>();
   frameworkId: string | undefined;
   isConnected = false;
+  isLoaded = false;
   lastContactMs: number | undefined;
 
   readonly #options: FollowOptions;
@@ -218,6 +221,7 @@ class Follower implements ServiceFollower {
       if (this.#slices.isOver) await this.#slices.next();
     }
     await this.#remove([...this.services.keys()].filter((id) => !services.has(id)));
+    this.isLoaded = true;
   }
 
   #set(serviceId: string, service: FollowedService, changed: Iterable<ServiceEndpoint>): void {

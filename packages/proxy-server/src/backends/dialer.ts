@@ -1,0 +1,93 @@
+/** Gets a connection to some instance of a route. Nothing has been sent at this stage, so a failure can always be retried. */
+import { backendOf, type Balancer, type Instance } from "../routing/balancer.ts";
+import type { Traffic } from "../traffic.ts";
+import type { Backend, BackendConnection } from "./backend.ts";
+
+/** How often a waiting request checks whether its route has an instance. */
+const pollIntervalMs = 25;
+
+/** A request pauses after it has tried this many instances, or all of them, so that it cannot flood a broken service. */
+const maxAttemptsPerRound = 5;
+const roundPauseMs = 200;
+
+export interface DialTimeouts {
+  readonly connectTimeoutMs: number;
+  /** The time from the first failure or wait until the request fails. */
+  readonly instanceTimeoutMs: number;
+}
+
+/**
+ * - `any`: the request can be repeated, so any pooled connection will do.
+ * - `recent`: only a pooled connection that the server is not about to close.
+ * - `none`: a new connection.
+ */
+export type Reuse = "any" | "recent" | "none";
+
+export interface DialClient {
+  /** May be called synchronously. */
+  onConnected(connection: BackendConnection, instance: Instance): void;
+  onDialFailed(reason: "no_instances" | "connect_failed"): void;
+}
+
+export class Dialer {
+  readonly #balancer: Balancer;
+  readonly #timeouts: DialTimeouts;
+  readonly #traffic: Traffic;
+  readonly #client: DialClient;
+  readonly #cookie: string | undefined;
+  #failed: readonly Backend[] = [];
+  #deadlineMs: number | undefined;
+  #connecting: BackendConnection | undefined;
+  #timer: NodeJS.Timeout | undefined;
+
+  /** @param traffic receives the instance, the number of attempts and the last error */
+  constructor(balancer: Balancer, timeouts: DialTimeouts, traffic: Traffic, client: DialClient, cookie?: string) {
+    this.#balancer = balancer;
+    this.#timeouts = timeouts;
+    this.#traffic = traffic;
+    this.#client = client;
+    this.#cookie = cookie;
+  }
+
+  /** Picks an instance and counts the request on it in one step, so that a draining endpoint is never released in between. */
+  dial(reuse: Reuse): void {
+    const nowMs = performance.now();
+    const mayTry = this.#failed.length < maxAttemptsPerRound;
+    const instance = mayTry ? this.#balancer.pick(nowMs, this.#failed, this.#cookie) : undefined;
+    if (!instance) return this.#retry(reuse, this.#failed.length > 0 ? roundPauseMs : pollIntervalMs);
+    const backend = backendOf(instance);
+    this.#traffic.instance = instance;
+    this.#traffic.attempts++;
+    const pooled = reuse === "none" ? undefined : backend.takeIdle(nowMs, reuse === "any");
+    if (pooled) return this.#client.onConnected(pooled, instance);
+    const connection = backend.connect(this.#timeouts.connectTimeoutMs, (error) => {
+      this.#connecting = undefined;
+      if (error === undefined) return this.#client.onConnected(connection, instance);
+      this.#traffic.error = error;
+      this.exclude(backend);
+      this.#retry(reuse, 0);
+    });
+    this.#connecting = connection;
+  }
+
+  /** Prefers other backends in further attempts. */
+  exclude(backend: Backend): void {
+    this.#failed = [...this.#failed, backend];
+  }
+
+  cancel(): void {
+    clearTimeout(this.#timer);
+    this.#connecting?.close();
+    this.#connecting = undefined;
+  }
+
+  #retry(reuse: Reuse, delayMs: number): void {
+    const nowMs = performance.now();
+    this.#deadlineMs ??= nowMs + this.#timeouts.instanceTimeoutMs;
+    if (nowMs >= this.#deadlineMs)
+      return this.#client.onDialFailed(this.#balancer.hasInstances && this.#traffic.error ? "connect_failed" : "no_instances");
+    if (delayMs === 0) return this.dial(reuse);
+    this.#failed = [];
+    this.#timer = setTimeout(() => this.dial(reuse), Math.min(delayMs, this.#deadlineMs - nowMs));
+  }
+}

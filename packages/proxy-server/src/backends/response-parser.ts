@@ -1,0 +1,196 @@
+/**
+ * Parses one HTTP/1.1 response of an instance (RFC 9112). It rejects every response whose length is ambiguous, because the
+ * connection is reused for other clients. The proxy has its own parser because Node's HTTP client doubles the CPU time of a
+ * request, and because the proxy must control when each connection is used.
+ */
+import { unreachable } from "@mesolite/base";
+
+/** The limit for all header lines of a response, including interim responses. It also applies to the trailers. */
+export const maxResponseHeaderBytes = 64 * 1024;
+
+export interface ResponseHead {
+  readonly status: number;
+  /** Names and values alternate. `Content-Length`, `Transfer-Encoding` and `Connection` are not included. */
+  readonly headers: readonly string[];
+  readonly contentLength: number | undefined;
+  /** The lowercase items of the `Connection` header. */
+  readonly connectionOptions: readonly string[];
+}
+
+export interface ResponseHandler {
+  onContinue(): void;
+  onResponseHead(head: ResponseHead): void;
+  onResponseBody(chunk: Buffer): void;
+}
+
+type LineState = "status" | "header" | "chunkSize" | "chunkEnd" | "trailer";
+type State = LineState | "body" | "chunkData" | "untilClose" | "done";
+
+const statusLine = /^HTTP\/1\.[01] [1-5]\d\d(?: |$)/;
+export const token = /^[\w!#$%&'*+.^`|~-]+$/;
+export const invalidValueCharacter = /[^\t\x20-\x7e\x80-\xff]/;
+const chunkSizeLine = /^([\da-f]{1,12})[ \t]*(?:;|$)/i;
+
+export class ResponseParser {
+  /** The bytes that followed the response in the last chunk. */
+  rest: Buffer | undefined;
+  readonly #handler: ResponseHandler;
+  readonly #isHeadRequest: boolean;
+  #state: State = "status";
+  #partialLine = "";
+  #lineBytes = 0;
+  #remainingBytes = 0;
+  #status = 0;
+  #keepsAlive = false;
+  #headers: string[] = [];
+  #contentLength: number | undefined;
+  #isChunked = false;
+  #connectionOptions: readonly string[] = [];
+
+  constructor(handler: ResponseHandler, isHeadRequest: boolean) {
+    this.#handler = handler;
+    this.#isHeadRequest = isHeadRequest;
+  }
+
+  get isDone(): boolean {
+    return this.#state === "done";
+  }
+
+  /** Whether the body has no length, and ends when the server closes the connection. */
+  get endsAtClose(): boolean {
+    return this.#state === "untilClose";
+  }
+
+  get canReuseConnection(): boolean {
+    return this.isDone && this.#keepsAlive && this.rest === undefined;
+  }
+
+  /** @returns a description of the problem if the response is invalid. The parser must then not be used again. */
+  push(chunk: Buffer): string | undefined {
+    for (let offset = 0; offset < chunk.length;) {
+      const state = this.#state;
+      if (state === "done" || state === "untilClose") {
+        if (state === "done") this.rest = chunk.subarray(offset);
+        else this.#handler.onResponseBody(chunk.subarray(offset));
+        return undefined;
+      }
+      if (state === "body" || state === "chunkData") {
+        const end = Math.min(chunk.length, offset + this.#remainingBytes);
+        this.#remainingBytes -= end - offset;
+        if (this.#remainingBytes === 0) this.#state = state === "body" ? "done" : "chunkEnd";
+        this.#handler.onResponseBody(chunk.subarray(offset, end));
+        offset = end;
+        continue;
+      }
+      const newline = chunk.indexOf(10, offset);
+      const end = newline < 0 ? chunk.length : newline;
+      this.#lineBytes += end - offset + 1;
+      if (this.#lineBytes > maxResponseHeaderBytes) return `headers larger than ${maxResponseHeaderBytes} bytes`;
+      const line = this.#partialLine + chunk.toString("latin1", offset, end);
+      offset = end + 1;
+      this.#partialLine = newline < 0 ? line : "";
+      const problem = newline < 0 ? undefined : this.#onLine(state, line.endsWith("\r") ? line.slice(0, -1) : line);
+      if (problem !== undefined) return problem;
+    }
+    return undefined;
+  }
+
+  #onLine(state: LineState, line: string): string | undefined {
+    switch (state) {
+      case "status":
+        if (!statusLine.test(line)) return "invalid status line";
+        this.#status = Number(line.slice(9, 12));
+        this.#keepsAlive = line[7] === "1";
+        this.#state = "header";
+        return undefined;
+      case "header":
+        return line === "" ? this.#onHeadEnd() : this.#onHeader(line);
+      case "chunkSize": {
+        const size = chunkSizeLine.exec(line)?.[1];
+        if (size === undefined) return "invalid chunk size";
+        this.#remainingBytes = Number.parseInt(size, 16);
+        this.#lineBytes = 0;
+        this.#state = this.#remainingBytes === 0 ? "trailer" : "chunkData";
+        return undefined;
+      }
+      case "chunkEnd":
+        this.#state = "chunkSize";
+        return line === "" ? undefined : "chunk longer than its size";
+      case "trailer":
+        if (line === "") this.#state = "done";
+        return undefined;
+      default:
+        return unreachable(state);
+    }
+  }
+
+  #onHeader(line: string): string | undefined {
+    const colon = line.indexOf(":");
+    const name = line.slice(0, Math.max(colon, 0));
+    if (!token.test(name) || invalidValueCharacter.test(line)) return "invalid header";
+    const value = trimSpaces(line, colon + 1);
+    switch (name.toLowerCase()) {
+      case "content-length":
+        if (!/^\d{1,15}$/.test(value) || (this.#contentLength ?? Number(value)) !== Number(value))
+          return "invalid Content-Length";
+        this.#contentLength = Number(value);
+        break;
+      case "transfer-encoding":
+        if (this.#isChunked || value.toLowerCase() !== "chunked") return "unsupported Transfer-Encoding";
+        this.#isChunked = true;
+        break;
+      case "connection":
+        this.#connectionOptions = this.#connectionOptions.concat(listItems(value));
+        if (this.#connectionOptions.length > maxConnectionOptions) return "invalid Connection header";
+        break;
+      default:
+        this.#headers.push(name, value);
+    }
+    return undefined;
+  }
+
+  #onHeadEnd(): string | undefined {
+    const status = this.#status;
+    const contentLength = this.#contentLength;
+    const connectionOptions = this.#connectionOptions;
+    if (status < 200 && status !== 101) {
+      this.#state = "status";
+      this.#headers = [];
+      this.#contentLength = undefined;
+      this.#isChunked = false;
+      this.#connectionOptions = [];
+      if (status === 100) this.#handler.onContinue();
+      return undefined;
+    }
+    if (this.#isChunked && contentLength !== undefined) return "both Content-Length and Transfer-Encoding";
+    this.#keepsAlive = !connectionOptions.includes("close") && (this.#keepsAlive || connectionOptions.includes("keep-alive"));
+    this.#remainingBytes = contentLength ?? 0;
+    this.#lineBytes = 0;
+    const hasNoBody = this.#isHeadRequest || status === 101 || status === 204 || status === 304;
+    // A faulty server may send the body that it has announced, and the next client would receive it as a response.
+    if (status === 204 && (contentLength || this.#isChunked)) this.#keepsAlive = false;
+    if (hasNoBody || contentLength === 0) this.#state = "done";
+    else if (this.#isChunked) this.#state = "chunkSize";
+    else this.#state = contentLength === undefined ? "untilClose" : "body";
+    const length = status === 204 || status === 101 ? undefined : contentLength;
+    this.#handler.onResponseHead({ status, headers: this.#headers, contentLength: length, connectionOptions });
+    return undefined;
+  }
+}
+
+/** Every header is compared with each item of the `Connection` header, so their number is limited. */
+export const maxConnectionOptions = 16;
+
+/** Splits a header value at commas, into lowercase items. */
+export function listItems(value: string): string[] {
+  const lower = value.toLowerCase();
+  return lower.includes(",") ? lower.split(",").map((item) => item.trim()) : [lower];
+}
+
+/** Unlike `trim`, this keeps the byte 0xA0, which can be the end of a UTF-8 character. */
+function trimSpaces(line: string, start: number): string {
+  let end = line.length;
+  while (line[start] === " " || line[start] === "\t") start++;
+  while (end > start && (line[end - 1] === " " || line[end - 1] === "\t")) end--;
+  return line.slice(start, end);
+}

@@ -1,0 +1,88 @@
+/** Accepts the connections of clients on all ports, and hands each one to the code for its protocol. */
+import type { BlockList, Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { TLSSocket } from "node:tls";
+import type { Log } from "@mesolite/runtime";
+import { Clients } from "./clients.ts";
+import { Exchange } from "./http/exchange.ts";
+import { Http1Server, type RequestHandler } from "./http/http1-server.ts";
+import { Http2Server } from "./http/http2-server.ts";
+import { TlsTerminator } from "./http/tls-terminator.ts";
+import type { ProxyContext } from "./proxy-context.ts";
+import { modeOf } from "./routing/balancer.ts";
+import { Tunnels } from "./tunnel.ts";
+
+/** A daemon exits 10 s after SIGTERM at the latest. The rest of that time is for the access log and the cached routes. */
+const stopTimeoutMs = 8_000;
+
+/**
+ * Idle connections stay open for this long during a shutdown. A busy client then gets `Connection: close` with its next
+ * response, instead of losing a request that it has just sent.
+ */
+const idleGraceMs = 250;
+
+export class Frontend {
+  readonly clients: Clients;
+  readonly tls: TlsTerminator;
+  readonly #context: ProxyContext;
+  readonly #log: Log;
+  readonly #tunnels: Tunnels;
+  readonly #http1: Http1Server;
+  readonly #http2: Http2Server;
+
+  /** @param warn a rate-limited log for problems that a client causes */
+  constructor(context: ProxyContext, trusted: BlockList, log: Log, warn: (address: string, line: string) => void) {
+    const handle: RequestHandler = (request, response) => new Exchange(context, this.#tunnels, request, response).start();
+    this.#context = context;
+    this.#log = log;
+    this.#tunnels = new Tunnels(context);
+    this.#http1 = new Http1Server(context, handle);
+    this.#http2 = new Http2Server(context.limits, handle, warn);
+    this.clients = new Clients(context.limits, trusted, warn);
+    this.tls = new TlsTerminator(context, (socket) => this.#onSecure(socket), log);
+  }
+
+  acceptHttp(socket: Socket): void {
+    const client = this.clients.admit(socket);
+    if (client) this.#http1.accept(socket, { client, isTls: false, localPort: socket.localPort ?? 0, isDedicated: false });
+  }
+
+  acceptHttps(socket: Socket): void {
+    socket.allowHalfOpen = false; // Otherwise a client that leaves during the handshake is noticed only by the timeout.
+    if (this.clients.admit(socket)) this.tls.accept(socket);
+  }
+
+  acceptDedicated(socket: Socket, localPort: number): void {
+    const client = this.clients.admit(socket);
+    const claim = this.#context.routes.atPort(localPort)?.primary;
+    if (!client || !claim) socket.destroy();
+    else if (modeOf(claim.rule) === "tcp") this.#tunnels.accept(socket, client, claim.balancer);
+    else this.#http1.accept(socket, { client, isTls: false, localPort, isDedicated: true });
+  }
+
+  /** Lets the requests in flight finish, and closes all connections. The ports must already be closed. */
+  async stop(): Promise<void> {
+    const startMs = performance.now();
+    this.#http2.stop();
+    this.#tunnels.stop();
+    while (this.clients.connections > 0 && performance.now() - startMs < stopTimeoutMs) {
+      await sleep(10);
+      if (performance.now() - startMs < idleGraceMs) continue;
+      if (this.#context.requests === 0 && this.#tunnels.tcpConnections === 0 && this.#http2.sessions === 0) break;
+      this.#http1.closeIdleConnections();
+    }
+    const unfinished = this.#context.requests + this.#tunnels.tcpConnections;
+    if (unfinished > 0)
+      this.#log.warn(`Closing ${unfinished} requests and TCP connections that did not finish in ${stopTimeoutMs / 1_000} s`);
+    await this.clients.closeAll();
+    this.#http1.close();
+  }
+
+  #onSecure(socket: TLSSocket): void {
+    const client = this.clients.of(socket);
+    if (!client) return void socket.destroy();
+    const connection = { client, isTls: true, localPort: socket.localPort ?? 0, isDedicated: false };
+    if (socket.alpnProtocol === "h2") this.#http2.accept(socket, connection);
+    else this.#http1.accept(socket, connection);
+  }
+}

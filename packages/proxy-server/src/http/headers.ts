@@ -1,0 +1,157 @@
+/**
+ * Decides which headers are forwarded. The proxy always writes the host and the framing of a message itself, so an instance
+ * cannot disagree with the proxy about where a request ends.
+ */
+import { invalidValueCharacter, listItems, maxConnectionOptions, type ResponseHead, token } from "../backends/response-parser.ts";
+import type { ClientRequest } from "./client-request.ts";
+
+/** Browsers send each cookie as a header of its own over HTTP/2. */
+export const maxRequestHeaders = 256;
+export const maxRequestHeaderBytes = 32 * 1024;
+
+/** These headers describe one connection. `Trailer` is among them because trailers are not forwarded. */
+const hopByHop = new Set(["keep-alive", "proxy-connection", "te", "trailer", "upgrade", "http2-settings"]);
+
+/** CGI and WSGI servers treat an underscore like a hyphen. */
+const forwardingHeader = /^(?:x[-_]forwarded[-_]|x[-_]real[-_]ip$|forwarded$)/;
+
+export interface RequestHeaders {
+  /** The value of `Host` or `:authority`. */
+  host: string | undefined;
+  /** The header lines that are forwarded unchanged. */
+  lines: string;
+  cookie: string | undefined;
+  contentLength: number | undefined;
+  isChunked: boolean;
+  expectsContinue: boolean;
+  upgrade: string | undefined;
+  /** The forwarding headers by lowercase name, if the client is a trusted proxy. */
+  forwarded: Map<string, string> | undefined;
+}
+
+export function readRequestHeaders(request: ClientRequest): RequestHeaders | "bad_request" | "headers_too_large" {
+  const { rawHeaders, protocol } = request;
+  if (rawHeaders.length > 2 * maxRequestHeaders) return "headers_too_large";
+  const connectionOptions = connectionOptionsOf(rawHeaders);
+  if (connectionOptions.length > maxConnectionOptions || !token.test(request.method)) return "bad_request";
+  const headers: RequestHeaders = {
+    host: undefined,
+    lines: "",
+    cookie: undefined,
+    contentLength: undefined,
+    isChunked: false,
+    expectsContinue: false,
+    upgrade: undefined,
+    forwarded: request.connection.client.isTrusted ? new Map() : undefined,
+  };
+  for (let i = 0; i < rawHeaders.length; i += 2) {
+    const name = rawHeaders[i]!;
+    const value = rawHeaders[i + 1]!;
+    const lowerName = name.toLowerCase();
+    // The HTTP/1.1 parser has already checked this. HTTP/2 is binary, so it could carry a line break.
+    if (protocol === "HTTP/2" && (invalidValueCharacter.test(value) || !token.test(name.replace(/^:/, "")))) return "bad_request";
+    switch (lowerName) {
+      case "host":
+      case ":authority":
+        if (headers.host !== undefined && (protocol !== "HTTP/2" || headers.host !== value)) return "bad_request";
+        headers.host = value;
+        break;
+      case "content-length":
+        if (headers.contentLength !== undefined || !/^\d{1,15}$/.test(value)) return "bad_request";
+        headers.contentLength = Number(value);
+        break;
+      case "transfer-encoding":
+        if (headers.isChunked || protocol !== "HTTP/1.1" || value.toLowerCase() !== "chunked") return "bad_request";
+        headers.isChunked = true;
+        break;
+      case "cookie":
+        headers.cookie = headers.cookie === undefined ? value : `${headers.cookie}; ${value}`;
+        break;
+      case "expect":
+        headers.expectsContinue = protocol !== "HTTP/1.0" && value.toLowerCase() === "100-continue";
+        break;
+      case "upgrade":
+        if (request.takeSocket) headers.upgrade = value;
+        break;
+      case "connection":
+      case "proxy": // CGI programs would read it as the variable HTTP_PROXY.
+      case "proxy-authorization":
+        break;
+      default:
+        if (name.startsWith(":") || hopByHop.has(lowerName) || connectionOptions.includes(lowerName)) break;
+        if (!forwardingHeader.test(lowerName)) headers.lines += `${name}: ${value}\r\n`;
+        else if (headers.forwarded && !lowerName.includes("_")) append(headers.forwarded, lowerName, value);
+    }
+  }
+  if (headers.isChunked && headers.contentLength !== undefined) return "bad_request";
+  if (headers.host === undefined && protocol !== "HTTP/1.0") return "bad_request";
+  if (request.hasImplicitBody && headers.contentLength === undefined) headers.isChunked = true;
+  return headers;
+}
+
+function connectionOptionsOf(rawHeaders: readonly string[]): readonly string[] {
+  let options: readonly string[] = [];
+  for (let i = 0; i < rawHeaders.length; i += 2) {
+    const name = rawHeaders[i]!;
+    if (name.length === 10 && name.toLowerCase() === "connection") options = options.concat(listItems(rawHeaders[i + 1]!));
+  }
+  return options;
+}
+
+function append(headers: Map<string, string>, name: string, value: string): void {
+  headers.set(name, headers.has(name) ? `${headers.get(name)}, ${value}` : value);
+}
+
+/** Whether the original client used HTTPS, either to this proxy or to a trusted proxy in front of it. */
+export function isHttps({ connection }: ClientRequest, { forwarded }: RequestHeaders): boolean {
+  const protocols = forwarded?.get("x-forwarded-proto");
+  return protocols === undefined ? connection.isTls : listItems(protocols)[0] === "https";
+}
+
+/** Returns the request line and the headers for the instance. @param prefix the prefix that was removed from the path */
+export function requestHead(request: ClientRequest, headers: RequestHeaders, host: string, url: string, prefix?: string): string {
+  const { method } = request;
+  let head = `${method} ${url} HTTP/1.1\r\nHost: ${host}\r\n${headers.lines}${forwardingLines(request, headers, host, prefix)}`;
+  if (headers.cookie !== undefined) head += `Cookie: ${headers.cookie}\r\n`;
+  if (headers.expectsContinue) head += "Expect: 100-continue\r\n";
+  if (headers.upgrade !== undefined) head += `Connection: Upgrade\r\nUpgrade: ${headers.upgrade}\r\n`;
+  if (headers.isChunked) return `${head}Transfer-Encoding: chunked\r\n\r\n`;
+  const length = headers.contentLength ?? (method === "POST" || method === "PUT" || method === "PATCH" ? 0 : undefined);
+  return length === undefined ? `${head}\r\n` : `${head}Content-Length: ${length}\r\n\r\n`;
+}
+
+function forwardingLines({ connection }: ClientRequest, { forwarded }: RequestHeaders, host: string, prefix?: string): string {
+  const { client, isTls, localPort } = connection;
+  const earlierClients = forwarded?.get("x-forwarded-for");
+  let lines = `X-Forwarded-For: ${earlierClients === undefined ? "" : `${earlierClients}, `}${client.address}\r\n`;
+  if (!forwarded?.has("x-forwarded-proto")) lines += `X-Forwarded-Proto: ${isTls ? "https" : "http"}\r\n`;
+  if (!forwarded?.has("x-forwarded-host")) lines += `X-Forwarded-Host: ${host}\r\n`;
+  if (!forwarded?.has("x-forwarded-port")) lines += `X-Forwarded-Port: ${localPort}\r\n`;
+  const prefixes = (forwarded?.get("x-forwarded-prefix") ?? "") + (prefix ?? "");
+  if (prefixes !== "") lines += `X-Forwarded-Prefix: ${prefixes}\r\n`;
+  if (forwarded)
+    for (const [name, value] of forwarded)
+      if (name !== "x-forwarded-for" && name !== "x-forwarded-prefix") lines += `${name}: ${value}\r\n`;
+  return lines;
+}
+
+/** Returns the end-to-end headers of a response, as alternating names and values. */
+export function responseHeaders({ headers, connectionOptions }: ResponseHead): string[] {
+  const kept: string[] = [];
+  for (let i = 0; i < headers.length; i += 2) {
+    const lowerName = headers[i]!.toLowerCase();
+    if (!hopByHop.has(lowerName) && !connectionOptions.includes(lowerName)) kept.push(headers[i]!, headers[i + 1]!);
+  }
+  return kept;
+}
+
+export function headerValue(headers: readonly string[], lowerName: string): string | undefined {
+  for (let i = 0; i < headers.length; i += 2)
+    if (headers[i]!.length === lowerName.length && headers[i]!.toLowerCase() === lowerName) return headers[i + 1];
+  return undefined;
+}
+
+export function cookieNamed(header: string | undefined, name: string): string | undefined {
+  const pair = header?.split(";").find((text) => text.trimStart().startsWith(`${name}=`));
+  return pair?.trim().slice(name.length + 1);
+}

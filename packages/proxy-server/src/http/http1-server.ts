@@ -1,0 +1,148 @@
+/** Reads HTTP/1.0 and HTTP/1.1 requests from the connections of all ports. */
+import { createServer, type IncomingMessage, type Server, ServerResponse, STATUS_CODES } from "node:http";
+import type { Socket } from "node:net";
+import type { ProxyContext } from "../proxy-context.ts";
+import { type Reason, reasonBody, reasonHeader, reasons } from "../reasons.ts";
+import { Traffic } from "../traffic.ts";
+import { type ClientConnection, type ClientRequest, type ClientResponse, Http1Response } from "./client-request.ts";
+import { maxRequestHeaderBytes } from "./headers.ts";
+
+/** Pipelined requests are forwarded one at a time. A connection with more waiting requests than this is closed. */
+const maxPipelinedRequests = 32;
+
+export type RequestHandler = (request: ClientRequest, response: ClientResponse) => void;
+
+interface ConnectionState {
+  readonly connection: ClientConnection;
+  /** The response that was started last. */
+  current: ServerResponse | undefined;
+  waiting: number;
+}
+
+export class Http1Server {
+  readonly #context: ProxyContext;
+  readonly #handle: RequestHandler;
+  readonly #server: Server;
+  readonly #states = new WeakMap<Socket, ConnectionState>();
+
+  constructor(context: ProxyContext, handle: RequestHandler) {
+    const { headerTimeoutMs, keepAliveTimeoutMs } = context.limits;
+    this.#context = context;
+    this.#handle = handle;
+    this.#server = createServer({
+      headersTimeout: headerTimeoutMs,
+      connectionsCheckingInterval: Math.ceil(Math.min(headerTimeoutMs / 4, 1_000)),
+      keepAliveTimeout: keepAliveTimeoutMs,
+      requestTimeout: 0, // An upload may take any time while it makes progress.
+      maxHeaderSize: maxRequestHeaderBytes,
+      insecureHTTPParser: false,
+      requireHostHeader: false, // The proxy rejects such a request itself, with a reason.
+    });
+    for (const event of ["request", "checkContinue"])
+      this.#server.on(event, (request: IncomingMessage, response: ServerResponse) => this.#onRequest(request, response));
+    this.#server.on("upgrade", (request, _socket, firstBytes) => this.#onUpgrade(request, firstBytes));
+    this.#server.on("clientError", (error, socket) => this.#onClientError(error, socket as Socket));
+    this.#server.emit("listening"); // The server never listens itself, but it needs this event to start its timeouts.
+  }
+
+  accept(socket: Socket, connection: ClientConnection): void {
+    this.#states.set(socket, { connection, current: undefined, waiting: 0 });
+    this.#server.emit("connection", socket);
+  }
+
+  closeIdleConnections(): void {
+    this.#server.closeIdleConnections();
+  }
+
+  /** Stops the timers. */
+  close(): void {
+    this.#server.close();
+  }
+
+  #onRequest(request: IncomingMessage, response: ServerResponse): void {
+    const { socket } = request;
+    const state = this.#states.get(socket)!;
+    if (response.socket) return this.#start(state, request, response, undefined);
+    if (++state.waiting > maxPipelinedRequests) return void socket.destroy();
+    // Node.js is still assigning the socket when it emits this event.
+    response.once("socket", () =>
+      process.nextTick(() => {
+        state.waiting--;
+        this.#start(state, request, response, undefined);
+      }),
+    );
+  }
+
+  #start(state: ConnectionState, body: IncomingMessage, response: ServerResponse, takeSocket: ClientRequest["takeSocket"]): void {
+    if (body.socket.destroyed) return;
+    const { method = "", url = "", rawHeaders } = body;
+    const protocol = body.httpVersion === "1.1" ? "HTTP/1.1" : "HTTP/1.0";
+    state.current = response;
+    this.#handle(
+      { connection: state.connection, protocol, method, url, rawHeaders, body, hasImplicitBody: false, takeSocket },
+      new Http1Response(response, this.#context),
+    );
+  }
+
+  /** Node.js has stopped parsing this connection, and provides no response object. */
+  #onUpgrade(request: IncomingMessage, firstBytes: Buffer): void {
+    const { socket } = request;
+    const state = this.#states.get(socket)!;
+    if (state.waiting > 0 || state.current?.socket) return void socket.destroy();
+    if (firstBytes.length > 0) socket.unshift(firstBytes);
+    if (!canUpgrade(request)) {
+      socket.unshift(headWithoutUpgrade(request));
+      this.#server.emit("connection", socket);
+      return void process.nextTick(() => socket.resume());
+    }
+    const response = new ServerResponse(request);
+    const onDrain = (): void => void response.emit("drain");
+    socket.on("drain", onDrain);
+    response.shouldKeepAlive = false; // If the instance declines, the bytes that follow must not reach it as a request.
+    response.assignSocket(socket);
+    response.once("finish", () => socket.destroySoon());
+    this.#start(state, request, response, () => {
+      response.detachSocket(socket);
+      return socket.off("drain", onDrain);
+    });
+  }
+
+  #onClientError({ code = "" }: NodeJS.ErrnoException, socket: Socket): void {
+    const state = this.#states.get(socket)!;
+    const reason = parseErrorReason(code);
+    const isResponding = state.current?.socket && state.current.headersSent;
+    // Browsers open spare connections, and TCP health checks send nothing.
+    if (reason && socket.writable && socket.bytesRead > 0 && !isResponding) {
+      const { status } = reasons[reason];
+      const body = reasonBody(reason);
+      const headers = `${reasonHeader}: ${reason}\r\nConnection: close\r\nContent-Type: text/plain\r\nContent-Length: ${body.length}`;
+      socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${headers}\r\n\r\n${body}`);
+      const traffic = new Traffic(state.connection.client.address, "HTTP/1.1");
+      this.#context.record(Object.assign(traffic, { status, reason, error: code }));
+    }
+    socket.destroy();
+  }
+}
+
+/** Returns undefined if the connection itself has failed. */
+function parseErrorReason(code: string): Reason | undefined {
+  if (code === "ERR_HTTP_REQUEST_TIMEOUT") return "client_timeout";
+  if (code === "HPE_HEADER_OVERFLOW") return "headers_too_large";
+  return code.startsWith("HPE_") && code !== "HPE_INVALID_EOF_STATE" ? "bad_request" : undefined;
+}
+
+/**
+ * A server may ignore an `Upgrade` header. The proxy does so for HTTP/2 and TLS, because further requests in such a tunnel would
+ * bypass the routes, and for requests with a body. Java's HTTP client offers `h2c` by default.
+ */
+function canUpgrade({ headers, httpVersion }: IncomingMessage): boolean {
+  const hasBody = headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? 0) !== 0;
+  return httpVersion === "1.1" && !hasBody && !/(?:^|,)\s*(?:h2|http\/|tls\/)/i.test(headers.upgrade ?? "");
+}
+
+function headWithoutUpgrade({ method, url, httpVersion, rawHeaders }: IncomingMessage): Buffer {
+  let head = `${method} ${url} HTTP/${httpVersion}\r\n`;
+  for (let i = 0; i < rawHeaders.length; i += 2)
+    if (rawHeaders[i]!.toLowerCase() !== "upgrade") head += `${rawHeaders[i]}: ${rawHeaders[i + 1]}\r\n`;
+  return Buffer.from(`${head}\r\n`, "latin1");
+}

@@ -1,0 +1,189 @@
+/** Chooses an instance for each request of one route or dedicated port. Nothing is computed for a route until it gets traffic. */
+import { createHash } from "node:crypto";
+import type { ServiceEndpoint, ServiceListener, ServiceRoute } from "@mesolite/api";
+import { Backend } from "../backends/backend.ts";
+
+export type Rule = ServiceRoute | ServiceListener;
+
+export interface ServiceEntry {
+  readonly id: string;
+  endpoints: ReadonlyMap<string, ServiceEndpoint>;
+  claims: readonly Claim[];
+  /** By endpoint ID, one backend for each port that has received traffic. */
+  backends: Map<string, Backend[]> | undefined;
+}
+
+/** One service's part in a route or port. Several services can claim the same one, as in a blue-green deployment. */
+export interface Claim {
+  readonly service: ServiceEntry;
+  readonly balancer: Balancer;
+  rule: Rule;
+}
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** An endpoint that may receive new traffic. */
+export interface Instance extends Address {
+  readonly claim: Claim;
+  readonly endpoint: ServiceEndpoint;
+  /** The sum of the weights up to and including this instance. */
+  readonly weightSum: number;
+}
+
+interface Rotation {
+  readonly instances: readonly Instance[];
+  readonly hasEqualWeights: boolean;
+  byCookie?: Map<string, Instance>;
+}
+
+/** Multiples of this number, modulo 1, are spread evenly at every length. Weights therefore hold even for a few requests. */
+const goldenRatio = (Math.sqrt(5) - 1) / 2;
+
+/** After this many picks of unusable instances, the balancer searches the list instead. */
+const maxPicks = 8;
+
+export class Balancer {
+  /** `HOST/PATH` or `:PORT`. */
+  readonly name: string;
+  /** The requests in flight, without long-lived connections. */
+  requests = 0;
+  /** Sorted by service ID, so that all proxies agree on the primary claim. */
+  #claims: readonly Claim[] = [];
+  #rotation: Rotation | undefined;
+  #turn = 0;
+  #cookieName: string | undefined;
+
+  constructor(name: string) {
+    this.name = name;
+  }
+
+  /** The claim whose options apply before an instance is chosen: the mode, the redirect and stickiness. */
+  get primary(): Claim | undefined {
+    return this.#claims[0];
+  }
+
+  get hasInstances(): boolean {
+    return this.#current().instances.length > 0;
+  }
+
+  /** Each route has its own cookie, because browsers share cookies between the ports and the paths of a host. */
+  get cookieName(): string {
+    return (this.#cookieName ??= `mesolite_${digest(this.name).slice(0, 8)}`);
+  }
+
+  /** Adds a claim, or notes that its rule or its endpoints have changed. */
+  put(claim: Claim): void {
+    this.#rotation = undefined;
+    if (!this.#claims.includes(claim))
+      this.#claims = [...this.#claims, claim].toSorted((a, b) => (a.service.id < b.service.id ? -1 : 1));
+  }
+
+  remove(claim: Claim): void {
+    this.#rotation = undefined;
+    this.#claims = this.#claims.filter((other) => other !== claim);
+  }
+
+  /**
+   * Returns the next instance. An instance that failed recently is returned only if there is no other.
+   * @param excluded the backends that this request has already tried
+   * @param cookie the value of the sticky cookie
+   */
+  pick(nowMs: number, excluded: readonly Backend[], cookie?: string): Instance | undefined {
+    const rotation = this.#current();
+    const { instances } = rotation;
+    if (instances.length === 0) return undefined;
+    if (cookie !== undefined) {
+      rotation.byCookie ??= new Map(instances.map((instance) => [cookieValue(instance.endpoint), instance]));
+      const sticky = rotation.byCookie.get(cookie);
+      if (sticky && isUsable(sticky, nowMs, excluded)) return sticky;
+    }
+    for (let i = 0; i < maxPicks; i++) {
+      const instance = this.#next(rotation);
+      if (isUsable(instance, nowMs, excluded)) return instance;
+    }
+    return (
+      instances.find((instance) => isUsable(instance, nowMs, excluded)) ??
+      instances.find((instance) => isUsable(instance, Infinity, excluded))
+    );
+  }
+
+  #next({ instances, hasEqualWeights }: Rotation): Instance {
+    const turn = this.#turn;
+    this.#turn = (turn + 1) % 2 ** 30;
+    if (hasEqualWeights) return instances[turn % instances.length]!;
+    const point = ((turn * goldenRatio) % 1) * instances.at(-1)!.weightSum;
+    let low = 0;
+    for (let high = instances.length - 1; low < high;) {
+      const middle = (low + high) >>> 1;
+      if (instances[middle]!.weightSum > point) high = middle;
+      else low = middle + 1;
+    }
+    return instances[low]!;
+  }
+
+  #current(): Rotation {
+    if (this.#rotation) return this.#rotation;
+    const instances: Instance[] = [];
+    let weightSum = 0;
+    for (const claim of this.#claims) {
+      if (modeOf(claim.rule) !== modeOf(this.#claims[0]!.rule)) continue;
+      for (const endpoint of claim.service.endpoints.values()) {
+        const address = endpoint.state === "serving" && endpoint.weight > 0 && addressOf(endpoint, claim.rule.portIndex);
+        if (!address) continue;
+        weightSum += endpoint.weight;
+        instances.push({ host: address.host, port: address.port, claim, endpoint, weightSum });
+      }
+    }
+    const hasEqualWeights = instances.every(({ endpoint }) => endpoint.weight === instances[0]!.endpoint.weight);
+    return (this.#rotation = { instances, hasEqualWeights });
+  }
+}
+
+export function modeOf(rule: Rule): "http" | "tcp" {
+  return "mode" in rule ? rule.mode : "http";
+}
+
+export function addressOf({ host, ipAddress, ports }: ServiceEndpoint, portIndex: number): Address | undefined {
+  const { hostPort, containerPort } = ports[portIndex] ?? {};
+  const port = hostPort || containerPort;
+  if (!port || port < 0 || port > 65_535) return undefined;
+  if (hostPort) return { host, port };
+  return ipAddress === undefined ? undefined : { host: ipAddress, port };
+}
+
+/** Returns undefined if the address has received no traffic yet. */
+export function findBackend(service: ServiceEntry, endpointId: string, { host, port }: Address): Backend | undefined {
+  return service.backends?.get(endpointId)?.find((backend) => backend.port === port && backend.host === host);
+}
+
+export function backendOf(instance: Instance): Backend {
+  const { service } = instance.claim;
+  const { id } = instance.endpoint;
+  const known = findBackend(service, id, instance);
+  if (known) return known;
+  const backend = new Backend(instance.host, instance.port);
+  service.backends ??= new Map();
+  service.backends.set(id, [...(service.backends.get(id) ?? []), backend]);
+  return backend;
+}
+
+function isUsable(instance: Instance, nowMs: number, excluded: readonly Backend[]): boolean {
+  const backend = findBackend(instance.claim.service, instance.endpoint.id, instance);
+  return !backend || (!backend.isAvoided(nowMs) && !excluded.includes(backend));
+}
+
+const cookieValues = new WeakMap<ServiceEndpoint, string>();
+
+/** The value is the same on every proxy, and reveals neither the address nor the ID of the instance. */
+export function cookieValue(endpoint: ServiceEndpoint): string {
+  let value = cookieValues.get(endpoint);
+  if (value === undefined) cookieValues.set(endpoint, (value = digest(endpoint.id)));
+  return value;
+}
+
+function digest(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 16);
+}

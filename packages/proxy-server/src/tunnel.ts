@@ -1,0 +1,78 @@
+/** Plain TCP, and the part of a WebSocket after its handshake. */
+import type { Socket } from "node:net";
+import { Dialer } from "./backends/dialer.ts";
+import type { Client } from "./clients.ts";
+import type { ProxyContext } from "./proxy-context.ts";
+import type { Balancer } from "./routing/balancer.ts";
+import { Traffic } from "./traffic.ts";
+
+/** Keep-alive probes detect a peer that vanished, and keep the state of firewalls alive. */
+const probeAfterMs = 60_000;
+
+/** During a shutdown, a tunnel is closed once it has been idle for this long. */
+const stoppingIdleMs = 1_000;
+
+export class Tunnels {
+  /** The open connections of TCP ports. */
+  tcpConnections = 0;
+  readonly #context: ProxyContext;
+  /** The sockets to the instances. */
+  readonly #open = new Set<Socket>();
+
+  constructor(context: ProxyContext) {
+    this.#context = context;
+  }
+
+  /** Connects the client of a TCP port to an instance. */
+  accept(socket: Socket, client: Client, balancer: Balancer): void {
+    const traffic = new Traffic(client.address, "TCP");
+    traffic.route = balancer.primary;
+    const dialer = new Dialer(balancer, this.#context.limits, traffic, {
+      onConnected: (connection) => this.join(socket, connection.detach(), traffic),
+      onDialFailed: (reason) => {
+        traffic.reason = reason;
+        socket.destroy();
+      },
+    });
+    this.tcpConnections++;
+    socket.once("close", () => {
+      this.tcpConnections--;
+      dialer.cancel();
+      this.#context.record(traffic);
+    });
+    dialer.dial("none");
+  }
+
+  /** Copies data in both directions, with backpressure. Each direction ends separately, and an error ends both. */
+  join(client: Socket, instance: Socket, traffic: Traffic): void {
+    traffic.isLongLived = true;
+    this.#open.add(instance);
+    instance.once("close", () => this.#open.delete(instance));
+    copy(client, instance, (chunk) => (traffic.bytesIn += chunk.length));
+    copy(instance, client, (chunk) => (traffic.bytesOut += chunk.length));
+    const { isStopping, limits } = this.#context;
+    const close = (): void => {
+      client.destroy();
+      instance.destroy();
+    };
+    instance.setTimeout(isStopping ? stoppingIdleMs : limits.tunnelTimeoutMs, close);
+    // The client may still have data to read after the instance has closed.
+    client.setTimeout(limits.tunnelTimeoutMs, close);
+  }
+
+  stop(): void {
+    for (const socket of this.#open) socket.setTimeout(stoppingIdleMs);
+  }
+}
+
+function copy(from: Socket, to: Socket, count: (chunk: Buffer) => void): void {
+  from.allowHalfOpen = true;
+  from.setKeepAlive(true, probeAfterMs);
+  from.on("data", count).pipe(to);
+  from.once("close", () => {
+    if (from.readableEnded && from.writableFinished) return;
+    // A reset tells the peer that the data is incomplete. Node.js cannot reset a TLS socket, or one that is being shut down.
+    if (to.destroyed || to.writableEnded || "encrypted" in to) to.destroy();
+    else to.resetAndDestroy();
+  });
+}
