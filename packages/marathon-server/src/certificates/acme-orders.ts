@@ -1,12 +1,12 @@
-import { createHash, createPublicKey, generateKeyPairSync } from "node:crypto";
+import { generateKeyPairSync } from "node:crypto";
 import { oneLine } from "@mesolite/base";
 import type { AcmeAccount, AcmeChange, AcmeHost } from "@mesolite/marathon";
 import type { Log } from "@mesolite/runtime";
 import type { SecretBox } from "@mesolite/service";
-import { AcmeError } from "./acme-error.ts";
+import { AcmeConnection, AcmeError, thumbprintOf } from "./acme-connection.ts";
 import type { AcmeOptions } from "./acme-options.ts";
 import { accountFreeAtMs, renewalTimeMs, retryDelayMs, withOrderAt } from "./acme-schedule.ts";
-import type { AcmeSession } from "./acme-session.ts";
+import { completeOrder, createOrder } from "./complete-order.ts";
 import { acmeLabels, decryptText, encryptText } from "./encrypted-text.ts";
 import { hostProblem, parseCertificate } from "./parse-certificate.ts";
 
@@ -30,7 +30,7 @@ export class AcmeOrders {
   readonly #accountKey: string;
   readonly #running = new Set<string>();
   #account: AcmeAccount;
-  #session: Promise<AcmeSession> | undefined;
+  #connection: Promise<AcmeConnection> | undefined;
   /** The JWK thumbprint (RFC 7638) of the account key. It is public, and proxies need it to respond to challenges. */
   readonly thumbprint: string;
 
@@ -40,8 +40,7 @@ export class AcmeOrders {
     const { box, account } = parts;
     this.#accountKey = (account && decryptText(box, account.key, acmeLabels.account)) ?? newKey();
     this.#account = { key: encryptText(box, this.#accountKey, acmeLabels.account), orderTimesMs: account?.orderTimesMs ?? [] };
-    const { crv, kty, x, y } = createPublicKey(this.#accountKey).export({ format: "jwk" });
-    this.thumbprint = createHash("sha256").update(JSON.stringify({ crv, kty, x, y })).digest("base64url");
+    this.thumbprint = thumbprintOf(this.#accountKey);
   }
 
   isRunning(host: string): boolean {
@@ -81,7 +80,7 @@ export class AcmeOrders {
         order = { directory, url: await this.#createOrder(host), key: encryptText(box, key, label) };
         await save({ ...stored, order });
       } else log.info(`Resuming the order of a certificate for ${host}`);
-      const chain = await (await this.#openSession()).completeOrder(order.url, host, key);
+      const chain = await completeOrder(await this.#connect(), { url: order.url, host, key }, signal);
       const parsed = parseCertificate(`${chain}\n${key}`);
       const problem = parsed.ok ? hostProblem(parsed.value, host) : parsed.error;
       if (!parsed.ok || problem !== undefined) throw new AcmeError(`the CA's response is not usable: ${problem}`, true);
@@ -91,7 +90,7 @@ export class AcmeOrders {
       log.info(`Obtained a certificate for ${host} that expires at ${new Date(expiresAtMs).toISOString()}`);
     } catch (error) {
       if (signal.aborted) return;
-      this.#session = undefined; // Register again, in case the CA has lost the account.
+      this.#connection = undefined; // Register again, in case the CA has lost the account.
       const reported = error instanceof AcmeError ? error : undefined;
       const count = (stored.failure?.directory === directory ? stored.failure.count : 0) + 1;
       const retryAtMs = Date.now() + retryDelayMs(count, reported?.retryAfterMs);
@@ -104,13 +103,13 @@ export class AcmeOrders {
   async #createOrder(host: string): Promise<string> {
     this.#account = { ...this.#account, orderTimesMs: withOrderAt(this.#account.orderTimesMs, Date.now()) };
     await this.#parts.store({ kind: "account", account: this.#account });
-    return (await this.#openSession()).createOrder(host);
+    return createOrder(await this.#connect(), host);
   }
 
-  #openSession(): Promise<AcmeSession> {
+  #connect(): Promise<AcmeConnection> {
     const { options, signal } = this.#parts;
-    this.#session ??= import("./acme-session.ts").then((module) => module.AcmeSession.open(options, this.#accountKey, signal));
-    return this.#session;
+    this.#connection ??= AcmeConnection.open(options, this.#accountKey, signal);
+    return this.#connection;
   }
 }
 

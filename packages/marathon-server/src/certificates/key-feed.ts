@@ -160,5 +160,5 @@ function isSame(a: KeyEntry, b: KeyEntry): boolean {
 }
 
 function servesAny(proxyGroups: readonly string[], groups: readonly string[]): boolean {
-  return proxyGroups.some((group) => group === "*" || groups.includes(group));
+  return groups.includes("*") || proxyGroups.some((group) => group === "*" || groups.includes(group));
 }
