@@ -2,7 +2,7 @@ import type { SecretInput } from "@mesolite/api";
 import { displayUrl } from "@mesolite/net";
 import { problemText } from "../cluster/error-text.ts";
 import type { Addresses } from "../cluster/addresses.ts";
-import { marathonAt, required } from "../cluster/request.ts";
+import { bestEffort, marathonAt, required } from "../cluster/request.ts";
 import { columns } from "../terminal/columns.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { readValue } from "./read-value.ts";
@@ -22,9 +22,14 @@ export async function listSecrets(addresses: Addresses): Promise<void> {
 export async function setSecret(name: string, file: string | undefined, addresses: Addresses): Promise<void> {
   const value = await readValue(name, file);
   const { status, body } = await secretRequest(marathonAt(addresses.marathon).secrets.set(name, bodyOf(value)));
-  const { apps } = body;
   await print(`Secret ${name} ${status === 201 ? "created" : "updated"}\n`);
-  if (status === 201 || apps.length === 0) return;
+  if (status === 201 || body.apps.length === 0) return;
+  const certificates = (await bestEffort(marathonAt(addresses.marathon).certificates.list())) ?? [];
+  const exposed = new Set(certificates.flatMap(({ secret, services }) => (secret === body.name ? services : [])));
+  if (exposed.size > 0)
+    await print("The proxies serve the new certificate without a restart. Tasks that read the secret keep the old value.\n");
+  const apps = body.apps.filter((id) => !exposed.has(id));
+  if (apps.length === 0) return;
   const restarts = apps.map((id) => `  curl -X POST ${displayUrl(addresses.marathon)}/v2/apps${id}/restart\n`).join("");
   await print(
     `Running tasks keep the old value, and new tasks get the new one. To update all tasks of an app, restart it:\n${restarts}`,

@@ -1,4 +1,4 @@
-import type { ServiceEndpoint, ServiceStatus } from "@mesolite/api";
+import type { Certificate, ServiceEndpoint, ServiceStatus } from "@mesolite/api";
 import { columns } from "../terminal/columns.ts";
 import { cleanText } from "../terminal/print.ts";
 
@@ -41,6 +41,18 @@ export function serviceDetails(service: ServiceStatus): string {
     ),
   ];
   return sections.filter((section) => section !== "").join("\n");
+}
+
+/** Lists the certificates that the services use. Their problems are among those of the services. */
+export function certificateTable(certificates: readonly Certificate[], services: readonly ServiceStatus[]): string {
+  const ids = new Set(services.map(({ id }) => id));
+  const time = (timestamp: string | undefined): string => timestamp?.slice(0, 16).replace("T", " ") ?? "-";
+  const rows = certificates
+    .filter((certificate) => certificate.services.some((id) => ids.has(id)))
+    .map(({ host, secret, status, expiresAt, nextOrderAt }) =>
+      [host, secret === undefined ? "ACME" : `secret ${secret}`, status, time(expiresAt), time(nextOrderAt)].map(cleanText),
+    );
+  return rows.length === 0 ? "" : `\n${columns([["CERTIFICATE", "SOURCE", "STATUS", "EXPIRES (UTC)", "NEXT ORDER"], ...rows])}`;
 }
 
 /** Returns what `apply` prints about a service. */

@@ -24,6 +24,17 @@ const db = {
   endpoints: [endpoint("db", "notReady", 1)],
 };
 
+const certificates = [
+  {
+    host: "pay.example.com",
+    services: ["/pay"],
+    status: "valid",
+    expiresAt: "2030-03-01T10:00:00.000Z",
+    nextOrderAt: "2030-01-30T10:00:00.000Z",
+  },
+  { host: "www.example.com", secret: "tls", services: ["/other", "/pay"], status: "failed" },
+];
+
 /** Runs a command against a Marathon with these services, or without the route. */
 async function output(
   services: readonly { id: string }[] | undefined,
@@ -33,7 +44,7 @@ async function output(
     const scope = new URL(request.url ?? "", "http://marathon").searchParams.get("app") ?? "";
     response
       .writeHead(services ? 200 : 404)
-      .end(JSON.stringify({ services: services?.filter(({ id }) => id.startsWith(scope)) }));
+      .end(JSON.stringify({ certificates, services: services?.filter(({ id }) => id.startsWith(scope)) }));
   });
   let text = "";
   for (const stream of [process.stdout, process.stderr]) {
@@ -61,6 +72,14 @@ test("shows the state of each instance of a service, and its share of the traffi
   const text = await output([db, web], show("/shop/web"));
   expect(text).toMatch(/^http:\/\/shop.localhost:8000 +http +outside/m);
   expect(text).toMatch(/^old +serving +90% +a:31000\ncanary +serving +10% +a:31000\nleaving +draining +none/m);
+});
+
+test("ends with the certificates of the services", async () => {
+  expect(await output([{ ...web, id: "/pay" }], show())).toContain(`
+CERTIFICATE      SOURCE      STATUS  EXPIRES (UTC)     NEXT ORDER
+pay.example.com  ACME        valid   2030-03-01 10:00  2030-01-30 10:00
+www.example.com  secret tls  failed  -                 -
+`);
 });
 
 test("--json prints Marathon's list", async () => {

@@ -3,7 +3,7 @@ import type { Addresses } from "../cluster/addresses.ts";
 import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { print, writeErr } from "../terminal/print.ts";
-import { appliedLines, serviceDetails, serviceTable } from "./services-report.ts";
+import { appliedLines, certificateTable, serviceDetails, serviceTable } from "./services-report.ts";
 
 export async function showServices(
   name: string | undefined,
@@ -20,7 +20,10 @@ export async function showServices(
   if (json) return print(`${JSON.stringify(services)}\n`);
   if (services.length === 0) return print("There are no apps or pods.\n", process.stderr);
   const named = services.find((service) => service.id === id);
-  await print(named ? serviceDetails(named) : serviceTable(services));
+  const certificates = (await bestEffort(marathonAt(marathon).certificates.list())) ?? [];
+  await print(
+    (named ? serviceDetails(named) : serviceTable(services)) + certificateTable(certificates, named ? [named] : services),
+  );
 }
 
 /** Prints the addresses and problems of the services that `apply` has deployed. An older Marathon has none. */
