@@ -61,3 +61,7 @@ test("a rollback returns to a version whose health was not recorded", () => {
     ["v1", "v1"],
   ]);
 });
+
+test("a store without ACME records opens with no certificates", () => {
+  expect(open().http("GET", "/v2/certificates").json).toEqual({ certificates: [] });
+});

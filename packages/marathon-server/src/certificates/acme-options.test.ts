@@ -4,7 +4,9 @@ import { acmeOptionsFromFlags } from "./acme-options.ts";
 test("ACME is disabled by default, and the shorthands expand to URLs", () => {
   expect(acmeOptionsFromFlags({}, true)).toBeUndefined();
   expect(acmeOptionsFromFlags({ acme_directory: "letsencrypt" }, true)?.directory).toMatch(/^https:\/\/acme-v02\./);
-  expect(acmeOptionsFromFlags({ acme_directory: "letsencrypt-staging" }, true)?.directory).toMatch(/^https:\/\/acme-staging-v02\./);
+  expect(acmeOptionsFromFlags({ acme_directory: "letsencrypt-staging" }, true)?.directory).toMatch(
+    /^https:\/\/acme-staging-v02\./,
+  );
 });
 
 const acme_directory = "https://127.0.0.1:1/dir";

@@ -67,7 +67,11 @@ test.each<[string, Parameters<typeof setUp>[0], string]>([
   ["is not a directory", { "/dir": [200, null] }, "is not an ACME directory"],
   ["sends a huge response", { "/dir": [200, "x".repeat(300_000)] }, "larger than"],
   ["rejects every nonce", { "/new": [400, { type: "urn:ietf:params:acme:error:badNonce", detail: "bad nonce" }] }, "bad nonce"],
-  ["sends no certificate", { "/order": (url) => [200, { status: "valid", certificate: `${url}/cert` }] }, "contains no certificate"],
+  [
+    "sends no certificate",
+    { "/order": (url) => [200, { status: "valid", certificate: `${url}/cert` }] },
+    "contains no certificate",
+  ],
 ])("a server that %s fails the order", async (_, replies, message) => {
   expect((await (await setUp(replies)).order()).failure.message).toContain(message);
 });

@@ -5,8 +5,12 @@ const entry = (id: string, group = "external", pem = "1") => ({ id, pem, hosts: 
 
 function setUp() {
   const clock = { nowMs: 0 };
-  const feed = new KeyFeed(() => {}, () => clock.nowMs);
-  const read = (after?: string, proxy?: string, groups = ["external"]) => feed.read({ groups, after, proxy }, AbortSignal.abort());
+  const feed = new KeyFeed(
+    () => {},
+    () => clock.nowMs,
+  );
+  const read = (after?: string, proxy?: string, groups = ["external"]) =>
+    feed.read({ groups, after, proxy }, AbortSignal.abort());
   return { clock, feed, read };
 }
 

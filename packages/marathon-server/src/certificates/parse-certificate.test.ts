@@ -8,7 +8,9 @@ const [certificate, key] = pem.split(/(?=-----BEGIN PRIVATE)/);
 const locked = createPrivateKey(key).export({ type: "pkcs8", format: "pem", cipher: "aes-128-cbc", passphrase: "secret" });
 
 test("accepts the key before the chain, and drops all other text", () => {
-  expect(parseCertificate(`password=1\r\n${key}${certificate.replaceAll("\n", "\r\n")}note\n${testCa.certificate}`)).toMatchObject({
+  expect(
+    parseCertificate(`password=1\r\n${key}${certificate.replaceAll("\n", "\r\n")}note\n${testCa.certificate}`),
+  ).toMatchObject({
     value: { pem: certificate + testCa.certificate + key, issuer: "Test CA", names: ["shop.example.com", "*.apps.example.com"] },
   });
 });
