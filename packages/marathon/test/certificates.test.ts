@@ -7,10 +7,10 @@ import { teams } from "./teams.ts";
 const host = "a.example.com";
 const certificate = (expiresAtMs: number) => ({ directory: "d", pem: { sealed: "x", keyId: "k" }, renewAtMs: 0, expiresAtMs });
 const store = (c: FakeCluster, record: { host: string }): void =>
-  c.dispatch({ kind: "acmeRecordChanged", requestId: "r", change: { kind: "host", host: record.host, record } });
+  c.dispatch({ kind: "acmeRecordChanged", requestId: record.host, change: { kind: "host", host: record.host, record } });
 
 it("a caller sees only the certificates of its apps, and may retry only their orders", () => {
-  const { c, ann, olga } = teams();
+  const { c, ann } = teams();
   const changed = [
     { host, services: ["/eng/web", "/ops/web"], status: "failed" },
     { host: "ops.example.com", services: ["/ops/web"], status: "valid", expiresAt: "2030-01-01T00:00:00.000Z" },
@@ -21,7 +21,9 @@ it("a caller sees only the certificates of its apps, and may retry only their or
   expect(ann("DELETE", "/v2/certificates/ops.example.com/delay").status).toBe(404);
   expect(ann("DELETE", `/v2/certificates/${host}/delay`).status).toBe(204);
   expect(c.storedJson(`acme-hosts/${host}`).failure).toMatchObject({ count: 3, retryAtMs: 0 });
-  expect(olga("GET", "/metrics/prometheus").text).toContain(
+  const open = new FakeCluster(agents(1)).start();
+  open.dispatch({ kind: "certificatesChecked", changed, removed: [] });
+  expect(open.http("GET", "/metrics/prometheus").text).toContain(
     `marathon_certificates_expiry_gauge_seconds{host="${host}",source="acme"} 0\n` +
       'marathon_certificates_expiry_gauge_seconds{host="ops.example.com",source="acme"} 1893456000\n',
   );

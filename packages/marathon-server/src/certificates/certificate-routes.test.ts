@@ -1,7 +1,7 @@
 /** Certificates from secrets, in a Marathon without a master. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { scratchDir } from "../../../../tests/support/scratch.ts";
 import { testPem } from "../../../../tests/support/test-certificates.ts";
 import { MarathonClient } from "../../../client/src/index.ts";
@@ -29,7 +29,7 @@ beforeAll(async () => {
   writeFileSync(credentials, "admin p\nguest p\nproxy p\n");
   const flags = ["--http_credentials_file", credentials, "--acls", JSON.stringify(acls), "--audit_log", audit];
   marathon = await startMarathon(marathonOptions(join(scratch.path, "data"), "127.0.0.1:1", flags));
-  await expect.poll(keys, wait).toEqual([]);
+  await vi.waitFor(keys, wait);
 });
 
 afterAll(async () => {
