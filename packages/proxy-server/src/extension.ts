@@ -1,6 +1,7 @@
 /** The interface between the proxy and the features that are not on the path of a request, such as certificates. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { SecureContext, SecureContextOptions } from "node:tls";
+import type { ServiceEndpoint } from "@mesolite/api";
 
 /** The certificates of the HTTPS port. Both methods are called for each connection, so they must be cheap. */
 export interface Certificates {
@@ -26,4 +27,6 @@ export interface ProxyExtension {
   readonly metrics?: () => string;
   /** Called after a service was added, changed or removed. */
   readonly onServiceChange?: (id: string) => void;
+  /** Whether Marathon must wait before it stops a draining endpoint of a service. */
+  readonly isBusy?: (id: string, endpoint: ServiceEndpoint) => boolean;
 }

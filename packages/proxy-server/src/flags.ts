@@ -24,6 +24,13 @@ export const proxyFlags = [
   flag("port", "int", "80", "HTTP port", port),
   flag("https", "bool", "true", "Listen for HTTPS"),
   flag("https_port", "int", "443", "HTTPS port", port),
+  flag(
+    "default_certificate",
+    "path",
+    undefined,
+    "PEM file with the certificate chain for hosts that have no certificate. Without it, their TLS handshakes fail",
+  ),
+  flag("default_key", "path", undefined, "PEM file with the key of --default_certificate. Default: the same file"),
   flag("admin_ip", "string", "127.0.0.1", "IP address of the admin port, which requires no authentication"),
   flag("admin_port", "int", "9090", "Port for health checks, metrics and the list of routes", port),
   flag(
@@ -47,6 +54,13 @@ export const proxyFlags = [
     "duration",
     "1hrs",
     "Time after which an idle TCP connection, WebSocket or event stream is closed",
+    timeout,
+  ),
+  flag(
+    "traefik_drain_delay",
+    "duration",
+    "5secs",
+    "Time that a draining instance keeps running after each Traefik has fetched the routes without it",
     timeout,
   ),
   flag("max_connections", "int", "10000", "Maximum number of client connections, and of requests in flight", count),

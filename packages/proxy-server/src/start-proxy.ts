@@ -16,6 +16,8 @@ import { RouteMetrics } from "./monitoring/route-metrics.ts";
 import type { Limits, ProxyContext } from "./proxy-context.ts";
 import { reasons } from "./reasons.ts";
 import { RouteTable } from "./routing/route-table.ts";
+import { openTlsExtension } from "./tls/tls-extension.ts";
+import { traefikExtension } from "./traefik/traefik-extension.ts";
 import type { Traffic } from "./traffic.ts";
 
 export interface ProxyDaemon extends Daemon {
@@ -66,6 +68,12 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
         if (traffic.reason) logFailure(server, traffic);
       },
     };
+    const tls = await openTlsExtension({ flags, marathon, routes, hasCurrentRoutes: () => follower?.isConnected ?? false, log });
+    server.onStop(() => tls.stop());
+    extensions.push(
+      tls,
+      traefikExtension({ routes, hasRoutes: () => context.hasRoutes(), drainDelayMs: flags.traefik_drain_delay }),
+    );
     const frontend = new Frontend(context, trusted.value, log, (address, line) => server.peerLog.write(address, line));
 
     // The admin port closes last, so that health checks fail while the requests finish.
@@ -107,7 +115,8 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
         routes.update(id, service);
         for (const extension of extensions) extension.onServiceChange?.(id);
       },
-      isBusy: (service, endpoint) => routes.isBusy(service.id, endpoint),
+      isBusy: ({ id }, endpoint) =>
+        extensions.some((extension) => extension.isBusy?.(id, endpoint)) || routes.isBusy(id, endpoint),
     });
 
     const url = `http://${host.includes(":") ? `[${host}]` : host}:${port}`;

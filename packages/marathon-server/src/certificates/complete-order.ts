@@ -59,7 +59,11 @@ async function startChallenge(ca: AcmeConnection, order: Partial<Order>): Promis
   if (status !== "pending") return;
   const challenge = challenges?.find(({ type }) => type === "http-01");
   if (!challenge) throw new AcmeError("the CA does not offer the HTTP-01 challenge", true);
-  if (challenge.status === "pending") await ca.post(challenge.url, {});
+  if (challenge.status !== "pending") return;
+  await ca.post(challenge.url, {}).catch(async (error: unknown) => {
+    // A validation that the previous leader started may have finished just now. Some CAs then reject the request.
+    if ((await authorizationOf(ca, order)).status === "pending") throw error;
+  });
 }
 
 async function failureOf(ca: AcmeConnection, order: Partial<Order>): Promise<string> {

@@ -21,7 +21,8 @@ const maxReplayBytes = 64 * 1024;
 const maxResends = 2;
 
 /** Half a year, as in marathon-lb. */
-const hstsValue = "max-age=15768000";
+export const hstsSeconds = 15_768_000;
+const hstsValue = `max-age=${hstsSeconds}`;
 
 export interface ForwarderOwner {
   readonly context: ProxyContext;

@@ -1,32 +1,37 @@
 /** Performs the TLS handshakes of the HTTPS port. */
 import type { Socket } from "node:net";
-import { createServer, type SecureContextOptions, type Server, type TLSSocket } from "node:tls";
+import {
+  createSecureContext,
+  createServer,
+  type SecureContext,
+  type SecureContextOptions,
+  type Server,
+  type TlsOptions,
+  type TLSSocket,
+} from "node:tls";
 import type { Log } from "@mesolite/runtime";
 import type { Certificates } from "../extension.ts";
 import type { ProxyContext } from "../proxy-context.ts";
+import { peekServerName } from "../tls/client-hello.ts";
 
 export class TlsTerminator {
   failedHandshakes = 0;
   readonly #context: ProxyContext;
+  readonly #onSecure: (socket: TLSSocket) => void;
   readonly #log: Log;
-  readonly #server: Server;
+  /** Handles clients that send a server name. It must have no certificate of its own: see client-hello.ts. */
+  readonly #named: Server;
   #defaultCertificate: SecureContextOptions | undefined;
+  /** The default certificate, as a context for unknown names and as a server for clients that send no name. */
+  #fallback: { readonly context: SecureContext; readonly server: Server } | undefined;
 
   constructor(context: ProxyContext, onSecure: (socket: TLSSocket) => void, log: Log) {
     this.#context = context;
+    this.#onSecure = onSecure;
     this.#log = log;
-    this.#server = createServer({
-      ALPNProtocols: ["h2", "http/1.1", "http/1.0"],
-      handshakeTimeout: context.limits.headerTimeoutMs,
-      SNICallback: (name, callback) => callback(null, this.#certificates?.contextFor(name.toLowerCase())),
-    });
-    this.#server.on("secureConnection", (socket) => {
-      socket.on("error", () => socket.destroy()).disableRenegotiation();
-      onSecure(socket);
-    });
-    this.#server.on("tlsClientError", (_error, socket) => {
-      this.failedHandshakes++;
-      socket.destroy();
+    this.#named = this.#createServer({
+      SNICallback: (name, callback) =>
+        callback(null, this.#certificates?.contextFor(name.toLowerCase()) ?? this.#fallback?.context),
     });
   }
 
@@ -35,15 +40,42 @@ export class TlsTerminator {
   }
 
   accept(socket: Socket): void {
+    this.#loadDefaultCertificate();
+    const fallback = this.#fallback;
+    if (!fallback) return void this.#named.emit("connection", socket);
+    peekServerName(socket, this.#context.limits.headerTimeoutMs, (result) => {
+      if (result === "failed") this.failedHandshakes++;
+      else (result === "named" ? this.#named : fallback.server).emit("connection", socket);
+    });
+  }
+
+  #loadDefaultCertificate(): void {
     const certificate = this.#certificates?.defaultCertificate();
-    if (certificate && certificate !== this.#defaultCertificate) {
-      this.#defaultCertificate = certificate;
-      try {
-        this.#server.setSecureContext(certificate);
-      } catch (error) {
-        this.#log.error(`Cannot load the default certificate, so the previous one stays in use: ${(error as Error).message}`);
-      }
+    if (certificate === this.#defaultCertificate) return;
+    this.#defaultCertificate = certificate;
+    try {
+      this.#fallback = certificate && { context: createSecureContext(certificate), server: this.#createServer(certificate) };
+    } catch (error) {
+      this.#log.error(`Cannot load the default certificate, so the previous one stays in use: ${(error as Error).message}`);
     }
-    this.#server.emit("connection", socket);
+  }
+
+  #createServer(options: TlsOptions): Server {
+    const handshakeTimeout = this.#context.limits.headerTimeoutMs;
+    const server = createServer({
+      ...options,
+      minVersion: "TLSv1.2",
+      ALPNProtocols: ["h2", "http/1.1", "http/1.0"],
+      handshakeTimeout,
+    });
+    server.on("secureConnection", (socket) => {
+      socket.on("error", () => socket.destroy()).disableRenegotiation();
+      this.#onSecure(socket);
+    });
+    server.on("tlsClientError", (_error, socket) => {
+      this.failedHandshakes++;
+      socket.destroy();
+    });
+    return server;
   }
 }

@@ -46,7 +46,7 @@ export class CertificateStore {
     const key = { id, hosts, pem, acmeThumbprint };
     if (JSON.stringify(key) === JSON.stringify(previous)) return false;
     this.delete(id);
-    const entry = { key, options: pem === undefined ? undefined : ({ cert: pem, key: pem, minVersion: "TLSv1.2" } as const) };
+    const entry = { key, options: pem === undefined ? undefined : { cert: pem, key: pem } };
     this.#entries.set(id, entry);
     for (const host of hosts) this.#byHost.set(host, [...(this.#byHost.get(host) ?? []), entry]);
     return true;

@@ -1,0 +1,58 @@
+/**
+ * Finds out before a handshake whether the client sends a server name (SNI). Node.js adds the certificate from `SNICallback` to the
+ * server's default certificate instead of replacing it. If their key types differ, OpenSSL may then choose the default certificate.
+ * A server that handles SNI must therefore have no default certificate, and clients without SNI need another server.
+ */
+import type { Socket } from "node:net";
+
+const recordHeaderBytes = 5;
+const handshakeRecord = 22;
+const serverNameExtension = 0;
+
+/**
+ * Waits for the first TLS record, and leaves it in the socket's buffer. The socket is destroyed if the record does not arrive in
+ * time. A record has at most 64 KiB.
+ */
+export function peekServerName(
+  socket: Socket,
+  timeoutMs: number,
+  onResult: (result: "named" | "unnamed" | "failed") => void,
+): void {
+  const timer = setTimeout(() => socket.destroy(), timeoutMs);
+  const onEnd = (): void => void socket.destroy();
+  const onClose = (): void => {
+    clearTimeout(timer);
+    onResult("failed");
+  };
+  const chunks: Buffer[] = [];
+  let missingBytes = recordHeaderBytes;
+  const onData = (chunk: Buffer): void => {
+    chunks.push(chunk);
+    missingBytes -= chunk.length;
+    if (missingBytes > 0) return;
+    const bytes = Buffer.concat(chunks);
+    missingBytes = bytes[0] === handshakeRecord ? recordHeaderBytes + bytes.readUInt16BE(3) - bytes.length : 0;
+    if (missingBytes > 0) return;
+    clearTimeout(timer);
+    socket.pause().off("data", onData).off("end", onEnd).off("close", onClose).unshift(bytes);
+    onResult(lacksServerName(bytes) ? "unnamed" : "named");
+  };
+  socket.on("data", onData).on("end", onEnd).on("close", onClose).resume();
+}
+
+/** Whether the record is a complete ClientHello (RFC 8446, section 4.1.2) without a server name. */
+function lacksServerName(record: Buffer): boolean {
+  try {
+    const end = recordHeaderBytes + 4 + record.readUIntBE(recordHeaderBytes + 1, 3);
+    if (record[0] !== handshakeRecord || end > recordHeaderBytes + record.readUInt16BE(3)) return false;
+    let at = recordHeaderBytes + 4 + 2 + 32; // The message header, the version and the random value.
+    at += 1 + record.readUInt8(at); // The session ID.
+    at += 2 + record.readUInt16BE(at); // The cipher suites.
+    at += 1 + record.readUInt8(at); // The compression methods.
+    for (at += 2; at < end; at += 4 + record.readUInt16BE(at + 2))
+      if (record.readUInt16BE(at) === serverNameExtension) return false;
+    return true;
+  } catch {
+    return false; // The record is malformed, and the handshake will fail.
+  }
+}
