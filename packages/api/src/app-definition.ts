@@ -31,6 +31,7 @@ import {
   timestamp,
   unreachableStrategy,
   upgradeStrategy,
+  spread,
 } from "./definition-parts.ts";
 import { clusterPort, drainSeconds, expose } from "./expose.ts";
 import {
@@ -308,13 +309,7 @@ export const appFields = object(
       `Placement constraints, each \`[field, operator]\` or \`[field, operator, value]\`. The field is ${constraintFieldDescription}. The operators are ${constraintOperators.map((name) => `\`${name}\``).join(", ")}.`,
     ).lateDefault([]),
     fetch: array(artifact, "Files to download into the sandbox before the task starts.").lateDefault([]),
-    spread: array(
-      text(),
-      "A list of constraint fields, such as `hostname`. Marathon spreads the instances across the values of these fields by placing each new instance where the fewest instances run. This is only a preference, so a launch never waits for a better agent. Mesolite only.",
-    )
-      .min(1)
-      .max(10)
-      .optional(),
+    spread,
     portDefinitions: array(portDefinition, "The host ports of an app on the host network. Use `[]` for none.").optional(
       "one port named `default`, if the app uses the host network",
     ),

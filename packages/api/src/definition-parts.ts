@@ -276,6 +276,13 @@ export const constraintOperatorDescriptions: Readonly<
 
 export const constraintFieldDescription = "`hostname` (or `@hostname`), `@region`, `@zone`, or the name of an agent attribute";
 
+export const spread = array(
+  text(),
+  "A list of constraint fields, such as `@zone`. Marathon spreads the instances across the values of these fields by placing each new instance where the fewest instances run. This is only a preference: if the best agent is full, another one is used. `[]` turns spreading off. Mesolite only.",
+)
+  .max(10)
+  .optional("spread over agents, unless Marathon runs with `--disable_spread_instances`");
+
 export const roleDefault =
   "the name of the top-level group if that group sets `enforceRole`, otherwise `--mesos_role`. If this results in `*` and the definition has a persistent volume, the first segment of the ID is used instead";
 

@@ -29,6 +29,7 @@ import {
   timestamp,
   unreachableStrategy,
   upgradeStrategy,
+  spread,
 } from "./definition-parts.ts";
 import { clusterPort, drainSeconds, expose } from "./expose.ts";
 import {
@@ -204,6 +205,7 @@ const scheduling = object(
           string(),
           `${acceptedRolesDescription} If the list is empty, \`--accepted_resource_roles_default_behavior\` applies.`,
         ).default([]),
+        spread,
       },
       "Which agents and resources the pod may use.",
     ).default({}),

@@ -243,6 +243,7 @@ export const marathonFlags = [
     "How long Mesos waits before it offers declined resources again, in milliseconds",
   ),
   flag("min_revive_offers_interval", "int", "5000", "Minimum interval in milliseconds between requests to revive offers"),
+  flag("spread_instances", "toggle", "true", "Spread the instances of apps and pods over agents, unless they set `spread`"),
   flag("suppress_offers", "toggle", "true", "Suppress offers while there is nothing to launch"),
   flag("max_instances_per_offer", "int", "5", "Maximum number of instances launched from one offer", {
     alias: ["max_tasks_per_offer"],

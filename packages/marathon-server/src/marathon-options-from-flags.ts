@@ -290,6 +290,7 @@ function coreConfig(flags: MarathonServerFlags, master: string, url: string, zk:
     acceptedResourceRolesDefaultBehavior: acceptedByDefault(flags),
     gpuSchedulingBehavior: flags.gpu_scheduling_behavior,
     metricsPrometheus: flags.metrics_prometheus,
+    spreadInstances: flags.spread_instances,
     maintenanceMode: flags.maintenance_mode,
     drainingSeconds: flags.draining_seconds,
   };

@@ -52,6 +52,8 @@ export interface MarathonConfig extends CoreFlagValues<typeof marathonCoreFlags>
   readonly declineOfferDurationMs: number;
   readonly minReviveOffersIntervalMs: number;
   readonly suppressOffers: boolean;
+  /** Whether apps and pods without a `spread` field are spread over agents. */
+  readonly spreadInstances: boolean;
   readonly launchTokens: number;
   readonly launchTokenRefreshIntervalMs: number;
   readonly maxInstancesPerOffer: number;
@@ -111,6 +113,7 @@ export const defaultConfig: MarathonConfig = {
   declineOfferDurationMs: 120_000,
   minReviveOffersIntervalMs: 5_000,
   suppressOffers: true,
+  spreadInstances: true,
   launchTokens: 100,
   launchTokenRefreshIntervalMs: 30_000,
   maxInstancesPerOffer: 5,

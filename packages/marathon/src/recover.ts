@@ -24,6 +24,7 @@ import type { HealthyVersions, MarathonState, RootVersion, TaskFailure, UnknownF
 import { newCounters } from "./state/metrics.ts";
 import { newReviveState } from "./state/revive-state.ts";
 import { newServiceState } from "./state/service-state.ts";
+import { newSpreadState } from "./state/spread-state.ts";
 import { newVolumeState } from "./state/volume-state.ts";
 import { storeKeys } from "./store-keys.ts";
 
@@ -78,6 +79,7 @@ export function recoverState(
     kills: newKillState(),
     services: newServiceState(all(storeKeys.watcher("")), all(storeKeys.endpoint(""))),
     revive: newReviveState(),
+    spread: newSpreadState(),
     counters: newCounters(),
     offers: new Map(),
     halfTried: undefined,

@@ -3,6 +3,7 @@
  * instances stop first, how many are replaced concurrently, and what fits where. It assumes that every launched instance becomes
  * healthy.
  */
+import { spreadsByDefault } from "../matching/even-choice.ts";
 import type { DeploymentPlan } from "../model/deployment.ts";
 import { counts, hasLiveTask, isNew, isScheduled, type Instance } from "../model/instance.ts";
 import { replaceMoves, strategyOf } from "../model/replace.ts";
@@ -85,7 +86,8 @@ function simulatedAppOf(
   const isOld = (instance: Instance): boolean => isRestart && !isNew(app, instance);
   const own = live.filter((instance) => !isOld(instance));
   const never = (): boolean => false;
-  const surplus = selectForKill(app, own, Math.max(0, own.length - app.instances), never, new Set(plan.toKill[app.id]));
+  const isSpread = spreadsByDefault(app, state.config);
+  const surplus = selectForKill(app, own, Math.max(0, own.length - app.instances), never, new Set(plan.toKill[app.id]), isSpread);
   const old = [...surplus, ...inKillOrder(app, live.filter(isOld), never)];
   const gone = new Set(old);
   const all = isResident(app) ? state.instances.ofApp(app.id) : [];

@@ -2,7 +2,7 @@ import { Random } from "@mesolite/base";
 import { fromMillis, toMillis } from "@mesolite/resources";
 import type { Resource } from "@mesolite/wire";
 import { placeOfOffer } from "../matching/constraint-value.ts";
-import { EvenChoice } from "../matching/even-choice.ts";
+import { EvenChoice, spreadsByDefault } from "../matching/even-choice.ts";
 import {
   agentMismatches,
   matchOffer,
@@ -120,7 +120,8 @@ export class SimulatedCluster {
    */
   *launch(outcome: PlacementResult): Sliced<void> {
     if (outcome.lack?.kind === "waitsForSecrets") return; // Free resources do not help while a secret is missing.
-    if (outcome.app.spread) return yield* this.#launchEvenly(outcome, outcome.app.spread);
+    if (outcome.app.spread?.length) return yield* this.#launchEvenly(outcome, outcome.app.spread);
+    if (outcome.app.instances > 1 && spreadsByDefault(outcome.app, this.context.config)) return yield* this.#launchByLevel(outcome);
     for (let misses = 0; misses < this.sites.length && !this.isExhausted && hasUnplaced(outcome);) {
       const site = this.sites[this.#next % this.sites.length] as SimulatedAgent;
       const launched = yield* this.#launchAt(outcome, site);
@@ -147,6 +148,21 @@ export class SimulatedCluster {
       if (result.ok || result.mismatches.every(isTransient)) without++;
     }
     outcome.waiting = without;
+  }
+
+  /** Default spreading: each pass launches one instance on each of the agents that have the fewest. */
+  *#launchByLevel(outcome: PlacementResult): Sliced<void> {
+    const sizes = new Map<string | undefined, number>();
+    for (const { agent } of outcome.placed) sizes.set(agent?.agentId, (sizes.get(agent?.agentId) ?? 0) + 1);
+    const open = new Set(this.sites);
+    for (let level = 0; open.size > 0; level++) {
+      yield open.size / 1000;
+      for (const site of open) {
+        if (this.isExhausted || outcome.lack || !hasUnplaced(outcome)) return;
+        if ((sizes.get(site.offer.agent_id.value) ?? 0) > level) continue;
+        if ((yield* this.#launchAt(outcome, site, 1)) === 0) open.delete(site);
+      }
+    }
   }
 
   /** Launches instances one at a time, each on the agent that gives the most even spread. */

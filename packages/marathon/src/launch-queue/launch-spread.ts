@@ -19,8 +19,8 @@ export function launchSpread(turn: Turn, round: MatchRound, maxAttempts: number)
     const app = specOf(turn.state, appId);
     if (!app) continue;
     const specs = launchSpecs(turn, app);
-    const launched = specs.filter((spec) => spec.spread && launchEvenly(turn, round, spec, spec.spread, maxAttempts));
-    if (launched.length > 0 && specs.every(({ spread }) => spread)) moveToEnd(turn, round, app, specs);
+    const launched = specs.filter((spec) => spec.spread?.length && launchEvenly(turn, round, spec, spec.spread, maxAttempts));
+    if (launched.length > 0 && specs.every(({ spread }) => spread?.length)) moveToEnd(turn, round, app, specs);
   }
 }
 
@@ -31,7 +31,9 @@ function launchEvenly(turn: Turn, round: MatchRound, app: App, fields: readonly 
   const scheduled = scheduledOf(turn, round, app);
   const stats = queueEntry(turn, app.id).stats;
   const placed = placedOf(turn, round, app);
-  const offers = [...state.offers.values()].filter((offer) => (offer.allocation_info?.role ?? app.role) === app.role);
+  const offers = [...state.offers.values()].filter(
+    ({ id, allocation_info }) => (allocation_info?.role ?? app.role) === app.role && !state.spread.skipped.has(id.value),
+  );
   const choice = new EvenChoice(fields, placed, offers, placeOfOffer);
   const used = new Set<string>();
   while (scheduled.length > 0 && state.launchTokens > 0 && round.attempts <= maxAttempts) {

@@ -1,5 +1,6 @@
 import type { Offer } from "@mesolite/wire";
 import { extendDiscovery } from "../every-agent/update-coverage.ts";
+import { spreadsByDefault } from "../matching/even-choice.ts";
 import { matchOffer } from "../matching/match-offer.ts";
 import type { Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -7,15 +8,20 @@ import { isResident } from "../runspec/app/resident.ts";
 import { queueEntry } from "../scaling/launch-backoff.ts";
 import { recordUnused, recordUsed } from "../state/offer-stats.ts";
 import { specOf } from "../state/spec-of.ts";
+import { recordOffer } from "../state/spread-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { launchedFrom } from "../versions/canaries.ts";
 import { discoverInOffer } from "../volumes/unowned-reservations.ts";
 import { type LaunchCandidate, candidatesWithVolumes } from "../volumes/reserved-launch.ts";
 import { coverAgent } from "./cover-agent.ts";
+import { endExpiredHolds, shareOf } from "./default-spread.ts";
 import { launchSpread } from "./launch-spread.ts";
 import { launchableApps, launchSpecs } from "./launchable-apps.ts";
 import {
+  appIdOfKey,
+  attemptsPerLaunch,
   canLaunchMore,
+  keyOf,
   launch,
   launchCount,
   moveToEnd,
@@ -46,6 +52,7 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
   const surplus: Offer[] = [];
   for (const offer of offers) {
     discoverInOffer(turn, offer);
+    recordOffer(state.spread, offer, offer.allocation_info?.role ?? state.config.mesosRole);
     if (state.offers.size < maxQueuedOffers) state.offers.set(offer.id.value, offer);
     else surplus.push(offer);
   }
@@ -55,8 +62,11 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
 
 /** Matches one batch of queued offers. */
 export function processOffers(turn: Turn): void {
-  const { offers, config, coverage, revive } = turn.state;
-  if (offers.size === 0) return;
+  const { offers, config, coverage, revive, spread } = turn.state;
+  if (offers.size === 0) return endExpiredHolds(turn);
+  // Offers that were kept must also be matched against the apps that have started to wait since then.
+  if (spread.reviveRequests !== revive.requests) spread.skipped.clear();
+  spread.reviveRequests = revive.requests;
   const round: MatchRound = {
     candidates: launchableApps(turn),
     scheduled: new Map(),
@@ -70,16 +80,20 @@ export function processOffers(turn: Turn): void {
   if (coverage.size > 0) {
     for (const offer of offers.values()) {
       if (round.attempts > maxAttemptsPerStep) break;
-      coverAgent(turn, round, useOf(turn, round, offer));
+      if (!spread.skipped.has(offer.id.value)) coverAgent(turn, round, useOf(turn, round, offer));
     }
   }
   launchSpread(turn, round, maxAttemptsPerStep);
-  for (const offer of [...offers.values()]) {
-    // An offer that is already partly used must be accepted in this batch, even if the attempt limit has been reached.
-    if (round.attempts > maxAttemptsPerStep && !round.uses.has(offer.id.value)) continue;
-    if (useOffer(turn, round, offer)) offers.delete(offer.id.value);
+  matchOffers(turn, round);
+  for (const [id, use] of round.uses) {
+    // An offer that is already partly used must be accepted in this batch, even if other apps have not been matched against it.
+    if (!isUsed(use) && spread.skipped.get(id)?.size !== 0) continue;
+    respond(turn, round, use);
+    offers.delete(id);
+    spread.skipped.delete(id);
   }
-  if (offers.size > 0) setTimer(turn, "match-offers", turn.nowMs, { kind: "matchOffers" });
+  if (offers.size > 0 && isExhausted(round)) setTimer(turn, "match-offers", turn.nowMs, { kind: "matchOffers" });
+  else endExpiredHolds(turn);
   const isWatched = ({ allocation_info, unavailability }: Offer): boolean =>
     revive.watched.has(allocation_info?.role ?? config.mesosRole) && !unavailability;
   const watched = round.declined.filter(isWatched);
@@ -101,22 +115,75 @@ function decline(turn: Turn, offers: readonly Offer[], durationMs: number | unde
   turn.call({ type: "DECLINE", decline: { offer_ids: offers.map((offer) => offer.id), filters } });
 }
 
-/** @returns false if the batch ran out of attempts before any app matched; the remaining apps are tried in the next batch */
-function useOffer(turn: Turn, round: MatchRound, offer: Offer): boolean {
+/**
+ * Matches the queued offers until the batch runs out of attempts. An offer that was skipped in favour of other agents is matched
+ * again, until no further instance can be placed.
+ */
+function matchOffers(turn: Turn, round: MatchRound): void {
+  const { offers, spread } = turn.state;
+  for (const offer of [...offers.values()]) {
+    if (isExhausted(round)) return;
+    if (!spread.skipped.has(offer.id.value)) matchFirst(turn, round, useOf(turn, round, offer));
+  }
+  for (let hasChanged = true; hasChanged; ) {
+    hasChanged = false;
+    for (const [id, keys] of [...spread.skipped]) {
+      const offer = offers.get(id);
+      if (!offer || keys.size === 0) continue;
+      if (isExhausted(round)) return;
+      if (matchAgain(turn, round, useOf(turn, round, offer), keys)) hasChanged = true;
+      // Start the next batch with another offer, in case this batch runs out of attempts.
+      spread.skipped.delete(id);
+      spread.skipped.set(id, keys);
+    }
+  }
+}
+
+function isExhausted(round: MatchRound): boolean {
+  return round.attempts > maxAttemptsPerStep;
+}
+
+/** If the batch runs out of attempts before any app has matched, the remaining apps are tried in the next batch. */
+function matchFirst(turn: Turn, round: MatchRound, use: OfferUse): void {
   const { state } = turn;
-  const use = useOf(turn, round, offer);
-  const { halfTried } = state;
-  const next = halfTried?.offerId === offer.id.value ? round.candidates.indexOf(halfTried.nextApp) : 0;
-  for (const appId of round.candidates.slice(Math.max(0, next))) {
+  const offerId = use.offer.id.value;
+  const resumed = state.halfTried?.offerId === offerId ? state.halfTried : undefined;
+  const skippedBy = resumed?.skippedBy ?? new Set<string>();
+  if (resumed) state.halfTried = undefined;
+  for (const appId of round.candidates.slice(resumed ? Math.max(0, round.candidates.indexOf(resumed.nextApp)) : 0)) {
     if (!canLaunchMore(turn, use)) break;
-    if (round.attempts > maxAttemptsPerStep) {
-      if (use.operations.length + launchCount(use) > 0) break;
-      state.halfTried = { offerId: offer.id.value, nextApp: appId };
-      return false;
+    // The launches on this offer do not count, so that all apps get their share of it. Their number is limited per offer.
+    if (round.attempts - launchCount(use) * attemptsPerLaunch > maxAttemptsPerStep) {
+      if (isUsed(use)) break;
+      state.halfTried = { offerId, nextApp: appId, skippedBy };
+      return;
     }
     const app = specOf(state, appId);
-    if (app) launchFrom(turn, round, app, use);
+    if (app) launchFrom(turn, round, app, use, skippedBy);
   }
+  state.spread.skipped.set(offerId, skippedBy);
+}
+
+/** @returns whether an instance was launched, or a definition has stopped waiting for the offer */
+function matchAgain(turn: Turn, round: MatchRound, use: OfferUse, keys: Set<string>): boolean {
+  const [launches, before] = [launchCount(use), keys.size];
+  const appIds = new Set([...keys].map(appIdOfKey));
+  keys.clear();
+  for (const appId of appIds) {
+    const app = round.candidates.includes(appId) ? specOf(turn.state, appId) : undefined;
+    if (app) launchFrom(turn, round, app, use, keys);
+  }
+  return launchCount(use) > launches || keys.size < before;
+}
+
+function isUsed(use: OfferUse): boolean {
+  return use.operations.length + launchCount(use) > 0;
+}
+
+/** Accepts an offer, or adds it to the offers to decline. */
+function respond(turn: Turn, round: MatchRound, use: OfferUse): void {
+  const { state } = turn;
+  const { offer } = use;
   if (launchCount(use) > 0) state.counters["mesos.offers.used"]++;
   if (use.tasks.length > 0) use.operations.push({ type: "LAUNCH", launch: { task_infos: use.tasks } });
   use.operations.push(...use.groups);
@@ -127,11 +194,13 @@ function useOffer(turn: Turn, round: MatchRound, offer: Offer): boolean {
     turn.call({ type: "ACCEPT", accept: { offer_ids: [offer.id], operations: use.operations, filters } });
   } else if (state.launchTokens <= 0 && (round.candidates.length > 0 || use.isWantedBack)) round.resent.push(offer);
   else round.declined.push(offer);
-  return true;
 }
 
-/** Launches as many instances of one app as fit into the offer. */
-function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse): void {
+/**
+ * Launches as many instances of one app as fit into the offer.
+ * @param skippedBy receives the keys of the definitions that leave instances for other agents
+ */
+function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse, skippedBy: Set<string>): void {
   const { state, nowMs } = turn;
   const { offer } = use;
   const stats = queueEntry(turn, app.id).stats;
@@ -141,7 +210,7 @@ function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse): voi
   const specs = launchSpecs(turn, app);
   for (const spec of specs) {
     const placed = placedOf(turn, round, spec);
-    for (const start of launchCandidates(turn, round, spec, use)) {
+    for (const start of launchCandidates(turn, round, spec, use, skippedBy)) {
       if (!canLaunchMore(turn, use)) break;
       round.attempts++;
       const others = start.instance.reservation ? placed.filter(({ id }) => id !== start.instance.id) : placed;
@@ -156,23 +225,31 @@ function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse): voi
     }
   }
   if (launchCount(use) > before) return moveToEnd(turn, round, app, specs);
-  if (app.spread) return; // `launchSpread` has already matched the app against all offers.
+  if (app.spread?.length) return; // `launchSpread` has already matched the app against all offers.
+  if (!unused && specs.some((spec) => skippedBy.has(keyOf(spec)))) return;
   unused ??= isResident(app) ? [{ reason: "NoCorrespondingReservationFound" }] : undefined;
   if (unused) recordUnused(stats, offer, unused, nowMs);
 }
 
 /**
  * Yields the instances to try on an offer. Instances whose persistent volumes are in the offer come first. They are followed by
- * the other scheduled instances, until one of those does not fit.
+ * the other scheduled instances, until one of those does not fit or the agent has its share.
  */
-function* launchCandidates(turn: Turn, round: MatchRound, app: App, { offer, pool }: OfferUse): Generator<LaunchCandidate> {
+function* launchCandidates(turn: Turn, round: MatchRound, app: App, use: OfferUse, skippedBy: Set<string>): Generator<LaunchCandidate> {
+  const { offer, pool } = use;
   if (isResident(app)) {
     const isOwn = launchedFrom(turn.state, app);
     yield* candidatesWithVolumes(turn.state, app, offer, pool).filter(({ instance }) => isOwn(instance));
   }
-  if (app.spread) return;
+  if (app.spread?.length || !canLaunchMore(turn, use)) return;
   const scheduled = scheduledOf(turn, round, app);
+  const isSpread = spreadsByDefault(app, turn.state.config) && (offer.allocation_info?.role ?? app.role) === app.role;
+  // The first instance on an agent is always within its share. Computing the share later saves that work if the app does not fit.
+  const isFirst = isSpread && !turn.state.instances.countsByAgent(app.id, app.versionInfo.lastConfigChangeAt).has(offer.agent_id.value);
+  let share = isFirst ? 1 : 0;
   for (let [instance] = scheduled; instance; [instance] = scheduled) {
+    if (share === 0) share = isSpread ? shareOf(turn, round, app, offer, scheduled.length) : Infinity;
+    if (share-- === 0) return void skippedBy.add(keyOf(app));
     yield { instance, pool };
     scheduled.shift(); // The caller resumes the generator only after launching this instance.
   }

@@ -4,6 +4,7 @@
  * agents. The offers that such a role does not use are declined with a long filter.
  */
 import { specOf } from "../state/spec-of.ts";
+import { roleOffers } from "../state/spread-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { cleanupRoles, frameworkInfo, rolesOnEveryAgent, wantedRoles } from "./framework-info.ts";
 import { mayLaunch } from "./launchable-apps.ts";
@@ -72,11 +73,15 @@ function suppress(turn: Turn, wanting: ReadonlySet<string>): void {
   turn.call({ type: "SUPPRESS", suppress: { roles: idle } });
 }
 
+/** The minimum interval between REVIVE calls while default spreading holds back instances for the offers of other agents. */
+const earlyReviveIntervalMs = 250;
+
 /** Sends REVIVE for the pending roles, at most once per interval. */
 function flushRevive(turn: Turn): void {
-  const { config, revive } = turn.state;
+  const { config, revive, spread } = turn.state;
   if (revive.due.size === 0) return;
-  const earliestMs = revive.lastAtMs + config.minReviveOffersIntervalMs;
+  const isHolding = [...revive.due].some((role) => spread.roles.get(role)?.holdUntilMs !== undefined);
+  const earliestMs = revive.lastAtMs + Math.min(config.minReviveOffersIntervalMs, isHolding ? earlyReviveIntervalMs : Infinity);
   if (turn.nowMs < earliestMs) {
     setTimer(turn, "revive", earliestMs, { kind: "revive" });
     return;
@@ -86,6 +91,7 @@ function flushRevive(turn: Turn): void {
   for (const role of roles) {
     revive.suppressed.delete(role);
     revive.repeat.add(role);
+    roleOffers(spread, role).offered.clear();
   }
   revive.lastAtMs = turn.nowMs;
   turn.call({ type: "REVIVE", revive: { roles } });

@@ -51,7 +51,7 @@ export interface OfferUse {
 }
 
 /** One launch takes about as long as this many failed match attempts, according to measurements. */
-const attemptsPerLaunch = 20;
+export const attemptsPerLaunch = 20;
 
 export function useOf(turn: Turn, round: MatchRound, offer: Offer): OfferUse {
   const known = round.uses.get(offer.id.value);
@@ -107,8 +107,12 @@ export function scheduledOf({ state }: Turn, round: MatchRound, app: App): Insta
   return launchable;
 }
 
-function keyOf({ id, versionInfo }: App): string {
+export function keyOf({ id, versionInfo }: App): string {
   return `${id} ${versionInfo.lastConfigChangeAt}`;
+}
+
+export function appIdOfKey(key: string): string {
+  return key.slice(0, key.indexOf(" "));
 }
 
 /**
@@ -126,7 +130,7 @@ export function moveToEnd({ state }: Turn, round: MatchRound, app: App, specs: r
  * `spread`, the list starts empty, to avoid scanning thousands of instances for each offer.
  */
 export function placedOf(turn: Turn, round: MatchRound, app: App): Instance[] {
-  const hasRules = app.constraints.length > 0 || app.spread !== undefined;
+  const hasRules = app.constraints.length > 0 || !!app.spread?.length;
   const known = round.placed.get(keyOf(app)) ?? (hasRules ? placedInstances(turn.state, app) : []);
   round.placed.set(keyOf(app), known);
   return known;

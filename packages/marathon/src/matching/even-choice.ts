@@ -1,5 +1,12 @@
+import type { MarathonConfig } from "../config.ts";
+import type { App } from "../runspec/app/app.ts";
 import { constraintValue, constraintValueOfInstance, type Place } from "./constraint-value.ts";
 import type { PlacedInstance } from "./placed-instances.ts";
+
+/** Whether the app is spread over agents without having a `spread` field. `spread: []` turns this off. */
+export function spreadsByDefault({ spread, onEveryAgent }: App, { spreadInstances }: MarathonConfig): boolean {
+  return spreadInstances && spread === undefined && !onEveryAgent;
+}
 
 /** Options that have the same values for all fields. */
 interface Group<T> {

@@ -9,7 +9,7 @@ import type { Instance } from "../model/instance.ts";
 export function takeFromFullest(ordered: readonly Instance[], fields: readonly string[], count: number): readonly Instance[] {
   const [field] = fields;
   if (field === undefined) return ordered.slice(0, count);
-  if (fields.length === 1) return byLevel(ordered, field).slice(0, count);
+  if (fields.length === 1) return byLevel(ordered, (instance) => valueOf(instance, field)).slice(0, count);
   return takeOneByOne(ordered, fields, count);
 }
 
@@ -17,8 +17,8 @@ export function takeFromFullest(ordered: readonly Instance[], fields: readonly s
  * With a single field, sorting is enough. Each instance gets a level: in a group of size k, the first member has level k, the
  * second k - 1, and so on. Instances are sorted by descending level, and ties keep their order.
  */
-function byLevel(ordered: readonly Instance[], field: string): readonly Instance[] {
-  const values = ordered.map((instance) => valueOf(instance, field));
+export function byLevel(ordered: readonly Instance[], groupOf: (instance: Instance) => string): readonly Instance[] {
+  const values = ordered.map(groupOf);
   const left = new Map<string, number>();
   for (const value of values) left.set(value, (left.get(value) ?? 0) + 1);
   const levels = values.map((value) => {

@@ -1,7 +1,7 @@
 import { duplicatesIn } from "../instances/instance-numbers.ts";
-import { hasLiveTask, type Instance } from "../model/instance.ts";
+import { hasLiveTask, type Instance, isHealthy } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
-import { takeFromFullest } from "./fullest-groups.ts";
+import { byLevel, takeFromFullest } from "./fullest-groups.ts";
 
 const weights: Readonly<Record<string, number>> = {
   Unreachable: 1,
@@ -44,6 +44,7 @@ function age(instance: Instance): number {
  * GROUP_BY uses the first field of its `spread` instead. A large selection can be split into batches without changing the result.
  * @param isDying identifies instances that are already being killed, which are selected before the others
  * @param preferred the IDs of instances to select first in any case
+ * @param isSpread whether the app is spread over agents by default
  */
 export function selectForKill(
   app: App,
@@ -51,6 +52,7 @@ export function selectForKill(
   count: number,
   isDying: (instance: Instance) => boolean,
   preferred: ReadonlySet<string> = new Set(),
+  isSpread = false,
 ): readonly Instance[] {
   const ordered = inKillOrder(app, instances, isDying);
   const named = ordered.filter((instance) => preferred.has(instance.id));
@@ -62,12 +64,20 @@ export function selectForKill(
   const first = [...named, ...dying, ...lost, ...duplicates].slice(0, count);
   const groupedBy = app.constraints.filter(([, operator]) => operator === "GROUP_BY").map(([field]) => field ?? "");
   const fields = groupedBy.length > 0 ? groupedBy : (app.spread ?? []).slice(0, 1);
+  const rest = duplicates.size === 0 ? live : live.filter((instance) => !duplicates.has(instance));
+  // Instance numbers and OLDEST_FIRST are explicit choices of an order, so they take precedence over default spreading.
+  const keepsSpread = isSpread && fields.length === 0 && !app.instanceNumbers && app.killSelection === "YOUNGEST_FIRST";
+  return [...first, ...takeFromFullest(keepsSpread ? fullestAgentsFirst(app, rest) : rest, fields, count - first.length)];
+}
+
+/** Instances that do not serve requests come first, so that a working instance is never stopped in their place. */
+function fullestAgentsFirst(app: App, ordered: readonly Instance[]): readonly Instance[] {
+  const works = (instance: Instance): boolean => isHealthy(instance, false);
+  const isChecked = (instance: Instance): boolean => isHealthy(instance, app.healthChecks.length > 0);
+  const byAgent = (some: readonly Instance[]): readonly Instance[] => byLevel(some, ({ agent }) => agent?.agentId ?? "");
   return [
-    ...first,
-    ...takeFromFullest(
-      duplicates.size === 0 ? live : live.filter((instance) => !duplicates.has(instance)),
-      fields,
-      count - first.length,
-    ),
+    ...ordered.filter((instance) => !works(instance)),
+    ...byAgent(ordered.filter((instance) => works(instance) && !isChecked(instance))),
+    ...byAgent(ordered.filter(isChecked)),
   ];
 }

@@ -3,6 +3,7 @@ import { cancelKill } from "../instances/kill-service.ts";
 import { escalatesAtMs } from "../instances/periodic-checks.ts";
 import { decommission, putInstance, retire } from "../instances/update-instance.ts";
 import { adoptRetained } from "../instances/volume-records.ts";
+import { spreadsByDefault } from "../matching/even-choice.ts";
 import { counts, hasLiveTask, type Instance, isStopping, isSuspended, isUnreachable } from "../model/instance.ts";
 import { volumesExcept } from "../model/reservation.ts";
 import { instanceIdOf } from "../model/task-id.ts";
@@ -84,7 +85,8 @@ function retireSurplus(
   if (turn.killBudget === 0) return void turn.state.unsettledApps.add(app.id);
   const isDying = (instance: Instance): boolean => isBeingKilled(turn.state.kills, instance);
   const limit = Math.min(surplus, turn.killBudget + 1); // Select one more instance than the budget allows, so that `retireInstances` marks the app to be processed again.
-  retireInstances(turn, app.id, selectForKill(app, present, limit, isDying, preferred));
+  const isSpread = spreadsByDefault(app, turn.state.config);
+  retireInstances(turn, app.id, selectForKill(app, present, limit, isDying, preferred, isSpread));
 }
 
 /** Decommissions all instances of a removed app. Instances that are already being killed do not use the kill budget. */

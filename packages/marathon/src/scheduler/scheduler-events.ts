@@ -27,6 +27,7 @@ export function onSchedulerEvent(turn: Turn, event: scheduler.Event): void {
       return addOffers(turn, event.offers?.offers ?? []);
     case "RESCIND":
       turn.state.offers.delete(event.rescind?.offer_id.value ?? "");
+      turn.state.spread.skipped.delete(event.rescind?.offer_id.value ?? "");
       return;
     case "UPDATE":
       if (event.update) onStatusUpdate(turn, event.update.status);
@@ -50,6 +51,7 @@ export function onSchedulerEvent(turn: Turn, event: scheduler.Event): void {
 function onFailure(turn: Turn, failure: scheduler.Event_Failure | undefined): void {
   if (!failure?.agent_id || failure.executor_id) return;
   for (const appId of forgetAgent(turn.state, failure.agent_id.value)) turn.touchedApps.add(appId);
+  turn.state.spread.agents.delete(failure.agent_id.value);
   reconcileAgent(turn, failure.agent_id.value);
 }
 
@@ -99,6 +101,8 @@ export function onDisconnected(turn: Turn): void {
   if (state.isSubscribed) turn.publish("scheduler_disconnected_event", {});
   state.isSubscribed = false;
   state.offers.clear();
+  state.spread.skipped.clear();
+  state.spread.roles.clear();
   subscribe(turn);
 }
 

@@ -1,4 +1,4 @@
-import { counts, type Instance, isHealthy, isStopping, isLaunching, isScheduled, isUnreachable } from "../model/instance.ts";
+import { counts, hasLiveTask, type Instance, isHealthy, isStopping, isLaunching, isScheduled, isUnreachable } from "../model/instance.ts";
 
 /** Counts of an app's instances by state. */
 export interface Tally {
@@ -45,6 +45,8 @@ interface AppInstances {
   /** {@link InstanceIndex.unboundOf} */
   readonly unbound: Map<string, Instance>;
   readonly tally: Tally;
+  /** {@link InstanceIndex.countsByAgent}, by configuration version. Kept only while instances are waiting for an offer. */
+  byAgent: Map<string, Map<string, number>> | undefined;
 }
 
 /** All instances, indexed by ID and by app. */
@@ -87,6 +89,19 @@ export class InstanceIndex {
     return [...(this.#byApp.get(appId)?.unbound.values() ?? [])];
   }
 
+  /**
+   * Returns the number of instances of one configuration on each agent, without those that are being stopped. Only the first call
+   * during a scale-up takes linear time.
+   */
+  countsByAgent(appId: string, configVersion: string): ReadonlyMap<string, number> {
+    const siblings = this.#byApp.get(appId);
+    if (siblings && !siblings.byAgent) {
+      siblings.byAgent = new Map();
+      for (const instance of siblings.byId.values()) countOnAgent(siblings, instance, 1);
+    }
+    return siblings?.byAgent?.get(configVersion) ?? new Map();
+  }
+
   all(): IterableIterator<Instance> {
     return this.#byId.values();
   }
@@ -98,14 +113,15 @@ export class InstanceIndex {
 
   set(instance: Instance): void {
     const known = this.#byApp.get(instance.appId);
-    const siblings = known ?? { byId: new Map(), unbound: new Map(), tally: { ...emptyTally } };
+    const siblings = known ?? { byId: new Map(), unbound: new Map(), tally: { ...emptyTally }, byAgent: undefined };
     if (!known) this.#byApp.set(instance.appId, siblings);
-    const { byId, unbound, tally } = siblings;
+    const { byId, unbound } = siblings;
     if (isScheduled(instance) && !instance.reservation) unbound.set(instance.id, instance);
     else unbound.delete(instance.id);
     const before = byId.get(instance.id);
-    if (before) this.#count(tally, before, -1);
-    this.#count(tally, instance, 1);
+    if (before) this.#count(siblings, before, -1);
+    this.#count(siblings, instance, 1);
+    if (unbound.size === 0) siblings.byAgent = undefined;
     byId.set(instance.id, instance);
     this.#byId.set(instance.id, instance);
   }
@@ -117,7 +133,7 @@ export class InstanceIndex {
     this.#byId.delete(id);
     siblings.byId.delete(id);
     siblings.unbound.delete(id);
-    this.#count(siblings.tally, instance, -1);
+    this.#count(siblings, instance, -1);
     if (siblings.byId.size === 0) this.#byApp.delete(instance.appId);
   }
 
@@ -129,13 +145,25 @@ export class InstanceIndex {
     return this.#awaited.keys();
   }
 
-  #count(tally: Tally, instance: Instance, by: 1 | -1): void {
-    count(tally, instance, by);
+  #count(siblings: AppInstances, instance: Instance, by: 1 | -1): void {
+    count(siblings.tally, instance, by);
+    countOnAgent(siblings, instance, by);
     if (!instance.reservation || !isUnreachable(instance)) return;
     const awaited = (this.#awaited.get(instance.role) ?? 0) + by;
     if (awaited > 0) this.#awaited.set(instance.role, awaited);
     else this.#awaited.delete(instance.role);
   }
+}
+
+function countOnAgent({ byAgent }: AppInstances, instance: Instance, by: 1 | -1): void {
+  const { agent, configVersion, reservation } = instance;
+  if (!byAgent || !agent || !counts(instance) || !(reservation || hasLiveTask(instance))) return;
+  const sizes = byAgent.get(configVersion) ?? new Map<string, number>();
+  const size = (sizes.get(agent.agentId) ?? 0) + by;
+  if (size > 0) sizes.set(agent.agentId, size);
+  else sizes.delete(agent.agentId);
+  if (sizes.size > 0) byAgent.set(configVersion, sizes);
+  else byAgent.delete(configVersion);
 }
 
 function count(tally: Tally, instance: Instance, by: 1 | -1): void {

@@ -15,6 +15,7 @@ import type { Counters } from "./metrics.ts";
 import type { QueueEntry } from "./queue-entry.ts";
 import type { ReviveState } from "./revive-state.ts";
 import type { ServiceState } from "./service-state.ts";
+import type { SpreadState } from "./spread-state.ts";
 import type { VolumeState } from "./volume-state.ts";
 
 /**
@@ -61,11 +62,12 @@ export interface MarathonState {
   readonly kills: KillState;
   readonly services: ServiceState;
   readonly revive: ReviveState;
+  readonly spread: SpreadState;
   readonly counters: Counters;
   /** Offers that are waiting to be matched. They are matched in batches of limited size. */
   readonly offers: Map<string, Offer>;
   /** Set if an offer has been matched against only some of the waiting apps. Matching continues with `nextApp`. */
-  halfTried: { readonly offerId: string; readonly nextApp: string } | undefined;
+  halfTried: { readonly offerId: string; readonly nextApp: string; readonly skippedBy: Set<string> } | undefined;
   /** Apps whose processing was deferred because an event affected too many apps, longest waiting first. */
   readonly unsettledApps: Set<string>;
   launchTokens: number;

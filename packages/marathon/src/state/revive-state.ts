@@ -9,6 +9,8 @@ export interface ReviveState {
    * first REVIVE was sent.
    */
   readonly repeat: Set<string>;
+  /** How often a REVIVE has been requested. The number changes whenever there is something new to launch. */
+  requests: number;
   lastAtMs: number;
   /** Offers were declined because the launch tokens ran out. Revive as soon as a token is available. */
   ranOutOfTokens: boolean;
@@ -20,6 +22,7 @@ export function newReviveState(): ReviveState {
     watched: new Set(),
     due: new Set(),
     repeat: new Set(),
+    requests: 0,
     lastAtMs: -Infinity,
     ranOutOfTokens: false,
   };
@@ -27,4 +30,5 @@ export function newReviveState(): ReviveState {
 
 export function wantRevive({ state }: { readonly state: { readonly revive: ReviveState } }, role: string): void {
   state.revive.due.add(role);
+  state.revive.requests++;
 }

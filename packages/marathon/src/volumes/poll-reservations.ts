@@ -9,6 +9,7 @@ import { minPollIntervalMs, putDeletion, removeDeletion, requestCleanup, schedul
 import type { AgentReservations } from "../messages.ts";
 import { type AgentInfo, hasLiveTask } from "../model/instance.ts";
 import { confirmedVolumes, hasVolume, volumeOf } from "../model/reservation.ts";
+import { recordActiveAgents } from "../state/spread-state.ts";
 import { type InstanceVolumes, volumesOfInstance } from "../state/volume-state.ts";
 import type { Turn } from "../turn.ts";
 import { discoverVolumes, ownReservations, unwantedResources } from "./unowned-reservations.ts";
@@ -40,6 +41,9 @@ export function pollReservations(turn: Turn): void {
 /** @param agents all agents that are registered with the master; undefined if the request failed */
 export function onReservationsListed(turn: Turn, agents: readonly AgentReservations[] | undefined): void {
   if (!agents) return requestPendingCleanups(turn);
+  const { spread, subscribedRoles } = turn.state;
+  const activeIds = agents.flatMap(({ agent, isActive }) => (isActive ? agent.agentId : []));
+  recordActiveAgents(spread, activeIds, subscribedRoles);
   const { cleanups, releasedSincePoll } = turn.state.volumes;
   const listed = new Set<string>();
   const holders = new Map<string, AgentInfo>();

@@ -9,7 +9,7 @@ export function validateEveryAgent(app: App): Violation[] {
     dependsOnOtherInstances(constraint) ? [violation(`/constraints(${i})`, unsupportedConstraintMessage(constraint))] : [],
   );
   if (app.instances !== 1) found.push(notScalable);
-  if (app.spread) found.push(violation("/spread", "cannot be combined with onEveryAgent"));
+  if (app.spread?.length) found.push(violation("/spread", "cannot be combined with onEveryAgent"));
   if (app.instanceNumbers) found.push(violation("/instanceNumbers", "cannot be combined with onEveryAgent"));
   if (isResident(app))
     found.push(violation("/container/volumes", "persistent volumes cannot be combined with onEveryAgent; use hostPath instead"));

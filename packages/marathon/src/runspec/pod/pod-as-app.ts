@@ -28,6 +28,7 @@ export function podAsApp(pod: Pod, versionInfo: VersionInfo): App {
       operator,
       ...(value === undefined ? [] : [value]),
     ]),
+    spread: placement.spread,
     fetch: [],
     requirePorts: false,
     expose: pod.expose,

@@ -1,0 +1,84 @@
+/**
+ * Default spreading. An offer gets only the instances that cannot go to an agent with fewer instances of the app. The other
+ * agents are those with a queued offer, and those whose offer is about to arrive. An offer is thus used in bulk, and a large
+ * scale-up needs few ACCEPT calls.
+ */
+import type { Offer } from "@mesolite/wire";
+import type { App } from "../runspec/app/app.ts";
+import { roleOffers } from "../state/spread-state.ts";
+import { setTimer, type Turn } from "../turn.ts";
+import { keyOf, type MatchRound } from "./use-offer.ts";
+
+/**
+ * How long instances are held back for an expected offer. An agent that another role or framework declines is offered again in
+ * the master's next allocation cycle, which runs once a second.
+ */
+const maxHoldMs = 1_500;
+
+/** Returns how many of the `scheduled` instances belong on the offer's agent. */
+export function shareOf(turn: Turn, round: MatchRound, app: App, offer: Offer, scheduled: number): number {
+  const { state, nowMs } = turn;
+  const agentId = offer.agent_id.value;
+  const sizes = state.instances.countsByAgent(app.id, app.versionInfo.lastConfigChangeAt);
+  const own = sizes.get(agentId) ?? 0;
+  if (scheduled === 0 || (own === 0 && scheduled === 1)) return scheduled;
+  const key = keyOf(app);
+  const others = new Set<string>();
+  for (const [id, queued] of state.offers) {
+    const isOpen = state.spread.skipped.get(id)?.has(key) ?? true;
+    if (isOpen && (queued.allocation_info?.role ?? app.role) === app.role) others.add(queued.agent_id.value);
+  }
+  others.delete(agentId);
+  const countsOf = (ids: Iterable<string>): number[] => Array.from(ids, (id) => sizes.get(id) ?? 0);
+  const queuedCounts = countsOf(others);
+  const expected = expectedAgents(turn, app.role).filter((id) => id !== agentId && !others.has(id));
+  round.attempts += (others.size + expected.length) / agentsPerAttempt;
+  const share = evenShare(own, queuedCounts, scheduled);
+  const heldShare = expected.length === 0 ? share : evenShare(own, [...queuedCounts, ...countsOf(expected)], scheduled);
+  const role = roleOffers(state.spread, app.role);
+  if (heldShare < share && role.holdUntilMs === undefined) {
+    role.holdUntilMs = nowMs + maxHoldMs;
+    setTimer(turn, `spread/${app.role}`, role.holdUntilMs, { kind: "matchOffers" });
+  }
+  return heldShare;
+}
+
+/** Counting this many agents takes about as long as one failed match attempt. */
+const agentsPerAttempt = 200;
+
+/**
+ * Returns how many of `count` new instances an agent gets if each instance goes to the agent with the fewest. The agent wins
+ * ties.
+ * @param own the number of instances on the agent
+ * @param others the number of instances on each of the other agents
+ */
+export function evenShare(own: number, others: readonly number[], count: number): number {
+  const fits = (share: number): boolean =>
+    others.reduce((needed, size) => needed + Math.max(0, own + share - 1 - size), share) <= count;
+  let [low, high] = [0, count];
+  while (low < high) {
+    const middle = Math.ceil((low + high) / 2);
+    if (fits(middle)) low = middle;
+    else high = middle - 1;
+  }
+  return low;
+}
+
+/** Returns the agents that will send an offer in response to a REVIVE that was just sent or is about to be sent. */
+function expectedAgents({ state: { spread, revive }, nowMs }: Turn, role: string): string[] {
+  const { offered, silent, holdUntilMs = Infinity } = roleOffers(spread, role);
+  if (nowMs >= holdUntilMs) return [];
+  const isReviveDue = revive.due.has(role);
+  return [...spread.agents].filter((id) => !silent.has(id) && (isReviveDue || !offered.has(id)));
+}
+
+/** Ends the holds that have expired. Called after the queued offers have been matched without regard to expected offers. */
+export function endExpiredHolds({ state: { spread, revive }, nowMs }: Turn): void {
+  for (const [name, role] of spread.roles) {
+    if (role.holdUntilMs === undefined || nowMs < role.holdUntilMs) continue;
+    role.holdUntilMs = undefined;
+    // An agent is silent only if it has had time to respond to the last REVIVE.
+    if (revive.due.has(name) || nowMs - revive.lastAtMs < maxHoldMs / 2) continue;
+    for (const id of spread.agents) if (!role.offered.has(id)) role.silent.add(id);
+  }
+}
