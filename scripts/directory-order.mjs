@@ -98,6 +98,7 @@ export const directoryOrder = {
     "launch-queue/",
     "jobs/",
     "deployments/",
+    "evacuation/",
     "scheduler/",
     // What is built on the state: diagnosis, migration and HTTP.
     "explain/",

@@ -3,6 +3,7 @@
  * field `kind` (or in `reason` or `code`, where noted). The field `text` describes the diagnosis in English, and the other fields
  * hold its parameters.
  */
+import { evacuationMethod, evacuationStatus } from "./evacuations.ts";
 import { agentOffersSchema, agentSizeSchema, amountsSchema, roleOffersSchema, textSchema as text } from "./offer-explanation.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, number, object, record, string, union } from "./schema.ts";
 import { serviceAddressSchema, serviceProblemSchema } from "./service-status.ts";
@@ -300,6 +301,14 @@ export const causeSchema = union(
         text,
       },
       "The canary instances are running, and the update is paused until it is promoted.",
+    ),
+    object(
+      { kind: literal("evacuating"), instances, agentId, host, method: evacuationMethod, status: evacuationStatus, text },
+      "Some instances run on an agent that is being evacuated.",
+    ),
+    object(
+      { kind: literal("agentsEvacuated"), agentIds: array(string(), "The IDs of the first few agents."), text },
+      "Instances are waiting for an offer, and Marathon does not use the agents that have an evacuation.",
     ),
     object(
       { kind: literal("outdated"), instances, appId, text },

@@ -25,6 +25,7 @@ export * from "./job-definition.ts";
 export * from "./apps.ts";
 export * from "./certificates.ts";
 export * from "./deployments.ts";
+export * from "./evacuations.ts";
 export * from "./events.ts";
 export * from "./explain.ts";
 export * from "./groups.ts";

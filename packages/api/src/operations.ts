@@ -4,6 +4,7 @@ import { appListSchema, appResponseSchema, appSchema, appWildcardSchema, version
 import { certificateKeysSchema, certificateListSchema } from "./certificates.ts";
 import { deploymentResultSchema, deploymentSchema } from "./deployments.ts";
 import type { ErrorCode } from "./errors.ts";
+import { evacuationListSchema, evacuationRequestSchema, evacuationSchema } from "./evacuations.ts";
 import { callbackListSchema, eventSchema, eventSchemas } from "./events.ts";
 import { appExplanationSchema } from "./explain.ts";
 import { applyResultSchema, definitionsSchema, groupPatchSchema, groupSchema, groupUpdateSchema } from "./groups.ts";
@@ -676,6 +677,39 @@ const core = {
       202: returns(volumeResponseSchema, "The volume will be destroyed."),
     },
     errors: { 404: ["volumeNotFound"], 409: ["inUse"] },
+  },
+
+  listEvacuations: {
+    method: "GET",
+    path: "/v2/evacuations",
+    summary: "List the agents that are being evacuated",
+    responses: { 200: returns(evacuationListSchema) },
+  },
+  getEvacuation: {
+    method: "GET",
+    path: "/v2/evacuations/{agentId}",
+    summary: "Get the progress of an evacuation",
+    responses: { 200: returns(evacuationSchema) },
+    errors: { 404: ["notFound"] },
+  },
+  putEvacuation: {
+    method: "PUT",
+    path: "/v2/evacuations/{agentId}",
+    summary: "Move all instances off an agent, starting their replacements first",
+    query: { dryRun: dryRun.describe("Only reports what would happen to each app.") },
+    body: json(evacuationRequestSchema),
+    responses: {
+      200: returns(evacuationSchema, "The options of the evacuation were replaced, or the request was a dry run."),
+      201: returns(evacuationSchema, "The evacuation has started."),
+    },
+    errors: { 409: ["conflict"], 422: ["invalidField", "validationFailed"] },
+  },
+  deleteEvacuation: {
+    method: "DELETE",
+    path: "/v2/evacuations/{agentId}",
+    summary: "End or cancel an evacuation, so that Marathon uses the agent again",
+    responses: { 204: { description: "The evacuation was deleted." } },
+    errors: { 404: ["notFound"] },
   },
 
   getQueue: {

@@ -228,6 +228,24 @@ export class MarathonClient {
     ): Promise<api.CertificateKeys> => this.connection.get("/v2/certificates/keys", { ...options, query }),
   };
 
+  /** Evacuations move Marathon's instances off an agent. */
+  readonly evacuations = {
+    list: async (options?: CallOptions): Promise<readonly api.Evacuation[]> =>
+      (await this.connection.get<api.EvacuationList>("/v2/evacuations", options)).evacuations,
+    get: (agentId: string, options?: CallOptions): Promise<api.Evacuation> =>
+      this.connection.get(`/v2/evacuations/${encodeSegment(agentId)}`, options),
+    /** Starts an evacuation, or replaces its options. With `dryRun`, only reports what would happen. */
+    put: (
+      agentId: string,
+      body: api.EvacuationRequest = {},
+      { dryRun, signal }: CallOptions & { readonly dryRun?: boolean } = {},
+    ): Promise<WriteResult<api.Evacuation>> =>
+      this.write("PUT", `/v2/evacuations/${encodeSegment(agentId)}`, { signal, body, query: { dryRun } }),
+    /** Ends or cancels an evacuation. */
+    remove: (agentId: string, options?: CallOptions): Promise<WriteResult> =>
+      this.write("DELETE", `/v2/evacuations/${encodeSegment(agentId)}`, options),
+  };
+
   readonly volumes = {
     /** `app` limits the list to an app, a pod or a group. */
     list: async ({ app, signal }: CallOptions & { readonly app?: string } = {}): Promise<readonly api.Volume[]> =>

@@ -29,6 +29,12 @@ export interface AgentSummary {
   readonly active?: boolean;
   readonly deactivated?: boolean;
   readonly drain_info?: { readonly state: string };
+  readonly attributes?: Readonly<Record<string, string | number>>;
+  /** The total resources. Scalars are numbers, and ranges and sets are text. */
+  readonly resources?: Readonly<Record<string, string | number>>;
+  readonly domain?: {
+    readonly fault_domain?: { readonly region?: { readonly name: string }; readonly zone?: { readonly name: string } };
+  };
 }
 
 export interface AgentList {

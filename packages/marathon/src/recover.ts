@@ -16,6 +16,7 @@ import { emptyRoot, type GroupNode, newRoot, type RootChange } from "./runspec/r
 import { timestampOf } from "./runspec/timestamp.ts";
 import { newCertificateState } from "./state/certificate-state.ts";
 import { DeploymentIndex } from "./state/deployment-index.ts";
+import { activeEvacuations } from "./state/evacuation-state.ts";
 import { newHealthState } from "./state/health-state.ts";
 import { InstanceIndex } from "./state/instance-index.ts";
 import { recoverJobs } from "./state/job-state.ts";
@@ -69,6 +70,7 @@ export function recoverState(
     secrets: new Map(all<StoredSecret>("secrets/").map((secret) => [secret.name, secret])),
     certificates: newCertificateState(read(storeKeys.acmeAccount) as AcmeAccount | undefined, all(storeKeys.acmeHost(""))),
     deployments: recoverDeployments(all<DeploymentPlan>("deployments/").map(upgradeChange).map(upgradeProven)),
+    evacuations: activeEvacuations(all(storeKeys.evacuation("")), instances),
     queue: new Map(),
     coverage: new Map(),
     failures: new Map(all<TaskFailure>("failures/").map((failure) => [failure.appId, failure])),

@@ -1,12 +1,13 @@
 import { assert } from "@mesolite/base";
 import { keepStableScale } from "./deployments/actions.ts";
 import { advance, deploymentBusyWith } from "./deployments/run-deployments.ts";
+import { advanceEvacuations, scaleAndRelocate } from "./evacuation/run-evacuations.ts";
 import { updateCoverage, keepOnePerAgent, retireOnUnmatchedAgents } from "./every-agent/update-coverage.ts";
 import { settleRuns } from "./jobs/settle-runs.ts";
 import { processOffers } from "./launch-queue/process-offers.ts";
 import { refreshQueue } from "./launch-queue/refresh-queue.ts";
 import { settleOfferDemand } from "./launch-queue/revive.ts";
-import { decommissionAll, scaleTo } from "./scaling/scale-app.ts";
+import { decommissionAll } from "./scaling/scale-app.ts";
 import { publishServices } from "./services/publish-services.ts";
 import { markServiceChanged } from "./state/service-state.ts";
 import { specOf } from "./state/spec-of.ts";
@@ -43,6 +44,7 @@ function settleApps(turn: Turn): void {
       preferRetained(turn, appId);
     }
     advanceDeployments(turn, touched);
+    advanceEvacuations(turn, touched);
     for (const appId of touched) {
       if (deploymentBusyWith(turn, appId)) keepStableScale(turn, appId);
       else keepScale(turn, appId);
@@ -65,7 +67,7 @@ function advanceDeployments(turn: Turn, touched: readonly string[]): void {
 function keepScale(turn: Turn, appId: string): void {
   const app = specOf(turn.state, appId);
   if (!app) return decommissionAll(turn, appId);
-  if (!app.onEveryAgent) return scaleTo(turn, app, app.instances);
+  if (!app.onEveryAgent) return scaleAndRelocate(turn, app);
   keepOnePerAgent(turn, app);
   retireOnUnmatchedAgents(turn, app);
 }

@@ -27,6 +27,7 @@ export const storeKeys = {
    */
   legacyReleases: "releases/",
   deployment: (id: string): string => `deployments/${id}`,
+  evacuation: (agentId: string): string => `evacuations/${agentId}`,
   failure: (appId: string): string => `failures${appId}`,
   job: (id: string): string => `jobs/${id}`,
   jobMarks: (id: string): string => `job-marks/${id}`,

@@ -89,6 +89,9 @@ it("every route of the core returns a success that matches the document", () => 
   send("PUT", "/v2/apps/db", { instances: 0 });
   change("DELETE", `/v2/volumes/${send("GET", "/v2/volumes").volumes[0].id}`);
   change("DELETE", "/v2/apps/db");
+  change("PUT", "/v2/evacuations/agent-0", {});
+  get("/v2/evacuations", "/v2/evacuations/agent-0");
+  send("DELETE", "/v2/evacuations/agent-0");
   send("PUT", "/v2/secrets/a/b", { value: "x" });
   get("/v2/secrets");
   send("DELETE", "/v2/secrets/a/b");

@@ -184,7 +184,7 @@ describe("Marathon compatibility", () => {
     expect(counters).toMatchObject({
       "marathon.deployments.counter": { count: 1 },
       "marathon.deployments.dismissed.counter": { count: 0 },
-      "marathon.mesos.offer-operations.launch.counter": { count: 1 },
+      "marathon.mesos.offer-operations.launch.counter": { count: 2 },
       "marathon.mesos.task-updates.task-running.counter": { count: 2 },
       "marathon.mesos.task-updates.task-failed.counter": { count: 0 },
     });

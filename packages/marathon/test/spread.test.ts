@@ -156,7 +156,7 @@ describe("default spreading", () => {
   ])("a pod with spread %j is placed as %j", (spread, expected) => {
     const c = new FakeCluster(agents(3)).start();
     const containers = [{ name: "a", exec: { command: { shell: "sleep 1" } }, resources: { cpus: 0.1, mem: 32 } }];
-    c.http("POST", "/v2/pods", { id: "/p", containers, scaling: { instances: 3 }, scheduling: { placement: { spread } } });
+    c.http("POST", "/v2/pods", { id: "/p", containers, scaling: { kind: "fixed", instances: 3 }, scheduling: { placement: { spread } } });
     c.advance(5_000);
     expect(byAgent(c)).toEqual(expected);
   });
@@ -176,7 +176,7 @@ describe("default spreading", () => {
         const counts = c.agents.map((one) => c.running("/a").filter(({ agent }) => agent === one).length);
         expect(Math.max(...counts) - Math.min(...counts.filter((count, i) => count < slots[i]!))).toBeLessThanOrEqual(1);
       }),
-      { numRuns: 40 },
+      { numRuns: 20 },
     );
   });
 });

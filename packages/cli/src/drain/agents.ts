@@ -3,6 +3,7 @@ import { displayUrl } from "@mesolite/net";
 import type { master } from "@mesolite/wire";
 import { accessErrorText, masterAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
+import { isTransient, UnavailableError, unlessUnavailable } from "./failover.ts";
 
 /** Maximum number of agents listed in an error message. */
 const maxNamed = 10;
@@ -33,8 +34,8 @@ export async function getAgent(url: string, id: string): Promise<Agent | undefin
   return (await agentsOf(url, id)).find((agent) => agent.id === id);
 }
 
-async function agentsOf(url: string, id?: string): Promise<readonly Agent[]> {
-  const response = await optional(masterAt(url).agents({ id }));
+export async function agentsOf(url: string, id?: string): Promise<readonly Agent[]> {
+  const response = await optional(unlessUnavailable(masterAt(url).agents({ id })));
   if (response === undefined)
     throw new CommandError(`${displayUrl(url)} is not a Mesos master. Set the address with --master http://HOST:PORT`);
   return [...response.slaves, ...(response.recovered_slaves ?? [])];
@@ -54,7 +55,7 @@ export async function operate(url: string, call: Json<master.Call>): Promise<str
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
     const text = accessErrorText(error, error.server) ?? error.message;
-    if (error.status === 0) throw new CommandError(text);
+    if (isTransient(error)) throw new UnavailableError(text);
     return text;
   }
 }

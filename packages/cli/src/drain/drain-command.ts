@@ -11,18 +11,28 @@ export function addDrainCommands(program: Command): void {
   const command = program
     .command("drain")
     .argument("<agent>", agent)
-    .description("Stop all tasks on an agent, prevent new ones, and wait until the agent is empty")
+    .description("Move all tasks off an agent, prevent new ones, and wait until the agent is empty")
     .option("--grace <time>", "maximum time for a task to stop, such as 5mins; default: each task's own grace period")
-    .option("--gone", "mark the agent as permanently gone once it is empty; its persistent volumes are lost");
+    .option("--gone", "mark the agent as permanently gone once it is empty; its persistent volumes are lost")
+    .option("--dry-run", "only show what would happen to each app")
+    .option("--force", "stop instances without waiting for their replacements; with --timeout, only after the timeout")
+    .option("--timeout <time>", "fail if Marathon's instances have not moved within this time; default: wait indefinitely")
+    .option("--job-timeout <time>", "how long job runs may continue before they are stopped", "1mins");
   addAddresses(command)
     .addHelpText(
       "after",
       `
-Frameworks restart their tasks on other agents; Marathon does so immediately. Ctrl-C stops waiting, but does not cancel the drain.
+Marathon starts replacements on other agents first, and respects minimumHealthCapacity. Instances with persistent volumes and
+one-per-agent apps stop last. The master then kills the tasks of other frameworks.
+
+After Ctrl-C or a timeout, the agent stays deactivated and Marathon keeps moving its instances. Run the command again to finish
+the drain, or "mesolite undrain" to cancel it.
 
 Examples
-  mesolite drain node-a --grace 5mins    before a reboot
-  mesolite undrain node-a                after the reboot`,
+  mesolite drain node-a --dry-run                 which instances cannot move
+  mesolite drain node-a --grace 5mins             before a reboot
+  mesolite drain node-a --timeout 10mins --force  finish even if replacements do not fit
+  mesolite undrain node-a                         after the reboot`,
     )
     .action((name: string, options: DrainOptions) => {
       exitOnBrokenPipe();
@@ -32,7 +42,7 @@ Examples
     program
       .command("undrain")
       .argument("<agent>", agent)
-      .description("Reactivate a drained or deactivated agent, so that it accepts tasks again"),
+      .description("Cancel a drain or reactivate a drained agent, so that it accepts tasks again"),
   ).action((name: string, options: Addresses) => {
     exitOnBrokenPipe();
     return report(() => undrain(name, options));

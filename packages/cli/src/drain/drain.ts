@@ -3,15 +3,22 @@ import type { AgentSummary as Agent, Json } from "@mesolite/client";
 import type { master } from "@mesolite/wire";
 import type { Addresses } from "../cluster/addresses.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
+import type { Task } from "../cluster/task.ts";
 import { print } from "../terminal/print.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { CommandError } from "../report.ts";
 import { findAgent, getAgent, operate } from "./agents.ts";
+import { endEvacuation, evacuate } from "./evacuate.ts";
+import { acrossFailover } from "./failover.ts";
 import { waitingText } from "./waiting-text.ts";
 
 export interface DrainOptions extends Addresses {
   readonly grace?: string;
   readonly gone?: true;
+  readonly dryRun?: true;
+  readonly force?: true;
+  readonly timeout?: string;
+  readonly jobTimeout?: string;
 }
 
 /** Interval for polling the agent's state from the master. */
@@ -23,20 +30,31 @@ const pollIntervalMs = 1_000;
  */
 const minTaskPollIntervalMs = 2_000;
 
-/** Drains an agent and waits until it is empty. Interrupting the wait does not cancel the drain. */
-export async function drain(name: string, { grace, gone, ...addresses }: DrainOptions): Promise<void> {
+/**
+ * Drains an agent and waits until it is empty. Marathon moves its instances first, and the master then kills the remaining tasks.
+ * Interrupting the wait cancels neither step.
+ */
+export async function drain(name: string, options: DrainOptions): Promise<void> {
+  const { grace, gone, dryRun, force, timeout, jobTimeout, ...addresses } = options;
   const { master: url } = addresses;
-  const max_grace_period = grace === undefined ? undefined : graceOf(grace);
+  const graceMs = durationMs("--grace", grace);
+  const [timeoutMs, jobTimeoutMs] = [durationMs("--timeout", timeout), durationMs("--job-timeout", jobTimeout)];
   const agent = await findAgent(url, name);
+  const how = { graceMs, timeoutMs, jobTimeoutMs, gone: gone === true, force: force === true, dryRun: dryRun === true };
+  const isEvacuated = await evacuate(agent, name, addresses, how);
+  if (dryRun) return;
+  const max_grace_period = graceMs === undefined ? undefined : graceOf(graceMs);
   const call: Json<master.Call> = {
     type: "DRAIN_AGENT",
     drain_agent: { agent_id: { value: agent.id }, max_grace_period, mark_gone: gone === true },
   };
-  const problem = await operate(url, call);
+  const problem = await acrossFailover("the master", () => operate(url, call));
   if (problem !== undefined) throw new CommandError(`Cannot drain ${agent.hostname}: ${problem}`);
+  // The master keeps tasks off the agent from here on, so REACTIVATE_AGENT alone must be enough to use the agent again.
+  await endEvacuation(agent, addresses, isEvacuated);
   const within = grace === undefined ? "" : ` within ${grace}`;
   await print(`Draining ${agent.hostname}: stopping its tasks${within}; no new tasks will start there\n`);
-  const isStillKnown = async (): Promise<boolean> => (await operate(url, call)) === undefined;
+  const isStillKnown = async (): Promise<boolean> => (await acrossFailover("the master", () => operate(url, call))) === undefined;
   await untilDrained(agent, addresses, isStillKnown);
   await print(
     gone
@@ -45,10 +63,12 @@ export async function drain(name: string, { grace, gone, ...addresses }: DrainOp
   );
 }
 
-/** Reactivates an agent. A drain in progress cannot be cancelled, so this first waits for it to finish. */
+/** Cancels an evacuation and reactivates the agent. The master cannot cancel its part of a drain, so this waits for that part. */
 export async function undrain(name: string, addresses: Addresses): Promise<void> {
   const { master: url } = addresses;
   const agent = await findAgent(url, name);
+  if (await endEvacuation(agent, addresses, false))
+    await print(`Marathon stops moving instances off ${agent.hostname}; those that have moved stay where they are\n`);
   if (agent.deactivated === false) {
     const isAway = agent.active === false;
     return print(`${agent.hostname} is ${isAway ? "disconnected; it will accept tasks when it reconnects" : "already active"}\n`);
@@ -62,16 +82,29 @@ export async function undrain(name: string, addresses: Addresses): Promise<void>
   await print(`${agent.hostname} is active again\n`);
 }
 
-/**
- * Converts a duration to the protocol's format.
- * @throws CommandError
- */
-function graceOf(text: string): { readonly seconds: number; readonly nanos: number } {
+/** @throws CommandError */
+function durationMs(flag: string, text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
   const parsed = typedDurationMs(text);
-  if (!parsed.ok) throw new CommandError(`--grace: ${parsed.error}`);
-  if (parsed.value < 0) throw new CommandError(`--grace: ${text} must not be negative`);
-  const seconds = Math.floor(parsed.value / 1000);
-  return { seconds, nanos: Math.round((parsed.value - seconds * 1000) * 1e6) };
+  if (!parsed.ok) throw new CommandError(`${flag}: ${parsed.error}`);
+  if (parsed.value < 0) throw new CommandError(`${flag}: ${text} must not be negative`);
+  return parsed.value;
+}
+
+/** Converts a duration to the protocol's format. */
+function graceOf(ms: number): { readonly seconds: number; readonly nanos: number } {
+  const seconds = Math.floor(ms / 1000);
+  return { seconds, nanos: Math.round((ms - seconds * 1000) * 1e6) };
+}
+
+/** The task list only adds detail, so a failure to read it, for example during a failover, does not end the wait. */
+async function tasksOrNone(addresses: Addresses): Promise<readonly Task[] | undefined> {
+  try {
+    return (await clusterTasks(addresses)).tasks;
+  } catch (error) {
+    if (error instanceof CommandError) return undefined;
+    throw error;
+  }
 }
 
 /** @param isStillKnown called if the master does not list the agent, to distinguish an unreachable agent from a removed one */
@@ -82,7 +115,7 @@ async function untilDrained(agent: Agent, addresses: Addresses, isStillKnown: ()
     lastText = text;
   };
   for (;;) {
-    const now = await getAgent(addresses.master, agent.id);
+    const now = await acrossFailover("the master", () => getAgent(addresses.master, agent.id));
     if (now?.drain_info?.state === "DRAINED") return;
     if (!now) {
       if (!(await isStillKnown())) return;
@@ -91,9 +124,9 @@ async function untilDrained(agent: Agent, addresses: Addresses, isStillKnown: ()
       throw new CommandError(`${agent.hostname} is no longer draining: another client reactivated it`);
     } else if (Date.now() >= tasksAtMs) {
       const startedAtMs = Date.now();
-      const { tasks } = await clusterTasks(addresses);
+      const tasks = await tasksOrNone(addresses);
       tasksAtMs = startedAtMs + Math.max(minTaskPollIntervalMs, 10 * (Date.now() - startedAtMs));
-      await printIfChanged(waitingText(tasks.filter(({ agentId }) => agentId === agent.id)));
+      if (tasks) await printIfChanged(waitingText(tasks.filter(({ agentId }) => agentId === agent.id)));
     }
     await sleep(pollIntervalMs);
   }

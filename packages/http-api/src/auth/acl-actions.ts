@@ -114,5 +114,5 @@ export const aclPaths: readonly string[] = [
 /** The objects that `view_marathon` and `update_marathon` rules may list. */
 export const marathonParts = {
   view_marathon: ["events", "metrics", "leader", "config", "artifacts"],
-  update_marathon: ["leader", "events", "config", "artifacts"],
+  update_marathon: ["leader", "events", "config", "artifacts", "evacuations"],
 } as const;

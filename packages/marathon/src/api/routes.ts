@@ -9,6 +9,7 @@ import { getApp, getAppVersion, listApps, listAppTasks, listAppVersions } from "
 import { createApp, deleteApp, patchApps, patchOneApp, putApps, putOneApp, restartApp, restartPod } from "./apps-write.ts";
 import { listCertificates, resetCertificateDelay } from "./certificates.ts";
 import { deleteDeployment, listDeployments, promoteDeployment } from "./deployments.ts";
+import { deleteEvacuation, getEvacuation, listEvacuations, putEvacuation } from "./evacuations.ts";
 import { addCallback, listCallbacks, removeCallback } from "./event-subscriptions.ts";
 import { explainApp, explainJob } from "./explain.ts";
 import { getGroup, getGroupVersion, listGroupApps, listGroupVersions } from "./groups-read.ts";
@@ -164,6 +165,10 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   resetCertificateDelay: { write: resetCertificateDelay },
   listVolumes: { read: listVolumes },
   deleteVolume,
+  listEvacuations: { read: listEvacuations },
+  getEvacuation: { read: getEvacuation },
+  putEvacuation,
+  deleteEvacuation: { write: deleteEvacuation },
   getQueue: { read: listQueue },
   resetLaunchDelay: { write: resetQueueDelay },
   getMetronomeInfo: { read: getMetronomeInfo },

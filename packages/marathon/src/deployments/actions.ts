@@ -135,7 +135,7 @@ export function isHealthyForDeployment(app: App, instance: Instance): boolean {
  * How long an instance without checks must run before it counts as working. A task whose program is missing or has an invalid
  * option exits within this time.
  */
-const minUptimeMs = 2_000;
+export const minUptimeMs = 2_000;
 
 /**
  * Returns the time until an instance has run long enough to count as steady, or 0 if it already has. The wait ensures that a

@@ -48,7 +48,7 @@ export class SimulatedCluster {
     const { config, homeRegion } = now.state;
     this.#now = now;
     this.context = { config, homeRegion, nowMs: now.nowMs, random: new Random(0) };
-    this.sites = simulatedAgentsOf(capacities);
+    this.sites = simulatedAgentsOf(capacities).filter(({ offer }) => !now.state.evacuations.has(offer.agent_id.value));
     this.#byAgent = new Map(this.sites.map((site) => [site.offer.agent_id.value, site]));
     this.#budgets = new Map(capacities.map((of) => [of.role, budgetOf(of)]));
   }

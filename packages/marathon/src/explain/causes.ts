@@ -1,6 +1,7 @@
 import type { Cause, WithoutText } from "@mesolite/api";
 import { steadyInMs } from "../deployments/actions.ts";
 import { pauseSeconds } from "../deployments/deployment-timers.ts";
+import { describeEvacuation } from "../evacuation/describe-evacuation.ts";
 import { coverageCauses } from "../every-agent/coverage-causes.ts";
 import { failureCause } from "../health/check-result.ts";
 import { overdueAtMs } from "../instances/periodic-checks.ts";
@@ -52,7 +53,23 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
   // agents would not help these instances.
   const others =
     waitsForOffers && !hasUnpinnedInstance(state, app) ? queued.filter((cause) => !isWaitingForOffers(cause)) : queued;
-  return [...waiting, ...instanceCauses(state, app, nowMs), ...data, ...others, ...outdated(state, app)];
+  return [...waiting, ...instanceCauses(state, app, nowMs), ...data, ...others, ...outdated(state, app), ...evacuationCauses(state, app, waitsForOffers, nowMs)];
+}
+
+/** The maximum number of evacuated agents to list. */
+const maxEvacuated = 5;
+
+function evacuationCauses(state: MarathonState, app: App, waitsForOffers: boolean, nowMs: number): CauseData[] {
+  const evacuations = [...state.evacuations.values()];
+  const causes = evacuations
+    .filter(({ instanceIds }) => instanceIds.has(app.id))
+    .flatMap((evacuation) =>
+      describeEvacuation({ state, nowMs }, evacuation, app.id).map(({ instances, host, method, status }): CauseData => {
+        return { kind: "evacuating", instances, agentId: evacuation.agentId, host, method, status };
+      }),
+    );
+  if (causes.length > 0 || !waitsForOffers || evacuations.length === 0) return causes.slice(0, maxEvacuated);
+  return [{ kind: "agentsEvacuated", agentIds: evacuations.slice(0, maxEvacuated).map(({ agentId }) => agentId) }];
 }
 
 /** Reports instances of an outdated version, which remain when a deployment is canceled without a rollback. */

@@ -20,6 +20,7 @@ import type {
 import { spanText, unreachable } from "@mesolite/base";
 import { fieldOf } from "./patch-for-all.ts";
 import { labelIssueText } from "./traffic-messages.ts";
+import { evacuationText } from "./evacuation-text.ts";
 
 type CauseOf<K extends Cause["kind"]> = WithoutText<Extract<Cause, { kind: K }>>;
 type ChangeOf<K extends FitChange["kind"]> = WithoutText<Extract<FitChange, { kind: K }>>;
@@ -46,6 +47,10 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return deploymentText(cause);
     case "waitsForPromotion":
       return `the canaries are running, and the update continues when ${cause.promotesItself ? "the pause ends or " : ""}you promote them: mesolite promote ${cause.appId}`;
+    case "evacuating":
+      return `${count(cause.instances, "instance runs", "instances run")} on ${cause.host}, which is being drained: ${evacuationText(cause)}`;
+    case "agentsEvacuated":
+      return `Marathon starts no tasks on agents that are being drained: ${cause.agentIds.join(", ")}. "mesolite undrain AGENT" cancels a drain`;
     case "outdated":
       return `${count(cause.instances, "instance runs", "instances run")} a version other than the current one, because a deployment was cancelled. "mesolite restart ${cause.appId}" deploys the current definition, and "mesolite rollback ${cause.appId}" returns to the previous one`;
     case "tasksFail":

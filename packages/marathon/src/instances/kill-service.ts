@@ -5,6 +5,7 @@ import { liveTasks } from "../model/containers.ts";
 import { hasLiveTask, type Instance } from "../model/instance.ts";
 import { isKillRequested } from "../state/kill-state.ts";
 import { clearTimer, setTimer, type Turn } from "../turn.ts";
+import { killPolicyOf } from "./kill-policy.ts";
 
 const retryTimer = "kill-retry";
 
@@ -142,7 +143,7 @@ function sendKill(turn: Turn, id: string): boolean {
   for (const taskId of instance ? liveTasks(instance).map((task) => task.id) : [id]) {
     turn.call({
       type: "KILL",
-      kill: { task_id: { value: taskId }, agent_id: agentId === undefined ? undefined : { value: agentId } },
+      kill: { task_id: { value: taskId }, agent_id: agentId === undefined ? undefined : { value: agentId }, kill_policy: instance && killPolicyOf(turn.state, instance) },
     });
   }
   // Do not retry the kill of an unknown task. If the kill is lost, the master reports the task again during reconciliation.

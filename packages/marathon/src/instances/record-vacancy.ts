@@ -14,6 +14,7 @@ export function recordVacancy({ state, nowMs }: Turn, instance: Instance): void 
   const app = coverage && state.root.apps.get(appId);
   const isLost = isUnreachable(instance);
   if (!app || !agent || !(isTerminal(condition) || isLost)) return;
+  if (state.evacuations.has(agent.agentId)) return;
   if (constraintMismatches(app, agent, [], state.homeRegion).length > 0) return;
   // An unreachable agent may have come back already, in which case Marathon has declined its offer. Record the agent as if its
   // offer had already timed out. Marathon then requests a new offer immediately, and deployments do not wait for the agent.

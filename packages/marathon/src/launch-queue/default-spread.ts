@@ -65,11 +65,11 @@ export function evenShare(own: number, others: readonly number[], count: number)
 }
 
 /** Returns the agents that will send an offer in response to a REVIVE that was just sent or is about to be sent. */
-function expectedAgents({ state: { spread, revive }, nowMs }: Turn, role: string): string[] {
+function expectedAgents({ state: { spread, revive, evacuations }, nowMs }: Turn, role: string): string[] {
   const { offered, silent, holdUntilMs = Infinity } = roleOffers(spread, role);
   if (nowMs >= holdUntilMs) return [];
   const isReviveDue = revive.due.has(role);
-  return [...spread.agents].filter((id) => !silent.has(id) && (isReviveDue || !offered.has(id)));
+  return [...spread.agents].filter((id) => !silent.has(id) && !evacuations.has(id) && (isReviveDue || !offered.has(id)));
 }
 
 /** Ends the holds that have expired. Called after the queued offers have been matched without regard to expected offers. */

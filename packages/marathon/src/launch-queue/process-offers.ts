@@ -50,12 +50,15 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
   const { state } = turn;
   state.counters["mesos.offers.incoming"] += offers.length;
   const surplus: Offer[] = [];
+  const evacuated: Offer[] = [];
   for (const offer of offers) {
     discoverInOffer(turn, offer);
     recordOffer(state.spread, offer, offer.allocation_info?.role ?? state.config.mesosRole);
-    if (state.offers.size < maxQueuedOffers) state.offers.set(offer.id.value, offer);
+    if (state.evacuations.has(offer.agent_id.value)) evacuated.push(offer);
+    else if (state.offers.size < maxQueuedOffers) state.offers.set(offer.id.value, offer);
     else surplus.push(offer);
   }
+  decline(turn, evacuated, state.config.declineOfferDurationMs);
   decline(turn, surplus, undefined);
   if (surplus.length > 0) extendDiscovery(turn);
 }
@@ -108,7 +111,7 @@ export function processOffers(turn: Turn): void {
 }
 
 /** Declines offers. Without a duration, the master applies its short default filter and soon offers the resources again. */
-function decline(turn: Turn, offers: readonly Offer[], durationMs: number | undefined): void {
+export function decline(turn: Turn, offers: readonly Offer[], durationMs: number | undefined): void {
   if (offers.length === 0) return;
   turn.state.counters["mesos.offers.declined"] += offers.length;
   const filters = durationMs === undefined ? undefined : { refuse_seconds: durationMs / 1000 };

@@ -1,5 +1,6 @@
 import { hasLiveTask, type Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
+import { evacuationOf } from "../state/evacuation-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
 /** The part of a placed instance that constraints need. */
@@ -7,11 +8,11 @@ export type PlacedInstance = Pick<Instance, "agent">;
 
 /**
  * Returns the instances that constraints are evaluated against: live instances of the current configuration, and all instances
- * with a reservation.
+ * with a reservation. An instance that an evacuation is moving does not count, so that its replacement can take its place.
  */
 export function placedInstances(state: MarathonState, app: App): Instance[] {
   const config = app.versionInfo.lastConfigChangeAt;
   return state.instances
     .ofApp(app.id)
-    .filter((instance) => instance.reservation || (hasLiveTask(instance) && instance.configVersion === config));
+    .filter((instance) => instance.reservation || (hasLiveTask(instance) && instance.configVersion === config && !evacuationOf(state.evacuations, instance)));
 }

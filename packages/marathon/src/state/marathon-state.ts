@@ -7,6 +7,7 @@ import type { Root, RootChange } from "../runspec/root.ts";
 import type { CertificateState } from "./certificate-state.ts";
 import type { Coverage } from "./coverage.ts";
 import type { DeploymentIndex } from "./deployment-index.ts";
+import type { Evacuations } from "./evacuation-state.ts";
 import type { HealthState } from "./health-state.ts";
 import type { InstanceIndex } from "./instance-index.ts";
 import type { JobState } from "./job-state.ts";
@@ -44,6 +45,7 @@ export interface MarathonState {
   readonly secrets: Map<string, StoredSecret>;
   readonly certificates: CertificateState;
   readonly deployments: DeploymentIndex;
+  readonly evacuations: Evacuations;
   /** The launch queue, with one entry for each app that has had something to launch. */
   readonly queue: Map<string, QueueEntry>;
   /** One entry for each app with `onEveryAgent`. */

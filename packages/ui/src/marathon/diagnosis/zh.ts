@@ -156,6 +156,20 @@ export const cause = renderer<Cause, "kind">("kind", {
   waitsForDeployment,
   waitsForPromotion: ({ promotesItself }) =>
     `金丝雀实例已在运行。${promotesItself ? "暂停结束或" : ""}您确认继续更新后，才会替换其余实例`,
+  evacuating: ({ instances, host, status }) => {
+    const progress = {
+      moving: "正在等待替代实例启动并通过检查",
+      waitsForCapacity: "其他节点都无法容纳替代实例，而 minimumHealthCapacity 不允许直接停止",
+      waitsForHealth: "按照 minimumHealthCapacity 的要求，正在等待其他节点上的实例恢复健康",
+      waitsForDeployment: "正在等待部署完成；已暂停的部署需要确认继续或回滚",
+      waitsForJob: "正在等待作业运行结束",
+      waitsForOthers: "将在该节点的其他实例之后停止",
+      stopping: "正在停止",
+      kept: "将持续运行，直到主节点排空该节点",
+    }[status];
+    return `${instances} 个实例运行在正在排空的节点 ${host} 上：${progress}`;
+  },
+  agentsEvacuated: ({ agentIds }) => `Marathon 不会在正在排空的节点上启动任务：${agentIds.join("、")}`,
   outdated: ({ instances }) =>
     `由于部署被取消，有 ${instances} 个实例运行的不是当前版本。重启可部署当前定义，回滚可恢复上一个版本`,
   tasksFail: ({ runId, atMs, host, state, message }) => {

@@ -1,0 +1,73 @@
+/** Evacuations: Marathon moves its instances off an agent before the agent is drained. */
+import { timestamp } from "./definition-parts.ts";
+import { array, boolean, enumOf, type Infer, type Input, integer, number, object, record, string } from "./schema.ts";
+
+const otherAgent = object({
+  host: string("The host name of the agent."),
+  region: string("The region of the agent.").optional(),
+  zone: string("The zone of the agent.").optional(),
+  attributes: record(string(), "The attributes of the agent.").default({}),
+  resources: record(number(), "The agent's total amount of each scalar resource, such as `cpus`.").optional(),
+});
+
+
+
+export const evacuationRequestSchema = object(
+  {
+    force: boolean("Stops all instances now, without waiting for replacements, deployments or job runs.").default(false),
+    jobTimeoutSeconds: number("How long job runs may continue, counted from the start of the evacuation.").min(0).default(60),
+    maxGracePeriodSeconds: number("Limits the time that each task has to exit.").min(0).optional(),
+    keepResident: boolean(
+      "Leaves instances with persistent volumes running. Set this if the agent will be marked as gone, so that they start elsewhere.",
+    ).default(false),
+    otherAgents: array(
+      otherAgent,
+      "All other agents of the cluster. An instance that none of them could ever take is stopped without a replacement. If the list is absent, Marathon waits for a replacement of every instance.",
+    )
+      .max(1_000)
+      .optional(),
+  },
+  "The options of an evacuation.",
+).named("EvacuationRequest");
+
+export const evacuationMethod = enumOf(
+  ["replace", "stopFirst", "job", "persistentVolume", "noOtherAgent", "everyAgent"],
+  "`replace`: a replacement starts first. `stopFirst`: the replacement needs the instance's number or external volume, so the instance stops first. `job`: the run may finish. `persistentVolume` and `noOtherAgent`: the instance cannot move, and stops after the others. `everyAgent`: the instance stops last.",
+);
+
+export const evacuationStatus = enumOf(
+  ["moving", "waitsForCapacity", "waitsForHealth", "waitsForDeployment", "waitsForJob", "waitsForOthers", "stopping", "kept"],
+  "`moving`: a replacement is starting. `waitsForCapacity`: a replacement has found no agent. `waitsForHealth`: stopping an instance would violate `minimumHealthCapacity`. `waitsForOthers`: other instances on the agent stop first. `kept`: see `keepResident`.",
+);
+
+const evacuatedApp = object(
+  {
+    appId: string("The ID of the app, pod or job run."),
+    instances: integer("The number of its instances that are still on the agent."),
+    method: evacuationMethod,
+    status: evacuationStatus,
+    text: string("The status in English."),
+  },
+  "An app with instances on the agent.",
+).named("EvacuatedApp");
+
+export const evacuationSchema = object(
+  {
+    agentId: string("The ID of the agent."),
+    startedAt: timestamp("The time at which the evacuation started."),
+    force: boolean("Whether the evacuation is forced."),
+    remaining: integer("The number of instances that have not stopped yet, including those that the caller may not view."),
+    apps: array(evacuatedApp, "The apps that still have instances on the agent, sorted by ID."),
+  },
+  "The progress of an evacuation. Marathon starts no task on the agent until the evacuation is deleted.",
+).named("Evacuation");
+
+export const evacuationListSchema = object(
+  { evacuations: array(evacuationSchema, "The evacuations, including finished ones that have not been deleted.") },
+  "A list of evacuations.",
+).named("EvacuationList");
+
+export type EvacuationRequest = Input<typeof evacuationRequestSchema>;
+export type Evacuation = Infer<typeof evacuationSchema>;
+export type EvacuatedApp = Infer<typeof evacuatedApp>;
+export type EvacuationList = Infer<typeof evacuationListSchema>;

@@ -1,0 +1,17 @@
+import type { EvacuatedApp } from "@mesolite/api";
+
+const texts: Readonly<Record<EvacuatedApp["status"], string>> = {
+  moving: "waiting for a replacement to start and pass its checks",
+  waitsForCapacity: "a replacement fits on no other agent, and minimumHealthCapacity does not allow stopping without one",
+  waitsForHealth: "waiting for instances on other agents to become healthy, as minimumHealthCapacity requires",
+  waitsForDeployment: "waiting for its deployment to finish; a paused deployment must be promoted or rolled back",
+  waitsForJob: "waiting for the job run to finish",
+  waitsForOthers: "stops after the other instances on the agent",
+  stopping: "stopping",
+  kept: "runs until the master drains the agent",
+};
+
+/** Describes what the evacuation of an app's instances is waiting for. */
+export function evacuationText({ status }: Pick<EvacuatedApp, "status">): string {
+  return texts[status];
+}
