@@ -43,11 +43,12 @@ describe("mesolite drain", () => {
         const { tasks } = (await json<AppAnswer>(`${marathon}/v2/apps//web`)).app;
         return tasks.filter(({ state }) => state === "TASK_RUNNING").length === 3 && new Set(tasks.map(({ slaveId }) => slaveId));
       });
+    expect((await places()).size).toBe(2);
     const [drained] = await places();
     const { slaves } = await json<Slaves>(`${master}/slaves`);
     const ask = (...args: string[]) => runProgram("mesolite", [...args, "--master", master, "--marathon", marathon]);
     const { status, output } = await ask("drain", drained ?? "", "--grace", "2secs");
-    expect(output).toMatch(/Draining .*within 2secs[^]*is drained/);
+    expect(output).toMatch(/web .*: moves; the replacement starts first[^]*Draining .*within 2secs[^]*is drained/);
     expect(status).toBe(0);
     const others = slaves.filter(({ id }) => id !== drained).map(({ id }) => id);
     expect([...(await places())]).toEqual(others);
@@ -64,5 +65,12 @@ describe("mesolite drain", () => {
       const { tasks } = (await json<AppAnswer>(`${marathon}/v2/apps//big`)).app;
       return tasks.some(({ state }) => state === "TASK_RUNNING");
     });
+    // No other agent is large enough for /big while /web runs, so the drain waits instead of stopping /big.
+    const blocked = await ask("drain", drained ?? "", "--timeout", "1secs");
+    expect([blocked.status, blocked.output]).toEqual([1, expect.stringContaining("Timed out with 1 instance left")]);
+    expect((await ask("explain", "/big")).output).toContain("which is being drained");
+    expect((await ask("drain", drained ?? "", "--force", "--gone")).output).toContain("is drained and marked as gone");
+    const last = await ask("drain", others[0] ?? "");
+    expect([last.status, last.output]).toEqual([0, expect.stringContaining("no other agent could run it")]);
   });
 });

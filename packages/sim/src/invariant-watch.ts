@@ -6,6 +6,7 @@ import { AcknowledgedTerminalUpdates } from "./invariants/acknowledged-writes.ts
 import type { Amounts } from "./invariants/amounts.ts";
 import { AnnouncedDeployments } from "./invariants/announced-deployments.ts";
 import { checkOnePerAgent } from "./invariants/covered-agents.ts";
+import { SafeEvacuations } from "./invariants/evacuations.ts";
 import { checkExecutors } from "./invariants/executor-invariants.ts";
 import { checkReservations, isHeldAgain } from "./invariants/kept-volumes.ts";
 import { checkOfferBans } from "./invariants/offer-bans.ts";
@@ -42,6 +43,7 @@ export class InvariantWatch {
   #deployments = new AnnouncedDeployments();
   readonly #canaries = new PausedCanaries();
   readonly #rollbacks = new AutomaticRollbacks();
+  readonly #evacuations = new SafeEvacuations();
   #leaderTaskIds: ReadonlySet<string> = new Set();
   readonly #launchedTaskIds = new Set<string>();
   readonly #overdue = new Map<MarathonNode, OverdueDeployments>();
@@ -127,6 +129,7 @@ export class InvariantWatch {
   leaderStepped(state: MarathonState, event: MarathonEvent): void {
     const ids = taskIds(state);
     this.#canaries.stepped(state, event, event.kind === "started" ? ids : this.#leaderTaskIds);
+    this.#evacuations.stepped(state, event, event.kind === "started" ? ids : this.#leaderTaskIds);
     this.#rollbacks.stepped(state, event);
     this.#leaderTaskIds = ids;
     for (const id of liveTaskIds(state)) this.#launchedTaskIds.add(id);

@@ -61,6 +61,7 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     const upToDate = world.clients.operators.marathon.settle();
     world.clients.operators.master.settle();
     world.clients.machines?.settle();
+    world.clients.evacuations?.settle();
     world.clients.jobs?.settle();
     world.run(settleMs - 60_000);
     for (const framework of world.frameworks) framework.stop();

@@ -56,7 +56,7 @@ const draining = { deactivated: true, drain_info: { state: "DRAINING" } };
 const drained = { deactivated: true, drain_info: { state: "DRAINED" } };
 
 test("drain prints what it is waiting for, and exits when the agent is empty", async () => {
-  const { calls, addresses } = await masterWith([{}, draining, drained]);
+  const { calls, addresses } = await masterWith([{}, {}, draining, drained]);
   await drain("node-a", { ...addresses, grace: "1.5mins" });
   expect(calls).toEqual([
     {
@@ -65,6 +65,7 @@ test("drain prints what it is waiting for, and exits when the agent is empty", a
     },
   ]);
   expect(lines).toEqual([
+    "No Marathon responds at http://127.0.0.1:1 (--marathon). Tasks on node-a are stopped before their replacements start\n",
     "Draining node-a: stopping its tasks within 1.5mins; no new tasks will start there\n",
     "  waiting for 1 task: web (t, running)\n",
     'node-a is drained. Run "mesolite undrain node-a" to reactivate it\n',
@@ -72,9 +73,9 @@ test("drain prints what it is waiting for, and exits when the agent is empty", a
 });
 
 test("with --gone, drain exits when the master no longer knows the agent", async () => {
-  const { addresses } = await masterWith([{}, undefined], (nth) => (nth > 2 ? "Unknown agent" : undefined));
+  const { addresses } = await masterWith([{}, {}, undefined], (nth) => (nth > 2 ? "Unknown agent" : undefined));
   await drain("S0", { ...addresses, gone: true });
-  expect(lines.slice(1)).toEqual([
+  expect(lines.slice(2)).toEqual([
     "  the agent is unreachable; its tasks will be stopped when it reconnects\n",
     "node-a is drained and marked as gone\n",
   ]);
@@ -105,4 +106,68 @@ test("reports an unknown agent and an invalid grace period", async () => {
   await expect(drain("node-x", addresses)).rejects.toThrow(/Agent node-x not found.*\n.*node-a:5051/);
   await expect(drain("node-a", { ...addresses, grace: "soon" })).rejects.toThrow(/--grace: expected a duration/);
   expect(calls).toEqual([]);
+});
+
+/**
+ * Starts a mock Marathon.
+ * @param respond returns the status and the body for a request such as `PUT?dryRun=true`
+ */
+async function marathonWith(respond: (request: string, body: { force?: boolean }) => readonly [number, unknown]) {
+  const requests: string[] = [];
+  const answer = async (request: IncomingMessage, response: ServerResponse): Promise<unknown> => {
+    const name = `${request.method}${request.url?.replace(`/v2/evacuations/${id}`, "")}`;
+    requests.push(name);
+    const [status, body] = respond(name, JSON.parse((await text(request)) || "{}"));
+    return response.writeHead(status, { "Content-Type": "application/json" }).end(JSON.stringify(body));
+  };
+  return { requests, marathon: await serve((request, response) => void answer(request, response)) };
+}
+
+const db = { appId: "/db", instances: 1, method: "persistentVolume", status: "waitsForOthers", text: "later" };
+const web = { appId: "/web", instances: 2, method: "replace", status: "waitsForHealth", text: "unhealthy" };
+const blocked = { agentId: id, remaining: 3, apps: [web, db] };
+const empty = { agentId: id, remaining: 0, apps: [] };
+
+test("--dry-run lists the instances that cannot move first, and changes nothing", async () => {
+  const { calls, addresses } = await masterWith([{}]);
+  const { requests, marathon } = await marathonWith(() => [200, blocked]);
+  await drain("node-a", { ...addresses, marathon, dryRun: true });
+  expect([calls, requests]).toEqual([[], ["PUT?dryRun=true"]]);
+  expect(lines.slice(1, 3)).toEqual([
+    "  /db (1 instance): cannot move because of persistent volumes; stays down until the agent is reactivated\n",
+    "  /web (2 instances): moves; the replacement starts first\n",
+  ]);
+});
+
+test("after --timeout, the evacuation stays in place and no task is killed", async () => {
+  const { calls, addresses } = await masterWith([{}]);
+  const { requests, marathon } = await marathonWith(() => [200, blocked]);
+  await expect(drain("node-a", { ...addresses, marathon, timeout: "0secs" })).rejects.toThrow("3 instances left on node-a");
+  expect([calls.map(({ type }) => type), requests.includes("DELETE")]).toEqual([["DEACTIVATE_AGENT"], false]);
+  await undrain("node-a", { ...addresses, marathon });
+  expect([calls.at(-1)?.type, requests.at(-1)]).toEqual(["REACTIVATE_AGENT", "DELETE"]);
+});
+
+test("--force applies after --timeout, also if Marathon has no leader in between", async () => {
+  const { calls, addresses } = await masterWith([{}, {}, drained]);
+  const forces: unknown[] = [];
+  const { requests, marathon } = await marathonWith((request, { force }) => {
+    if (requests.length === 3) return [503, { message: "no leader" }];
+    if (request === "PUT") forces.push(force);
+    return [200, forces.includes(true) ? empty : blocked];
+  });
+  await drain("node-a", { ...addresses, marathon, timeout: "0secs", force: true });
+  expect([forces, requests.at(-1)]).toEqual([[false, true], "DELETE"]);
+  expect(calls.map(({ type }) => type)).toEqual(["DEACTIVATE_AGENT", "DRAIN_AGENT"]);
+});
+
+test.each([
+  [404, "does not support evacuations"],
+  [403, "needs update_marathon"],
+])("if Marathon responds with %i, drain says so and lets the master kill the tasks", async (status, reason) => {
+  const { calls, addresses } = await masterWith([{}, {}, drained]);
+  const { marathon } = await marathonWith(() => [status, { message: "no" }]);
+  await drain("node-a", { ...addresses, marathon });
+  expect(lines[0]).toContain(reason);
+  expect(calls.map(({ type }) => type)).toEqual(["DRAIN_AGENT"]);
 });

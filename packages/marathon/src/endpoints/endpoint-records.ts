@@ -36,6 +36,7 @@ export function pendingReadinessOf({ services }: MarathonState, instanceId: stri
 export function recordReadiness(turn: Turn, instance: Instance, index: number): void {
   const pending = pendingReadinessOf(turn.state, instance.id);
   if (!pending.includes(index)) return;
+  turn.touchedApps.add(instance.appId); // An evacuation may be waiting for the instance.
   update(turn, instance, { pendingReadiness: pending.length === 1 ? undefined : pending.filter((one) => one !== index) });
 }
 

@@ -1,7 +1,7 @@
 /** Decides what an evacuation does next. The same functions drive the evacuation and report its status. */
 import type { EvacuatedApp } from "@mesolite/api";
 import { minUptimeMs } from "../deployments/actions.ts";
-import { pendingReadinessOf } from "../endpoints/endpoint-records.ts";
+import { endpointStateOf } from "../endpoints/endpoint-state.ts";
 import { isBusyWith } from "../model/deployment.ts";
 import { counts, hasLiveTask, type Instance, isHealthy, isScheduled, isStopping, isUnreachable } from "../model/instance.ts";
 import { capacityBounds, strategyOf } from "../model/replace.ts";
@@ -79,7 +79,7 @@ export function relocationOf({ state, nowMs }: ReadContext, app: App, evacuation
   const isProgressing = start + dying > 0 || stoppable.length < leaving.length || !pending.every(isUnplaced);
 
   // Stop the instances whose replacements are serving. If no replacement is on its way, stop others to make room, down to the
-  // minimum. An instance whose health is unknown, as it is after a failover, is protected like one that is serving.
+  // minimum. An instance whose health is still unknown is protected like one that is serving.
   let replaced = stayingServing + stoppable.length - app.instances;
   const stop: Instance[] = [];
   for (const instance of stoppable.toSorted((a, b) => Number(serves(a)) - Number(serves(b)))) {
@@ -106,8 +106,7 @@ export function relocationOf({ state, nowMs }: ReadContext, app: App, evacuation
  */
 export function servesFromMs(state: MarathonState, instance: Instance): number {
   const app = definitionOf(state, instance);
-  if (!app || !counts(instance) || isBeingKilled(state.kills, instance)) return Infinity;
-  if (!isHealthy(instance, app.healthChecks.length > 0) || pendingReadinessOf(state, instance.id).length > 0) return Infinity;
+  if (!app || !hasLiveTask(instance) || endpointStateOf(state, app, instance) !== "serving") return Infinity;
   return app.healthChecks.length + app.readinessChecks.length > 0 ? 0 : instance.sinceMs + minUptimeMs;
 }
 

@@ -5,6 +5,7 @@ import type { MarathonBackups } from "../nodes/marathon-backups.ts";
 import type { MarathonNode } from "../nodes/marathon-node.ts";
 import type { MasterNode } from "../nodes/master-node.ts";
 import type { EventQueue } from "../platform/event-queue.ts";
+import { EvacuationOperator } from "./evacuation-operator.ts";
 import { guest } from "./guest.ts";
 import { JobOperator } from "./job-operator.ts";
 import { MachineOperator } from "./machine-operator.ts";
@@ -25,6 +26,7 @@ export interface Operators {
 export interface Clients {
   readonly operators: Operators;
   readonly machines: MachineOperator | undefined;
+  readonly evacuations: EvacuationOperator | undefined;
   readonly jobs: JobOperator | undefined;
   readonly secrets: SecretOperator | undefined;
   readonly whitelister: WhitelistOperator | undefined;
@@ -69,6 +71,7 @@ export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRu
   const historyRandom = new Random(seed ^ 0x0b4c2b05);
   const jobsRandom = new Random(seed ^ 0x109f79);
   const hasJobs = jobsRandom.chance(0.4);
+  const evacuationsRandom = new Random(seed ^ 0x0e7ac0a7);
   const roles = frameworks.map(({ name }) => name);
   const operators = {
     master: new MasterOperator(() => cluster.leadingMaster ?? random.pick(masters), new Random(seed ^ 0x0bea7e11), roles),
@@ -88,6 +91,7 @@ export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRu
     whitelister,
     subscribers,
     machines: drawMachineOperator(seed, cluster, operators.master),
+    evacuations: evacuationsRandom.chance(0.4) ? new EvacuationOperator(queue, evacuationsRandom, () => cluster.leadingMarathon) : undefined,
     jobs: hasJobs ? new JobOperator(queue, jobsRandom, leader) : undefined,
   };
 }
