@@ -121,7 +121,7 @@ export const forcePullDescription = "Whether to pull the image before every laun
 
 export const killSelection = enumOf(
   ["YOUNGEST_FIRST", "OLDEST_FIRST"],
-  "Which instances to kill first when scaling down.",
+  "Which instances to kill first when scaling down. With default spreading, `YOUNGEST_FIRST` chooses among the instances on the fullest agents.",
   anyCase,
 );
 

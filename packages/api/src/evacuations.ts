@@ -10,8 +10,6 @@ const otherAgent = object({
   resources: record(number(), "The agent's total amount of each scalar resource, such as `cpus`.").optional(),
 });
 
-
-
 export const evacuationRequestSchema = object(
   {
     force: boolean("Stops all instances now, without waiting for replacements, deployments or job runs.").default(false),

@@ -220,7 +220,9 @@ describe("an evacuation", () => {
   });
 
   it("needs a permission, and hides the apps that the caller may not view", () => {
-    const { c, ann, olga } = teams({ update_marathon: [{ principals: { values: ["olga"] }, parts: { values: ["evacuations"] } }] });
+    const { c, ann, olga } = teams({
+      update_marathon: [{ principals: { values: ["olga"] }, parts: { values: ["evacuations"] } }],
+    });
     olga("POST", "/v2/apps", sleepApp("/ops/a"));
     c.advance(10_000);
     expect([ann("PUT", path).status, olga("PUT", path).status, ann("DELETE", path).status]).toEqual([403, 201, 403]);

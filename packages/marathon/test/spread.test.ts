@@ -156,7 +156,12 @@ describe("default spreading", () => {
   ])("a pod with spread %j is placed as %j", (spread, expected) => {
     const c = new FakeCluster(agents(3)).start();
     const containers = [{ name: "a", exec: { command: { shell: "sleep 1" } }, resources: { cpus: 0.1, mem: 32 } }];
-    c.http("POST", "/v2/pods", { id: "/p", containers, scaling: { kind: "fixed", instances: 3 }, scheduling: { placement: { spread } } });
+    c.http("POST", "/v2/pods", {
+      id: "/p",
+      containers,
+      scaling: { kind: "fixed", instances: 3 },
+      scheduling: { placement: { spread } },
+    });
     c.advance(5_000);
     expect(byAgent(c)).toEqual(expected);
   });
@@ -170,7 +175,12 @@ describe("default spreading", () => {
         const { placement } = c.http("POST", "/v2/apps?dryRun=true", sleepApp("/a", instances)).json.apps[0];
         c.http("POST", "/v2/apps", sleepApp("/a", instances));
         c.advance(10_000);
-        expect(c.running("/a")).toHaveLength(Math.min(instances, slots.reduce((a, b) => a + b)));
+        expect(c.running("/a")).toHaveLength(
+          Math.min(
+            instances,
+            slots.reduce((a, b) => a + b),
+          ),
+        );
         const predicted = placement.map((one: { instances: number }) => one.instances).toSorted();
         expect(byAgent(c).filter((count) => count > 0)).toEqual(predicted);
         const counts = c.agents.map((one) => c.running("/a").filter(({ agent }) => agent === one).length);

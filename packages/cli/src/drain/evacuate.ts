@@ -82,7 +82,12 @@ function scalarsOf(resources: Readonly<Record<string, string | number>>): Record
 }
 
 /** @returns the result of a dry run, or why this Marathon cannot evacuate the agent */
-async function planOf(marathon: MarathonClient, url: string, agent: Agent, request: EvacuationRequest): Promise<Evacuation | string> {
+async function planOf(
+  marathon: MarathonClient,
+  url: string,
+  agent: Agent,
+  request: EvacuationRequest,
+): Promise<Evacuation | string> {
   const dryRun = async (): Promise<Evacuation | string> => {
     try {
       return (await marathon.evacuations.put(agent.id, request, { dryRun: true })).body;
@@ -91,7 +96,8 @@ async function planOf(marathon: MarathonClient, url: string, agent: Agent, reque
       const { code, status } = error;
       if (code === "unreachable" || code === "invalidResponse") return `No Marathon responds at ${url} (--marathon)`;
       if (status === 404 || status === 405) return `Marathon at ${url} does not support evacuations`;
-      if (status === 401 || status === 403) return `Marathon at ${url} denied the evacuation: it needs update_marathon for evacuations`;
+      if (status === 401 || status === 403)
+        return `Marathon at ${url} denied the evacuation: it needs update_marathon for evacuations`;
       throw error;
     }
   };

@@ -121,7 +121,8 @@ export class SimulatedCluster {
   *launch(outcome: PlacementResult): Sliced<void> {
     if (outcome.lack?.kind === "waitsForSecrets") return; // Free resources do not help while a secret is missing.
     if (outcome.app.spread?.length) return yield* this.#launchEvenly(outcome, outcome.app.spread);
-    if (outcome.app.instances > 1 && spreadsByDefault(outcome.app, this.context.config)) return yield* this.#launchByLevel(outcome);
+    if (outcome.app.instances > 1 && spreadsByDefault(outcome.app, this.context.config))
+      return yield* this.#launchByLevel(outcome);
     for (let misses = 0; misses < this.sites.length && !this.isExhausted && hasUnplaced(outcome);) {
       const site = this.sites[this.#next % this.sites.length] as SimulatedAgent;
       const launched = yield* this.#launchAt(outcome, site);

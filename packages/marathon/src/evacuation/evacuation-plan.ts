@@ -139,7 +139,10 @@ export function occupantsOf(state: MarathonState, evacuation: ActiveEvacuation):
 
 /** Returns the earliest phase that still has instances to stop. */
 export function currentPhase(evacuation: ActiveEvacuation, occupants: readonly Occupant[]): number {
-  return occupants.reduce((first, { method }) => (isKept(evacuation, method) ? first : Math.min(first, phases[method])), Infinity);
+  return occupants.reduce(
+    (first, { method }) => (isKept(evacuation, method) ? first : Math.min(first, phases[method])),
+    Infinity,
+  );
 }
 
 function isKept({ keepResident }: ActiveEvacuation, method: Method): boolean {

@@ -13,7 +13,15 @@ import { isBeingKilled } from "../state/kill-state.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
-import { currentPhase, type Method, occupantsOf, relocationMethodOf, relocationOf, servesFromMs, statusOf } from "./evacuation-plan.ts";
+import {
+  currentPhase,
+  type Method,
+  occupantsOf,
+  relocationMethodOf,
+  relocationOf,
+  servesFromMs,
+  statusOf,
+} from "./evacuation-plan.ts";
 
 /** Starts an evacuation, or changes its options. */
 export function startEvacuation(turn: Turn, evacuation: ActiveEvacuation): void {

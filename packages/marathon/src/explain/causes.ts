@@ -53,7 +53,14 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
   // agents would not help these instances.
   const others =
     waitsForOffers && !hasUnpinnedInstance(state, app) ? queued.filter((cause) => !isWaitingForOffers(cause)) : queued;
-  return [...waiting, ...instanceCauses(state, app, nowMs), ...data, ...others, ...outdated(state, app), ...evacuationCauses(state, app, waitsForOffers, nowMs)];
+  return [
+    ...waiting,
+    ...instanceCauses(state, app, nowMs),
+    ...data,
+    ...others,
+    ...outdated(state, app),
+    ...evacuationCauses(state, app, waitsForOffers, nowMs),
+  ];
 }
 
 /** The maximum number of evacuated agents to list. */

@@ -143,7 +143,11 @@ function sendKill(turn: Turn, id: string): boolean {
   for (const taskId of instance ? liveTasks(instance).map((task) => task.id) : [id]) {
     turn.call({
       type: "KILL",
-      kill: { task_id: { value: taskId }, agent_id: agentId === undefined ? undefined : { value: agentId }, kill_policy: instance && killPolicyOf(turn.state, instance) },
+      kill: {
+        task_id: { value: taskId },
+        agent_id: agentId === undefined ? undefined : { value: agentId },
+        kill_policy: instance && killPolicyOf(turn.state, instance),
+      },
     });
   }
   // Do not retry the kill of an unknown task. If the kill is lost, the master reports the task again during reconciliation.

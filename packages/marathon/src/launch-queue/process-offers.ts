@@ -128,7 +128,7 @@ function matchOffers(turn: Turn, round: MatchRound): void {
     if (isExhausted(round)) return;
     if (!spread.skipped.has(offer.id.value)) matchFirst(turn, round, useOf(turn, round, offer));
   }
-  for (let hasChanged = true; hasChanged; ) {
+  for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
     for (const [id, keys] of [...spread.skipped]) {
       const offer = offers.get(id);
@@ -238,7 +238,13 @@ function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse, skip
  * Yields the instances to try on an offer. Instances whose persistent volumes are in the offer come first. They are followed by
  * the other scheduled instances, until one of those does not fit or the agent has its share.
  */
-function* launchCandidates(turn: Turn, round: MatchRound, app: App, use: OfferUse, skippedBy: Set<string>): Generator<LaunchCandidate> {
+function* launchCandidates(
+  turn: Turn,
+  round: MatchRound,
+  app: App,
+  use: OfferUse,
+  skippedBy: Set<string>,
+): Generator<LaunchCandidate> {
   const { offer, pool } = use;
   if (isResident(app)) {
     const isOwn = launchedFrom(turn.state, app);
@@ -248,7 +254,8 @@ function* launchCandidates(turn: Turn, round: MatchRound, app: App, use: OfferUs
   const scheduled = scheduledOf(turn, round, app);
   const isSpread = spreadsByDefault(app, turn.state.config) && (offer.allocation_info?.role ?? app.role) === app.role;
   // The first instance on an agent is always within its share. Computing the share later saves that work if the app does not fit.
-  const isFirst = isSpread && !turn.state.instances.countsByAgent(app.id, app.versionInfo.lastConfigChangeAt).has(offer.agent_id.value);
+  const isFirst =
+    isSpread && !turn.state.instances.countsByAgent(app.id, app.versionInfo.lastConfigChangeAt).has(offer.agent_id.value);
   let share = isFirst ? 1 : 0;
   for (let [instance] = scheduled; instance; [instance] = scheduled) {
     if (share === 0) share = isSpread ? shareOf(turn, round, app, offer, scheduled.length) : Infinity;

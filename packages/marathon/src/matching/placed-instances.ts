@@ -14,5 +14,9 @@ export function placedInstances(state: MarathonState, app: App): Instance[] {
   const config = app.versionInfo.lastConfigChangeAt;
   return state.instances
     .ofApp(app.id)
-    .filter((instance) => instance.reservation || (hasLiveTask(instance) && instance.configVersion === config && !evacuationOf(state.evacuations, instance)));
+    .filter(
+      (instance) =>
+        instance.reservation ||
+        (hasLiveTask(instance) && instance.configVersion === config && !evacuationOf(state.evacuations, instance)),
+    );
 }

@@ -1,4 +1,13 @@
-import { counts, hasLiveTask, type Instance, isHealthy, isStopping, isLaunching, isScheduled, isUnreachable } from "../model/instance.ts";
+import {
+  counts,
+  hasLiveTask,
+  type Instance,
+  isHealthy,
+  isStopping,
+  isLaunching,
+  isScheduled,
+  isUnreachable,
+} from "../model/instance.ts";
 
 /** Counts of an app's instances by state. */
 export interface Tally {

@@ -91,7 +91,9 @@ export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRu
     whitelister,
     subscribers,
     machines: drawMachineOperator(seed, cluster, operators.master),
-    evacuations: evacuationsRandom.chance(0.4) ? new EvacuationOperator(queue, evacuationsRandom, () => cluster.leadingMarathon) : undefined,
+    evacuations: evacuationsRandom.chance(0.4)
+      ? new EvacuationOperator(queue, evacuationsRandom, () => cluster.leadingMarathon)
+      : undefined,
     jobs: hasJobs ? new JobOperator(queue, jobsRandom, leader) : undefined,
   };
 }

@@ -47,7 +47,10 @@ function factsOf(app: Definition): [string, string][] {
     [messages.command, app.cmd ?? (app.args ?? []).join(" ")],
     [messages.resources, resources],
     [messages.ports, portsText(app)],
-    [messages.placement, app.onEveryAgent ? messages.onEveryAgent : app.spread?.length ? messages.spreadOver(app.spread.join(", ")) : ""],
+    [
+      messages.placement,
+      app.onEveryAgent ? messages.onEveryAgent : app.spread?.length ? messages.spreadOver(app.spread.join(", ")) : "",
+    ],
     constraintsFact(app),
     [messages.health, healthChecks.map(healthText).join("\n")],
     labelsFact(app),
