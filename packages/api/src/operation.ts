@@ -30,6 +30,7 @@ export interface Operation {
 export const pathParameters: Readonly<Record<string, { readonly description: string; readonly hasSlashes?: true }>> = {
   appId: { description: "The ID of the app.", hasSlashes: true },
   podId: { description: "The ID of the pod.", hasSlashes: true },
+  serviceId: { description: "The ID of the app or pod.", hasSlashes: true },
   groupId: { description: "The ID of the group.", hasSlashes: true },
   name: { description: "The name of the secret.", hasSlashes: true },
   path: { description: "The path of the file.", hasSlashes: true },

@@ -27,6 +27,7 @@ import {
   metronomeInfoSchema,
   pluginListSchema,
 } from "./server-info.ts";
+import { serviceListSchema, serviceResponseSchema } from "./service-status.ts";
 import { serviceWatchEventSchema, watchReportSchema } from "./services.ts";
 import { killedTaskSchema, taskIdsSchema, taskListSchema, volumeListSchema, volumeResponseSchema } from "./tasks.ts";
 
@@ -658,6 +659,21 @@ const core = {
     summary: "Retry a failed ACME order now",
     responses: { 204: { description: "The delay was reset." } },
     errors: { 404: ["notFound"] },
+  },
+
+  listServices: {
+    method: "GET",
+    path: "/v2/services",
+    summary: "List the services of apps and pods, with their addresses, endpoints and problems",
+    query: { app: optionalText("Only the services of this app, pod or group.") },
+    responses: { 200: returns(serviceListSchema) },
+  },
+  getService: {
+    method: "GET",
+    path: "/v2/services/{serviceId}",
+    summary: "Get the service of an app or pod",
+    responses: { 200: returns(serviceResponseSchema) },
+    errors: { 404: ["serviceNotFound"] },
   },
 
   listVolumes: {

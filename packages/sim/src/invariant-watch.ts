@@ -11,6 +11,7 @@ import { checkExecutors } from "./invariants/executor-invariants.ts";
 import { checkReservations, isHeldAgain } from "./invariants/kept-volumes.ts";
 import { checkOfferBans } from "./invariants/offer-bans.ts";
 import { OperationHistory } from "./invariants/operation-history.ts";
+import { checkExclusiveClaims } from "./invariants/exclusive-claims.ts";
 import { checkOverCapacity, liveTaskIds, taskIds } from "./invariants/over-capacity.ts";
 import { OverbookedAgents } from "./invariants/overbooked-agents.ts";
 import { OverdueDeployments } from "./invariants/overdue-deployments.ts";
@@ -115,6 +116,7 @@ export class InvariantWatch {
       this.#deployments.checkRecovered(event.recovered);
     } else checkOverCapacity(state, this.#marathonTaskIds.get(node) ?? new Set());
     checkOnePerAgent(state);
+    checkExclusiveClaims(state);
     this.#deployments.stepped(state);
     this.#marathonTaskIds.set(node, taskIds(state));
     const overdue = this.#overdue.get(node) ?? new OverdueDeployments();

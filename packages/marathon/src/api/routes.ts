@@ -33,6 +33,7 @@ import { createPod, deletePod, deletePodInstance, deletePodInstances, putPod } f
 import { listQueue, resetQueueDelay } from "./queue.ts";
 import type { Change, Explain, Preview, Read, Write } from "./request.ts";
 import { deleteSecret, listSecrets, putSecret, sealBody } from "./secrets.ts";
+import { getService, listServices } from "./services.ts";
 import { deleteAppTask, deleteAppTasks, deleteTasks, listTasks } from "./tasks.ts";
 import { rollBackOneApp, rollBackOnePod } from "./versions.ts";
 import { deleteVolume, listVolumes } from "./volumes.ts";
@@ -163,6 +164,8 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   deleteSecret: { write: deleteSecret },
   listCertificates: { read: listCertificates },
   resetCertificateDelay: { write: resetCertificateDelay },
+  listServices: { read: listServices },
+  getService: readApp(getService),
   listVolumes: { read: listVolumes },
   deleteVolume,
   listEvacuations: { read: listEvacuations },

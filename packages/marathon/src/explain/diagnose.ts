@@ -12,6 +12,7 @@ import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { type CauseData, causesOf, isOfferCause, waitingSpec } from "./causes.ts";
 import { patchForAll } from "./patch-for-all.ts";
+import { diagnoseTraffic } from "./traffic-problems.ts";
 import { parseUnknownField } from "./uncoded-text.ts";
 
 /**
@@ -44,6 +45,7 @@ export function diagnoseApp(state: MarathonState, app: App, nowMs: number, mayVi
   const causes = causesOf(state, app, nowMs);
   // Past offers are relevant only while the app is still being matched against offers.
   const isMatchingOffers = causes.some((cause) => cause.kind !== "noOffers" && isOfferCause(cause));
+  const traffic = state.root.apps.has(app.id) ? diagnoseTraffic(state, app, mayView) : undefined;
   return {
     appId: app.id,
     role: app.role,
@@ -54,6 +56,8 @@ export function diagnoseApp(state: MarathonState, app: App, nowMs: number, mayVi
     needs: needsOf(waitingSpec(state, app)),
     frameworkId: state.frameworkId,
     causes: [...definitionCauses(state, app), ...causes.map((cause) => visiblePart(cause, mayView))],
+    addresses: traffic?.addresses.length ? traffic.addresses : undefined,
+    trafficProblems: traffic?.problems.length ? traffic.problems : undefined,
     lastTaskFailure: state.failures.get(app.id),
     processedOffers: stats?.processed ?? 0,
     sinceLaunchAttempt: rejectFunnel(stats?.processed ?? 0, stats?.declined ?? new Map()),

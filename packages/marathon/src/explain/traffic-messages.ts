@@ -11,11 +11,13 @@ function problemText(problem: WithoutText<ServiceProblem>): string {
     case "noProxy":
       return `no connected proxy serves the group ${problem.groups.join(" or ")}: start one with "mesolite proxy --group=${problem.groups[0]}"`;
     case "noHttpsPort":
-      return `the route for ${problem.host} needs HTTPS, but none of its proxies has an HTTPS port: start them with --https_port`;
+      return `the route for ${problem.host} needs HTTPS, but none of its proxies has an HTTPS port: start them without --no-https`;
     case "noDnsServer":
       return 'no DNS server is connected, so the name and the virtual IP of the service are unreachable: run "mesolite dns" on every agent';
     case "noServingInstance": {
-      const states = Object.entries(problem.states).map(([state, count]) => `${count} ${stateTexts[state] ?? state}`);
+      const states = Object.entries(problem.states).map(
+        ([state, count]) => `${count} ${state === "notReady" ? "not ready" : state}`,
+      );
       return `no instance can receive traffic: ${states.length > 0 ? states.join(", ") : "none is running"}`;
     }
     case "conflict": {
@@ -32,8 +34,6 @@ function problemText(problem: WithoutText<ServiceProblem>): string {
       return unreachable(problem);
   }
 }
-
-const stateTexts: Readonly<Record<string, string>> = { notReady: "not ready", serving: "with a canary weight of 0" };
 
 const certificateTexts = {
   valid: "is valid, but needs attention",

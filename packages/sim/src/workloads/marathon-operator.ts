@@ -63,6 +63,11 @@ function podBody({ id, instances, commands, isUnhealthy, upgrade }: PodScript): 
   return { id, containers, scheduling, volumes: [{ name: "shared" }], scaling: { kind: "fixed", instances } };
 }
 
+/** There are fewer routes than apps, so that apps often claim a route that another app has, or has just released. */
+function drawRoutes(random: Random): Record<string, unknown> {
+  return { expose: [{ host: "shop.example.com" }, { listenPort: 8080 }].filter(() => random.chance(0.5)) };
+}
+
 interface OptionalFeatures {
   readonly data?: Random | undefined;
   readonly history?: HistoryScript | undefined;
@@ -71,6 +76,7 @@ interface OptionalFeatures {
   readonly secrets?: SecretOperator | undefined;
   readonly beforeKill?: Random | undefined;
   readonly covering?: Random | undefined;
+  readonly routes?: Random | undefined;
 }
 
 /** The ID of the `onEveryAgent` app, in simulated clusters that have one. */
@@ -124,14 +130,17 @@ export class MarathonOperator {
   readonly #beforeKill: Random | undefined;
   /** Set if the cluster has an `onEveryAgent` app. */
   readonly #covering: Random | undefined;
+  /** Set if the cluster's apps compete for routes. */
+  readonly #routes: Random | undefined;
   #created = 0;
 
   constructor(
     leader: () => MarathonNode,
     random: Random,
-    { data, history, releases, pods, secrets, beforeKill, covering }: OptionalFeatures = {},
+    { data, history, releases, pods, secrets, beforeKill, covering, routes }: OptionalFeatures = {},
   ) {
     this.#covering = covering;
+    this.#routes = routes;
     this.#secrets = secrets;
     this.#beforeKill = beforeKill;
     this.#releases = releases;
@@ -153,6 +162,8 @@ export class MarathonOperator {
     const app = this.#random.pick(apps);
     if (app.pod && this.#pods) return this.#actOnPod(app, app.pod, this.#pods);
     const path = `/v2/apps${app.id}`;
+    if (this.#routes?.chance(0.2))
+      return this.#write("update", app.id, { method: "PATCH", path, body: drawRoutes(this.#routes), query: this.#force() });
     switch (this.#random.int(10)) {
       case 0:
       case 1:
@@ -165,7 +176,12 @@ export class MarathonOperator {
         });
       case 3:
       case 4:
-        return this.#write("update", app.id, { method: "PUT", path, body: this.#change(), query: this.#force() });
+        return this.#write("update", app.id, {
+          method: "PUT",
+          path,
+          body: { ...this.#change(), ...(this.#routes?.chance(0.5) && drawRoutes(this.#routes)) },
+          query: this.#force(),
+        });
       case 5:
         return this.#write("restart", app.id, { method: "POST", path: `${path}/restart`, query: this.#force() });
       case 6:
@@ -432,6 +448,7 @@ export class MarathonOperator {
     for (const path of [
       `/v2/apps${app.id}`,
       `/v2/apps${app.id}/explain`,
+      "/v2/services",
       "/v2/queue",
       "/v2/deployments",
       "/v2/tasks",

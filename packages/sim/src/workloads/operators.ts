@@ -66,6 +66,7 @@ export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRu
   const releasesRandom = new Random(seed ^ 0x0ca4a41e);
   const beforeKillRandom = new Random(seed ^ 0x0f1a1e11);
   const coveringRandom = new Random(seed ^ 0x0e7e1a6);
+  const routesRandom = new Random(seed ^ 0x0e8905ed);
   const secretsRandom = new Random(seed ^ 0x05ec2e7);
   const secrets = secretsRandom.chance(0.3) ? new SecretOperator(secretsRandom, leader) : undefined;
   const historyRandom = new Random(seed ^ 0x0b4c2b05);
@@ -83,6 +84,7 @@ export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRu
       secrets,
       beforeKill: beforeKillRandom.chance(0.3) ? beforeKillRandom : undefined,
       covering: coveringRandom.chance(0.3) ? coveringRandom : undefined,
+      routes: routesRandom.chance(0.3) ? routesRandom : undefined,
     }),
   };
   return {

@@ -253,7 +253,6 @@ const endpointStates: Readonly<Record<string, string>> = {
   starting: "正在启动",
   unhealthy: "不健康",
   notReady: "未就绪",
-  serving: "的金丝雀权重为 0",
   draining: "正在排空",
   unreachable: "不可达",
 };
@@ -262,7 +261,7 @@ const certificateStatuses = { valid: "仍然有效，但需要处理", pending: 
 
 export const serviceProblem = renderer<ServiceProblem, "code">("code", {
   noProxy: ({ groups }) => `代理组 ${groups.join(" 或 ")} 没有已连接的代理：请运行“mesolite proxy --group=${groups[0]}”`,
-  noHttpsPort: ({ host }) => `${host} 的路由需要 HTTPS，但其代理都没有 HTTPS 端口：请使用 --https_port 启动代理`,
+  noHttpsPort: ({ host }) => `${host} 的路由需要 HTTPS，但其代理都没有 HTTPS 端口：请在启动代理时去掉 --no-https`,
   noDnsServer: () => "没有已连接的 DNS 服务器，因此无法访问该服务的名称和虚拟 IP：请在每个节点上运行“mesolite dns”",
   noServingInstance: ({ states }) => {
     const counts = Object.entries(states).map(([state, count]) => `${count} 个实例${endpointStates[state] ?? state}`);

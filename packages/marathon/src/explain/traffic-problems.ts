@@ -1,0 +1,90 @@
+/** Finds the reasons why a service receives no traffic, or only a part of it. */
+import type { ServiceDefinition, ServiceProblem, ServiceStatus, WithoutText } from "@mesolite/api";
+import { endpointStateOf } from "../endpoints/endpoint-state.ts";
+import { hasLiveTask } from "../model/instance.ts";
+import type { CanView } from "../permissions/permissions.ts";
+import { portsOf } from "../runspec/app/app-ports.ts";
+import type { App } from "../runspec/app/app.ts";
+import { lostClaimsOf, servedDefinitionOf } from "../runspec/service/claims.ts";
+import { derivedServiceOf } from "../runspec/service/service-definition.ts";
+import { addressesOf, type Watchers, watchersOf } from "../services/service-addresses.ts";
+import { certificateId } from "../state/certificate-state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { renderServiceProblem } from "./traffic-messages.ts";
+
+type Problem = WithoutText<ServiceProblem>;
+
+/** A definition can have a thousand routes with the same problem. */
+const maxPerCode = 20;
+
+export function diagnoseTraffic(
+  state: MarathonState,
+  app: App,
+  canView: CanView,
+  watchers = watchersOf(state.services),
+): Pick<ServiceStatus, "addresses" | "problems"> {
+  const service = servedDefinitionOf(state.root, app);
+  const conflicts = [...lostClaimsOf(state.root, app)].map(([claim, holder]): Problem => ({
+    code: "conflict",
+    claim,
+    ...(canView(holder) && { holder }),
+  }));
+  const problems = [
+    conflicts,
+    missingWatchers(service, watchers),
+    missingInstances(state, app, service),
+    certificateProblems(state, service),
+    unmappedPorts(app, service),
+    derivedServiceOf(app).labelIssues.map((issue): Problem => ({ code: "ignoredLabel", ...issue })),
+  ];
+  return {
+    addresses: addressesOf(service, watchers),
+    problems: problems.flatMap((list) => list.slice(0, maxPerCode)).map(renderServiceProblem),
+  };
+}
+
+function missingWatchers({ routes, listeners, ports }: ServiceDefinition, watchers: Watchers): Problem[] {
+  const found = new Map<string, Problem>();
+  for (const rule of [...routes, ...listeners]) {
+    const { all, https } = watchers.proxiesOf(rule.groups);
+    if (all.length === 0) found.set(`groups ${rule.groups.join()}`, { code: "noProxy", groups: rule.groups });
+    else if ("host" in rule && rule.tls && https.length === 0) found.set(rule.host, { code: "noHttpsPort", host: rule.host });
+  }
+  const lacksDns = !watchers.hasDnsServer && ports.some(({ vips }) => vips.length > 0);
+  return [...(lacksDns ? [{ code: "noDnsServer" } as const] : []), ...found.values()];
+}
+
+/** Returns the indexes of the ports that a route, a listener or a virtual IP leads to. */
+function targetPorts({ routes, listeners, ports }: ServiceDefinition): ReadonlySet<number> {
+  const virtual = ports.flatMap(({ vips }, index) => (vips.length > 0 ? [index] : []));
+  return new Set([...[...routes, ...listeners].map(({ portIndex }) => portIndex), ...virtual]);
+}
+
+function missingInstances(state: MarathonState, app: App, service: ServiceDefinition): Problem[] {
+  if (targetPorts(service).size === 0) return [];
+  const states: Record<string, number> = {};
+  for (const instance of state.instances.ofApp(app.id)) {
+    if (!hasLiveTask(instance)) continue;
+    const name = endpointStateOf(state, app, instance);
+    if (name === "serving") return [];
+    states[name] = (states[name] ?? 0) + 1;
+  }
+  return [{ code: "noServingInstance", states }];
+}
+
+function certificateProblems({ certificates }: MarathonState, { routes }: ServiceDefinition): Problem[] {
+  const ids = new Set(routes.flatMap(({ host, tls }) => (tls ? [certificateId({ host, secret: tls.secret })] : [])));
+  return [...ids].flatMap((id): Problem[] => {
+    const certificate = certificates.statuses.get(id);
+    if (!certificate || (certificate.status === "valid" && certificate.problem === undefined)) return [];
+    const { host, status, problem } = certificate;
+    return [{ code: "certificate", host, status, problem }];
+  });
+}
+
+function unmappedPorts(app: App, service: ServiceDefinition): Problem[] {
+  const targets = targetPorts(service);
+  return portsOf(app)
+    .filter(({ index, hostPort }) => targets.has(index) && hostPort === undefined)
+    .map(({ name, index }) => ({ code: "noHostPort", port: name ?? String(index) }));
+}
