@@ -66,7 +66,12 @@ export class Http2Server {
 
     session.on("stream", (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, _flags: number, rawHeaders: string[] = []) => {
       if (streams++ === 0) clearTimeout(idleTimer);
-      stream.on("error", () => {}).on("aborted", onCancelled);
+      stream.on("error", () => {});
+      stream.on("aborted", () => {
+        // After a reset without an error code, Node.js would keep the stream open until its body has been read.
+        process.nextTick(() => stream.destroy());
+        onCancelled();
+      });
       stream.on("close", () => {
         if (--streams === 0 && !session.destroyed) idleTimer = closeAfter(this.#limits.keepAliveTimeoutMs);
       });
