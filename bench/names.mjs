@@ -14,5 +14,6 @@ export const names = [
   "zookeeper",
   "registry",
   "marathon",
+  "proxy",
   "ui",
 ];
