@@ -1,5 +1,6 @@
 import { type Resources, sumResources, toEndpoint } from "@mesolite/resources";
 import { isTerminal, type master } from "@mesolite/wire";
+import { driverPid } from "../state/framework.ts";
 import { type FrameworkRecord, isConnected } from "../state/index.ts";
 import { timeInfo } from "../state/task-status.ts";
 import type { FrameworkSnapshot } from "./cluster-snapshot.ts";
@@ -33,6 +34,7 @@ function description(framework: FrameworkRecord, isCompleted: boolean): master.R
     recovered: !isCompleted && framework.phase === "recovered",
     registered_time: timeInfo(framework.registeredAtMs),
     reregistered_time: timeInfo(framework.reregisteredAtMs ?? framework.registeredAtMs),
+    pid: driverPid(framework),
   };
 }
 

@@ -2539,9 +2539,11 @@ export interface Response_GetFrameworks_Framework {
   readonly allocated_resources?: readonly Resource[] | undefined;
   readonly offered_resources?: readonly Resource[] | undefined;
   readonly offer_constraints?: OfferConstraints | undefined;
+  readonly pid?: string | undefined;
 }
 
 export function writeResponse_GetFrameworks_Framework(w: Writer, m: Response_GetFrameworks_Framework): void {
+  if (m.pid !== undefined) w.string(8002, m.pid);
   if (m.offer_constraints !== undefined) { const at = w.open(); writeOfferConstraints(w, m.offer_constraints); w.close(98, at); }
   if (m.recovered === undefined) throw missing();
   w.bool(88, m.recovered);
@@ -2641,6 +2643,9 @@ export function readResponse_GetFrameworks_Framework(r: Reader, into?: Response_
         r.close(outer);
         break;
       }
+      case 8002:
+        m.pid = r.string();
+        break;
       default:
         r.skip(tag);
     }
@@ -2679,6 +2684,9 @@ export function textResponse_GetFrameworks_Framework(m: Response_GetFrameworks_F
   if (m.offer_constraints !== undefined) {
     text += ',"offer_constraints":' + textOfferConstraints(m.offer_constraints);
   }
+  if (m.pid !== undefined) {
+    text += ',"pid":' + jsonString(m.pid);
+  }
   return `${text}}`;
 }
 
@@ -2695,6 +2703,7 @@ export const Response_GetFrameworks_Framework: MessageCodec<Response_GetFramewor
   ["allocated_resources", 9, "repeated", "message", () => Resource],
   ["offered_resources", 10, "repeated", "message", () => Resource],
   ["offer_constraints", 12, "optional", "message", () => OfferConstraints],
+  ["pid", 1000, "optional", "string"],
 ]);
 
 /** mesos.v1.master.Response.GetExecutors */
