@@ -13,6 +13,8 @@ export interface ZkMembershipOptions {
   readonly group?: string;
 }
 
+type CandidatesListener = (data: readonly Uint8Array[]) => void;
+
 /** The retry delay after ZooKeeper rejects a request, which gives an operator time to fix the ACL. */
 const rejectedRetryMs = 10_000;
 const transientRetryMs = 1_000;
@@ -30,9 +32,13 @@ export class ZkMembership implements Membership {
   /**
    * Calls `onChange(undefined)`, because no leader is known yet, and resolves immediately. While no server is reachable, the last
    * known leader stays in effect until the session ends.
+   * @param onCandidates receives the data of all candidates, leader first, after every change of the group
    */
-  async watchLeader(onChange: (data: Uint8Array | undefined) => void): Promise<{ stop(): void }> {
-    const follower = new Follower(this.#sessions, this.#group, onChange);
+  async watchLeader(
+    onChange: (data: Uint8Array | undefined) => void,
+    onCandidates?: CandidatesListener,
+  ): Promise<{ stop(): void }> {
+    const follower = new Follower(this.#sessions, this.#group, onChange, onCandidates);
     onChange(undefined);
     const stopListening = this.#sessions.onClient((client) => void follower.follow(client));
     return {
@@ -48,11 +54,18 @@ class Follower {
   readonly #sessions: ZkSessions;
   readonly #group: string;
   readonly #onChange: (data: Uint8Array | undefined) => void;
+  readonly #onCandidates: CandidatesListener | undefined;
   #watch: GroupWatch | undefined;
   #leader: string | undefined;
   #stopped = false;
 
-  constructor(sessions: ZkSessions, group: string, onChange: (data: Uint8Array | undefined) => void) {
+  constructor(
+    sessions: ZkSessions,
+    group: string,
+    onChange: (data: Uint8Array | undefined) => void,
+    onCandidates?: CandidatesListener,
+  ) {
+    this.#onCandidates = onCandidates;
     this.#sessions = sessions;
     this.#group = group;
     this.#onChange = onChange;
@@ -64,7 +77,12 @@ class Follower {
       const watch = new GroupWatch(client, this.#group);
       this.#watch = watch;
       try {
-        await watch.run((candidates) => this.#readLeader(client, watch, candidates));
+        await watch.run(async (candidates) => {
+          await this.#readLeader(client, watch, candidates);
+          if (!this.#onCandidates) return;
+          const data = await Promise.all(candidates.map((candidate) => this.#read(client, watch, candidate)));
+          if (!this.#stopped) this.#onCandidates(data.filter((each) => each !== undefined));
+        });
         return;
       } catch (error) {
         if (this.#stopped || this.#sessions.closed) return;
@@ -84,13 +102,18 @@ class Follower {
   async #readLeader(client: ZooKeeper, watch: GroupWatch, [leader]: readonly Candidate[]): Promise<void> {
     if (!leader) return this.#notify(undefined, undefined);
     if (leader.name === this.#leader) return;
-    const path = this.#group === "/" ? `/${leader.name}` : `${this.#group}/${leader.name}`;
+    const data = await this.#read(client, watch, leader);
+    if (data) this.#notify(leader.name, data);
+  }
+
+  async #read(client: ZooKeeper, watch: GroupWatch, { name }: Candidate): Promise<Uint8Array | undefined> {
+    const path = this.#group === "/" ? `/${name}` : `${this.#group}/${name}`;
     try {
-      const { data } = await withRetry(() => client.getData(path));
-      this.#notify(leader.name, data);
+      return (await withRetry(() => client.getData(path))).data;
     } catch (error) {
       if (!isZooKeeperError(error, "NoNode")) throw error;
       watch.refresh(); // The node was deleted between the two requests.
+      return undefined;
     }
   }
 

@@ -52,6 +52,11 @@ export interface CoordinationBackend {
 }
 
 export interface MasterWatch extends LeaderWatch {
+  /** @param onCandidates receives the data of all masters after every change, if the backend can list them */
+  watchLeader(
+    onChange: (data: Uint8Array | undefined) => void,
+    onCandidates?: (data: readonly Uint8Array[]) => void,
+  ): Promise<{ stop(): void }>;
   close(): Promise<void>;
 }
 

@@ -31,7 +31,7 @@ export const zookeeperBackend: CoordinationBackend = {
   watchMasters(options, log) {
     const sessions = new ZkSessions({ ...options, log });
     const membership = new ZkMembership({ sessions });
-    return { watchLeader: (onChange) => membership.watchLeader(onChange), close: () => sessions.close() };
+    return { watchLeader: (...listeners) => membership.watchLeader(...listeners), close: () => sessions.close() };
   },
 };
 
