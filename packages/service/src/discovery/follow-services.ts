@@ -4,6 +4,7 @@ import { type ServiceEndpoint, type ServiceWatcher, watchProtocol } from "@mesol
 import { ClientError, type MarathonClient } from "@mesolite/client";
 import type { Log } from "@mesolite/runtime";
 import { OutageLog } from "../logging/outage-log.ts";
+import { CacheFile } from "./cache-file.ts";
 import {
   type FollowedService,
   isServiceChange,
@@ -13,7 +14,7 @@ import {
   TimeSlices,
   withChange,
 } from "./followed-service.ts";
-import { ServiceCache } from "./service-cache.ts";
+import { parseServiceLines, serviceLines } from "./service-cache.ts";
 import { WatchReporter } from "./watch-reporter.ts";
 
 export interface FollowOptions {
@@ -74,7 +75,7 @@ class Follower implements ServiceFollower {
   readonly #stopped = new AbortController();
   readonly #slices = new TimeSlices();
   readonly #outage: OutageLog;
-  readonly #cache: ServiceCache | undefined;
+  readonly #cache: CacheFile | undefined;
   readonly #running: Promise<void>;
   /** The draining endpoints that the daemon has not released yet, by ID. */
   readonly #draining = new Map<string, DrainingEndpoint>();
@@ -90,7 +91,7 @@ class Follower implements ServiceFollower {
     const { log, cacheFile } = options;
     this.#options = options;
     this.#outage = new OutageLog((message) => log.warn(message));
-    this.#cache = cacheFile === undefined ? undefined : new ServiceCache(cacheFile, log, () => this);
+    this.#cache = cacheFile === undefined ? undefined : new CacheFile(cacheFile, "services", log, () => serviceLines(this));
     this.#running = this.#run();
   }
 
@@ -103,7 +104,7 @@ class Follower implements ServiceFollower {
 
   async #run(): Promise<void> {
     const { signal } = this.#stopped;
-    const cached = await this.#cache?.read();
+    const cached = await this.#cache?.read(parseServiceLines);
     if (cached) {
       this.frameworkId = cached.frameworkId;
       await this.#replaceAll(cached.services);
