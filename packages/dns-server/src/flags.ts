@@ -1,6 +1,8 @@
 import { flag, type Flags, inRange, positiveDuration } from "@mesolite/runtime";
-import { loggingFlags, zookeeperFlags } from "@mesolite/service/common-flags";
+import { loggingFlags, marathonClientFlags, zookeeperFlags } from "@mesolite/service/common-flags";
+import { vipFlags } from "./vips/vip-flags.ts";
 
+const [, marathonCredentialFlag] = marathonClientFlags;
 const port = { meaning: inRange(0, 65_535, "a port from 0 to 65535") };
 
 export const dnsFlags = [
@@ -12,6 +14,13 @@ export const dnsFlags = [
     "Masters to follow: host1:5050,host2:5050, zk://host1:2181/mesos, or the file:// URL of a file that contains one of these. Required unless --config names the masters",
   ),
   flag("credential", "path", undefined, "File with the principal and secret for the master's HTTP API"),
+  flag(
+    "marathon",
+    "list",
+    undefined,
+    "URLs of all Marathon instances, separated by commas. Without this flag, there are no names below mesolite.internal",
+  ),
+  marathonCredentialFlag,
   flag("zk_session_timeout", "duration", "10secs", "ZooKeeper session timeout"),
   ...zookeeperFlags,
   flag(
@@ -51,6 +60,7 @@ export const dnsFlags = [
     "Additional clients whose queries are forwarded, as CIDR ranges. This machine, its containers and the cluster's machines are always allowed",
   ),
 
+  ...vipFlags,
   ...loggingFlags,
 ] as const;
 

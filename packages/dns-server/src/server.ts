@@ -1,16 +1,114 @@
+import { randomInt } from "node:crypto";
+import { isIPv6 } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Random } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
-import { type Daemon, startServer } from "@mesolite/service";
+import { type Daemon, type ServerContext, startServer } from "@mesolite/service";
 import type { StartOverrides } from "@mesolite/service/define-service";
+import { marathonClientFromFlags } from "@mesolite/service/discovery";
+import { CatalogUpdater } from "./catalog-updater.ts";
 import type { DnsFlags } from "./flags.ts";
+import { openForwarding } from "./forwarding/open-forwarding.ts";
+import { dnsHttp } from "./http/dns-http.ts";
+import { dnsMetrics } from "./http/dns-metrics.ts";
+import { headerFlags } from "./protocol/response-writer.ts";
+import { startTaskResolver } from "./resolver/task-resolver.ts";
+import { Responder } from "./responder.ts";
+import { dnsSettingsOf } from "./settings/dns-settings.ts";
+import { ConfiguredListeners } from "./transport/configured-listeners.ts";
 import { DnsListeners } from "./transport/dns-listeners.ts";
+import { openVirtualIps } from "./vips/open-virtual-ips.ts";
+
+export interface DnsDaemon extends Daemon {
+  /** The DNS port. `url` is that of the HTTP API, if it is enabled. */
+  readonly port: number;
+}
+
+/** How often the machine's addresses and resolvers are read again. */
+const refreshIntervalMs = 2_000;
 
 /** @throws StartError */
-export function startDns(flags: DnsFlags, log: Log, _overrides?: StartOverrides): Promise<Daemon> {
+export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverrides): Promise<DnsDaemon> {
+  const settings = dnsSettingsOf(flags, log);
+  for (const [name, path] of Object.entries(settings.tlsEnvironment)) if (path !== undefined) process.env[name] ??= path;
   return startServer({ name: "dns", subject: "The DNS server", tls: { listens: false }, log }, async (server) => {
-    const listeners = new DnsListeners(() => undefined);
+    const marathon = flags.marathon.length > 0 ? marathonClientFromFlags(flags, server.tls, { program: "dns", log }) : undefined;
+    if (!marathon) log.info("--marathon is not set, so there are no names below mesolite.internal");
+    const vips = await openVirtualIps({ flags, workDir: settings.workDir, log });
+    server.onStop(() => vips.stop());
+    const updater = new CatalogUpdater({ settings, marathon, vips, log });
+    server.onStop(() => updater.stop());
+    const { catalog } = updater;
+
+    const listeners = new DnsListeners();
+    const note = (peer: string, message: string): void => server.peerLog.write(peer, message);
+    const forwarding =
+      settings.forwarding &&
+      openForwarding(settings.forwarding, {
+        isClusterMachine: (address) => catalog.isClusterMachine(address),
+        isOwnListener: (address, port) => listeners.has(address, port),
+        note,
+        log,
+      });
+    server.onStop(() => forwarding?.forwarder.close());
     server.onStop(() => listeners.close());
-    for (const ip of flags.ip) await listeners.add(ip, flags.port);
-    const address = { host: flags.http_ip, port: flags.http_port, flags: { address: "--http_ip", port: "--http_port" } };
-    return { url: `http://${flags.http_ip}:${await server.listenHttp(address, (_request, response) => response.end())}` };
+    const responder = new Responder({
+      zones: catalog.zones,
+      forwarding,
+      soa: settings.soa,
+      flags: settings.announcesRecursion ? headerFlags.recursionAvailable : 0,
+      setsTruncateBit: settings.setsTruncateBit,
+      random: new Random(randomInt(2 ** 32)),
+      serial: () => catalog.serial,
+      nowMs: () => performance.now(),
+      note,
+    });
+    const configured = new ConfiguredListeners(
+      (address, port) => listeners.add(address, port, responder.exchange),
+      settings.ips,
+      settings.port,
+      log,
+    );
+    await configured.start();
+    const { port } = configured;
+    const refresh = async (): Promise<void> => {
+      await configured.refresh();
+      await forwarding?.refresh();
+      catalog.mesosZone.ownAddresses = configured.addresses;
+    };
+    await refresh();
+    repeatUntilStop(server, refresh);
+    await updater.start(port);
+    if (settings.ips.length > 0) {
+      log.info(`Serving DNS on ${settings.ips.map((ip) => hostAndPort(ip, port)).join(", ")}`);
+      const listen = async (address: string): Promise<void> => void (await listeners.add(address, 53, responder.localExchange));
+      const resolver = await startTaskResolver({ flags, log, listen });
+      server.onStop(() => resolver.stop());
+    }
+
+    const { http } = settings;
+    if (!http) return { port, url: `dns://${hostAndPort(configured.addresses[0] ?? "", port)}` };
+    const metrics = () => dnsMetrics(updater, responder, listeners, forwarding?.forwarder);
+    const httpPort = await server.listenHttp(
+      { host: http.ip, port: http.port, flags: { address: "--http_ip", port: "--http_port" } },
+      dnsHttp({ settings, updater, metrics, port, guardOrigin: overrides?.guardOrigin, log }),
+    );
+    return { port, url: `http://${hostAndPort(http.ip === "0.0.0.0" ? "127.0.0.1" : http.ip, httpPort)}` };
   });
+}
+
+function repeatUntilStop(server: ServerContext, step: () => Promise<void>): void {
+  const stopped = new AbortController();
+  const run = async (): Promise<void> => {
+    while (await sleep(refreshIntervalMs, true, { signal: stopped.signal }).catch(() => false)) await step();
+  };
+  const running = run();
+  server.onStop(() => {
+    stopped.abort();
+    return running;
+  });
+}
+
+function hostAndPort(ip: string, port: number): string {
+  return `${isIPv6(ip) ? `[${ip}]` : ip}:${port}`;
 }

@@ -30,14 +30,12 @@ export function udpSocket(address: string, options: Partial<SocketOptions> = {})
 
 /** The UDP and TCP sockets of the server. Listeners can be added and closed at any time. */
 export class DnsListeners {
-  readonly #exchange: Exchange;
   readonly #connections: TcpConnections;
   readonly #shared = new Map<string, SharedListener>();
   readonly #open = new Set<DnsListener>();
 
-  constructor(exchange: Exchange, limits: TcpLimits = defaultTcpLimits) {
-    this.#exchange = exchange;
-    this.#connections = new TcpConnections(exchange, limits);
+  constructor(limits: TcpLimits = defaultTcpLimits) {
+    this.#connections = new TcpConnections(limits);
   }
 
   get tcpConnections(): number {
@@ -49,15 +47,16 @@ export class DnsListeners {
   }
 
   /**
-   * Serves DNS on one IP address, over UDP and TCP. Callers that add the same address and port share the sockets.
+   * Serves DNS on one IP address, over UDP and TCP. Callers that add the same address and port share the sockets and the first
+   * `exchange`.
    * @param port 0 selects a free port
    * @throws the unmodified listen error
    */
-  async add(address: string, port: number): Promise<DnsListener> {
-    const onFreePort = port === 0 ? await this.#listenOnFreePort(address) : undefined;
+  async add(address: string, port: number, exchange: Exchange): Promise<DnsListener> {
+    const onFreePort = port === 0 ? await this.#listenOnFreePort(address, exchange) : undefined;
     const key = `${address} ${onFreePort?.port ?? port}`;
     const shared = this.#shared.get(key) ?? {
-      opened: onFreePort ? Promise.resolve(onFreePort) : this.#listen(address, port),
+      opened: onFreePort ? Promise.resolve(onFreePort) : this.#listen(address, port, exchange),
       users: 0,
     };
     this.#shared.set(key, shared);
@@ -83,18 +82,18 @@ export class DnsListeners {
     await Promise.all([...this.#open].map((listener) => listener.close()));
   }
 
-  async #listenOnFreePort(address: string): Promise<DnsListener> {
+  async #listenOnFreePort(address: string, exchange: Exchange): Promise<DnsListener> {
     for (let attempt = 1; ; attempt++) {
       try {
-        return await this.#listen(address, 0);
+        return await this.#listen(address, 0, exchange);
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE" || attempt === freePortAttempts) throw error;
       }
     }
   }
 
-  async #listen(address: string, requestedPort: number): Promise<DnsListener> {
-    const tcp = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.#connections.accept(socket));
+  async #listen(address: string, requestedPort: number, exchange: Exchange): Promise<DnsListener> {
+    const tcp = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.#connections.accept(socket, exchange));
     await once(tcp.listen({ host: address, port: requestedPort }), "listening");
     const { port } = tcp.address() as AddressInfo;
     const udp = udpSocket(address, { recvBufferSize: receiveBufferBytes });
@@ -113,11 +112,11 @@ export class DnsListeners {
     // A failed accept or send affects one client, which retries.
     tcp.on("error", () => {});
     udp.on("error", () => {});
-    this.#serveUdp(udp);
+    this.#serveUdp(udp, exchange);
     return { address, port, close };
   }
 
-  #serveUdp(udp: Socket): void {
+  #serveUdp(udp: Socket, exchange: Exchange): void {
     const send = (response: Buffer | undefined, port: number, address: string): void => {
       try {
         if (response && udp.getSendQueueCount() < maxQueuedResponses) udp.send(response, port, address);
@@ -126,7 +125,7 @@ export class DnsListeners {
       }
     };
     udp.on("message", (query, { address, port }) => {
-      const response = this.#exchange(query, address, "udp");
+      const response = exchange(query, address, "udp");
       if (response instanceof Promise) void response.then((forwarded) => send(forwarded, port, address));
       else send(response, port, address);
     });

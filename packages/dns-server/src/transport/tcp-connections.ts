@@ -17,13 +17,11 @@ export const defaultTcpLimits: TcpLimits = { maxConnections: 512, idleTimeoutMs:
 
 /** The TCP connections of all listeners. Queries may be pipelined, and each response is sent as soon as it is ready. */
 export class TcpConnections {
-  readonly #exchange: Exchange;
   readonly #limits: TcpLimits;
   readonly #byClient = new Map<string, Set<Socket>>();
   #count = 0;
 
-  constructor(exchange: Exchange, limits: TcpLimits) {
-    this.#exchange = exchange;
+  constructor(limits: TcpLimits) {
     this.#limits = limits;
   }
 
@@ -31,7 +29,7 @@ export class TcpConnections {
     return this.#count;
   }
 
-  accept(socket: Socket): void {
+  accept(socket: Socket, exchange: Exchange): void {
     socket.on("error", () => socket.destroy());
     const client = socket.remoteAddress;
     if (client === undefined) return void socket.destroy();
@@ -39,7 +37,7 @@ export class TcpConnections {
     this.#byClient.set(client, (this.#byClient.get(client) ?? new Set<Socket>()).add(socket));
     this.#count++;
     socket.once("close", () => this.#forget(client, socket));
-    this.#serve(socket, client);
+    this.#serve(socket, client, exchange);
   }
 
   closeAll(): void {
@@ -58,7 +56,7 @@ export class TcpConnections {
     if (sockets.size === 0) this.#byClient.delete(client);
   }
 
-  #serve(socket: Socket, client: string): void {
+  #serve(socket: Socket, client: string, exchange: Exchange): void {
     const frames = new FrameReader();
     const idle = setTimeout(() => socket.destroy(), this.#limits.idleTimeoutMs);
     let pending = 0;
@@ -78,7 +76,7 @@ export class TcpConnections {
         return "done";
       }
       idle.refresh();
-      const response = this.#exchange(query, client, "tcp");
+      const response = exchange(query, client, "tcp");
       if (response instanceof Promise) {
         pending++;
         void response.then((forwarded) => {

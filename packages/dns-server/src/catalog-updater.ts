@@ -1,0 +1,184 @@
+import { hostname } from "node:os";
+import { join } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import type { MarathonClient } from "@mesolite/client";
+import type { Log } from "@mesolite/runtime";
+import { ThrottledLog } from "@mesolite/service";
+import { CacheFile, followServices, type ServiceFollower, TimeSlices } from "@mesolite/service/discovery";
+import { clusterLines, parseClusterLines } from "./cluster/cluster-cache.ts";
+import type { ClusterState } from "./cluster/cluster-table.ts";
+import { HostLookups } from "./cluster/host-lookups.ts";
+import { MasterFollower } from "./cluster/master-follower.ts";
+import { Catalog } from "./records/catalog.ts";
+import type { DnsSettings } from "./settings/dns-settings.ts";
+import type { VirtualIps } from "./vips/virtual-ips.ts";
+
+export interface CatalogUpdaterParts {
+  readonly settings: DnsSettings;
+  readonly marathon: MarathonClient | undefined;
+  readonly vips: VirtualIps;
+  readonly log: Log;
+}
+
+const tickMs = 1_000;
+
+/** Keeps the catalog and the virtual IPs in line with the master and Marathon, and with their caches while they are down. */
+export class CatalogUpdater {
+  readonly catalog: Catalog;
+  master: MasterFollower | undefined;
+  marathon: ServiceFollower | undefined;
+
+  readonly #parts: CatalogUpdaterParts;
+  readonly #cache: CacheFile | undefined;
+  readonly #hosts: HostLookups;
+  readonly #slices = new TimeSlices();
+  /** Long updates run one after the other, so that no virtual IP is derived from half of a master's state. */
+  #queue: Promise<unknown> = Promise.resolve();
+  /** A flush that has not started yet, and therefore covers all changes so far. */
+  #nextFlush: Promise<void> | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #hasServiceChanges = false;
+  #hasFollowedMarathon = false;
+  #hasRemovedStaleVips = false;
+
+  constructor(parts: CatalogUpdaterParts) {
+    const { settings, vips, log } = parts;
+    const warnings = new ThrottledLog((line) => log.warn(line));
+    this.#parts = parts;
+    this.catalog = new Catalog({
+      settings,
+      vips,
+      onVipsDirty: () => void this.#flushVips(),
+      hasServices: () => this.#hasServices(),
+      warn: (message) => warnings.write("service names", message),
+    });
+    const { cluster } = this.catalog;
+    const cacheFile = this.#pathOf("cluster.jsonl");
+    this.#cache = cacheFile === undefined ? undefined : new CacheFile(cacheFile, "records", log, () => clusterLines(cluster));
+    const hostNames = (): (string | undefined)[] => [
+      cluster.masters.leader?.host,
+      ...cluster.masters.hosts,
+      ...settings.zookeeperHosts,
+      ...Array.from(cluster.frameworks.values(), ({ host }) => host),
+    ];
+    this.#hosts = new HostLookups(cluster.hosts, hostNames, () => this.#onClusterChanged());
+  }
+
+  /** Loads the cache of the master's state, and starts following. @param port the DNS port, by which Marathon lists this server */
+  async start(port: number): Promise<void> {
+    const { settings, marathon, log } = this.#parts;
+    const { cluster } = this.catalog;
+    const cached = await this.#cache?.read(parseClusterLines);
+    if (cached) {
+      cluster.masters = cached.masters;
+      for (const [name, addresses] of cached.hosts) cluster.hosts.set(name, addresses);
+      await this.#replaceCluster(cached);
+    }
+    const configuredHosts = settings.masters.urls.map((url) => new URL(url).hostname.replace(/^\[|\]$/g, ""));
+    if (configuredHosts.length > 0) cluster.masters = { ...cluster.masters, hosts: configuredHosts };
+    void this.#hosts.refresh();
+    this.master = new MasterFollower(
+      settings.masters,
+      {
+        onState: async (state) => {
+          await this.#replaceCluster(state);
+          this.#onClusterChanged();
+          void this.#hosts.refresh();
+        },
+        onEvent: (event) => {
+          if (event.type === "HEARTBEAT") return;
+          cluster.apply(event);
+          this.#onClusterChanged();
+          if (event.framework_added ?? event.framework_updated) void this.#hosts.refresh();
+        },
+        onMasters: (change) => (cluster.masters = { ...cluster.masters, ...change }),
+      },
+      log,
+    );
+    if (marathon) this.marathon = this.#followMarathon(marathon, port);
+    this.#timer = setInterval(() => this.#tick(), tickMs);
+  }
+
+  async stop(): Promise<void> {
+    clearInterval(this.#timer);
+    this.#hosts.stop();
+    await Promise.all([this.master?.stop(), this.marathon?.stop()]);
+    await this.#queue;
+    await this.#cache?.close();
+  }
+
+  #pathOf(file: string): string | undefined {
+    const { workDir } = this.#parts.settings;
+    return workDir === undefined ? undefined : join(workDir, file);
+  }
+
+  #followMarathon(marathon: MarathonClient, port: number): ServiceFollower {
+    const { vips, log } = this.#parts;
+    const { catalog } = this;
+    return followServices({
+      marathon,
+      log,
+      watcher: { kind: "dns", host: hostname(), port },
+      cacheFile: this.#pathOf("services.jsonl"),
+      onChange: async (id, service) => {
+        this.#hasServiceChanges = true;
+        catalog.serial = nowSeconds();
+        await Promise.all([...catalog.setService(id, service, this.marathon?.frameworkId), this.#flushVips()]);
+      },
+      isBusy: (service, { id }) => catalog.cachedUntilMs(service.id, id) > performance.now() || vips.isBusy(id),
+    });
+  }
+
+  #hasServices(): boolean {
+    return this.#parts.marathon === undefined || (this.#hasFollowedMarathon ||= this.marathon?.isConnected ?? false);
+  }
+
+  #tick(): void {
+    const { marathon, master } = this;
+    // The follower does not report when it has applied its cache, but a tick without changes shows that it has.
+    if (marathon && marathon.services.size > 0 && !this.#hasServiceChanges) this.#hasFollowedMarathon = true;
+    this.#hasServiceChanges = false;
+    void this.#hosts.refresh();
+    const isComplete = master?.isConnected && !this.catalog.cluster.awaitsAgents && (marathon?.isConnected ?? true);
+    if (!isComplete || this.#hasRemovedStaleVips) return;
+    this.#hasRemovedStaleVips = true;
+    void this.#flushVips().then(() => this.#parts.vips.removeStale());
+  }
+
+  #onClusterChanged(): void {
+    this.catalog.serial = nowSeconds();
+    // An empty file would pass for an empty cluster after a restart.
+    if (this.catalog.cluster.isLoaded) this.#cache?.markStale();
+  }
+
+  #replaceCluster(state: ClusterState): Promise<void> {
+    return this.#enqueue(async () => {
+      for (const _ of this.catalog.cluster.replace(state)) if (this.#slices.isOver) await this.#slices.next();
+      this.catalog.virtualServices.refreshIncomplete();
+    });
+  }
+
+  /** Resolves when new connections follow all changes so far. */
+  #flushVips(): Promise<void> {
+    return (this.#nextFlush ??= this.#enqueue(async () => {
+      await nextTurn();
+      this.#nextFlush = undefined;
+      const pending = new Set<Promise<void>>();
+      for (const promises of this.catalog.virtualServices.flush()) {
+        for (const promise of promises) pending.add(promise);
+        if (this.#slices.isOver) await this.#slices.next();
+      }
+      return pending;
+    }).then(async (pending) => void (await Promise.all(pending))));
+  }
+
+  #enqueue<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.#queue.then(work);
+    this.#queue = result.catch(() => {});
+    return result;
+  }
+}
+
+function nowSeconds(): number {
+  return Math.floor(Date.now() / 1_000);
+}

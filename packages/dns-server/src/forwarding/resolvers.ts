@@ -1,0 +1,34 @@
+import { readFile } from "node:fs/promises";
+import { isIP } from "node:net";
+import type { Resolver } from "./forwarder.ts";
+
+/** As in the C library, which ignores further `nameserver` lines. */
+const maxSystemResolvers = 3;
+
+/** Parses `IP`, `IP:PORT` or `[IPV6]:PORT`. */
+export function parseResolver(text: string): Resolver | undefined {
+  if (isIP(text) !== 0) return { address: text, port: 53 };
+  const [, bracketed, plain = "", portText] = /^(?:\[(.+)\]|([^:]+)):(\d+)$/.exec(text) ?? [];
+  const [address, port] = [bracketed ?? plain, Number(portText)];
+  return isIP(address) !== 0 && port >= 1 && port <= 65_535 ? { address, port } : undefined;
+}
+
+/** The name servers in a resolv.conf file. */
+export class SystemResolvers {
+  current: readonly Resolver[] = [];
+  readonly #path: string;
+  #text: string | undefined;
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** Reads the file again. The last list stays in effect while the file is missing. */
+  async refresh(): Promise<void> {
+    const text = await readFile(this.#path, "utf8").catch(() => this.#text ?? "");
+    if (text === this.#text) return;
+    this.#text = text;
+    const lines = [...text.matchAll(/^nameserver[ \t]+([^\s#;]+)/gm)];
+    this.current = lines.flatMap(([, address = ""]) => parseResolver(address) ?? []).slice(0, maxSystemResolvers);
+  }
+}

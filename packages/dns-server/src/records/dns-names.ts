@@ -1,0 +1,59 @@
+/** How mesos-dns and DC/OS derive DNS labels from the names of tasks and frameworks. */
+import { createHash } from "node:crypto";
+
+const maxLabelLength = 63;
+const maxRfc952Length = 24;
+const maxNameLength = 253;
+const zBase32 = "ybndrfg8ejkmcpqxot1uwisza345h769";
+
+/** Converts any text to one label. The result is empty if the text has no ASCII letter or digit. */
+export function toLabel(text: string, enforcesRfc952 = false): string {
+  const maxLength = enforcesRfc952 ? maxRfc952Length : maxLabelLength;
+  const label = text
+    .replace(/[._]/g, "-")
+    .replace(/[^a-zA-Z0-9-]/g, "")
+    .toLowerCase()
+    .replace(enforcesRfc952 ? /^[\d-]+/ : /^-+/, "");
+  const head = withoutTrailingDashes(label.slice(0, maxLength));
+  // If the cut removed dashes, the characters after the cut take their place.
+  return withoutTrailingDashes((head + label.slice(maxLength).replace(/^-+/, "")).slice(0, maxLength));
+}
+
+function withoutTrailingDashes(label: string): string {
+  return label.replace(/-+$/, "");
+}
+
+/** Converts each dot-separated part to a label. */
+export function toLabels(text: string, enforcesRfc952 = false): string {
+  return text
+    .slice(0, 4 * maxNameLength)
+    .split(".")
+    .map((part) => toLabel(part, enforcesRfc952))
+    .filter((label) => label !== "")
+    .join(".");
+}
+
+/** Whether a name, without its final dot, fits into a DNS message and consists of printable ASCII characters. */
+export function isDnsName(name: string): boolean {
+  return name.length <= maxNameLength && /^[ -\-/-~]{1,63}(\.[ -\-/-~]{1,63})*$/.test(name);
+}
+
+/** Returns the part of a task's own name that distinguishes it from other tasks with the same name, such as `i74gz-s0`. */
+export function taskSuffix(taskId: string, agentId: string): string {
+  const bits = createHash("sha1").update(taskId).digest().readUInt32BE();
+  const hash = [27, 22, 17, 12, 7].map((shift) => zBase32[(bits >>> shift) & 31]).join("");
+  return `${hash}-${toLabel(agentId.slice(agentId.lastIndexOf("-") + 1)).slice(0, 32)}`;
+}
+
+/** Appends a {@link taskSuffix}. The last label of `name` is shortened if the result would not fit into a label. */
+export function withTaskSuffix(name: string, suffix: string): string {
+  const lastLabelStart = name.lastIndexOf(".") + 1;
+  return `${name.slice(0, lastLabelStart + maxLabelLength - suffix.length - 1)}-${suffix}`;
+}
+
+/** Returns the name without `.domain`, "" for the domain itself, or undefined for a name outside the domain. */
+export function relativeName(name: string, domain: string): string | undefined {
+  if (!name.endsWith(domain)) return undefined;
+  if (name.length === domain.length) return "";
+  return name[name.length - domain.length - 1] === "." ? name.slice(0, -domain.length - 1) : undefined;
+}
