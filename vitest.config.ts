@@ -44,7 +44,7 @@ const tags = [{ name: "slow", description: "Run by `npm run test:slow` instead o
 
 const realServers = {
   tags,
-  globalSetup: ["tests/support/cgroup-cleanup.ts"],
+  globalSetup: ["tests/support/cgroup-cleanup.ts", "tests/support/network-cleanup.ts"],
   // The machine may be shared, so a failed test is retried once. The summary lists every test that needed the retry.
   retry: 1,
   testTimeout: 120_000,

@@ -29,6 +29,7 @@ import type { AgentInfo } from "@mesolite/wire";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import type { AgentOptions, IsolationOptions } from "./agent-options.ts";
+import { containerDnsFlag } from "./container-dns-flag.ts";
 import { containerLoggerFlag } from "./container-logger-flag.ts";
 import { executorTokens, withExecutorAuthentication } from "./executors/executor-tokens.ts";
 import { detectMachine } from "./machine.ts";
@@ -114,6 +115,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
       sandboxDirectory: flags.sandbox_directory,
       config: flags.docker_config,
     },
+    dns: { resolverDir: resolverDirOf(flags), dockerDefaults: containerDnsFlag(flags.default_container_dns, log) },
     streamHeartbeatMs: flags.http_heartbeat_interval,
     fetcher: {
       cacheDir: flags.fetcher_cache_dir,
@@ -127,6 +129,11 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
   };
   if (exposureMessage !== undefined) log.warn(exposureMessage);
   return options;
+}
+
+function resolverDirOf({ resolver_dir: dir }: AgentServerFlags): string | undefined {
+  if (dir.includes("\n")) throw new StartError("agent: --resolver_dir: the path must not contain a line break");
+  return dir === "" ? undefined : resolve(dir);
 }
 
 function hostOf(url: string | undefined): string | undefined {

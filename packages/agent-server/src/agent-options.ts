@@ -1,6 +1,6 @@
 import type { AgentConfig } from "@mesolite/agent";
 import type { Acls, Credential, AuthConfig } from "@mesolite/http-api";
-import type { DiskWatchOptions, LaunchingOptions, LinkFlags, LinkRules } from "@mesolite/containers";
+import type { DiskWatchOptions, DnsOptions, LaunchingOptions, LinkFlags, LinkRules } from "@mesolite/containers";
 import type { Logger } from "@mesolite/runtime";
 import type { CoordinationOptions } from "@mesolite/service";
 import type { AgentInfo } from "@mesolite/wire";
@@ -32,6 +32,8 @@ export interface AgentOptions {
    */
   readonly systemdRuntimeDir?: string | undefined;
   readonly docker: DockerOptions;
+  /** If absent, tasks use the machine's resolver. */
+  readonly dns?: DnsOptions | undefined;
   /** The interval between heartbeats on a container output stream. */
   readonly streamHeartbeatMs: number;
   readonly fetcher: LaunchingOptions["fetcher"];

@@ -129,6 +129,20 @@ export const agentFlags = [
   ),
   flag("systemd_runtime_directory", "path", "/run/systemd/system", "Runtime directory of systemd"),
 
+  // Name resolution
+  flag(
+    "resolver_dir",
+    "path",
+    "/run/mesolite/dns",
+    "Directory in which mesolite dns publishes the resolv.conf for tasks. With an empty value, tasks use the machine's resolver",
+  ),
+  flag(
+    "default_container_dns",
+    "content",
+    undefined,
+    "Default DNS settings of Docker containers on bridge and user networks, as JSON or the path of a JSON file. They take precedence over --resolver_dir",
+  ),
+
   // Executors
   flag(
     "switch_user",

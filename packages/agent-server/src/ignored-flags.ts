@@ -118,12 +118,6 @@ export const ignoredFlags = [
   ),
   ignoredFlag("docker_mesos_image", "string", undefined, "Docker image in which the agent itself runs"),
   ignoredFlag(
-    "default_container_dns",
-    "content",
-    undefined,
-    "Default DNS settings of containers, as JSON or the path of a JSON file",
-  ),
-  ignoredFlag(
     "default_container_info",
     "content",
     undefined,

@@ -50,6 +50,8 @@ export interface AgentDaemon extends Daemon {
   runningTasks(): number;
   /** A warning that says why tasks can exceed their requested resources. Undefined if they cannot. */
   readonly limitsWarning: string | undefined;
+  /** Why command tasks cannot resolve cluster names. Undefined if they can. */
+  readonly resolverNote: string | undefined;
   /** Repeats master detection immediately. Use this when a master starts after its agents. */
   redetectMaster(): void;
 }
@@ -69,7 +71,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const { log, core: config } = options;
   const env = nodeEnv();
   const store = await server.openStore(`${config.workDir}/meta`, "work_dir");
-  const { containerizer: backends, fetches, isolation, limitsWarning } = await openContainerizer(options);
+  const { containerizer: backends, fetches, isolation, limitsWarning, resolverNote } = await openContainerizer(options);
   server.onStop(() => backends.close());
   const secrets = agentSecrets(options);
   const containerizer = secrets.containers(backends);
@@ -217,6 +219,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     url,
     leave: () => feed({ kind: "unregisterRequested" }),
     limitsWarning,
+    resolverNote,
     redetectMaster: () => finder.refresh(),
     runningTasks: () => countTasks(core.state),
   };

@@ -18,6 +18,7 @@ export * from "./out-of-space.ts";
 export * from "./program-beside.ts";
 export * from "./random.ts";
 export * from "./redact-urls.ts";
+export * from "./resolv-conf.ts";
 export * from "./result.ts";
 export * from "./same-bytes.ts";
 export * from "./span-text.ts";

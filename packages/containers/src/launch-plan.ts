@@ -4,7 +4,7 @@
  * containerizer cannot apply a part, the launch fails.
  */
 import { isAbsolute } from "node:path";
-import { type ContainerResources, type Environment, err, ok, type Result } from "@mesolite/base";
+import { type ContainerResources, type Environment, err, ok, type ResolverSettings, type Result } from "@mesolite/base";
 
 export interface LaunchPlan {
   /** Variables for the command, its checks and its sessions. As in Mesos, a task variable with the same name takes precedence. */
@@ -19,6 +19,8 @@ export interface LaunchPlan {
    * connects to one of these addresses instead.
    */
   readonly addresses: readonly string[];
+  /** The name servers of a Docker container. A task's own Docker parameters take precedence. */
+  readonly dns?: ResolverSettings;
 }
 
 /** Both paths are absolute. A process container shares the host's root file system, so its `containerPath` must exist on the host. */
@@ -55,7 +57,7 @@ export const emptyPlan: LaunchPlan = { env: {}, mounts: [], devices: [], namespa
  * earlier isolator has already set.
  */
 export function extendPlan(plan: LaunchPlan, part: Partial<LaunchPlan>): Result<LaunchPlan> {
-  const { env = {}, mounts = [], devices = [], namespaces = {}, limits = {}, addresses = [] } = part;
+  const { env = {}, mounts = [], devices = [], namespaces = {}, limits = {}, addresses = [], dns = plan.dns } = part;
   const paths = [...mounts, ...devices].flatMap(({ hostPath, containerPath }) => [hostPath, containerPath]);
   const relative = paths.find((path) => !isAbsolute(path));
   if (relative !== undefined) return err(`an isolator requested a mount or device with the relative path "${relative}"`);
@@ -69,6 +71,7 @@ export function extendPlan(plan: LaunchPlan, part: Partial<LaunchPlan>): Result<
     namespaces: { ...plan.namespaces, ...namespaces },
     limits: { ...plan.limits, ...limits },
     addresses: [...plan.addresses, ...addresses],
+    ...(dns && { dns }),
   });
 }
 
@@ -79,11 +82,13 @@ function settingsOf({
   devices = [],
   namespaces = {},
   limits = {},
+  dns,
 }: Partial<LaunchPlan>): readonly string[] {
   return [
     ...Object.keys(env).map((name) => `the environment variable ${name}`),
     ...[...mounts, ...devices].map(({ containerPath }) => `the mount point ${containerPath}`),
     ...Object.keys(namespaces).map((type) => `the ${type} namespace`),
     ...Object.keys(limits).map((name) => `the ${name} limit`),
+    ...(dns ? ["the name servers"] : []),
   ];
 }

@@ -85,8 +85,6 @@ export interface OptionalUpSettings {
   readonly morePorts?: Readonly<Record<string, number>>;
   /** Returns the address that `up` prints. The default is the daemon's URL. */
   readonly addressText?: (place: UpPlace) => string;
-  /** Removes what the stopped daemon has left on the machine for running tasks. `mesolite down` calls it. */
-  readonly cleanUp?: (place: UpPlace) => Promise<void>;
 }
 
 export interface UpPlace {

@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
 import {
+  canMountResolver,
   chooseIsolators,
   composeContainerizers,
   type Containerizer,
@@ -31,7 +32,12 @@ export interface OpenedContainerizer {
   readonly isolation: string | undefined;
   /** A warning that says why command tasks can exceed their resources. Undefined if they cannot. */
   readonly limitsWarning: string | undefined;
+  /** A note that says why command tasks cannot resolve cluster names. Undefined if they can. */
+  readonly resolverNote: string | undefined;
 }
+
+const noResolverNote =
+  "Commands cannot resolve cluster names, because the agent does not have root privileges. Run it as root, or forward mesolite.internal to the DNS server in the machine's resolver (see docs/operations/dns.md)";
 
 /**
  * Creates and combines the containerizers that --containerizers lists. This also starts the launch helper process, so call it
@@ -49,7 +55,11 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     : undefined;
   const names = chosen?.names ?? options.isolation.isolation ?? options.isolation.defaultIsolation;
   const writerCgroups = outlivingCgroups(options);
-  const launching = startLaunching({ ...shared, fetcher: options.fetcher, logger: options.containerLogger, writerCgroups });
+  const { dns, fetcher, containerLogger: logger } = options;
+  const resolverDir = canMountResolver() ? dns?.resolverDir : undefined;
+  const resolverNote = chosen && resolverDir !== dns?.resolverDir ? noResolverNote : undefined;
+  if (resolverNote !== undefined) log.info(resolverNote);
+  const launching = startLaunching({ ...shared, fetcher, logger, writerCgroups, resolverDir });
   const disk = measuresDisk(names) ? new DiskWatch({ ...options.isolation.disk, log: note }) : undefined;
   if (!disk && options.isolation.disk.enforce)
     log.warn(`--enforce_container_disk_quota has no effect without disk/du in --isolation`);
@@ -100,6 +110,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     fetches: () => launching.fetcher.statistics,
     isolation: chosen?.names,
     limitsWarning,
+    resolverNote,
   };
 
   function createDockerContainerizer(): DockerContainerizer {
@@ -108,7 +119,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     // Docker containers get the isolators even if this process cannot write to cgroups, because the Docker Engine enforces the
     // limits.
     const { isolation = options.isolation.defaultIsolation, hierarchy } = options.isolation;
-    const parts = { hierarchy, enableCfs, pidsLimit, disk, shares, runner: launching.runner };
+    const parts = { hierarchy, enableCfs, pidsLimit, disk, shares, dns, runner: launching.runner };
     const isolators = chooseIsolators(isolation, { ...parts, containerizer: "docker" });
     return new DockerContainerizer(
       { ...shared, ...dockerConfig, isolators, socketPath: socket, sandboxDirectory, switchUser, removeDelayMs, killOrphans },

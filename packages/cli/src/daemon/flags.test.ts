@@ -291,7 +291,7 @@ describe("Marathon-style flags", () => {
 
 test.each([
   ["master", masterFlags, 78 + 9],
-  ["agent", agentFlags, 170 + 7],
+  ["agent", agentFlags, 170 + 8],
   ["execute", executeFlags, 31 + 1],
   ["marathon", marathonFlags, 156 + 14],
 ] as const)("the flag table of %s is complete, has no duplicate names, and has only valid defaults", (_name, specs, count) => {

@@ -3,6 +3,7 @@ import { type AgentDaemon, type AgentOptions, agentOptionsFromFlags, startAgent 
 import type { AgentServerFlags } from "@mesolite/agent-server/flags";
 import { agentService } from "@mesolite/agent-server/service";
 import { must } from "@mesolite/base";
+import { upResolverDir } from "@mesolite/dns-server/up-network";
 import { parseResources } from "@mesolite/resources";
 import type { Logger } from "@mesolite/runtime";
 import { Cleanup } from "@mesolite/service";
@@ -35,7 +36,8 @@ export async function startAgents(start: ComponentStart): Promise<RunningCompone
     const agent = await startAgent(await agentOptionsOfUp(options, index, flags, log));
     cleanup.add(() => agent.stop());
     agents.push(agent);
-    if (index === 0) notes.push(...flags.warnings, ...(agent.limitsWarning === undefined ? [] : [agent.limitsWarning]));
+    if (index === 0)
+      notes.push(...flags.warnings, ...[agent.limitsWarning, agent.resolverNote].filter((note) => note !== undefined));
   }
   // Write the flags only after the agents have started. If a second cluster is started in the same directory, its agents fail to
   // start, so it never overwrites the running cluster's file.
@@ -64,6 +66,7 @@ export function readAgentFlags(options: UpOptions, index: number, docker: boolea
   const env = {
     ...agentService.up.env(placeOf(options, "agent", index)),
     MESOS_RUNTIME_DIR: `${options.dir}/run`,
+    MESOS_RESOLVER_DIR: options.disabled.includes("dns") ? "" : upResolverDir(options.dir),
     MESOS_FETCHER_CACHE_DIR: `${options.dir}/fetch`,
     MESOS_CONTAINERIZERS: docker ? "mesos,docker" : "mesos",
     MESOS_DOCKER_SOCKET: options.dockerSocket,

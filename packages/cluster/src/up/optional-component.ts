@@ -32,7 +32,7 @@ export async function startOptionalComponent(start: ComponentStart): Promise<Run
     marathon: start.marathon ?? usual.marathon,
   });
   const flagsWith = (ports: Ports): Flags =>
-    readFlags(service, service.up.env(placeWith(ports)), [
+    readFlags(service, { ...service.up.env(placeWith(ports)), ...start.env }, [
       ...Object.entries(ports).map(([flag, port]) => `--${flag}=${port}`),
       ...start.flags,
     ]);

@@ -1,8 +1,10 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { must, programBeside } from "@mesolite/base";
+import { claimUpNetwork } from "@mesolite/dns-server/up-network";
 import { Cleanup, makeDir } from "@mesolite/service";
 import { mapServices, type ServiceName, serviceNamed, services } from "../services.ts";
+import { hasTasks } from "./has-tasks.ts";
 import { portsInUse, withAllPorts } from "./ports-in-use.ts";
 import { Supervisor, type SupervisorOptions } from "./supervisor.ts";
 import {
@@ -43,6 +45,9 @@ async function start(given: UpOptions, notify: (line: string) => void, cleanup: 
   const options = { ...given, agents: await agentsNeeded(given) };
   const { flags, configured } = await assign(options.flags, options.dir);
   const inUse = await portsInUse(options);
+  // The range of the virtual IPs is released last, when it is known whether any tasks keep running.
+  const network = options.disabled.includes("dns") ? undefined : await claimUpNetwork(options.dir, hasTasks);
+  if (network) cleanup.add(() => network.release());
   const started = new Map<ServiceName, Promise<ComponentReady>>();
   let runningTasks: number | undefined;
   const supervise = (
@@ -80,7 +85,7 @@ async function start(given: UpOptions, notify: (line: string) => void, cleanup: 
       continue;
     }
     let ports: Ports | undefined;
-    const context = (): StartContext => ({ marathon, ports });
+    const context = (): StartContext => ({ marathon, ports, env: name === "dns" ? network?.dnsEnv : undefined });
     const supervisor = supervise(name, { after, context, onReady: (ready) => (ports = ready.ports) });
     // The cluster runs without a service that the user has not asked for.
     const withoutIt = (error: Error): ComponentReady => ({ urls: [], notes: [`${title} did not start: ${error.message}`] });
@@ -92,7 +97,7 @@ async function start(given: UpOptions, notify: (line: string) => void, cleanup: 
   });
   return {
     urls: mapServices((service) => ready[services.indexOf(service)]?.urls ?? []),
-    notes: [...new Set([...moreAgents(given, options), ...ready.flatMap(({ notes }) => notes)])],
+    notes: [...new Set([...moreAgents(given, options), ...(network?.notes ?? []), ...ready.flatMap(({ notes }) => notes)])],
     stop: async () => {
       await cleanup.run();
       return runningTasks;

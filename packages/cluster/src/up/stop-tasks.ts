@@ -1,11 +1,10 @@
 import { startAgent } from "@mesolite/agent-server";
+import { removeUpNetwork } from "@mesolite/dns-server/up-network";
 import { createLogger } from "@mesolite/runtime";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { InUseError, StartError } from "@mesolite/service";
-import { services } from "../services.ts";
 import { agentOptionsOfUp, flagsFile, readAgentFlags } from "./agents-component.ts";
-import { placeOf } from "./component.ts";
 import { whyNoDocker } from "./docker-availability.ts";
 import type { UpOptions } from "./up-options.ts";
 
@@ -34,7 +33,8 @@ export async function endTasks(given: UpOptions): Promise<number> {
     await agent.failed;
     await agent.stop();
   }
-  for (const { name, up } of services) await up.optional?.cleanUp?.(placeOf(options, name));
+  const removed = await removeUpNetwork(options.dir);
+  if (!removed.ok) throw new StartError(`down: the tasks were stopped, but removing the virtual IPs failed: ${removed.error}`);
   return killed;
 }
 

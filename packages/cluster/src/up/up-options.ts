@@ -84,6 +84,8 @@ export interface StartContext {
   readonly marathon?: string | undefined;
   /** The ports of the first start. A restart uses the same ports. */
   readonly ports?: Ports | undefined;
+  /** Further settings, as environment variables. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
 }
 
 /** What a component reports when it has started. */

@@ -3,7 +3,7 @@
  * limits.
  */
 import { existsSync } from "node:fs";
-import { err, ok, type Result } from "@mesolite/base";
+import { err, ok, type ResolverSettings, type Result } from "@mesolite/base";
 import { cfsPeriodUs, cpuQuotaUs, cpuShares, memoryBytes } from "../cgroup/cgroup-limits.ts";
 import type { LaunchPlan, Limits } from "../launch-plan.ts";
 import type { ContainerBody } from "./run-options.ts";
@@ -29,7 +29,17 @@ export function applyPlan(body: ContainerBody, plan: LaunchPlan): Result<void> {
   if (plan.namespaces.network && HostConfig.NetworkMode === "host") HostConfig.NetworkMode = "none";
   if (plan.namespaces.ipc) HostConfig["IpcMode"] = "private";
   if (plan.namespaces.uts) HostConfig["UTSMode"] = "";
+  if (plan.dns) applyDns(body, plan.dns);
   return ok(undefined);
+}
+
+function applyDns({ HostConfig }: ContainerBody, { nameservers, search, options }: ResolverSettings): void {
+  // The engine rejects name servers for a container that joins the network of another one.
+  if (HostConfig["Dns"] !== undefined || HostConfig.NetworkMode.startsWith("container:")) return;
+  // A container with its own network cannot reach the host's loopback and link-local addresses.
+  const unreachable = HostConfig.NetworkMode === "host" ? /%/ : /^127\.|^::1$|%/;
+  const fields = { Dns: nameservers.filter((address) => !unreachable.test(address)), DnsSearch: search, DnsOptions: options };
+  for (const [field, values] of Object.entries(fields)) if (values.length > 0) HostConfig[field] ??= values;
 }
 
 function unsupportedPart({ mounts, devices, namespaces }: LaunchPlan): string | undefined {

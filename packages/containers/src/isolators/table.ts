@@ -6,6 +6,7 @@ import { blkioIsolator } from "./blkio/blkio-isolator.ts";
 import { cpuIsolator } from "./cpu/cpu-isolator.ts";
 import { diskIsolator, dockerDiskIsolator } from "./disk/disk-isolator.ts";
 import type { DiskWatch } from "./disk/disk-watch.ts";
+import { type DnsOptions, dockerDnsIsolator } from "./dns/dns-isolator.ts";
 import { filesystemIsolator } from "./filesystem/filesystem-isolator.ts";
 import type { Isolator } from "./isolator.ts";
 import { memoryIsolator } from "./memory/memory-isolator.ts";
@@ -36,6 +37,7 @@ export interface IsolatorOptions {
   readonly runner: ScriptRunner;
   /** Undefined unless --isolation enables bandwidth isolation. See {@link sharesLink}. */
   readonly shares?: LinkShares | undefined;
+  readonly dns?: DnsOptions | undefined;
 }
 
 interface Row {
@@ -94,6 +96,7 @@ const table: readonly Row[] = [
   { names: ["linux/capabilities", "posix/rlimits"], always: true, make: () => undefined },
   { names: diskNames, make: (options) => options.disk && (isDocker(options) ? dockerDiskIsolator : diskIsolator)(options.disk) },
   { names: ["posix/cpu", "posix/mem", "posix", "process"], always: true, make: ({ cgroups }) => processesIsolator(cgroups) },
+  { names: [], always: true, make: (options) => (isDocker(options) && options.dns ? dockerDnsIsolator(options.dns) : undefined) },
   {
     names: linkIsolator,
     controller: "net_cls",

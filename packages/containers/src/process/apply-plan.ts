@@ -26,6 +26,7 @@ export function applyPlan(plan: LaunchPlan, spec: ContainerSpec, cgroups: Cgroup
 }
 
 function unsupportedPart(plan: LaunchPlan, spec: ContainerSpec, hasCgroups: boolean): string | undefined {
+  if (plan.dns) return "an isolator sets name servers, which only a Docker container supports";
   const [limit] = Object.keys(plan.limits);
   if (limit !== undefined && !hasCgroups) return `an isolator requires a ${limit} limit, but this agent does not use cgroups`;
   for (const { hostPath, containerPath } of [...plan.mounts, ...plan.devices]) {

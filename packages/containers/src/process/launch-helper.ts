@@ -8,15 +8,22 @@
  * called, because the old helper may not have read all the launches that were sent to it.
  */
 import { type ChildProcess, spawn } from "node:child_process";
+import type { Socket } from "node:net";
+import { oneLine } from "@mesolite/base";
 import { originalOpenFiles } from "./open-files.ts";
 import { systemPath } from "./system-program.ts";
 
 /**
  * Uses `setsid --fork` instead of `&`, because a shell starts background commands with SIGINT and SIGQUIT ignored, and tasks
- * would inherit that.
+ * would inherit that. A line that starts with `!` is shell code for the helper itself. `$1` is the text of this program.
  */
 const program = `setsid -f true 2> /dev/null || exit 72
-while IFS= read -r file; do setsid -f /bin/sh "$file" < /dev/null > /dev/null 2>&1; done`;
+while IFS= read -r file; do
+  case $file in
+    !*) eval "\${file#?}" ;;
+    *) setsid -f /bin/sh "$file" < /dev/null > /dev/null 2>&1 ;;
+  esac
+done`;
 
 /** Messages for the helper's own exit statuses. */
 const reasons: Readonly<Record<number, string>> = {
@@ -42,6 +49,7 @@ export class LaunchHelper {
   #child: ChildProcess;
   #restartMs = firstRestartMs;
   #closed = false;
+  #lastMessage = "";
 
   constructor(options: LaunchHelperOptions) {
     this.#options = options;
@@ -58,6 +66,14 @@ export class LaunchHelper {
     this.#child.stdin?.write(`${scriptFile}\n`);
   }
 
+  /**
+   * Restarts the helper's program through `wrapper`, a command that runs its arguments. The helper keeps its pid and its queue. If
+   * the wrapper does not work, the helper stays as it is and logs the reason.
+   */
+  reexecute(wrapper: string): void {
+    this.#child.stdin?.write(`!${wrapper} true < /dev/null && exec ${wrapper} /bin/sh -c "$1" sh "$1"\n`);
+  }
+
   close(): void {
     this.#closed = true;
     this.#child.stdin?.end();
@@ -68,8 +84,8 @@ export class LaunchHelper {
     // The helper runs in its own session, so that Ctrl-C on the daemon's terminal does not reach its children.
     const openFiles = originalOpenFiles();
     const limited = openFiles === undefined ? program : `ulimit -Sn ${openFiles}\n${program}`;
-    const child = spawn("/bin/sh", ["-c", limited], {
-      stdio: ["pipe", "ignore", "ignore"],
+    const child = spawn("/bin/sh", ["-c", limited, "sh", program], {
+      stdio: ["pipe", "ignore", "pipe"],
       env: { PATH: systemPath() },
       cwd: "/",
       detached: true,
@@ -84,9 +100,15 @@ export class LaunchHelper {
       this.#restartMs = Math.min(this.#restartMs * 2, maxRestartMs);
     };
     child.stdin?.on("error", () => undefined); // A write to a dead helper fails, but the `exit` event reports that.
+    (child.stderr as Socket | null)?.unref().on("data", (text: Buffer) => this.#report(oneLine(text.toString(), 300)));
     child.on("error", (error) => onGone(error.message));
     child.on("exit", (code, signal) => onGone(signal ?? reasons[code ?? 0] ?? `status ${code}`));
     return child;
+  }
+
+  #report(message: string): void {
+    if (message !== this.#lastMessage) this.#options.log(`the launch helper reported an error: ${message}`);
+    this.#lastMessage = message;
   }
 
   #restart(): void {

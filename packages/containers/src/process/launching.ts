@@ -8,6 +8,8 @@ export interface LaunchingOptions extends Pick<TaskLogsOptions, "logger" | "writ
   readonly runtimeDir: string;
   /** The agent's work_dir, which distinguishes it from other agents on the host and stays the same across restarts. */
   readonly owner: string;
+  /** See `ScriptRunnerOptions`. */
+  readonly resolverDir?: string | undefined;
   readonly fetcher: Omit<FetcherOptions, "runtimeDir" | "owner" | "log">;
   readonly log: (message: string) => void;
 }

@@ -85,6 +85,7 @@ export class ProcessContainerizer implements Containerizer {
     this.#files = new ContainerFiles(options.runtimeDir, options.owner);
     this.#runner = launching.runner;
     this.#runner.onSupervisor = (fields) => this.#onSupervisor(fields);
+    this.#runner.supervisorPids = () => this.#containers.all().flatMap(({ phase, pid }) => (phase === "running" ? [pid] : []));
     const { cgroups, isolators } = options;
     const switchUser = options.switchUser && process.getuid?.() === 0;
     if (switchUser && findProgram("setpriv") === undefined)
@@ -214,6 +215,7 @@ export class ProcessContainerizer implements Containerizer {
       );
       await release({ containerId, pid: await this.#sessionOf(containerId, found) }, this.#cleanup);
     }
+    this.#runner.resolver?.onRecovered();
     return recovered;
   }
 

@@ -15,6 +15,7 @@ import { type EventPipe, openEventPipe } from "./event-pipe.ts";
 import { LaunchHelper } from "./launch-helper.ts";
 import { findRunningWith, processTree, readProcessTable } from "./process-table.ts";
 import { inNamespaces } from "./namespaces.ts";
+import { ResolverMounts } from "./resolver-mounts.ts";
 import { shellQuote } from "./shell-quote.ts";
 
 export interface Tool extends CommandText {
@@ -45,6 +46,8 @@ export interface ScriptRunnerOptions {
   readonly runtimeDir: string;
   /** Distinguishes the agents that share a runtime directory. */
   readonly owner: string;
+  /** The directory with the resolv.conf for scripts. Set it only if `canMountResolver` returns true. */
+  readonly resolverDir?: string | undefined;
   readonly log: (message: string) => void;
 }
 
@@ -70,6 +73,9 @@ const abortRetryMs = 1000;
 export class ScriptRunner {
   /** Receives the fields of a supervisor's event: started|ended|failed, container id, launch and pid. */
   onSupervisor: (fields: readonly string[]) => void = () => {};
+  /** Returns the pids of the running supervisors. */
+  supervisorPids: () => readonly number[] = () => [];
+  readonly resolver: ResolverMounts | undefined;
   readonly #log: (message: string) => void;
   readonly #pipe: EventPipe;
   readonly #helper: LaunchHelper;
@@ -86,6 +92,10 @@ export class ScriptRunner {
     mkdirSync(this.#toolsDir, { recursive: true, mode: 0o700 });
     this.#pipe = openEventPipe(`${options.runtimeDir}/events-${tag}`, (fields) => this.#onEvent(fields));
     this.#helper = new LaunchHelper({ log: options.log, onLost: () => this.#resubmit() });
+    const { resolverDir, log } = options;
+    if (resolverDir === undefined) return;
+    const pids = (): readonly number[] => [this.#helper.pid ?? 0, ...this.supervisorPids()].filter((pid) => pid > 0);
+    this.resolver = new ResolverMounts({ resolverDir, log, pids, moveHelper: (wrapper) => this.#helper.reexecute(wrapper) });
   }
 
   get eventPipe(): string {
@@ -121,7 +131,7 @@ export class ScriptRunner {
   /** Starts a supervisor. `key` is "<container id> <launch>". */
   runSupervisor(key: string, scriptFile: string): void {
     this.#unconfirmed.set(key, scriptFile);
-    this.#helper.run(scriptFile);
+    this.#submit(scriptFile);
   }
 
   /**
@@ -166,11 +176,12 @@ export class ScriptRunner {
       };
       this.#tools.set(id, { onStarted: tool.onStarted, finish: (status) => void finish(status), outputKept });
       this.#unconfirmed.set(id, file);
-      this.#helper.run(file);
+      this.#submit(file);
     });
   }
 
   close(): void {
+    this.resolver?.close();
     this.#helper.close();
     this.#pipe.close();
   }
@@ -216,8 +227,14 @@ export class ScriptRunner {
     }
   }
 
+  #submit(file: string): void {
+    this.resolver?.beforeLaunch();
+    this.#helper.run(file);
+  }
+
   #resubmit(): void {
-    for (const file of this.#unconfirmed.values()) this.#helper.run(file);
+    this.resolver?.onHelperReplaced();
+    for (const file of this.#unconfirmed.values()) this.#submit(file);
   }
 }
 

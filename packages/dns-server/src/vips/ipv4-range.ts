@@ -34,3 +34,11 @@ export function rangeContains({ first, size }: Ipv4Range, address: string): bool
   const value = parseIpv4(address);
   return value !== undefined && value >= first && value < first + size;
 }
+
+export function rangesOverlap(a: Ipv4Range, b: Ipv4Range): boolean {
+  return a.first < b.first + b.size && b.first < a.first + a.size;
+}
+
+export function isLoopback(address: string): boolean {
+  return address.startsWith("127.");
+}

@@ -1,6 +1,16 @@
-import type { Log } from "@mesolite/runtime";
+import { isDeepStrictEqual } from "node:util";
+import { type Log, StartError } from "@mesolite/runtime";
+import { ThrottledLog } from "@mesolite/service";
+import { publishedRange, unpublishResolver } from "../resolver/resolver-files.ts";
+import { type Balancer, usablePorts } from "./balancer.ts";
+import { LoopbackBalancer } from "./loopback-balancer.ts";
+import { openNftablesBalancer } from "./nftables-balancer.ts";
+import { removeRange } from "./range-state.ts";
+import { forEachInSlices } from "./time-slices.ts";
+import { VipAddresses } from "./vip-addresses.ts";
 import type { VipFlags } from "./vip-flags.ts";
-import type { VirtualIps } from "./virtual-ips.ts";
+import { VipStore } from "./vip-store.ts";
+import type { VipService, VirtualIps } from "./virtual-ips.ts";
 
 export interface VirtualIpsOptions {
   readonly flags: VipFlags;
@@ -9,15 +19,131 @@ export interface VirtualIpsOptions {
   readonly log: Log;
 }
 
-/** @throws StartError */
-export function openVirtualIps(_options: VirtualIpsOptions): Promise<VirtualIps> {
-  const done = async (): Promise<void> => {};
-  return Promise.resolve({
-    mode: "off",
-    set: done,
-    addressOf: () => undefined,
-    removeStale: done,
-    isBusy: () => false,
-    stop: done,
-  });
+/** Call it before `startTaskResolver`. @throws StartError */
+export async function openVirtualIps(options: VirtualIpsOptions): Promise<VirtualIps> {
+  const { flags, log } = options;
+  await removePreviousRange(options);
+  if (flags.vip_mode === "off") {
+    const done = async (): Promise<void> => {};
+    return { mode: "off", set: done, addressOf: () => undefined, removeStale: done, isBusy: () => false, stop: done };
+  }
+  if (flags.vip_mode !== "loopback") {
+    const nftables = await openNftablesBalancer(flags.vip_range, log);
+    if (nftables.ok) return new BalancedVirtualIps("nftables", nftables.value, options).restore();
+    if (flags.vip_mode === "nftables") throw new StartError(`dns: --vip_mode=nftables: ${nftables.error}`);
+    log.warn(
+      `Virtual IPs use a TCP proxy on loopback addresses, without UDP and without access from bridge networks: ${nftables.error}`,
+    );
+  }
+  return new BalancedVirtualIps("loopback", new LoopbackBalancer(flags.vip_range, log), options).restore();
+}
+
+/** Removes everything that a DNS server with these flags has left on the machine. @throws StartError */
+export async function removeVirtualIps(flags: VipFlags): Promise<void> {
+  if (process.getuid?.() !== 0) throw new StartError("dns: --cleanup needs root");
+  for (const range of [flags.vip_range, publishedRange(flags.resolver_dir) ?? flags.vip_range]) {
+    const removed = await removeRange(range);
+    if (!removed.ok) throw new StartError(`dns: --cleanup: ${removed.error}`);
+  }
+  unpublishResolver(flags.resolver_dir);
+}
+
+async function removePreviousRange({ flags, log }: VirtualIpsOptions): Promise<void> {
+  const previous = publishedRange(flags.resolver_dir);
+  if (!previous || previous.text === flags.vip_range.text || process.getuid?.() !== 0) return;
+  const removed = await removeRange(previous);
+  if (removed.ok) log.warn(`Removed the previous --vip_range=${previous.text}. Restart the Docker tasks that used its resolver`);
+  else log.warn(`Failed to remove the previous --vip_range=${previous.text}: ${removed.error}`);
+}
+
+class BalancedVirtualIps implements VirtualIps {
+  readonly mode: VirtualIps["mode"];
+  readonly #balancer: Balancer;
+  readonly #addresses: VipAddresses;
+  readonly #store: VipStore | undefined;
+  readonly #warnings: ThrottledLog;
+  readonly #services = new Map<string, VipService>();
+  /** The keys of the previous run that have not been set since. */
+  readonly #restored = new Set<string>();
+  /** The keys that got no address, so that each one is logged once. */
+  readonly #rejected = new Set<string>();
+  #isStopped = false;
+
+  constructor(mode: VirtualIps["mode"], balancer: Balancer, { flags, workDir, log }: VirtualIpsOptions) {
+    this.mode = mode;
+    this.#balancer = balancer;
+    this.#addresses = new VipAddresses(flags.vip_range, flags.vip_allowed_ranges);
+    this.#store = workDir === undefined ? undefined : new VipStore(`${workDir}/vips`, log);
+    this.#warnings = new ThrottledLog((line) => log.warn(line));
+  }
+
+  async restore(): Promise<this> {
+    await this.#store?.load((key, { address, service }) => {
+      this.#restored.add(key);
+      this.#change(key, service, address);
+    });
+    if (this.#restored.size > 0) await this.#balancer.flush();
+    return this;
+  }
+
+  set(key: string, service: VipService | undefined): Promise<void> {
+    if (this.#isStopped) return Promise.resolve();
+    this.#restored.delete(key);
+    if (service) this.#change(key, service);
+    else this.#remove(key);
+    return this.#balancer.flush();
+  }
+
+  addressOf(key: string): string | undefined {
+    const address = this.#addresses.get(key);
+    return address === undefined ? undefined : this.#balancer.clientAddress(address);
+  }
+
+  async removeStale(matches: (key: string) => boolean = () => true): Promise<void> {
+    await forEachInSlices(this.#restored, (key) => {
+      if (this.#isStopped || !matches(key)) return;
+      this.#restored.delete(key);
+      this.#remove(key);
+    });
+    await this.#balancer.flush();
+  }
+
+  isBusy(endpointId: string): boolean {
+    return this.#balancer.isBusy(endpointId);
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.#balancer.stop();
+    await this.#store?.close();
+  }
+
+  /** @param storedAddress the address in the store, if the VIP is being restored */
+  #change(key: string, { fixedAddress, ports }: VipService, storedAddress?: string): void {
+    const service = { fixedAddress, ports: usablePorts(ports) };
+    const previous = this.#services.get(key);
+    if (isDeepStrictEqual(previous, service)) return;
+    if (previous && previous.fixedAddress !== fixedAddress) this.#remove(key);
+    const address = this.#addresses.assign(key, fixedAddress, storedAddress);
+    if (!address.ok) {
+      if (!this.#rejected.has(key)) this.#warnings.write("virtual IPs", `The virtual IP ${key} is disabled: ${address.error}`);
+      this.#rejected.add(key);
+      if (storedAddress !== undefined) this.#store?.save(key, undefined);
+      return;
+    }
+    this.#rejected.delete(key);
+    this.#services.set(key, service);
+    this.#balancer.update(address.value, service.ports);
+    if (address.value !== storedAddress) this.#store?.save(key, { address: address.value, service });
+  }
+
+  #remove(key: string): void {
+    this.#rejected.delete(key);
+    const address = this.#addresses.get(key);
+    if (address === undefined) return;
+    this.#addresses.release(key);
+    this.#services.delete(key);
+    this.#balancer.update(address, []);
+    this.#store?.save(key, undefined);
+  }
 }

@@ -1,10 +1,9 @@
 import { flag, type FlagValues, oneOf } from "@mesolite/runtime";
-import { type Ipv4Range, parseRange } from "./ipv4-range.ts";
+import { type Ipv4Range, isLoopback, parseRange } from "./ipv4-range.ts";
 
 function parseVipRange(text: string): Ipv4Range | undefined {
   const range = parseRange(text);
-  const isLoopback = range !== undefined && range.first >>> 24 === 127;
-  return range && !isLoopback && range.size >= 2 ** 4 && range.size <= 2 ** 20 ? range : undefined;
+  return range && !isLoopback(text) && range.size >= 2 ** 4 && range.size <= 2 ** 20 ? range : undefined;
 }
 
 function parseRanges(texts: readonly string[]): readonly Ipv4Range[] | undefined {

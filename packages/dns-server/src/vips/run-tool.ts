@@ -1,0 +1,37 @@
+/** Runs the system's network tools. */
+import { execFile } from "node:child_process";
+import { Readable } from "node:stream";
+import { err, ok, oneLine, type Result } from "@mesolite/base";
+
+const packages = { nft: "nftables", ip: "iproute2", iptables: "iptables", conntrack: "conntrack" } as const;
+
+/** A daemon's PATH often lacks /sbin. */
+export const toolEnv = { PATH: `${process.env["PATH"] ?? "/usr/bin:/bin"}:/usr/sbin:/sbin`, LC_ALL: "C" };
+
+/** The timeout keeps a hung tool from blocking all later changes. */
+const options = { env: toolEnv, timeout: 60_000, maxBuffer: 16 * 2 ** 20 };
+
+/**
+ * @param input text for stdin. It is passed through `cat`, because nft cannot read from the socket that Node gives a child.
+ * @returns stdout, or the reason for the failure
+ */
+export function runTool(
+  tool: keyof typeof packages,
+  args: readonly string[],
+  input?: readonly string[],
+): Promise<Result<string>> {
+  const [program, words] = input ? ["/bin/sh", ["-c", 'cat | "$0" "$@"', tool, ...args]] : [tool, args];
+  return new Promise((resolve) => {
+    try {
+      const child = execFile(program, words, options, (error, stdout, stderr) => {
+        if (!error) resolve(ok(stdout));
+        else if (error.code === "ENOENT" || error.code === 127) resolve(err(`${tool} was not found: install ${packages[tool]}`));
+        else resolve(err(`${tool}: ${oneLine(stderr.trim() || error.message, 300)}`));
+      });
+      // If the tool exits before it has read its input, its exit status reports the failure.
+      if (child.stdin) Readable.from(input ?? []).pipe(child.stdin.on("error", () => {}));
+    } catch (error) {
+      resolve(err(`cannot start ${tool}: ${(error as Error).message}`)); // `spawn` throws if the machine is out of memory.
+    }
+  });
+}
