@@ -96,7 +96,9 @@ test("every route of the server returns documented responses", async () => {
     const response = await fetch(url + target, { method, body, headers: { authorization, ...headers }, redirect: "manual" });
     const { status } = response;
     const contentType = response.headers.get("content-type") ?? undefined;
-    const text = contentType?.startsWith("text/event-stream") ? ((await response.body?.cancel()) ?? "") : await response.text();
+    const text = /^(text\/event-stream|application\/x-ndjson)/.test(contentType ?? "")
+      ? ((await response.body?.cancel()) ?? "")
+      : await response.text();
     expect([method, target, status]).toEqual([method, target, expected]);
     const operationId = checkResponse({ method, target, status, contentType, text });
     if (status < 400) succeeded.add(operationId);
@@ -115,6 +117,14 @@ test("every route of the server returns documented responses", async () => {
 
   await send(200, "GET", "/v2/certificates/keys?group=external");
   await send(422, "GET", "/v2/certificates/keys");
+
+  await send(200, "GET", "/v2/services::watch");
+  await send(422, "GET", "/v2/services::watch?kind=other");
+  const watch = (await fetch(`${url}/v2/services::watch?kind=dns&id=a&host=a`, { headers: { authorization } })).body.getReader();
+  const { watchId } = JSON.parse(new TextDecoder().decode((await watch.read()).value).split("\n")[0]);
+  await send(204, "POST", `/v2/services::watch/${watchId}`, '{ "revision": 0, "busyEndpoints": [] }');
+  await send(404, "POST", "/v2/services::watch/none", '{ "revision": 0, "busyEndpoints": [] }');
+  await watch.cancel();
 
   await send(200, "GET", "/logging");
   await send(200, "POST", "/logging", '{ "level": "error" }');

@@ -1,6 +1,7 @@
 /** Deployments. */
 import { timestamp } from "./definition-parts.ts";
 import { array, boolean, enumOf, type Infer, integer, number, object, string } from "./schema.ts";
+import { drainWaitFields } from "./services.ts";
 import { conditionSchema, readinessCheckResults } from "./tasks.ts";
 
 export const deploymentResultSchema = object(
@@ -59,6 +60,7 @@ const instanceWait = object(
       }),
       "The results of readiness checks.",
     ),
+    draining: object(drainWaitFields, "Present while the kill of the instance waits for DNS servers or proxies.").optional(),
   },
   "An instance that a deployment waits for.",
 ).named("InstanceWait");

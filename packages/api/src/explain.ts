@@ -7,6 +7,7 @@ import { evacuationMethod, evacuationStatus } from "./evacuations.ts";
 import { agentOffersSchema, agentSizeSchema, amountsSchema, roleOffersSchema, textSchema as text } from "./offer-explanation.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, number, object, record, string, union } from "./schema.ts";
 import { serviceAddressSchema, serviceProblemSchema } from "./service-status.ts";
+import { drainWaitFields } from "./services.ts";
 import { taskFailureSchema } from "./tasks.ts";
 
 /** The code and parameters of a diagnosis, before it is rendered. */
@@ -358,6 +359,10 @@ export const causeSchema = union(
     object(
       { kind: literal("ending"), instances, host, agentId, agentStatus: agentStatusSchema.optional(), text },
       "Some instances are stopping. The other fields describe one of these instances.",
+    ),
+    object(
+      { kind: literal("draining"), instances, ...drainWaitFields, text },
+      "Some instances are not killed yet, because a DNS server or proxy still uses them. The other fields describe one of them.",
     ),
     object({ kind: literal("notReady"), instances, failure: checkFailure, text }, "Instances have not passed a readiness check."),
     object(

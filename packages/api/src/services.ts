@@ -154,7 +154,7 @@ export const serviceWatchEventSchema = union(
 ).named("ServiceWatchEvent");
 
 /** The fields are the query parameters of the watch stream. */
-const serviceWatcherSchema = object(
+export const serviceWatcherSchema = object(
   {
     kind: enumOf(["dns", "proxy"], "The kind of daemon."),
     host: string("The host name or IP address at which clients reach the daemon."),
@@ -164,6 +164,11 @@ const serviceWatcherSchema = object(
   },
   "A DNS server or proxy that follows the services.",
 ).named("ServiceWatcher");
+
+export const drainWaitFields = {
+  watchers: array(serviceWatcherSchema, "Up to five of the watchers that have not released the instance."),
+  untilMs: number("When Marathon kills the instance even if it has not been released, in milliseconds since the epoch."),
+};
 
 export const watchReportSchema = object(
   {

@@ -40,3 +40,4 @@ export { sandboxOfTask } from "./model/task-id.ts";
 export { ServiceTable } from "./services/service-table.ts";
 export { watcherName } from "./services/watchers.ts";
 export { forbiddenToWatch } from "./permissions/permissions.ts";
+export { endpointsOf } from "./services/endpoints-of.ts";

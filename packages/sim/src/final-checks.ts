@@ -75,6 +75,7 @@ function checkMarathon(world: World, upToDate: ReadonlySet<string>, agentIds: Re
   const isGone = (agentId: string): boolean => !agentIds.has(agentId);
   world.clients.jobs?.checkSettled(marathon.state);
   checkWanted(marathon.state, world.marathonTasks(), upToDate, isGone);
+  world.endpoints?.checkConverged(marathon.state);
   checkCovered(marathon.state, [...(world.leadingMaster?.master?.state.agents.values() ?? [])]);
   const machines = world.agents.flatMap(({ process: { name }, agent }) =>
     agent ? [{ name, agentId: agent.state.info.id?.value ?? "", resources: agent.state.kept.resources }] : [],

@@ -9,6 +9,7 @@ import type { SessionFaults } from "./coordinator/sim-session.ts";
 import { CoverageRecorder } from "./coverage/recorder.ts";
 import { InvariantWatch } from "./invariant-watch.ts";
 import { amounts } from "./invariants/amounts.ts";
+import { DrainedEndpoints } from "./invariants/drained-endpoints.ts";
 import { KeptVolumes } from "./invariants/kept-volumes.ts";
 import { reservationsAt, ResidentData } from "./invariants/resident-data.ts";
 import { type AgentNode, AgentNode as Machine } from "./nodes/agent-node.ts";
@@ -74,8 +75,11 @@ export class World {
   readonly watch = new InvariantWatch();
   /** Tracks the persistent volumes of Marathon's apps. */
   readonly data = new ResidentData();
+  /** Undefined if the cluster has no service watchers. */
+  readonly endpoints: DrainedEndpoints | undefined;
   readonly backups = new MarathonBackups(() => {
     this.watch.restored();
+    this.endpoints?.restored();
     this.clients.operators.marathon.restored();
   });
   readonly coverage = new CoverageRecorder();
@@ -135,6 +139,8 @@ export class World {
     if (this.keeper) this.#followLeader(this.keeper, this.keeper.name);
     for (const marathon of this.marathons) this.#followLeader(marathon, `${marathon.process.name} as a framework`);
     this.clients = drawClients(seed, this, { rulesRandom, hasRules, podsRandom: hasPods ? podsRandom : undefined });
+    const { serviceWatchers } = this.clients;
+    this.endpoints = serviceWatchers.length > 0 ? new DrainedEndpoints(serviceWatchers) : undefined;
   }
 
   /** All masters, agents and Marathons. */
@@ -178,6 +184,7 @@ export class World {
     jobs?.start();
     whitelister?.start();
     for (const subscriber of subscribers) this.queue.after(1_000, () => subscriber.start());
+    for (const watcher of this.clients.serviceWatchers) watcher.start();
   }
 
   /**
@@ -207,6 +214,7 @@ export class World {
         this.network.heal(master, agent, "resumes");
       }
     this.clients.whitelister?.stop();
+    for (const watcher of this.clients.serviceWatchers) watcher.stopFaults();
     this.sessionFaults.reset = 0;
     this.slowness.end();
     // Restore the default timeout for masters that are elected from now on. With a shorter timeout, agents could be marked
@@ -331,7 +339,10 @@ export class World {
       observe: (node, event) => {
         if (!node.marathon) return;
         this.watch.marathonStepped(node, node.marathon.state, { event, nowMs: this.queue.nowMs }, this.clients.operators);
-        if (node === this.leadingMarathon) this.watch.leaderStepped(node.marathon.state, event);
+        if (node === this.leadingMarathon) {
+          this.watch.leaderStepped(node.marathon.state, event);
+          this.endpoints?.stepped(node.marathon.state, event, this.queue.nowMs);
+        }
         this.clients.jobs?.runs.checkStepped(node.marathon.state);
         if (event.kind === "started") this.clients.jobs?.runs.checkRecovered(node.marathon.state);
       },

@@ -14,6 +14,8 @@ export interface ServiceFeedOptions {
   /** Logs a problem that a client can cause repeatedly. */
   readonly warn: (client: string, message: string) => void;
   readonly reportTimeoutMs?: number;
+  /** How long a stream with a backlog may read nothing. Default 10 s. */
+  readonly stalledAfterMs?: number;
 }
 
 export interface WatchClient {
@@ -34,7 +36,7 @@ interface Watch extends WatchClient {
 }
 
 const sliceMs = 5;
-/** A stream that has this backlog and has not read anything for 10 s is closed. */
+/** A stream that has this backlog and has stalled is closed. */
 const slowAboveBytes = 2 ** 20;
 const heartbeat = { frame: frameOf({ type: "heartbeat" }), everyMs: watchProtocol.heartbeatIntervalMs };
 
@@ -74,7 +76,7 @@ export class ServiceFeed {
   /** Starts a stream. It replaces any stream of the same watcher, whose connection is probably broken. */
   open(response: ServerResponse, client: WatchClient): void {
     if (this.#isClosed) return void response.destroy();
-    const { feed, warn, reportTimeoutMs = watchProtocol.reportTimeoutMs } = this.#options;
+    const { feed, warn, stalledAfterMs, reportTimeoutMs = watchProtocol.reportTimeoutMs } = this.#options;
     const { watcher, remoteAddress } = client;
     const watchId = randomUUID();
     const name = watcher ? `the ${watcherName(watcher)}` : remoteAddress;
@@ -83,6 +85,7 @@ export class ServiceFeed {
       contentType: "application/x-ndjson",
       headers: { "Cache-Control": "no-cache" },
       slowAboveBytes,
+      stalledAfterMs,
       heartbeat,
       onClose: (reason) => {
         if (reason === "slow") warn(remoteAddress, `Closed the service stream of ${name}: the client reads too slowly`);

@@ -5,6 +5,7 @@ import { hasLiveTask, type Instance, isStopping, isNew, isScheduled, isSuspended
 import { isAwaited } from "../probes/readiness-checks.ts";
 import type { CanView } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
+import { holdersOf } from "../services/watchers.ts";
 import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
@@ -41,7 +42,7 @@ function appWaits(state: MarathonState, { action, app: id }: DeploymentAction): 
 
 function waitOf(state: MarathonState, app: App | undefined, instance: Instance, isRestart: boolean): Wait | undefined {
   if (isSuspended(instance)) return undefined;
-  if (isStopping(instance)) return "end";
+  if (isStopping(instance) || state.kills.draining.has(instance.id)) return "end";
   if (isUnreachable(instance)) return "agent";
   if (isScheduled(instance)) return "offer";
   if (!app) return "end";
@@ -51,8 +52,11 @@ function waitOf(state: MarathonState, app: App | undefined, instance: Instance, 
   return isAwaited(state, instance) ? "readiness" : undefined;
 }
 
-function instanceJson({ health }: MarathonState, instance: Instance, wait: Wait): InstanceWait {
+function instanceJson(state: MarathonState, instance: Instance, wait: Wait): InstanceWait {
+  const { health, kills } = state;
   const { id, task, agent, condition, sinceMs, healthy } = instance;
   const readiness = [...(health.readiness.get(id)?.values() ?? [])].map(({ name, ready, problem }) => ({ name, ready, problem }));
-  return { id, taskId: task?.id, host: agent?.host, condition, sinceMs, healthy, waitsFor: wait, readiness };
+  const drain = kills.draining.get(id);
+  const draining = drain && { watchers: holdersOf(state, drain), untilMs: drain.untilMs };
+  return { id, taskId: task?.id, host: agent?.host, condition, sinceMs, healthy, waitsFor: wait, readiness, draining };
 }

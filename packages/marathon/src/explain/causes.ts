@@ -1,6 +1,7 @@
 import type { Cause, WithoutText } from "@mesolite/api";
 import { steadyInMs } from "../deployments/actions.ts";
 import { pauseSeconds } from "../deployments/deployment-timers.ts";
+import { pendingReadinessOf } from "../endpoints/endpoint-records.ts";
 import { describeEvacuation } from "../evacuation/describe-evacuation.ts";
 import { coverageCauses } from "../every-agent/coverage-causes.ts";
 import { failureCause } from "../health/check-result.ts";
@@ -14,6 +15,7 @@ import { isAwaited } from "../probes/readiness-checks.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { delayLeftMs, validBackoff } from "../scaling/launch-backoff.ts";
+import { holdersOf } from "../services/watchers.ts";
 import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { dataCauses } from "./data-causes.ts";
@@ -152,8 +154,8 @@ function instanceCauses(state: MarathonState, app: App, nowMs: number): CauseDat
   const unknown = app.healthChecks.length === 0 ? [] : running.filter(({ healthy }) => healthy === undefined);
   if (unknown.length > 0)
     causes.push({ kind: "healthUnknown", instances: unknown.length, ...unknownHealthDetails(state, unknown, nowMs) });
-  causes.push(...heldBack(running), ...beforeKill(instances), ...ending(instances));
-  const notReady = running.filter((instance) => isAwaited(state, instance));
+  causes.push(...heldBack(running), ...beforeKill(instances), ...draining(state, instances), ...ending(state, instances));
+  const notReady = running.filter((instance) => isAwaited(state, instance) || pendingReadinessOf(state, instance.id).length > 0);
   if (notReady.length > 0)
     causes.push({ kind: "notReady", instances: notReady.length, failure: readinessFailure(state, notReady) });
   const young = state.deployments.hasApp(app.id) ? running.filter((instance) => steadyInMs(app, instance, nowMs) > 0) : [];
@@ -193,8 +195,16 @@ function beforeKill(instances: readonly Instance[]): CauseData[] {
   return [{ kind: "beforeKill", instances: busy.length, host: first.agent?.host ?? "", message: first.task?.message ?? "" }];
 }
 
-function ending(instances: readonly Instance[]): CauseData[] {
-  const leaving = instances.filter((instance) => isStopping(instance) && !isRunningBeforeKill(instance));
+function draining(state: MarathonState, instances: readonly Instance[]): CauseData[] {
+  const drains = instances.flatMap(({ id }) => state.kills.draining.get(id) ?? []);
+  const [first] = drains;
+  return first ? [{ kind: "draining", instances: drains.length, watchers: holdersOf(state, first), untilMs: first.untilMs }] : [];
+}
+
+function ending({ kills }: MarathonState, instances: readonly Instance[]): CauseData[] {
+  const leaving = instances.filter(
+    (instance) => isStopping(instance) && !kills.draining.has(instance.id) && !isRunningBeforeKill(instance),
+  );
   const [first] = leaving;
   if (!first) return [];
   const { host = "", agentId = "" } = first.agent ?? {};

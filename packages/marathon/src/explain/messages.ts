@@ -18,6 +18,7 @@ import type {
   WithoutText,
 } from "@mesolite/api";
 import { spanText, unreachable } from "@mesolite/base";
+import { watcherName } from "../services/watchers.ts";
 import { fieldOf } from "./patch-for-all.ts";
 import { labelIssueText } from "./traffic-messages.ts";
 import { evacuationText } from "./evacuation-text.ts";
@@ -63,6 +64,8 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return `${count(cause.instances, "task has", "tasks have")} reached a resource limit; the agent on ${cause.host} reports: ${cause.message}`;
     case "beforeKill":
       return `${are(cause.instances)} stopping; the agent on ${cause.host} reports: ${cause.message}`;
+    case "draining":
+      return `${are(cause.instances)} draining: Marathon waits up to another ${spanText(Math.max(0, cause.untilMs - nowMs))} (drainSeconds) for the traffic from ${cause.watchers.map((watcher) => `the ${watcherName(watcher)}`).join(" and ")} to finish`;
     case "ending":
       return stoppingText(cause);
     case "notReady":

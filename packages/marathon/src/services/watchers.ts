@@ -1,10 +1,9 @@
 /** The registry of watchers, and the rule that decides when they have released a draining instance. */
-import type { WatchReport } from "@mesolite/api";
+import type { ServiceWatcher, WatchReport } from "@mesolite/api";
 import { killWithoutDrain } from "../instances/kill-service.ts";
 import type { IdentifiedWatcher } from "../messages.ts";
 import type { Drain } from "../state/kill-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import type { Watcher } from "../state/service-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import { clearTimer, log, setTimer, type Turn } from "../turn.ts";
 import { startPublishing } from "./publish-services.ts";
@@ -83,22 +82,25 @@ export function onDrainTimedOut(turn: Turn, instanceId: string): void {
   const { state } = turn;
   const drain = state.kills.draining.get(instanceId);
   if (!drain || drain.untilMs > turn.nowMs) return;
-  const names = holdersOf(state, drain, 3).map(({ identity }) => `the ${watcherName(identity)}`);
+  const names = holdersOf(state, drain).map((holder) => `the ${watcherName(holder)}`);
   log(turn, "warn", `Killing task ${drain.endpointId} after drainSeconds, although ${names.join(" and ")} did not release it`);
   state.counters["drains.timed-out"]++;
   killWithoutDrain(turn, instanceId);
 }
 
-/** Returns up to `limit` of the watchers that have not released a draining instance. */
-export function holdersOf({ services }: MarathonState, drain: Drain, limit: number): Watcher[] {
-  const holders: Watcher[] = [];
-  for (const [id, watcher] of services.watchers) {
-    if (holders.length === limit) break;
-    if (watcher.revision < drain.revision || drain.busyWatchers.has(id)) holders.push(watcher);
+const maxNamedWatchers = 5;
+
+/** Returns some of the watchers that have not released a draining instance. */
+export function holdersOf({ services }: MarathonState, drain: Drain): ServiceWatcher[] {
+  const holders: ServiceWatcher[] = [];
+  for (const { identity, revision } of services.watchers.values()) {
+    if (holders.length === maxNamedWatchers) break;
+    const { id, ...holder } = identity;
+    if (revision < drain.revision || drain.busyWatchers.has(id)) holders.push(holder);
   }
   return holders;
 }
 
-export function watcherName({ kind, host, port }: Pick<IdentifiedWatcher, "kind" | "host" | "port">): string {
+export function watcherName({ kind, host, port }: ServiceWatcher): string {
   return `${kind === "dns" ? "DNS server" : "proxy"} at ${host}${port === undefined ? "" : `:${port}`}`;
 }

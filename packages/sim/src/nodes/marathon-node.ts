@@ -4,6 +4,7 @@ import {
   defaultConfig,
   eventJson,
   handleApi,
+  type IdentifiedWatcher,
   Marathon,
   type MarathonConfig,
   type MarathonEffect,
@@ -22,6 +23,7 @@ import { SimulatedProcess, type Term } from "../platform/simulated-process.ts";
 import type { Slowness } from "../platform/slowness.ts";
 import { backupLocation, type MarathonBackups } from "./marathon-backups.ts";
 import { openSimSeal, simSeal } from "./secrets.ts";
+import { type ServiceStream, ServiceStreams, type StreamMessage } from "./service-streams.ts";
 
 export interface MarathonNodeParts {
   readonly queue: EventQueue;
@@ -93,6 +95,7 @@ export class MarathonNode implements SchedulerClient {
   /** Whether the effects of the first batch of events have been performed. The HTTP port is not open before that. */
   #isStarted = false;
   readonly #requests = new Map<string, (status: number | undefined) => void>();
+  #services = new ServiceStreams((event) => this.process.deliver(event));
   #downMs = 0;
   #isAbdicationRequested = false;
 
@@ -173,6 +176,11 @@ export class MarathonNode implements SchedulerClient {
     this.#requests.set(requestId, finish);
     this.#isAbdicationRequested ||= path === "/v2/leader";
     this.process.deliver(result.event);
+  }
+
+  /** Opens a service watch stream, or returns undefined if Marathon does not respond. */
+  watchServices(watcher: IdentifiedWatcher, send: (message: StreamMessage) => void): ServiceStream | undefined {
+    return this.#isStarted && !this.contender?.isStopped ? this.#services.open(watcher, send) : undefined;
   }
 
   /** The number of requests that are waiting for a response. */
@@ -257,6 +265,8 @@ export class MarathonNode implements SchedulerClient {
     const unanswered = [...this.#requests.values()];
     this.#requests.clear();
     for (const answer of unanswered) answer(undefined);
+    this.#services.endTerm();
+    this.#services = new ServiceStreams((event) => this.process.deliver(event));
     this.#subscription = undefined;
     this.#frameworkId = undefined;
     this.#isSubscribed = false;
@@ -290,8 +300,9 @@ export class MarathonNode implements SchedulerClient {
       case "listReservations":
         return this.#listReservations();
       case "updateServices":
+        return this.#services.update(effect.update);
       case "servicesSynced":
-        return;
+        return this.#services.markSynced();
       case "exit":
         throw new InvariantError(`Marathon tried to exit: ${effect.message}`);
       case "persist":

@@ -14,6 +14,7 @@ import { MasterOperator } from "./master-operator.ts";
 import { OperatorSubscriber } from "./operator-subscriber.ts";
 import type { ScriptedFramework } from "./scripted-framework.ts";
 import { SecretOperator } from "./secret-operator.ts";
+import { ServiceWatcher } from "./service-watcher.ts";
 import { WhitelistOperator } from "./whitelist-operator.ts";
 
 /** The operators whose acknowledged writes must survive any crash. */
@@ -32,6 +33,7 @@ export interface Clients {
   readonly whitelister: WhitelistOperator | undefined;
   /** Subscribers to the operator API's event stream. */
   readonly subscribers: readonly OperatorSubscriber[];
+  readonly serviceWatchers: readonly ServiceWatcher[];
 }
 
 /** The cluster that the operators act on. */
@@ -92,6 +94,7 @@ export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRu
     secrets,
     whitelister,
     subscribers,
+    serviceWatchers: drawServiceWatchers(seed, cluster),
     machines: drawMachineOperator(seed, cluster, operators.master),
     evacuations: evacuationsRandom.chance(0.4)
       ? new EvacuationOperator(queue, evacuationsRandom, () => cluster.leadingMarathon)
@@ -108,6 +111,12 @@ function drawSubscribers(seed: number, cluster: Cluster, hasRules: boolean): rea
     { length: count },
     (_, i) => new OperatorSubscriber(cluster.queue, random, master, hasRules && i === 0 ? guest : undefined),
   );
+}
+
+function drawServiceWatchers(seed: number, cluster: Cluster): readonly ServiceWatcher[] {
+  const random = new Random(seed ^ 0x05e271ce);
+  const count = random.chance(0.4) ? 1 + random.int(3) : 0;
+  return Array.from({ length: count }, () => new ServiceWatcher(cluster.queue, random, () => cluster.leadingMarathon));
 }
 
 function drawMachineOperator(seed: number, cluster: Cluster, operator: MasterOperator): MachineOperator | undefined {

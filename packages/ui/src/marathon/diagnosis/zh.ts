@@ -186,6 +186,8 @@ export const cause = renderer<Cause, "kind">("kind", {
   heldBack: ({ instances, host, message }) => `${instances} 个任务已达到资源限制${quoted(`节点 ${host} 报告`, message)}`,
   beforeKill: ({ instances, host }) =>
     `${instances} 个实例正在执行停止前命令（beforeKill），${instances > 1 ? "其中一个" : ""}位于节点 ${host}`,
+  draining: ({ instances, watchers }) =>
+    `${instances} 个实例正在排空连接：Marathon 等待来自${watchers.map(({ kind, host }) => `${kind === "dns" ? " DNS 服务器" : "代理"} ${host}`).join("、")} 的流量结束，最多等待 drainSeconds`,
   ending: stopping,
   notReady: ({ instances, failure }) => `${instances} 个运行中的实例尚未通过就绪检查${quoted("检查结果", failure)}`,
   notSteady: ({ instances, leftMs }) => `${instances} 个新实例需再稳定运行 ${span(leftMs)}，部署才会继续`,
