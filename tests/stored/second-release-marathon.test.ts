@@ -65,3 +65,12 @@ test("a rollback returns to a version whose health was not recorded", () => {
 test("a store without ACME records opens with no certificates", () => {
   expect(open().http("GET", "/v2/certificates").json).toEqual({ certificates: [] });
 });
+
+test("the instances have no endpoint records, and are published as serving", () => {
+  const cluster = open();
+  const states: string[] = [];
+  cluster.onServices = ({ services = [] }) =>
+    states.push(...services.flatMap(({ endpoints }) => endpoints.map(({ state }) => state)));
+  cluster.dispatch({ kind: "watchOpened", watcher: { id: "w", kind: "dns", host: "a" } });
+  expect([states.length, new Set(states)]).toEqual([cluster.running().length, new Set(["serving"])]);
+});

@@ -218,7 +218,7 @@ const readinessCheck = object(
       "Whether to include the task's last HTTP response to this check in `readinessCheckResults`.",
     ).lateDefault(false),
   },
-  "A check that a new task must pass before its deployment continues.",
+  "A check that a new task must pass before it receives traffic and its deployment continues.",
 ).named("ReadinessCheck");
 
 const ipAddress = object(
@@ -326,7 +326,7 @@ export const appFields = object(
     check: check.optional(),
     readinessChecks: array(
       readinessCheck,
-      "The check that a new task must pass before its deployment continues. The list may contain at most one check.",
+      "The check that a new task must pass before it receives traffic and its deployment continues. The list may contain at most one check.",
     ).lateDefault([]),
     dependencies: array(
       text(),
