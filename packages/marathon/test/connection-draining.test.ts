@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { forbiddenToWatch, ServiceTable } from "../src/index.ts";
+import { forbiddenToWatch, isInUse, ServiceTable } from "../src/index.ts";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
 import { resident } from "./resident-app.ts";
 import { allow, teams } from "./teams.ts";
@@ -312,4 +312,8 @@ it("an ACL file without watch_services lets only a principal that may view and u
   expect(allowed("proxy")).toEqual(["olga"]);
   setAcls({ watch_services: [{ principals: { values: ["edge"] }, watcher_kinds: { values: ["proxy"] } }] });
   expect([allowed("proxy"), allowed("dns")]).toEqual([["edge"], []]);
+});
+
+it("a store that has only watchers counts as empty for an import", () => {
+  expect(isInUse(new WatchedCluster().connect().store.keys())).toBe(false);
 });
