@@ -35,6 +35,6 @@ const bookkeepingKeys: ReadonlySet<string> = new Set([
 
 /** Whether the store has data that would be lost if it were overwritten. */
 export function isInUse(keys: Iterable<string>): boolean {
-  for (const key of keys) if (!bookkeepingKeys.has(key)) return true;
+  for (const key of keys) if (!bookkeepingKeys.has(key) && !key.startsWith(storeKeys.watcher(""))) return true;
   return false;
 }
