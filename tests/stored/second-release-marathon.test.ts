@@ -42,6 +42,17 @@ test("a volume that the old release was about to destroy is retained", () => {
   ]);
 });
 
+test("stored apps have services, and can be exposed without a restart", () => {
+  const cluster = open();
+  const tasks = cluster.running("/db");
+  expect(cluster.http("PATCH", "/v2/apps/db", { expose: { listenPort: 5432 }, drainSeconds: 5 }).status).toBe(200);
+  cluster.advance(60_000);
+  expect(cluster.running("/db")).toEqual(tasks);
+  expect(cluster.http("GET", "/v2/services").json.services).toContainEqual(
+    expect.objectContaining({ id: "/db", listeners: [expect.objectContaining({ port: 5432 })] }),
+  );
+});
+
 test("a paused deployment stays paused, and a promoted one finishes", () => {
   const cluster = open();
   for (const { info } of cluster.running("/paused")) cluster.update(info.task_id.value, "TASK_FAILED");

@@ -148,3 +148,15 @@ it("leaves out the master's reasons for an app that does not wait for offers", (
   expect(appReport({ ...app, master: role, waitsForOffers: true }, nowMs)).toContain("hoarder");
   expect(appReport({ ...app, master: role, waitsForOffers: false }, nowMs)).not.toContain("hoarder");
 });
+
+it("shows the addresses and traffic problems of an app, with and without causes", () => {
+  const traffic = {
+    addresses: [{ kind: "url", address: "http://shop.localhost:8000" }],
+    trafficProblems: [{ code: "noDnsServer", text: "no DNS server is connected" }],
+  };
+  const ending = "\n\nAddresses\n  http://shop.localhost:8000\n\nTraffic problems\n  - no DNS server is connected\n";
+  expect(appReport({ ...app, ...traffic, running: 2, scheduled: 0, causes: [] }, nowMs)).toBe(
+    `/big: 2 of 2 instances running${ending}`,
+  );
+  expect(appReport({ ...app, ...traffic }, nowMs).endsWith(ending)).toBe(true);
+});

@@ -49,7 +49,7 @@ const labelTexts: Readonly<Record<LabelIssue["reason"], string>> = {
   noSuchPort: "is ignored, because the definition has no TCP port with that index",
   noGroup: "is ignored, because the port has no proxy group: add the label HAPROXY_GROUP=external",
   noHost: "is ignored, because the port has no VHOST label",
-  tooManyRoutes: "is ignored, because it exceeds the limit of routes or virtual IPs",
+  tooManyRoutes: "exceeds the limit of routes, listen ports or virtual IPs, so some of them are not served",
   restrictsPort:
     "restricts access, which the proxy cannot enforce, so the proxies do not serve this port. To serve it without the restriction, remove the label",
   restrictsListener:

@@ -29,9 +29,12 @@ export interface LabelRouting {
 }
 
 const prefix = "HAPROXY_";
+const labelsPath = "/labels/";
 
-/** The number of routes is the product of hosts and paths, so a short label could otherwise define millions. */
-export const maxRoutesPerPort = 1_000;
+/** The limit for one definition. The routes of a port are the product of hosts and paths, so labels could define millions. */
+const maxRoutes = 1_000;
+/** Every proxy opens a socket for each listener. The limit equals that of the entries in `expose`. */
+const maxListeners = 100;
 
 const supported: ReadonlySet<string> = new Set([
   "GROUP",
@@ -91,9 +94,11 @@ export function labelRoutingOf(app: App, ports: readonly AppPort[], issues: Labe
     if (groups?.length === 0) labels.reportFirst(["VHOST", "PORT", "ENABLED"], "noGroup");
     if (!groups?.length) continue;
     const options = httpOptionsOf(labels, port.index, groups);
-    routing.routes.push(...routesOf(labels, options));
+    routing.routes.push(...routesOf(labels, options, maxRoutes - routing.routes.length));
     if (!restrictedListeners.has(port.index)) routing.listeners.push(...listenersOf(app, port, labels, options));
   }
+  const [surplus] = routing.listeners.splice(maxListeners);
+  if (surplus) issues.push({ label: surplus.field.slice(labelsPath.length), reason: "tooManyRoutes" });
   return routing;
 }
 
@@ -131,11 +136,15 @@ class PortLabels {
     return value;
   }
 
-  /** Returns the valid items of a list. */
-  readList(name: string, separator: RegExp, parse: (item: string) => string | undefined): string[] {
-    const items = splitList(this.text(name), separator).map(parse);
-    if (items.includes(undefined)) this.reportFirst([name], "invalidValue");
-    return [...new Set(items.filter((item) => item !== undefined))];
+  items(name: string, separator: RegExp): string[] {
+    return splitList(this.text(name), separator);
+  }
+
+  /** Returns the distinct valid items of a label. */
+  parseItems(name: string, items: readonly string[], parse: (item: string) => string | undefined): string[] {
+    const parsed = items.map(parse);
+    if (parsed.includes(undefined)) this.reportFirst([name], "invalidValue");
+    return [...new Set(parsed.filter((item) => item !== undefined))];
   }
 
   /** Reports an issue for the first of these labels that is present. */
@@ -145,7 +154,7 @@ class PortLabels {
   }
 
   field(name: string): string {
-    return `/labels/${this.has(name) ? this.label(name) : "HAPROXY_GROUP"}`;
+    return labelsPath + (this.has(name) ? this.label(name) : "HAPROXY_GROUP");
   }
 
   private label(name: string): string {
@@ -171,15 +180,19 @@ function httpOptionsOf(labels: PortLabels, portIndex: number, groups: readonly s
   };
 }
 
-function routesOf(labels: PortLabels, options: HttpOptions): Sourced<ServiceRoute>[] {
-  if (!labels.has("VHOST")) labels.reportFirst(["PATH", "REDIRECT_TO_HTTPS", "USE_HSTS"], "noHost");
-  const hosts = labels.readList("VHOST", /,/, parseHost);
-  // An invalid path gives no route. Falling back to `/` would publish more than the definition intends.
-  const paths = labels.has("PATH") ? labels.readList("PATH", /\s/, parsePath) : ["/"];
-  if (hosts.length * paths.length > maxRoutesPerPort) {
+function routesOf(labels: PortLabels, options: HttpOptions, limit: number): Sourced<ServiceRoute>[] {
+  if (!labels.has("VHOST")) {
+    labels.reportFirst(["PATH", "REDIRECT_TO_HTTPS", "USE_HSTS"], "noHost");
+    return [];
+  }
+  const [hostItems, pathItems] = [labels.items("VHOST", /,+/), labels.has("PATH") ? labels.items("PATH", /\s+/) : ["/"]];
+  if (hostItems.length * pathItems.length > limit) {
     labels.reportFirst(["VHOST"], "tooManyRoutes");
     return [];
   }
+  const hosts = labels.parseItems("VHOST", hostItems, parseHost);
+  // An invalid path gives no route. Falling back to `/` would publish more than the definition intends.
+  const paths = labels.parseItems("PATH", pathItems, parsePath);
   const field = labels.field("VHOST");
   return hosts.flatMap((host) => paths.map((path) => ({ value: { host, path, ...options }, field })));
 }
@@ -200,15 +213,16 @@ function hasHttpCheck({ pod, healthChecks }: App, { index, name }: AppPort): boo
   );
 }
 
+/** Stops a little after the largest limit, so that a very long label costs little and still exceeds that limit. */
 function splitList(text: string, separator: RegExp): string[] {
   return text
-    .split(separator)
+    .split(separator, 2 * maxRoutes)
     .map((item) => item.trim())
     .filter((item) => item !== "");
 }
 
 function parseGroups(text: string): readonly string[] | undefined {
-  const groups = [...new Set(splitList(text, /,/))];
+  const groups = [...new Set(splitList(text, /,+/))];
   return groups.length <= maxGroups && groups.every(isValidProxyGroup) ? groups : undefined;
 }
 

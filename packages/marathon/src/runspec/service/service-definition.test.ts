@@ -134,6 +134,15 @@ describe("the labels of marathon-lb", () => {
     expect([serviceDefinitionOf(web).routes, issuesOf(web)]).toEqual([[], ["HAPROXY_0_VHOST tooManyRoutes"]]);
   });
 
+  it("are limited for the whole definition, not for each port", () => {
+    const hosts = (prefix: string): string => Array.from({ length: 600 }, (_, i) => `${prefix}${i}`).join();
+    const portDefinitions = Array.from({ length: 101 }, (_, i) => ({ port: 10_000 + i }));
+    const web = labelled({ "0_VHOST": hosts("a"), "1_VHOST": hosts("b") }, { portDefinitions });
+    const { routes, listeners } = serviceDefinitionOf(web);
+    expect([routes.length, listeners.length]).toEqual([600, 100]);
+    expect(issuesOf(web)).toEqual(["HAPROXY_1_VHOST tooManyRoutes", "HAPROXY_GROUP tooManyRoutes"]);
+  });
+
   it("report a restriction even among many other issues", () => {
     const unknown = Object.fromEntries(Array.from({ length: 50 }, (_, i) => [`0_X${i}`, "x"]));
     expect(issuesOf(labelled({ ...unknown, "0_AUTH": "x" }))[0]).toBe("HAPROXY_0_AUTH restrictsPort");

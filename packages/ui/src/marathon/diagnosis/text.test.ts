@@ -4,7 +4,8 @@ import { expect, test, vi } from "vitest";
 vi.resetModules();
 vi.stubGlobal("document", { cookie: "mesolite-language=zh" });
 vi.stubGlobal("navigator", { language: "zh-CN" });
-const { causeText, failureAdviceText, masterProblemText, mismatchText, warningTexts } = await import("./text.ts");
+const { causeText, failureAdviceText, masterProblemText, mismatchText, serviceProblemText, warningTexts } =
+  await import("./text.ts");
 const { agentOffersText, offerChangeTexts } = await import("../../shared/diagnosis/offer-text.ts");
 vi.unstubAllGlobals();
 vi.resetModules();
@@ -22,6 +23,13 @@ test("renders diagnoses and advice in Chinese from their parameters", () => {
     "任务超出了内存限制，请调高 mem。",
   );
   expect(masterProblemText(text, { code: "notRegistered", problem: text })).toBe("Marathon 尚未注册到主节点");
+});
+
+test("renders the problems of a service in Chinese", () => {
+  expect(serviceProblemText({ code: "noServingInstance", states: { starting: 2, unhealthy: 1 }, text })).toBe(
+    "没有可以接收流量的实例：2 个实例正在启动，1 个实例不健康。",
+  );
+  expect(serviceProblemText({ code: "conflict", claim: ":80", holder: "/a", text })).toContain("/a 也声明了监听端口 80");
 });
 
 test("quotes the message of a task unchanged", () => {
