@@ -5,7 +5,7 @@ import { cluster } from "./cluster.ts";
 import { type FakeCluster, portsOfTask, sleepApp } from "./fake-cluster.ts";
 import { teams } from "./teams.ts";
 
-const shop = { host: "shop.localhost" };
+const shop = { host: "shop.example.com" };
 const proxy: ServiceWatcher = { kind: "proxy", host: "edge-1", port: 8000, httpsPort: 8443, groups: ["external"] };
 const dns: ServiceWatcher = { kind: "dns", host: "agent-1", port: 53 };
 
@@ -33,7 +33,7 @@ describe("GET /v2/services", () => {
       routes: [{ ...shop, path: "/" }],
       endpoints: [{ state: "serving", ports: [{ hostPort: portsOfTask(task!.info)[0] }] }],
       addresses: [
-        { kind: "url", address: "http://shop.localhost:8000", portIndex: 0 },
+        { kind: "url", address: "http://shop.example.com:8000", portIndex: 0 },
         { kind: "dns", address: "web.shop.mesolite.internal:80", portIndex: 0 },
       ],
       problems: [],
@@ -67,9 +67,12 @@ describe("addresses", () => {
   const second = { ...proxy, host: "fd00::2", port: 80, httpsPort: 443, groups: ["*"] };
 
   it.each<[object, string[]]>([
-    [{ ...shop, path: "/api" }, ["http://shop.localhost:8000/api", "http://shop.localhost/api"]],
-    [{ ...shop, tls: "acme" }, ["https://shop.localhost:8443", "https://shop.localhost"]],
-    [{ ...shop, tls: "acme", redirectToHttps: false, group: "internal" }, ["https://shop.localhost", "http://shop.localhost"]],
+    [{ ...shop, path: "/api" }, ["http://shop.example.com:8000/api", "http://shop.example.com/api"]],
+    [{ ...shop, tls: "acme" }, ["https://shop.example.com:8443", "https://shop.example.com"]],
+    [
+      { ...shop, tls: "acme", redirectToHttps: false, group: "internal" },
+      ["https://shop.example.com", "http://shop.example.com"],
+    ],
     [{ host: "*" }, ["http://edge-1:8000", "http://[fd00::2]"]],
     [{ listenPort: 5432 }, ["edge-1:5432", "[fd00::2]:5432"]],
     [{ listenPort: 81, mode: "http", group: "internal" }, ["http://[fd00::2]:81"]],
@@ -117,7 +120,7 @@ describe("problems", () => {
       c.dispatch({ kind: "certificatesChecked", changed: [{ ...shop, services: ["/shop/web"], status, problem }], removed: [] });
       return serviceOf(c).problems.map(({ text }: { text: string }) => text);
     };
-    expect(report("failed", "rate limited")).toEqual(["the certificate for shop.localhost is not available: rate limited"]);
+    expect(report("failed", "rate limited")).toEqual(["the certificate for shop.example.com is not available: rate limited"]);
     expect(report("valid", "renewal failed")).toHaveLength(1);
     expect(report("valid")).toEqual([]);
   });
@@ -130,11 +133,14 @@ describe("stored definitions that claim the same host", () => {
   /** An older release accepted any labels. The test gets the same records by editing the store. */
   function conflicting(labels = {}) {
     const t = teams();
-    t.olga("POST", "/v2/apply", [labelled("/ops/web", "edited.localhost,own", labels), labelled("/eng/web", shop.host, labels)]);
+    t.olga("POST", "/v2/apply", [
+      labelled("/ops/web", "edited.example.com,own", labels),
+      labelled("/eng/web", shop.host, labels),
+    ]);
     t.c.advance(20_000);
     for (const [key, bytes] of t.c.store) {
       const text = decodeUtf8(bytes);
-      if (text.includes("edited.localhost")) t.c.store.set(key, encodeUtf8(text.replaceAll("edited.localhost", shop.host)));
+      if (text.includes("edited.example.com")) t.c.store.set(key, encodeUtf8(text.replaceAll("edited.example.com", shop.host)));
     }
     t.c.restart();
     connect(t.c, proxy);
@@ -143,7 +149,7 @@ describe("stored definitions that claim the same host", () => {
 
   it("are served by the app with the smallest ID, until that app releases the host", () => {
     const { c, otto, olga } = conflicting();
-    const conflict = { code: "conflict", claim: "shop.localhost/", text: expect.stringContaining("another app or pod") };
+    const conflict = { code: "conflict", claim: "shop.example.com/", text: expect.stringContaining("another app or pod") };
     expect(otto("GET", "/v2/services/ops/web").json.service).toMatchObject({ routes: [{ host: "own" }], problems: [conflict] });
     expect(olga("GET", "/v2/services/ops/web").json.service.problems).toMatchObject([{ holder: "/eng/web" }]);
     expect(serviceOf(c, "/eng/web")).toMatchObject({ routes: [shop], problems: [] });
