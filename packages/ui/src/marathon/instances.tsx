@@ -1,3 +1,4 @@
+import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { type ReactNode, useMemo } from "react";
 import { Since } from "../shared/ago.tsx";
@@ -10,6 +11,8 @@ import type { App, Instance } from "./app.ts";
 import { dataText, keepsData } from "./instance-data.ts";
 import { KillInstance } from "./kill-instance.tsx";
 import { instanceName } from "./instance-name.ts";
+import { serviceMessages } from "./services/messages.ts";
+import { evacuatedAgents, isBalanced, serviceQuery, type Traffic, trafficByTask } from "./services/service.ts";
 import { type Usage, useUsage } from "./usage.ts";
 import { messages } from "./messages.ts";
 
@@ -24,7 +27,8 @@ interface Props {
 export function Instances({ app, queued, maxRows }: Props): ReactNode {
   const hasData = keepsData(app);
   const usage = useUsage(app.tasks ?? []);
-  const columns = useMemo(() => columnsOf(app, hasData, usage), [app, hasData, usage]);
+  const routing = useRouting(app.id);
+  const columns = useMemo(() => columnsOf(app, hasData, usage, routing), [app, hasData, usage, routing]);
   const all = useMemo(() => rowsOf(app, queued), [app, queued]);
   const rows =
     maxRows === undefined || all.length <= maxRows
@@ -54,6 +58,22 @@ export function Instances({ app, queued, maxRows }: Props): ReactNode {
   );
 }
 
+/** Which instances receive traffic, and which are about to be stopped. */
+interface Routing {
+  readonly isBalanced: boolean;
+  readonly traffic: ReadonlyMap<string, Traffic>;
+  readonly evacuatedAgents: readonly string[];
+}
+
+function useRouting(appId: string): Routing {
+  const service = useQuery(serviceQuery(appId)).data;
+  const agents = useQuery(evacuatedAgents).data;
+  return useMemo(
+    () => ({ isBalanced: service ? isBalanced(service) : false, traffic: trafficByTask(service?.endpoints ?? []), evacuatedAgents: agents ?? [] }),
+    [service, agents],
+  );
+}
+
 /** For a pod, the list shows containers instead of instances. */
 export function listName({ pod }: App): string {
   return pod ? messages.containers : messages.instancesTitle;
@@ -80,7 +100,7 @@ function rowsOf({ tasks = [] }: App, queued: QueueItem | undefined): Row[] {
   return [...tasks, { id: "next", count, since, isDelayed: delay.timeLeftSeconds > 0 }];
 }
 
-function columnsOf(app: App, hasData: boolean, usage: ReadonlyMap<string, Usage>): CellColumn<Row>[] {
+function columnsOf(app: App, hasData: boolean, usage: ReadonlyMap<string, Usage>, routing: Routing): CellColumn<Row>[] {
   return [
     {
       key: "id",
@@ -96,7 +116,7 @@ function columnsOf(app: App, hasData: boolean, usage: ReadonlyMap<string, Usage>
         isNext(row) ? (
           <StateLabel tone="wait">{row.isDelayed ? messages.states.delayed : messages.waitingCount(row.count)}</StateLabel>
         ) : (
-          <State instance={row} />
+          <State instance={row} routing={routing} />
         ),
     },
     {
@@ -105,6 +125,9 @@ function columnsOf(app: App, hasData: boolean, usage: ReadonlyMap<string, Usage>
       value: (row) => (isNext(row) ? "" : row.host),
       cell: (row) => (isNext(row) ? <span className="muted">–</span> : <Endpoints instance={row} />),
     },
+    ...(routing.isBalanced
+      ? [{ key: "traffic", title: serviceMessages.traffic, isOptional: true, value: (row: Row) => trafficText(routing.traffic.get(row.id)) }]
+      : []),
     ...(hasData
       ? [{ key: "data", title: messages.data, isOptional: true, value: (row: Row) => (isNext(row) ? "" : dataText(row)) }]
       : []),
@@ -129,6 +152,11 @@ function columnsOf(app: App, hasData: boolean, usage: ReadonlyMap<string, Usage>
       cell: (row) => !isNext(row) && <KillInstance app={app} instance={row} isSmall />,
     },
   ];
+}
+
+function trafficText(traffic: Traffic | undefined): string {
+  if (traffic === undefined) return "";
+  return traffic.share > 0 ? serviceMessages.share(Number((100 * traffic.share).toPrecision(3))) : serviceMessages.noTraffic[traffic.state];
 }
 
 function usageColumns(usage: ReadonlyMap<string, Usage>): CellColumn<Row>[] {
@@ -202,17 +230,27 @@ const taskTones: Readonly<Record<string, Tone>> = {
   TASK_KILLED: "idle",
 };
 
-/** Shows the state, with the reason if the instance is unhealthy or its agent is throttling it. */
-function State({ instance }: { instance: Instance }): ReactNode {
+/** Shows the state, with the reason if the instance is unhealthy, throttled or about to be stopped. */
+function State({ instance, routing }: { instance: Instance; routing: Routing }): ReactNode {
   const why =
     instance.healthCheckResults?.find((result) => !result.alive)?.lastFailureCause ?? instance.heldBack ?? instance.message;
   const isUnhealthy = healthOf(instance) === false;
+  const evacuation = routing.evacuatedAgents.includes(instance.slaveId ?? "") && <div className="why-task">{serviceMessages.evacuatingNote}</div>;
+  if (instance.state === "TASK_RUNNING" && routing.traffic.get(instance.id)?.state === "draining")
+    return (
+      <>
+        <StateLabel tone="busy">{serviceMessages.draining}</StateLabel>
+        <div className="why-task">{serviceMessages.drainingNote}</div>
+        {evacuation}
+      </>
+    );
   return (
     <>
       <StateLabel tone={isUnhealthy ? "bad" : (taskTones[instance.state] ?? "bad")}>
         {isUnhealthy ? messages.states.unhealthy : (messages.taskStates[instance.state] ?? instance.state)}
       </StateLabel>
       {why && <div className="why-task">{why}</div>}
+      {evacuation}
     </>
   );
 }

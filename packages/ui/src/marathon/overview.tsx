@@ -4,11 +4,12 @@ import type { App } from "./app.ts";
 import { Facts } from "./facts.tsx";
 import { Instances, listName } from "./instances.tsx";
 import { WhyPanel, useWhy } from "./diagnosis/diagnosis-panel.tsx";
+import { Addresses } from "./services/addresses.tsx";
 import { messages } from "./messages.ts";
 
 const AppLogs = lazy(async () => ({ default: (await import("./app-logs.tsx")).AppLogs }));
 
-/** Shows an app's diagnosis, definition, instances and logs on one screen. */
+/** Shows an app's diagnosis, definition, addresses, instances and logs on one screen. */
 export function Overview({ app, queued }: { app: App; queued: QueueItem | undefined }): ReactNode {
   const why = useWhy(app, queued);
   return (
@@ -26,6 +27,7 @@ export function Overview({ app, queued }: { app: App; queued: QueueItem | undefi
           <Facts app={app} isWide />
         </section>
       )}
+      <Addresses appId={app.id} />
       <h2 className="apart">{listName(app)}</h2>
       <Instances app={app} queued={queued} maxRows={6} />
       <Suspense>

@@ -1,0 +1,49 @@
+import type { ServiceAddress } from "@mesolite/api";
+import { useQuery } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { isGone } from "../api.ts";
+import { serviceProblemText } from "../diagnosis/text.ts";
+import { serviceMessages as messages } from "./messages.ts";
+import { serviceQuery } from "./service.ts";
+
+/** Shows where clients reach an app or pod, and why it receives no traffic. */
+export function Addresses({ appId }: { appId: string }): ReactNode {
+  const { data: service, error } = useQuery(serviceQuery(appId));
+  if (isGone(error)) return null; // The leader is an older release.
+  return (
+    <section className="card pad addresses" aria-label={messages.addresses}>
+      <h2>{messages.addresses}</h2>
+      <ul>
+        {service?.addresses.map((one) => (
+          <Address key={one.address} {...one} />
+        ))}
+        {service?.addresses.length === 0 && <li className="muted">{messages.noAddress}</li>}
+        {error && !service && <li className="muted">{messages.notLoaded}</li>}
+      </ul>
+      {service && service.problems.length > 0 && (
+        <div className="problem" role="status">
+          {service.problems.map((problem, i) => (
+            <p key={i}>{serviceProblemText(problem)}</p>
+          ))}
+        </div>
+      )}
+    </section>
+  );
+}
+
+function Address({ kind, address }: ServiceAddress): ReactNode {
+  // A browser cannot open a URL with a wildcard host.
+  const isLink = kind === "url" && /^https?:\/\/[^*/]+(\/|$)/.test(address);
+  return (
+    <li>
+      {isLink ? (
+        <a className="link mono" href={address} target="_blank" rel="noreferrer">
+          {address}
+        </a>
+      ) : (
+        <span className="mono">{address}</span>
+      )}
+      {kind !== "url" && <span className="muted"> {messages.addressKinds[kind]}</span>}
+    </li>
+  );
+}
