@@ -31,7 +31,7 @@ function shell(code: string, cwd = scratch.path): Program {
     npm_config_prefix: `${scratch.path}/npm`,
   };
   const args = [...(network?.prefix ?? []), "unshare", "--mount", "sh", "-ec", `${prepare}\n${code}`];
-  return start("/usr/bin/env", args, { env, cwd });
+  return start("/usr/bin/env", args, { env, cwd, withServiceDiscovery: true });
 }
 
 /** Returns the output. Fails the test if a command fails. */
@@ -48,6 +48,7 @@ async function run(code: string, cwd?: string): Promise<string> {
 async function startCluster(command: string): Promise<void> {
   cluster = shell(`exec ${command}`);
   await run(`for i in $(seq 100); do curl -s ${marathon}/v2/info | grep -q '"frameworkId":"' && exit; sleep 1; done; exit 1`);
+  await cluster.waitForOutput("Ctrl-C ends it");
 }
 
 const { beforeAll } = onMachineWith("root", "docker", "netns", "python3", "curlAndJq");
@@ -102,12 +103,16 @@ test("Getting started: install, deploy, read the logs, update and roll back", { 
   }
 });
 
+/** Pages whose `sh` blocks continue the opening example. */
+const walkthroughs = ["docs/guides/load-balancing.md"];
+
 /** The first block of each page that opens with an `sh` block. */
 const openingExamples = ["guides", "operations", "reference"]
   .flatMap((section) => readdirSync(join(repository, "docs", section)).map((name) => `docs/${section}/${name}`))
   .flatMap((page) => {
-    const [first] = readPage(page).blocks;
-    return first?.language === "sh" ? [{ page, code: first.code }] : [];
+    const { blocks } = readPage(page);
+    const steps = walkthroughs.includes(page) ? blocks.filter(({ language }) => language === "sh") : blocks.slice(0, 1);
+    return blocks[0]?.language === "sh" ? [{ page, code: steps.map(({ code }) => code).join("\n") }] : [];
   });
 
 describe("opening examples", () => {

@@ -8,11 +8,14 @@ import { masterService } from "@mesolite/master-server/service";
 import { proxyService } from "@mesolite/proxy-server/service";
 import type { Service } from "@mesolite/service/define-service";
 
-const definitions = [masterService, agentService, marathonService, dnsService, proxyService] as const;
+export const services = listOf([masterService, agentService, marathonService, dnsService, proxyService]);
 
-export type ServiceName = (typeof definitions)[number]["name"];
+export type ServiceName = (typeof services)[number]["name"];
 
-export const services: readonly Service<ServiceName>[] = definitions;
+/** Keeps the names in the type of the list, and drops the types of the flags. */
+function listOf<Name extends string>(definitions: readonly Service<Name>[]): readonly Service<Name>[] {
+  return definitions;
+}
 
 export function serviceNamed(name: ServiceName): Service<ServiceName> {
   return must(
