@@ -1,6 +1,7 @@
 /** Runs `mesolite up` as a non-root user, and checks what works and what it warns about. */
 import { spawnSync } from "node:child_process";
 import { chmodSync, chownSync, cpSync, mkdirSync } from "node:fs";
+import { Resolver } from "node:dns/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -35,9 +36,9 @@ test("a non-root user can run and stop tasks, and is warned about missing featur
   mkdirSync(cwd);
   chownSync(cwd, uid, uid);
   await new Promise<void>((resolve) => files.listen(0, "127.0.0.1", resolve));
-  const options = { cwd, env: { HOME: "/nonexistent" } };
+  const options = { cwd, env: { HOME: "/nonexistent" }, withServiceDiscovery: true };
   const typed = (...args: string[]) => [...asUser, join(scratch.path, "bin/mesolite"), ...args];
-  const [master, agent, port] = await freePorts(3);
+  const [master, agent, port, clusterPort] = await freePorts(4);
   const marathon = `http://127.0.0.1:${port}`;
   const ports = ["--master-port", `${master}`, "--agent-port", `${agent}`, "--marathon-port", `${port}`];
   const up = start(setpriv, typed("up", ...ports), options);
@@ -46,10 +47,12 @@ test("a non-root user can run and stop tasks, and is warned about missing featur
     expect(up.output()).toMatch(/Tasks run without CPU, memory and process limits: .+/);
     const app = {
       id: "/web",
-      cmd: "cat file; sleep 300",
+      cmd: `cat file; exec ${process.execPath} -e 'http.createServer((_, r) => r.end("web")).listen(process.env.PORT0, "127.0.0.1")'`,
+      portDefinitions: [{ port: 0, clusterPort }],
+      expose: { host: "*" },
       user: "root",
       cpus: 0.1,
-      mem: 32,
+      mem: 64,
       fetch: [{ uri: `http://127.0.0.1:${(files.address() as AddressInfo).port}/file` }],
       healthChecks: [{ protocol: "COMMAND", command: { value: "test -f file" }, delaySeconds: 0, intervalSeconds: 1 }],
     };
@@ -58,6 +61,14 @@ test("a non-root user can run and stop tasks, and is warned about missing featur
       const now = await json<{ app: { tasksHealthy: number } }>(`${marathon}/v2/apps//web`);
       return now.app.tasksHealthy === 1;
     });
+    // Without root, the virtual IP is a TCP proxy on a loopback address.
+    const [, dns = "", proxy = ""] = /DNS server +(\S+)\n +Proxy +(\S+)/.exec(up.output()) ?? [];
+    const resolver = new Resolver();
+    resolver.setServers([dns]);
+    const [vip] = await eventually("the name resolves", () => resolver.resolve4("web.mesolite.internal"));
+    expect(vip).toMatch(/^127\./);
+    for (const url of [proxy, `http://${vip}:${clusterPort}`])
+      await eventually(`${url} serves the app`, async () => (await (await fetch(url)).text()) === "web");
     const execute = [
       ...asUser,
       join(scratch.path, "bin/mesos-execute"),

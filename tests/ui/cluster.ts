@@ -25,22 +25,26 @@ export interface Ended {
  * Starts `mesolite up` with `flags`, on free ports and in a temporary directory. Disposing of the cluster removes its tasks and
  * files.
  */
-export async function startCluster(flags: readonly string[] = []): Promise<Cluster> {
+export async function startCluster(flags: readonly string[] = [], options: Parameters<typeof start>[2] = {}): Promise<Cluster> {
   const directory = scratchDir("pages");
   const dir = join(directory.path, "cluster");
   const [master, agent, marathon] = await freePorts(3);
-  const up = start("mesolite", [
-    "up",
-    "--dir",
-    dir,
-    "--master-port",
-    String(master),
-    "--agent-port",
-    String(agent),
-    "--marathon-port",
-    String(marathon),
-    ...flags,
-  ]);
+  const up = start(
+    "mesolite",
+    [
+      "up",
+      "--dir",
+      dir,
+      "--master-port",
+      String(master),
+      "--agent-port",
+      String(agent),
+      "--marathon-port",
+      String(marathon),
+      ...flags,
+    ],
+    options,
+  );
   let ended: Promise<Ended> | undefined;
   const end = (): Promise<Ended> => (ended ??= endCluster(up.stop, dir));
   const dispose = async (): Promise<void> => {

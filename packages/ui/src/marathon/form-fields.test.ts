@@ -80,9 +80,16 @@ test("shows a schema error next to its field", () => {
 });
 
 test("editing the form keeps the fields for load balancing", () => {
-  const kept = { expose: [{ host: "shop.localhost" }], drainSeconds: 5, upgradeStrategy: { canary: { instances: 1, weight: 10 } } };
+  const kept = {
+    expose: [{ host: "shop.localhost" }],
+    drainSeconds: 5,
+    upgradeStrategy: { canary: { instances: 1, weight: 10 } },
+  };
   const container = { docker: { image: "nginx" }, portMappings: [{ containerPort: 80, clusterPort: 80 }] };
   const app: Draft = { ...kept, container };
   const rewritten = [...fields.values()].reduce((draft, field) => field.write(draft, field.read(draft)), app);
-  expect(write(rewritten, "containerPorts", "81")).toMatchObject({ ...kept, container: { portMappings: [{ containerPort: 81, clusterPort: 80 }] } });
+  expect(write(rewritten, "containerPorts", "81")).toMatchObject({
+    ...kept,
+    container: { portMappings: [{ containerPort: 81, clusterPort: 80 }] },
+  });
 });

@@ -69,7 +69,11 @@ function useRouting(appId: string): Routing {
   const service = useQuery(serviceQuery(appId)).data;
   const agents = useQuery(evacuatedAgents).data;
   return useMemo(
-    () => ({ isBalanced: service ? isBalanced(service) : false, traffic: trafficByTask(service?.endpoints ?? []), evacuatedAgents: agents ?? [] }),
+    () => ({
+      isBalanced: service ? isBalanced(service) : false,
+      traffic: trafficByTask(service?.endpoints ?? []),
+      evacuatedAgents: agents ?? [],
+    }),
     [service, agents],
   );
 }
@@ -126,7 +130,14 @@ function columnsOf(app: App, hasData: boolean, usage: ReadonlyMap<string, Usage>
       cell: (row) => (isNext(row) ? <span className="muted">–</span> : <Endpoints instance={row} />),
     },
     ...(routing.isBalanced
-      ? [{ key: "traffic", title: serviceMessages.traffic, isOptional: true, value: (row: Row) => trafficText(routing.traffic.get(row.id)) }]
+      ? [
+          {
+            key: "traffic",
+            title: serviceMessages.traffic,
+            isOptional: true,
+            value: (row: Row) => trafficText(routing.traffic.get(row.id)),
+          },
+        ]
       : []),
     ...(hasData
       ? [{ key: "data", title: messages.data, isOptional: true, value: (row: Row) => (isNext(row) ? "" : dataText(row)) }]
@@ -156,7 +167,9 @@ function columnsOf(app: App, hasData: boolean, usage: ReadonlyMap<string, Usage>
 
 function trafficText(traffic: Traffic | undefined): string {
   if (traffic === undefined) return "";
-  return traffic.share > 0 ? serviceMessages.share(Number((100 * traffic.share).toPrecision(3))) : serviceMessages.noTraffic[traffic.state];
+  return traffic.share > 0
+    ? serviceMessages.share(Number((100 * traffic.share).toPrecision(3)))
+    : serviceMessages.noTraffic[traffic.state];
 }
 
 function usageColumns(usage: ReadonlyMap<string, Usage>): CellColumn<Row>[] {
@@ -235,7 +248,9 @@ function State({ instance, routing }: { instance: Instance; routing: Routing }):
   const why =
     instance.healthCheckResults?.find((result) => !result.alive)?.lastFailureCause ?? instance.heldBack ?? instance.message;
   const isUnhealthy = healthOf(instance) === false;
-  const evacuation = routing.evacuatedAgents.includes(instance.slaveId ?? "") && <div className="why-task">{serviceMessages.evacuatingNote}</div>;
+  const evacuation = routing.evacuatedAgents.includes(instance.slaveId ?? "") && (
+    <div className="why-task">{serviceMessages.evacuatingNote}</div>
+  );
   if (instance.state === "TASK_RUNNING" && routing.traffic.get(instance.id)?.state === "draining")
     return (
       <>
