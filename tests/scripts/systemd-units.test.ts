@@ -18,7 +18,7 @@ test("systemd-analyze accepts the units, and they run the package's programs", (
       writeFileSync(file, readFileSync(join(directory, name), "utf8").replace(/^ExecStart=/m, `$&${repository}/bin/`));
       return file;
     });
-    expect(files).toHaveLength(3);
+    expect(files).toHaveLength(5);
     const { status, stdout, stderr } = spawnSync("systemd-analyze", ["verify", ...files], { encoding: "utf8" });
     expect({ status, told: stdout + stderr }).toEqual({ status: 0, told: "" });
   } finally {
