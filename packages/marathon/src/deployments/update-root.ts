@@ -14,7 +14,7 @@ import { assignServicePorts, type PortsInUse } from "../runspec/app/service-port
 import { groupByPath, violation, type Violation } from "../runspec/failure.ts";
 import { tallyAfter } from "../runspec/root-tally.ts";
 import { changeOf, draftOf, type Root, type RootChange, type RootDraft, rootOf } from "../runspec/root.ts";
-import { listenerKey } from "../runspec/service/claims.ts";
+import { claimsOf, listenerKey } from "../runspec/service/claims.ts";
 import { msOfTimestamp, timestampOf } from "../runspec/timestamp.ts";
 import { validateRoot } from "../runspec/validate-root.ts";
 import type { Sliced } from "../slices.ts";
@@ -117,6 +117,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   const named = newApps(draft).map(({ id }) => id);
   const ports = yield* assignPorts(state, draft);
   yield* setVersions(before, draft);
+  yield* deriveClaims(draft);
   const diff = changeOf(draft);
   const changed = Object.keys(diff.apps).length / appsPerWorkUnit;
   yield changed;
@@ -228,10 +229,16 @@ function newApps({ apps }: RootDraft): readonly App[] {
   return Object.values(apps.changes()).flatMap(({ after }) => after ?? []);
 }
 
+/** Fills the cache of claims in slices, because the tally of the draft reads the claims of all changed apps in one step. */
+function* deriveClaims(draft: RootDraft): Sliced<void> {
+  for (const app of newApps(draft)) yield claimsOf(app).size / 5;
+}
+
 /** Assigns service ports to the apps that the draft adds or changes. */
 function* assignPorts({ root, config, random }: MarathonState, draft: RootDraft): Sliced<Violation[]> {
   const open = newApps(draft).filter((app) => servicePortsOf(app).includes(0));
   if (open.length === 0) return [];
+  yield* deriveClaims(draft);
   yield open.length / appsPerWorkUnit;
   const { servicePorts, claims } = tallyAfter(root.tally, changeOf(draft));
   yield open.length / appsPerWorkUnit;
