@@ -313,6 +313,7 @@ export function metricsPage(): string {
     "## Marathon",
     "The endpoints are `/metrics`, which has the sections `gauges` and `counters`, and `/metrics/prometheus`.",
     metricTables(marathonMetrics),
+    "`/metrics/prometheus` also has the gauge `marathon_certificates_expiry_gauge_seconds`, with the labels `host` and `source`. It is the Unix time at which a [certificate](../guides/https.md) expires, or 0 if the host has no usable certificate.",
   );
 }
 
