@@ -62,3 +62,10 @@ test("names a missing ACL file", () => {
   const question = { principal: "ann", action: "run_tasks", object: "alice", acls: "/no/acls.json" };
   expect(() => can(question)).toThrow(/^mesolite can: --acls=\/no\/acls\.json: cannot read the file: ENOENT/);
 });
+
+test("a permissive file does not grant private keys", () => {
+  expect(ask("proxy fetch_certificate_keys external", "{}")).toEqual({
+    exitStatus: 1,
+    text: "no: no fetch_certificate_keys rule matches, and this action requires one\n",
+  });
+});

@@ -51,6 +51,7 @@ export function can({ principal, action, object, acls: file }: CanQuestion): {
 
 function reason({ rules, permissive }: Acls, action: AclAction, index: number | undefined): string {
   const rule = index === undefined ? undefined : rules[action]?.[index];
+  if (rule === undefined && aclActions[action].needsRule) return `no ${action} rule matches, and this action requires one`;
   if (index === undefined || rule === undefined) return `no ${action} rule matches, and "permissive" is ${permissive}`;
   return `rule ${index + 1} of ${action}, ${aclRuleText(action, rule)}`;
 }

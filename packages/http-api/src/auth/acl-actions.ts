@@ -15,6 +15,8 @@ export interface AclObjects {
   /** The name of the rule's field that lists the objects. */
   readonly member: string;
   readonly kind: "role" | "app" | "name" | "whole";
+  /** If set, `permissive` does not apply, so that an ACL file that predates the action grants it to no principal. */
+  readonly needsRule?: true;
 }
 
 const roles: AclObjects = { member: "roles", kind: "role" };
@@ -88,7 +90,7 @@ const table = {
   view_marathon: parts,
   update_marathon: parts,
   watch_services: { member: "watcher_kinds", kind: "name" },
-  fetch_certificate_keys: { member: "proxy_groups", kind: "name" },
+  fetch_certificate_keys: { member: "proxy_groups", kind: "name", needsRule: true },
 } as const satisfies Readonly<Record<string, AclObjects>>;
 
 export type AclAction = keyof typeof table;

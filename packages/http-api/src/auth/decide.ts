@@ -59,12 +59,12 @@ export interface AclDecision {
  * object, and a matching rule that contains NONE denies the request.
  */
 export function decide({ rules, permissive }: Acls, { principal, action, object }: AclRequest): AclDecision {
-  const { kind } = aclActions[action];
+  const { kind, needsRule } = aclActions[action];
   const named = kind === "whole" ? undefined : object;
   for (const [rule, { principals, objects }] of (rules[action] ?? []).entries())
     if (matches(principals, principal, "name") && matches(objects, named, kind))
       return { isAllowed: principals !== "NONE" && objects !== "NONE", rule };
-  return { isAllowed: permissive };
+  return { isAllowed: permissive && !needsRule };
 }
 
 /**
@@ -77,7 +77,7 @@ export function allowsAll({ rules, permissive }: Acls, principal: string | undef
     if (principals === "NONE" || objects === "NONE") return false;
     if (objects === "ANY") return true;
   }
-  return permissive;
+  return permissive && !aclActions[action].needsRule;
 }
 
 /** Whether the action may be allowed on at least one object. If not, individual objects need not be checked. */
@@ -87,7 +87,7 @@ export function allowsSome({ rules, permissive }: Acls, principal: string | unde
     if (principals !== "NONE" && objects !== "NONE" && objects.length > 0) return true;
     if (typeof objects === "string") return false;
   }
-  return permissive;
+  return permissive && !aclActions[action].needsRule;
 }
 
 /** Returns the error message for the caller if the rules deny the request, otherwise undefined. */

@@ -75,10 +75,7 @@ export function forbidden(
   return message === undefined ? undefined : { kind: "forbidden", message };
 }
 
-/**
- * Returns an error unless a rule allows the caller to fetch the private keys of a proxy group. `permissive` does not apply, so that
- * an ACL file that was written without this permission grants it to no principal.
- */
+/** Returns an error unless a rule allows the caller to fetch the private keys of a proxy group. The group `*` means all. */
 export function forbiddenCertificateKeys(
   { config: { acls } }: AclState,
   { principal }: Caller,
@@ -86,8 +83,7 @@ export function forbiddenCertificateKeys(
 ): Forbidden | undefined {
   const request = { principal, action: "fetch_certificate_keys", object: group } as const;
   if (!acls) return undefined;
-  const strict = { ...acls, permissive: false };
-  if (group === "*" ? allowsAll(strict, principal, request.action) : decide(strict, request).isAllowed) return undefined;
+  if (group === "*" ? allowsAll(acls, principal, request.action) : decide(acls, request).isAllowed) return undefined;
   return {
     kind: "forbidden",
     message: `${denialMessage(request)}. This permission requires an explicit rule in Marathon's --acls`,
