@@ -195,10 +195,7 @@ export class MarathonTerm implements Term {
       onFull: (why) => this.#pending.full(why),
       isUrgent,
       executors: {
-        reply: ({ requestId, ...reply }) => {
-          this.#pending.settle(requestId, reply);
-          this.#certificates.refresh();
-        },
+        reply: ({ requestId, ...reply }) => this.#pending.settle(requestId, reply),
         // The client reconnects by itself, so `subscribe` effects after the first one only update the subscription.
         subscribe: ({ frameworkInfo, suppressedRoles }) => {
           if (this.#isSubscribing) return client.updateSubscription({ frameworkInfo, suppressedRoles });

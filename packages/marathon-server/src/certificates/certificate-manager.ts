@@ -16,12 +16,12 @@ import type { AcmeOptions } from "./acme-options.ts";
 import { AcmeOrders } from "./acme-orders.ts";
 import { keepUntilMs, nextOrderMs } from "./acme-schedule.ts";
 import { acmeStatus, type SecretContents, secretStatus } from "./certificate-status.ts";
-import { type CertificateUse, type CertificateUses, certificateUses } from "./certificate-uses.ts";
+import { type CertificateUse, type CertificateUses, TlsRoutes } from "./certificate-uses.ts";
 import { acmeLabels, decryptText } from "./encrypted-text.ts";
 import { KeyFeed, type KeyRequest, proxyTimeoutMs } from "./key-feed.ts";
 import { hostProblem, parseCertificate, type ParsedCertificate, validityProblem } from "./parse-certificate.ts";
 
-/** The minimum time between two checks. A poll that finds no change costs one comparison. */
+/** The minimum time between two checks. A poll that finds no change costs a few comparisons. */
 const pollIntervalMs = 100;
 /** Parsing a certificate takes about as long as this much work in a slice. */
 const parseCost = 20;
@@ -57,12 +57,13 @@ interface Check {
 export class CertificateManager {
   readonly #parts: CertificateManagerParts;
   readonly #feed = new KeyFeed(() => this.#onProxyProgress());
+  readonly #routes = new TlsRoutes();
   readonly #stop = new AbortController();
   readonly #parsed = new WeakMap<Encrypted, Result<ParsedCertificate, string> | undefined>();
   #orders: AcmeOrders | undefined;
   #uses: CertificateUses = { secrets: new Map(), acme: new Map() };
   #statuses: ReadonlyMap<string, string> = new Map();
-  #root: MarathonState["root"] | undefined;
+  #revision = 0;
   #nextCheckMs = 0;
   #isWaitingForProxies = false;
   #timer: NodeJS.Timeout | undefined;
@@ -85,11 +86,6 @@ export class CertificateManager {
     this.#feed.wake();
   }
 
-  /** Requests a check, because a secret or an ACME record may have changed. */
-  refresh(): void {
-    this.#nextCheckMs = 0;
-  }
-
   /** Returns undefined until the first check has finished. */
   async keys(request: KeyRequest, signal: AbortSignal): Promise<CertificateKeys | undefined> {
     return this.#isReady && !this.#stop.signal.aborted ? this.#feed.read(request, signal) : undefined;
@@ -105,20 +101,30 @@ export class CertificateManager {
     const parsed = parseCertificate(Buffer.from(value).toString());
     const prefix = `the secret ${name} is used as a TLS certificate, and the new value cannot be served`;
     if (!parsed.ok) return `${prefix}: ${parsed.error}`;
-    const served = servedUses(uses, this.#contentsOf(name));
+    const current = this.#contentsOf(name);
+    const served = uses.filter((use) => isServed(use, current));
     const problems = (served.length > 0 ? served : uses).flatMap(({ host }) => hostProblem(parsed.value, host) ?? []);
     const isHarmful = served.length > 0 || problems.length === uses.length;
     const problem = validityProblem(parsed.value, Date.now()) ?? (isHarmful ? problems[0] : undefined);
     return problem && `${prefix}: ${problem}`;
   }
 
+  #requestCheck(): void {
+    this.#nextCheckMs = 0;
+  }
+
   #onProxyProgress(): void {
-    if (this.#isWaitingForProxies) this.refresh();
+    if (this.#isWaitingForProxies) this.#requestCheck();
   }
 
   async #poll(): Promise<void> {
     try {
-      if (this.#parts.state().root !== this.#root || Date.now() >= this.#nextCheckMs) await inSlices(this.#check());
+      const uses = await inSlices(this.#routes.changedUses(this.#parts.state().root));
+      this.#uses = uses ?? this.#uses;
+      const { revision } = this.#parts.state().certificates;
+      const isDue = uses !== undefined || revision !== this.#revision || Date.now() >= this.#nextCheckMs;
+      this.#revision = revision;
+      if (isDue) await inSlices(this.#check());
     } catch (error) {
       this.#parts.log.error("Failed to check the certificates", { error });
       this.#nextCheckMs = Date.now() + 10_000;
@@ -127,12 +133,8 @@ export class CertificateManager {
   }
 
   *#check(): Sliced<void> {
-    const { state, report } = this.#parts;
-    const { root } = state();
     this.#nextCheckMs = Infinity;
     this.#isWaitingForProxies = false;
-    if (root !== this.#root) this.#uses = yield* certificateUses(root);
-    this.#root = root;
     const check: Check = { nowMs: Date.now(), statuses: new Map(), changed: [], keyIds: new Set(), due: [] };
     for (const [name, uses] of this.#uses.secrets) yield* this.#checkSecret(check, name, uses);
     for (const use of this.#uses.acme.values()) yield* this.#checkAcme(check, use);
@@ -141,7 +143,7 @@ export class CertificateManager {
     this.#isReady = true;
     const removed = [...this.#statuses.keys()].filter((id) => !check.statuses.has(id));
     this.#statuses = check.statuses;
-    if (check.changed.length + removed.length > 0) report(check.changed, removed);
+    if (check.changed.length + removed.length > 0) this.#parts.report(check.changed, removed);
     this.#startOrders(check.due);
     this.#deleteUnusedRecords(check.nowMs);
   }
@@ -150,18 +152,18 @@ export class CertificateManager {
     if (this.#needsParsing(this.#parts.state().secrets.get(name))) yield parseCost;
     const contents = this.#contentsOf(name);
     const certificate = typeof contents === "object" && contents.ok ? contents.value : undefined;
-    // If Marathon has the wrong key, the entry has no `pem`, and the proxies keep serving what they have.
-    const hosts = contents === "undecryptable" ? uses : servedUses(uses, contents);
-    const id = `secret:${name}`;
-    if (hosts.length > 0) {
-      check.keyIds.add(id);
-      this.#feed.set({ id, hosts: hosts.map(({ host, groups }) => ({ host, groups })), pem: certificate?.pem });
-    }
-    if (certificate) for (const timeMs of [certificate.notBeforeMs, certificate.expiresAtMs]) this.#checkAgainAt(timeMs, check);
+    const hosts: CertificateUse[] = [];
     for (const use of uses) {
+      // If Marathon has the wrong key, the entry has no `pem`, and the proxies keep serving what they have.
+      if (contents === "undecryptable" || isServed(use, contents)) hosts.push(use);
       this.#addStatus(check, secretStatus(use, contents, check.nowMs));
       yield 1;
     }
+    if (hosts.length === 0) return;
+    const id = `secret:${name}`;
+    check.keyIds.add(id);
+    this.#feed.set({ id, hosts, pem: certificate?.pem });
+    if (certificate) for (const timeMs of [certificate.notBeforeMs, certificate.expiresAtMs]) this.#checkAgainAt(timeMs, check);
   }
 
   *#checkAcme(check: Check, use: CertificateUse): Sliced<void> {
@@ -250,7 +252,7 @@ export class CertificateManager {
       store,
       log,
       signal: this.#stop.signal,
-      onFinished: () => this.refresh(),
+      onFinished: () => this.#requestCheck(),
     });
     return this.#orders;
   }
@@ -274,8 +276,6 @@ export class CertificateManager {
   }
 }
 
-/** Returns the uses whose host the secret's certificate covers. */
-function servedUses(uses: readonly CertificateUse[], contents: SecretContents): readonly CertificateUse[] {
-  if (typeof contents !== "object" || !contents.ok) return [];
-  return uses.filter(({ host }) => hostProblem(contents.value, host) === undefined);
+function isServed({ host }: CertificateUse, contents: SecretContents): boolean {
+  return typeof contents === "object" && contents.ok && hostProblem(contents.value, host) === undefined;
 }

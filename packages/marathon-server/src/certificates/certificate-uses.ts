@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from "node:util";
+import type { ServiceDefinition, ServiceRoute } from "@mesolite/api";
 import { certificateId, type MarathonState, servedDefinitionOf, type Sliced } from "@mesolite/marathon";
 
 /** A host, and the routes that need a certificate for it from one source. */
@@ -16,20 +18,52 @@ export interface CertificateUses {
   readonly acme: ReadonlyMap<string, CertificateUse>;
 }
 
-/** Collects the certificates that the routes of apps and pods use. */
-export function* certificateUses(root: MarathonState["root"]): Sliced<CertificateUses> {
+type Root = MarathonState["root"];
+
+/** Follows the routes that have `tls`. Most changes to apps do not touch them, and then cost only one pass over the apps. */
+export class TlsRoutes {
+  #root: Root | undefined;
+  /** Keyed by app ID. It has only the apps with such routes. */
+  readonly #routes = new Map<string, readonly ServiceRoute[]>();
+  readonly #ofDefinition = new WeakMap<ServiceDefinition, readonly ServiceRoute[]>();
+
+  /** Returns the certificates that the routes use, or undefined if the routes are the same as in the previous call. */
+  *changedUses(root: Root): Sliced<CertificateUses | undefined> {
+    if (root === this.#root) return undefined;
+    this.#root = root;
+    let hasChanged = false;
+    for (const id of this.#routes.keys()) if (!root.apps.has(id)) hasChanged = this.#routes.delete(id);
+    for (const app of root.apps.values()) {
+      const routes = app.expose === undefined ? none : this.#routesOf(servedDefinitionOf(root, app));
+      hasChanged ||= !isDeepStrictEqual(routes, this.#routes.get(app.id) ?? none);
+      if (routes.length > 0) this.#routes.set(app.id, routes);
+      else this.#routes.delete(app.id);
+      yield routes === none ? 0.05 : 1;
+    }
+    return hasChanged ? yield* certificateUses(this.#routes) : undefined;
+  }
+
+  #routesOf(definition: ServiceDefinition): readonly ServiceRoute[] {
+    const routes = this.#ofDefinition.get(definition) ?? definition.routes.filter(({ tls }) => tls);
+    this.#ofDefinition.set(definition, routes);
+    return routes;
+  }
+}
+
+const none: readonly ServiceRoute[] = [];
+
+function* certificateUses(routesByApp: ReadonlyMap<string, readonly ServiceRoute[]>): Sliced<CertificateUses> {
   const found = new Map<string, { host: string; secret: string | undefined; services: Set<string>; groups: Set<string> }>();
-  for (const app of root.apps.values()) {
-    for (const { host, tls, groups } of app.expose === undefined ? [] : servedDefinitionOf(root, app).routes) {
-      if (tls?.secret === undefined && !tls?.acme) continue;
-      const { secret } = tls;
+  for (const [appId, routes] of routesByApp) {
+    for (const { host, tls, groups } of routes) {
+      const secret = tls?.secret;
       const id = certificateId({ host, secret });
       const use = found.get(id) ?? { host, secret, services: new Set(), groups: new Set() };
       found.set(id, use);
-      use.services.add(app.id);
+      use.services.add(appId);
       for (const group of groups) use.groups.add(group);
     }
-    yield 1;
+    yield routes.length;
   }
   const secrets = new Map<string, CertificateUse[]>();
   const acme = new Map<string, CertificateUse>();

@@ -156,7 +156,8 @@ export class KeyFeed {
 }
 
 function isSame(a: KeyEntry, b: KeyEntry): boolean {
-  return a.pem === b.pem && a.acmeThumbprint === b.acmeThumbprint && JSON.stringify(a.hosts) === JSON.stringify(b.hosts);
+  if (a.pem !== b.pem || a.acmeThumbprint !== b.acmeThumbprint || a.hosts.length !== b.hosts.length) return false;
+  return a.hosts.every(({ host, groups }, i) => host === b.hosts[i]?.host && String(groups) === String(b.hosts[i].groups));
 }
 
 function servesAny(proxyGroups: readonly string[], groups: readonly string[]): boolean {

@@ -76,6 +76,7 @@ export const putSecret: Write = (turn, [name = ""], request) => {
   if (refusal) return refusalResponse(refusal);
   const secret: StoredSecret = { name, ...(request.body as SealedBody), changedAt: turn.timestamp };
   state.secrets.set(name, secret);
+  state.certificates.revision++;
   turn.persist(storeKeys.secret(name), secret);
   wakeUsers(turn, name);
   return json(secretJson(state, secret, usersBySecret(state, request).get(name)), isNew ? 201 : 200);
@@ -97,6 +98,7 @@ export const deleteSecret: Write = (turn, [name = ""], request) => {
     return refusalResponse({ kind: "conflict", code: "inUse", message });
   }
   state.secrets.delete(name);
+  state.certificates.revision++;
   turn.persist(storeKeys.secret(name), undefined);
   return { status: 204 };
 };

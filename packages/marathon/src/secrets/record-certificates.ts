@@ -12,6 +12,7 @@ export function storeAcmeChange(turn: Turn, change: AcmeChange): void {
     turn.persist(storeKeys.acmeAccount, change.account);
     return;
   }
+  certificates.revision++;
   if (change.record) certificates.acmeHosts.set(change.host, change.record);
   else certificates.acmeHosts.delete(change.host);
   turn.persist(storeKeys.acmeHost(change.host), change.record);

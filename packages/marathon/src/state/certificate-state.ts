@@ -2,6 +2,8 @@ import type { Certificate } from "@mesolite/api";
 import type { AcmeAccount, AcmeHost } from "../model/acme-records.ts";
 
 export interface CertificateState {
+  /** Increases whenever a secret or an ACME record changes, so that the server process checks the certificates again. */
+  revision: number;
   acmeAccount: AcmeAccount | undefined;
   /** Keyed by host. */
   readonly acmeHosts: Map<string, AcmeHost>;
@@ -13,7 +15,7 @@ export interface CertificateState {
 }
 
 export function newCertificateState(acmeAccount: AcmeAccount | undefined, hosts: readonly AcmeHost[]): CertificateState {
-  return { acmeAccount, acmeHosts: new Map(hosts.map((record) => [record.host, record])), statuses: new Map() };
+  return { revision: 0, acmeAccount, acmeHosts: new Map(hosts.map((record) => [record.host, record])), statuses: new Map() };
 }
 
 /** Identifies a host together with the source of its certificate. */
