@@ -58,7 +58,11 @@ beforeAll(async () => {
   first = shell("exec mesolite up --dir first");
   await run("mesolite certs tls; umask 077; printf 'ann a\\nproxy p\\ndns d\\n' > users");
   await first.waitForOutput("Ctrl-C ends it", 60_000);
-  const security = "--credentials=users --authenticate_http_readonly --authenticate_http_readwrite --disable_http";
+  const rule = (kind: string) => ({ principals: { values: [kind] }, watcher_kinds: { values: [kind] } });
+  const others = { principals: { type: "ANY" }, watcher_kinds: { type: "NONE" } };
+  writeFileSync(`${scratch.path}/acls`, JSON.stringify({ watch_services: [rule("dns"), rule("proxy"), others] }));
+  const security =
+    "--credentials=users --authenticate_http_readonly --authenticate_http_readwrite --acls=$PWD/acls --disable_http";
   const command = `mesolite up --dir second ${ports(6050)} --resources='ports:[33000-34000]' -- ${security}`;
   second = shell(`set -a; . tls/marathon.env; exec ${command}`, { NODE_OPTIONS: `--import=${planted}` });
   await second.waitForOutput("Ctrl-C ends it", 60_000);
@@ -83,7 +87,7 @@ test("an exposed app is served at the printed address, and reaches its database 
   expect(await run("curl -fsS http://shop.localhost:8000/row")).toBe("first\n");
   expect(await run("mesolite services /shop/web")).toMatch(/^shop_web\.\S+ +serving +100%/m);
 
-  // The second cluster has authentication and TLS, other ports, and its own names.
+  // The second cluster has authentication, ACLs and TLS, other ports, and its own names.
   expect(second.output()).toContain("Proxy: port 8000 is in use; using 8001 instead (--proxy-port).");
   expect(second.output()).toContain("DNS server: port 8053 is in use; using 8054 instead (--dns-port).");
   expect(two).toContain("/shop/web is at http://shop.localhost:8001");

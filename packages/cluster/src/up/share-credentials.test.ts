@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { shareCredentials } from "./share-credentials.ts";
+import { missingPermissionNote, shareCredentials } from "./share-credentials.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "mesolite-share-"));
 afterAll(() => rmSync(dir, { recursive: true }));
@@ -69,4 +69,12 @@ test("a Marathon that accepts only tokens gets generated passwords for the DNS s
   const path = marathon.at(-1)?.replace("--http_credentials_file=", "") ?? "";
   expect(credentialIn(proxy)).toEqual({ principal: "proxy", secret: /^proxy (.{36})$/m.exec(readFileSync(path, "utf8"))?.[1] });
   expect(statSync(path).mode & 0o777).toBe(0o600);
+});
+
+test("a principal that the ACLs keep from watching services causes a warning", () => {
+  const rule = { principals: { values: ["ann"] }, watcher_kinds: { values: ["dns"] } };
+  const acls = `--acls=${JSON.stringify({ permissive: false, watch_services: [rule] })}`;
+  const flags = shareCredentials({ ...given, master: [], marathon: [`--http_credentials_file=${file}`, acls] }, dir);
+  expect(missingPermissionNote(flags, "dns")).toBeUndefined();
+  expect(missingPermissionNote(flags, "proxy")).toContain('give the principal "ann" the watch_services permission');
 });

@@ -1,9 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Credential, parseCredentials } from "@mesolite/http-api";
+import { type Credential, parseAcls, parseCredential, parseCredentials } from "@mesolite/http-api";
+import { forbiddenToWatch } from "@mesolite/marathon";
 import { readTextFile } from "@mesolite/runtime";
-import { services } from "../services.ts";
+import { type ServiceName, services } from "../services.ts";
 import type { ServiceFlags } from "./up-options.ts";
 
 /** Adds the flags with which the daemons authenticate to each other. @param dir the directory for their credential files */
@@ -71,6 +72,26 @@ function addClientCredentials(flags: ServiceFlags, dir: string): ServiceFlags {
     }
   }
   return result;
+}
+
+/**
+ * Returns a warning if Marathon's ACLs keep a service from following the apps. `up` does not add the permission itself, because the
+ * principal may belong to a user who must not see every app.
+ */
+export function missingPermissionNote(flags: ServiceFlags, name: ServiceName): string | undefined {
+  const value = valueOf(flags.marathon, "acls")?.replace(/^file:\/\//, "");
+  const file = pathOf(flags[name], "marathon_credential");
+  if (value === undefined) return undefined;
+  try {
+    const acls = parseAcls(value.startsWith("/") ? readTextFile(value) : value);
+    const credential = file === undefined ? undefined : parseCredential(readTextFile(file));
+    const principal = credential?.ok ? credential.value.principal : undefined;
+    if (!acls.ok || !forbiddenToWatch({ config: { acls: acls.value } }, { principal }, name)) return undefined;
+    const subject = principal === undefined ? "unauthenticated clients" : `the principal "${principal}"`;
+    return `mesolite ${name} cannot serve apps: give ${subject} the watch_services permission in --acls, or use --no-${name}.`;
+  } catch {
+    return undefined; // The daemons report files that cannot be read.
+  }
 }
 
 /** Parses the value of Marathon's --http_credentials. Returns undefined if it is invalid; Marathon reports that error. */

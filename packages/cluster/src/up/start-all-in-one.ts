@@ -43,7 +43,7 @@ export function startAllInOne(given: UpOptions, notify: (line: string) => void):
 async function start(given: UpOptions, notify: (line: string) => void, cleanup: Cleanup): Promise<AllInOne> {
   makeDir("up", "dir", given.dir);
   const options = { ...given, agents: await agentsNeeded(given) };
-  const { flags, configured } = await assign(options.flags, options.dir);
+  const { flags, configured, warnings } = await assign(options);
   const inUse = await portsInUse(options);
   // The range of the virtual IPs is released last, when it is known whether any tasks keep running.
   const network = options.disabled.includes("dns") ? undefined : await claimUpNetwork(options.dir, hasTasks);
@@ -97,7 +97,9 @@ async function start(given: UpOptions, notify: (line: string) => void, cleanup: 
   });
   return {
     urls: mapServices((service) => ready[services.indexOf(service)]?.urls ?? []),
-    notes: [...new Set([...moreAgents(given, options), ...(network?.notes ?? []), ...ready.flatMap(({ notes }) => notes)])],
+    notes: [
+      ...new Set([...moreAgents(given, options), ...(network?.notes ?? []), ...warnings, ...ready.flatMap(({ notes }) => notes)]),
+    ],
     stop: async () => {
       await cleanup.run();
       return runningTasks;
@@ -126,20 +128,26 @@ function moreAgents(requested: UpOptions, { agents }: UpOptions): readonly strin
       ];
 }
 
-/**
- * The code that reads credentials is loaded only if the user gives flags.
- * @returns the flags of each service, and the services for which the user has given one
- */
-async function assign(
-  args: readonly string[],
-  dir: string,
-): Promise<{ readonly flags: ServiceFlags; readonly configured: readonly ServiceName[] }> {
-  if (args.length === 0) return { flags: mapServices(() => []), configured: [] };
+interface Assigned {
+  readonly flags: ServiceFlags;
+  /** The services for which the user has given a flag. */
+  readonly configured: readonly ServiceName[];
+  readonly warnings: readonly string[];
+}
+
+/** The code that reads credentials is loaded only if the user gives flags. */
+async function assign({ flags: args, dir, disabled }: UpOptions): Promise<Assigned> {
+  if (args.length === 0) return { flags: mapServices(() => []), configured: [], warnings: [] };
   const { assignFlags } = await import("./assign-flags.ts");
-  const { shareCredentials } = await import("./share-credentials.ts");
+  const { missingPermissionNote, shareCredentials } = await import("./share-credentials.ts");
   const given = assignFlags(args);
+  const flags = shareCredentials(given, dir);
+  const followers = services.filter(
+    ({ name, flags: table }) => !disabled.includes(name) && table.some((row) => row.name === "marathon_credential"),
+  );
   return {
-    flags: shareCredentials(given, dir),
+    flags,
     configured: services.map(({ name }) => name).filter((name) => given[name].length > 0),
+    warnings: followers.flatMap(({ name }) => missingPermissionNote(flags, name) ?? []),
   };
 }

@@ -12,7 +12,7 @@ export interface Caller {
   readonly principal?: string | undefined;
 }
 
-type AclState = Pick<MarathonState, "config">;
+type AclState = { readonly config: Pick<MarathonState["config"], "acls"> };
 
 /** A predicate for whether the caller may view the app or group with this ID. */
 export type CanView = (id: string) => boolean;
