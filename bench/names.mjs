@@ -15,5 +15,6 @@ export const names = [
   "registry",
   "marathon",
   "proxy",
+  "rollout",
   "ui",
 ];

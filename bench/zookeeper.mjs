@@ -3,24 +3,19 @@
 // multi and sends all multis concurrently. Floor: the same requests, encoded in advance and written to a bare socket.
 //
 //   node bench/zookeeper.mjs [--full]
-import { spawn } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { openAcl, ZooKeeper } from "../packages/zookeeper/dist/index.js";
+import { hasZooKeeper, startZooKeeper } from "./daemon/zookeeper-server.mjs";
 import { timeRaw } from "./floor/raw-zookeeper.mjs";
 import { inTurn, runDirectly, sized } from "./measure.mjs";
 
-const jars = ["zookeeper", "slf4j-api", "slf4j-nop"].map((name) => `/usr/share/java/${name}.jar`);
 const window = 1000;
 const data = new Uint8Array(100).fill(97);
 
 export async function* run({ full = false } = {}) {
-  if (!existsSync(jars[0])) return console.error("zookeeper: not measured, it needs Debian's package zookeeper");
+  if (!hasZooKeeper()) return console.error("zookeeper: not measured, it needs Debian's package zookeeper");
   const count = sized(full ? 50_000 : 20_000);
   const rounds = full ? 7 : 3;
-  const server = await startServer();
+  const server = await startZooKeeper();
   const zk = new ZooKeeper(`zk://127.0.0.1:${server.port}/`, { sessionTimeoutMs: 20_000, requestTimeoutMs: 60_000 });
   try {
     let made = 0;
@@ -90,37 +85,6 @@ function numbers(count) {
 
 function creation(path) {
   return { kind: "create", path, data, acl: openAcl, mode: "persistent" };
-}
-
-async function startServer() {
-  const directory = mkdtempSync(join(tmpdir(), "mesolite-bench-zookeeper-"));
-  const port = await freePort();
-  mkdirSync(join(directory, "data"));
-  const lines = [`dataDir=${directory}/data`, `clientPort=${port}`, "clientPortAddress=127.0.0.1", "tickTime=2000"];
-  writeFileSync(join(directory, "zoo.cfg"), [...lines, "admin.enableServer=false", ""].join("\n"));
-  const main = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
-  const child = spawn("java", ["-Xmx1g", "-cp", jars.join(":"), main, join(directory, "zoo.cfg")], { stdio: "ignore" });
-  const ended = new Promise((resolve) => child.once("exit", resolve));
-  const kill = () => child.kill("SIGKILL");
-  process.on("exit", kill);
-  return {
-    port,
-    stop: async () => {
-      kill();
-      await ended;
-      process.off("exit", kill);
-      rmSync(directory, { recursive: true, force: true });
-    },
-  };
-}
-
-function freePort() {
-  return new Promise((resolve) => {
-    const server = createServer().listen(0, "127.0.0.1", () => {
-      const { port } = server.address();
-      server.close(() => resolve(port));
-    });
-  });
 }
 
 await runDirectly("zookeeper", import.meta.url, run);

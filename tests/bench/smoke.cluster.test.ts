@@ -7,6 +7,7 @@ import { repository, runProgram } from "../support/program.ts";
 const needs: Record<string, Parameters<typeof need>[1][]> = {
   neighbours: ["root", "cgroupV1"],
   registry: ["zookeeper"],
+  rollout: ["zookeeper"],
   ui: ["chromium"],
   zookeeper: ["zookeeper"],
 };
