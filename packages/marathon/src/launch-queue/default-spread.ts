@@ -7,7 +7,7 @@ import type { Offer } from "@mesolite/wire";
 import type { App } from "../runspec/app/app.ts";
 import { roleOffers } from "../state/spread-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
-import { keyOf, type MatchRound } from "./use-offer.ts";
+import { keyOf, type MatchRound, type RoleAgents } from "./use-offer.ts";
 
 /**
  * How long instances are held back for an expected offer. An agent that another role or framework declines is offered again in
@@ -23,18 +23,17 @@ export function shareOf(turn: Turn, round: MatchRound, app: App, offer: Offer, s
   const own = sizes.get(agentId) ?? 0;
   if (scheduled === 0 || (own === 0 && scheduled === 1)) return scheduled;
   const key = keyOf(app);
-  const others = new Set<string>();
-  for (const [id, queued] of state.offers) {
-    const isOpen = state.spread.skipped.get(id)?.has(key) ?? true;
-    if (isOpen && (queued.allocation_info?.role ?? app.role) === app.role) others.add(queued.agent_id.value);
-  }
-  others.delete(agentId);
-  const countsOf = (ids: Iterable<string>): number[] => Array.from(ids, (id) => sizes.get(id) ?? 0);
-  const queuedCounts = countsOf(others);
-  const expected = expectedAgents(turn, app.role).filter((id) => id !== agentId && !others.has(id));
-  round.attempts += (others.size + expected.length) / agentsPerAttempt;
-  const share = evenShare(own, queuedCounts, scheduled);
-  const heldShare = expected.length === 0 ? share : evenShare(own, [...queuedCounts, ...countsOf(expected)], scheduled);
+  const { queued, expected } = agentsOf(turn, round, app.role);
+  const others = new Map<number, number>();
+  const add = (id: string): void => {
+    const size = sizes.get(id) ?? 0;
+    if (id !== agentId) others.set(size, (others.get(size) ?? 0) + 1);
+  };
+  for (const [id, offerId] of queued) if (state.spread.skipped.get(offerId)?.has(key) ?? true) add(id);
+  const share = evenShare(own, others, scheduled);
+  for (const id of expected) add(id);
+  const heldShare = evenShare(own, others, scheduled);
+  round.attempts += (queued.size + expected.length) / agentsPerAttempt;
   const role = roleOffers(state.spread, app.role);
   if (heldShare < share && role.holdUntilMs === undefined) {
     role.holdUntilMs = nowMs + maxHoldMs;
@@ -50,11 +49,11 @@ const agentsPerAttempt = 200;
  * Returns how many of `count` new instances an agent gets if each instance goes to the agent with the fewest. The agent wins
  * ties.
  * @param own the number of instances on the agent
- * @param others the number of instances on each of the other agents
+ * @param others for each number of instances, how many of the other agents have that number
  */
-export function evenShare(own: number, others: readonly number[], count: number): number {
+function evenShare(own: number, others: ReadonlyMap<number, number>, count: number): number {
   const fits = (share: number): boolean =>
-    others.reduce((needed, size) => needed + Math.max(0, own + share - 1 - size), share) <= count;
+    [...others].reduce((needed, [size, agents]) => needed + agents * Math.max(0, own + share - 1 - size), share) <= count;
   let [low, high] = [0, count];
   while (low < high) {
     const middle = Math.ceil((low + high) / 2);
@@ -62,6 +61,17 @@ export function evenShare(own: number, others: readonly number[], count: number)
     else high = middle - 1;
   }
   return low;
+}
+
+function agentsOf(turn: Turn, round: MatchRound, role: string): RoleAgents {
+  const known = round.agents.get(role);
+  if (known) return known;
+  const queued = new Map<string, string>();
+  for (const [offerId, { agent_id, allocation_info }] of turn.state.offers)
+    if ((allocation_info?.role ?? role) === role) queued.set(agent_id.value, offerId);
+  const agents = { queued, expected: expectedAgents(turn, role).filter((id) => !queued.has(id)) };
+  round.agents.set(role, agents);
+  return agents;
 }
 
 /** Returns the agents that will send an offer in response to a REVIVE that was just sent or is about to be sent. */

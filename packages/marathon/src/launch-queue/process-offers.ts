@@ -75,6 +75,7 @@ export function processOffers(turn: Turn): void {
     scheduled: new Map(),
     placed: new Map(),
     covered: new Map(),
+    agents: new Map(),
     uses: new Map(),
     declined: [],
     resent: [],
@@ -256,10 +257,10 @@ function* launchCandidates(
   // The first instance on an agent is always within its share. Computing the share later saves that work if the app does not fit.
   const isFirst =
     isSpread && !turn.state.instances.countsByAgent(app.id, app.versionInfo.lastConfigChangeAt).has(offer.agent_id.value);
-  let share = isFirst ? 1 : 0;
-  for (let [instance] = scheduled; instance; [instance] = scheduled) {
-    if (share === 0) share = isSpread ? shareOf(turn, round, app, offer, scheduled.length) : Infinity;
-    if (share-- === 0) return void skippedBy.add(keyOf(app));
+  let share = isSpread ? undefined : Infinity;
+  for (let launched = 0, [instance] = scheduled; instance; launched++, [instance] = scheduled) {
+    if (launched > 0 || !isFirst) share ??= launched + shareOf(turn, round, app, offer, scheduled.length);
+    if (launched === share) return void skippedBy.add(keyOf(app));
     yield { instance, pool };
     scheduled.shift(); // The caller resumes the generator only after launching this instance.
   }

@@ -27,11 +27,21 @@ export interface MatchRound {
   readonly placed: Map<string, Instance[]>;
   /** For each app with `onEveryAgent`, its instances by agent ID. */
   readonly covered: Map<string, Map<string, Instance>>;
+  /** Keyed by role. */
+  readonly agents: Map<string, RoleAgents>;
   /** Keyed by offer ID. */
   readonly uses: Map<string, OfferUse>;
   readonly declined: Offer[];
   readonly resent: Offer[];
   attempts: number;
+}
+
+/** The agents over which the instances of a role can be spread. */
+export interface RoleAgents {
+  /** The IDs of the queued offers, by agent ID. */
+  readonly queued: ReadonlyMap<string, string>;
+  /** The IDs of the agents whose offer is about to arrive. */
+  readonly expected: readonly string[];
 }
 
 /** The operations and launches collected for one offer. */
