@@ -146,7 +146,7 @@ function sendUdp(request: Buffer, { address, port }: Resolver, receive: Receiver
   const socket = udpSocket(address).on("error", receive).on("message", receive);
   socket.once("connect", () => socket.send(request, (error) => error && receive(error)));
   socket.connect(port, address);
-  return () => socket.close();
+  return () => socket.removeAllListeners("connect").close();
 }
 
 function sendTcp(request: Buffer, { address, port }: Resolver, receive: Receiver): () => void {
