@@ -14,6 +14,7 @@ export const names = [
   "zookeeper",
   "registry",
   "marathon",
+  "dns",
   "proxy",
   "rollout",
   "ui",

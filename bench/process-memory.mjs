@@ -31,3 +31,13 @@ export function pssKiB(pids) {
     0,
   );
 }
+
+/** The CPU time of all threads. */
+export function cpuUs(pid) {
+  const nanoseconds = (thread) => Number(readOrEmpty(`/proc/${pid}/task/${thread}/schedstat`).split(" ")[0]);
+  return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + nanoseconds(thread) / 1_000, 0);
+}
+
+export function residentMB(pid) {
+  return (Number(/^VmRSS:\s+(\d+)/m.exec(readOrEmpty(`/proc/${pid}/status`))[1]) * 1024) / 1e6;
+}

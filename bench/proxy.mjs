@@ -10,14 +10,14 @@
 //   node bench/proxy.mjs [--full]
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { makeCa, makeCertificate } from "../packages/net/dist/tls/make-certificates.js";
 import { firstRound, inTurn, line, median, runDirectly, sized } from "./measure.mjs";
-import { readOrEmpty } from "./process-memory.mjs";
+import { cpuUs, residentMB } from "./process-memory.mjs";
 import { hostOf, sendRequests, startBackend } from "./proxy-load.mjs";
 import { eventually, freePorts, startProgram } from "./real-cluster.mjs";
 
@@ -111,16 +111,6 @@ async function* manyRoutes(large, small, { count, rounds }) {
   await sendRequests({ port: large.port, count: sized(10_000), routes: sized(10_000) });
   yield { ...loaded, allRoutesUsed: Math.round(residentMB(large.pid)) };
   yield changed;
-}
-
-/** The CPU time of all threads. */
-function cpuUs(pid) {
-  const nanoseconds = (thread) => Number(readOrEmpty(`/proc/${pid}/task/${thread}/schedstat`).split(" ")[0]);
-  return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + nanoseconds(thread) / 1_000, 0);
-}
-
-function residentMB(pid) {
-  return (Number(/^VmRSS:\s+(\d+)/m.exec(readOrEmpty(`/proc/${pid}/status`))[1]) * 1024) / 1e6;
 }
 
 function writeCertificate(dir) {

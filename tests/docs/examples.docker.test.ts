@@ -51,7 +51,7 @@ async function startCluster(command: string): Promise<void> {
   await cluster.waitForOutput("Ctrl-C ends it");
 }
 
-const { beforeAll } = onMachineWith("root", "docker", "netns", "python3", "curlAndJq");
+const { beforeAll } = onMachineWith("root", "docker", "netns", "python3", "curlAndJq", "dig");
 beforeAll(async () => {
   network = addNetns();
   engine = await startPrivateDockerd({ netns: network.name });

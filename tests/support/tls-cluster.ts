@@ -4,7 +4,7 @@ import { type Program, start } from "./program.ts";
 import { freePorts } from "./scratch.ts";
 
 /** The identities that `mesolite certs` issues certificates for. */
-export type Owner = "master" | "agent" | "marathon" | "you";
+export type Owner = "master" | "agent" | "marathon" | "dns" | "you";
 
 /** Returns the TLS environment variables for an identity. */
 export function variablesOf(certificates: string, owner: Owner, more: Record<string, string> = {}): Record<string, string> {

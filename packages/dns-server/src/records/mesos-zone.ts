@@ -152,7 +152,9 @@ export class MesosZone implements Zone {
   }
 
   #ofOneTask(name: TaskName): RecordSet | undefined {
-    const suffix = name.task.slice(name.task.lastIndexOf("-") - 5);
+    const suffixStart = name.task.lastIndexOf("-") - 5;
+    if (name.task[suffixStart - 1] !== "-") return undefined;
+    const suffix = name.task.slice(suffixStart);
     for (const indexed of this.#tasks.withSuffix(suffix)) {
       const task = indexed.mesosNames.find((each) => withTaskSuffix(each, suffix) === name.task);
       const records = task === undefined ? noRecords : this.#derive([indexed], { ...name, task }, [indexed]);
