@@ -25,7 +25,7 @@ export function killWithoutDrain(turn: Turn, id: string): void {
   const { kills, instances } = turn.state;
   if (kills.inFlight.has(id)) return;
   const instance = instances.get(id);
-  if (instance) recordKill(turn, instance, true);
+  if (instance && !kills.draining.has(id)) recordKill(turn, instance, true);
   endDrain(turn, id);
   kills.waiting.add(id);
   sendKills(turn);
