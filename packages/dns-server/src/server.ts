@@ -17,7 +17,7 @@ import { Responder } from "./responder.ts";
 import { dnsSettingsOf } from "./settings/dns-settings.ts";
 import { ConfiguredListeners } from "./transport/configured-listeners.ts";
 import { DnsListeners } from "./transport/dns-listeners.ts";
-import { openVirtualIps } from "./vips/open-virtual-ips.ts";
+import { cleanUpAndExit, openVirtualIps } from "./vips/open-virtual-ips.ts";
 
 export interface DnsDaemon extends Daemon {
   /** The DNS port. `url` is that of the HTTP API, if it is enabled. */
@@ -29,6 +29,7 @@ const refreshIntervalMs = 2_000;
 
 /** @throws StartError */
 export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverrides): Promise<DnsDaemon> {
+  if (flags.cleanup) return cleanUpAndExit(flags);
   const settings = dnsSettingsOf(flags, log);
   for (const [name, path] of Object.entries(settings.tlsEnvironment)) if (path !== undefined) process.env[name] ??= path;
   return startServer({ name: "dns", subject: "The DNS server", tls: { listens: false }, log }, async (server) => {

@@ -38,14 +38,18 @@ export async function openVirtualIps(options: VirtualIpsOptions): Promise<Virtua
   return new BalancedVirtualIps("loopback", new LoopbackBalancer(flags.vip_range, log), options).restore();
 }
 
-/** Removes everything that a DNS server with these flags has left on the machine. @throws StartError */
-export async function removeVirtualIps(flags: VipFlags): Promise<void> {
+/**
+ * Removes everything that a DNS server with these flags has left on the machine.
+ * @throws StartError, with exit status 0 on success
+ */
+export async function cleanUpAndExit(flags: VipFlags): Promise<never> {
   if (process.getuid?.() !== 0) throw new StartError("dns: --cleanup needs root");
   for (const range of [flags.vip_range, publishedRange(flags.resolver_dir) ?? flags.vip_range]) {
     const removed = await removeRange(range);
     if (!removed.ok) throw new StartError(`dns: --cleanup: ${removed.error}`);
   }
   unpublishResolver(flags.resolver_dir);
+  throw new StartError(`Removed the virtual IPs and the resolver in ${flags.vip_range.text}`, 0);
 }
 
 async function removePreviousRange({ flags, log }: VirtualIpsOptions): Promise<void> {
