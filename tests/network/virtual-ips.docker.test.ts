@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, describe, expect, test } from "vitest";
 import { docker } from "../docker/image.ts";
+import { eventually } from "../support/eventually.ts";
 import { onMachineWith } from "../support/needs.ts";
 import type { Program } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
@@ -42,13 +43,14 @@ async function startDns(index: number): Promise<void> {
 const { beforeAll } = onMachineWith("root", "docker", "netns");
 beforeAll(async () => {
   hosts = addHosts(ips);
-  for (const [index, host] of hosts.all.entries()) machines.push(await startMachine(host, `${scratch.path}/${index}`, resolvConf));
+  for (const [index, host] of hosts.all.entries())
+    machines.push(await startMachine(host, `${scratch.path}/${index}`, resolvConf));
   docker(machine(0).engine.socket, "network", "create", "shop");
   startOn(0, `mesos-master --ip=${ips[0]} --no-hostname_lookup --work_dir=${scratch.path}/master`);
-  startOn(0, `marathon --master ${ips[0]}:5050 --hostname ${ips[0]} --work_dir ${scratch.path}/marathon`);
+  startOn(0, `marathon --master ${ips[0]}:5050 --hostname ${ips[0]} --data_dir ${scratch.path}/marathon`);
   for (const index of [0, 1]) agents.push(startOn(index, agentLine(index)));
-  await poll(async () => JSON.parse(await curl(`${ips[0]}:5050/state`)).activated_slaves).toBe(2);
-  await poll(() => curl(`${marathon}/v2/apps`)).toContain("apps");
+  await eventually("both agents are active", async () => JSON.parse(await curl(`${ips[0]}:5050/state`)).activated_slaves === 2);
+  await eventually("Marathon responds", () => curl("--fail", `${marathon}/v2/apps`));
 }, 180_000);
 
 afterAll(async () => {
@@ -78,7 +80,16 @@ function app(id: string, kind: Kind, index: number | undefined, more: object = {
 }
 
 async function send(method: string, path: string, body: object): Promise<void> {
-  await curl("--fail-with-body", "-X", method, "-H", "content-type: application/json", "-d", JSON.stringify(body), marathon + path);
+  await curl(
+    "--fail-with-body",
+    "-X",
+    method,
+    "-H",
+    "content-type: application/json",
+    "-d",
+    JSON.stringify(body),
+    marathon + path,
+  );
 }
 
 /** Sends a request to the first instance of an app or pod, at its host port. */
@@ -111,7 +122,8 @@ describe("virtual IPs and cluster names", { tags: ["slow"], retry: 0 }, () => {
   });
 
   test("commands and containers reach each other and themselves over TCP and UDP, on both machines", async () => {
-    for (const [id, index] of Object.entries(tasks)) await send("POST", "/v2/apps", app(id, id.replace("far-", "") as Kind, index));
+    for (const [id, index] of Object.entries(tasks))
+      await send("POST", "/v2/apps", app(id, id.replace("far-", "") as Kind, index));
     expect(await machine(0).run("iptables -S FORWARD")).toContain("-P FORWARD DROP");
     for (const client of Object.keys(tasks)) {
       for (const server of Object.keys(tasks)) {
@@ -119,7 +131,9 @@ describe("virtual IPs and cluster names", { tags: ["slow"], retry: 0 }, () => {
         await poll(async () => `UDP ${client}: ${await udpFrom(client, server)}`).toContain(`${client}: ${server}.`);
       }
     }
-    expect(await request("command", "/resolv.conf")).toContain("nameserver 198.18.0.1\nnameserver 127.0.0.53\nsearch corp.example");
+    expect(await request("command", "/resolv.conf")).toContain(
+      "nameserver 198.18.0.1\nnameserver 127.0.0.53\nsearch corp.example",
+    );
     expect(await request("bridge", "/resolv.conf")).toMatch(/^search corp.example\nnameserver 198.18.0.1\n$/);
     expect(await machine(0).run("cat /etc/resolv.conf")).toBe("nameserver 127.0.0.53\nsearch corp.example\n");
   });
@@ -161,7 +175,9 @@ describe("virtual IPs and cluster names", { tags: ["slow"], retry: 0 }, () => {
   test("a draining instance keeps its connection until the client closes it, and its UDP flows move", async () => {
     await send("POST", "/v2/apps", app("pair", "command", 1, { instances: 2, drainSeconds: 300 }));
     const seen = new Set<string>();
-    await poll(async () => [...seen.add(await getFrom("bridge", "pair"))].filter((id) => taskOf("pair").test(id))).toHaveLength(2);
+    await poll(async () => [...seen.add(await getFrom("bridge", "pair"))].filter((id) => taskOf("pair").test(id))).toHaveLength(
+      2,
+    );
     const held = await hold("bridge", "pair");
     await poll(async () => {
       await machine(0).run("conntrack -D -p udp --orig-port-dst 80 || true");

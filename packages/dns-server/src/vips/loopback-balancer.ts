@@ -53,7 +53,8 @@ export class LoopbackBalancer implements Balancer {
     const after = new Map<number, Listener>();
     for (const { protocol, port, backends } of ports) {
       if (protocol === "udp") {
-        if (before.size === 0) this.#warnings.write(host, `UDP port ${port} of the virtual IP ${host} needs nftables and root`);
+        if (!this.#listeners.has(host))
+          this.#warnings.write(host, `UDP port ${port} of the virtual IP ${host} needs nftables and root`);
         continue;
       }
       const listener = before.get(port) ?? { slots: [], server: undefined, hasFailed: false };
@@ -62,7 +63,7 @@ export class LoopbackBalancer implements Balancer {
       this.#listen(host, port, listener);
     }
     for (const [port, listener] of before) if (!after.has(port)) this.#close(listener);
-    if (after.size === 0) this.#listeners.delete(host);
+    if (ports.length === 0) this.#listeners.delete(host);
     else this.#listeners.set(host, after);
   }
 
