@@ -2,10 +2,12 @@
  * Hosts that also have their own /run and /etc, and a private Docker Engine at the default socket path. Daemons can therefore run
  * with their default flags. /etc/resolv.conf is a symlink into /run, as with systemd-resolved.
  */
+import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
+import { promisify } from "node:util";
 import { importImage } from "../docker/image.ts";
 import { type PrivateDockerd, startPrivateDockerd } from "../docker/private-dockerd.ts";
-import { type Program, repository, runProgram, start } from "../support/program.ts";
+import { type Program, repository, start } from "../support/program.ts";
 import type { Host } from "../tutorial/hosts.ts";
 
 export const taskImage = "vip-task";
@@ -30,6 +32,7 @@ export async function startMachine(host: Host, directory: string, resolvConf: st
     `printf '${resolvConf}' > /run/stub-resolv.conf`,
     "ln -sf ../run/stub-resolv.conf /etc/resolv.conf",
     `ln -s ${engine.socket} /run/docker.sock`,
+    "/usr/sbin/iptables -P FORWARD DROP", // Docker sets this policy only if IP forwarding was off.
     "echo ready",
     "exec sleep 3600",
   ];
@@ -57,9 +60,8 @@ export async function startMachine(host: Host, directory: string, resolvConf: st
     stop,
     start: (line) => start("/usr/bin/nsenter", [...enter, `exec ${line}`], options),
     run: async (line) => {
-      const { status, output } = await runProgram("/usr/bin/nsenter", [...enter, line], options);
-      if (status !== 0) throw new Error(`${line} exited with ${status}: ${output}`);
-      return output;
+      const { stdout, stderr } = await promisify(execFile)("/usr/bin/nsenter", [...enter, line], { ...options, timeout: 60_000 });
+      return stdout + stderr;
     },
   };
 }

@@ -124,7 +124,6 @@ describe("virtual IPs and cluster names", { tags: ["slow"], retry: 0 }, () => {
   test("commands and containers reach each other and themselves over TCP and UDP, on both machines", async () => {
     for (const [id, index] of Object.entries(tasks))
       await send("POST", "/v2/apps", app(id, id.replace("far-", "") as Kind, index));
-    expect(await machine(0).run("iptables -S FORWARD")).toContain("-P FORWARD DROP");
     for (const client of Object.keys(tasks)) {
       for (const server of Object.keys(tasks)) {
         await poll(async () => `${client}: ${await getFrom(client, server)}`).toContain(`${client}: ${server}.`);

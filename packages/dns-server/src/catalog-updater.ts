@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { MarathonClient } from "@mesolite/client";
 import type { Log } from "@mesolite/runtime";
 import { ThrottledLog } from "@mesolite/service";
-import { CacheFile, followServices, type ServiceFollower, TimeSlices } from "@mesolite/service/discovery";
+import { CacheFile, type FollowedService, followServices, type ServiceFollower, TimeSlices } from "@mesolite/service/discovery";
 import { clusterLines, parseClusterLines } from "./cluster/cluster-cache.ts";
 import type { ClusterState } from "./cluster/cluster-table.ts";
 import { HostLookups } from "./cluster/host-lookups.ts";
@@ -125,7 +125,9 @@ export class CatalogUpdater {
         catalog.serial = nowSeconds();
         await Promise.all([...catalog.setService(id, service, this.marathon?.frameworkId), this.#flushVips()]);
       },
-      isBusy: (service, { id }) => catalog.cachedUntilMs(service.id, id) > performance.now() || vips.isBusy(id),
+      // If no other instance can take over, waiting for the connections through a VIP would only lengthen the outage.
+      isBusy: (service, { id }) =>
+        catalog.cachedUntilMs(service.id, id) > performance.now() || (hasServingEndpoint(service) && vips.isBusy(id)),
     });
   }
 
@@ -181,4 +183,9 @@ export class CatalogUpdater {
 
 function nowSeconds(): number {
   return Math.floor(Date.now() / 1_000);
+}
+
+function hasServingEndpoint({ endpoints }: FollowedService): boolean {
+  for (const { state } of endpoints.values()) if (state === "serving") return true;
+  return false;
 }

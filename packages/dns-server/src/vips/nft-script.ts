@@ -37,6 +37,8 @@ export function emptyTableScript(range: Ipv4Range): string {
     `map ${protocol}_backends { typeof ip daddr . ${protocol} dport . numgen random mod 1 : ip daddr . ${protocol} dport; }`;
   // The NAT chains run just before Docker's. Containers are recognized by their bridge, so other machines cannot use this one as
   // a relay. Masquerading makes responses return through this machine, also between two containers on one bridge.
+  // A UDP server on this machine that listens on all addresses responds from the address closest to the client. Its clients
+  // therefore get the server's own address as their source, so that the response matches the flow.
   return `${deleteTableScript(range)}table ip ${tableName(range)} {
   map services { type ipv4_addr . inet_proto . inet_service : verdict; }
   ${backendMap("tcp")}
@@ -50,9 +52,17 @@ export function emptyTableScript(range: Ipv4Range): string {
     type nat hook prerouting priority -110;
     meta iifkind "bridge" ${destination} vmap @services
   }
+  chain local_backend {
+    meta l4proto udp ct status dnat ct original ip daddr ${range.text} snat to ip daddr
+    meta l4proto udp ct status dnat ct original ip daddr . meta l4proto . ct original proto-dst @outside_range snat to ip daddr
+  }
+  chain nat_input {
+    type nat hook input priority 90;
+    goto local_backend
+  }
   chain nat_postrouting {
     type nat hook postrouting priority 90;
-    oif "lo" return
+    oif "lo" goto local_backend
     ct status dnat ct original ip daddr ${range.text} masquerade
     ct status dnat meta l4proto { tcp, udp } ct original ip daddr . meta l4proto . ct original proto-dst @outside_range masquerade
   }

@@ -17,7 +17,7 @@ import { type Ipv4Range, isLoopback, rangeContains } from "./ipv4-range.ts";
 import { changeScript, emptyTableScript, pickChainScript, type PortRule, tableName } from "./nft-script.ts";
 import { addRoutes, checkRangeIsFree, hasRangeRoutes, type Lock, readRoutes, tableState, tryLock } from "./range-state.ts";
 import { runTool } from "./run-tool.ts";
-import { forEachInSlices } from "./time-slices.ts";
+import { forEachInSlices } from "./for-each-in-slices.ts";
 import type { VipPort } from "./virtual-ips.ts";
 
 /** How often the table, the routes and Docker's firewall are checked, and a failed change is retried. */

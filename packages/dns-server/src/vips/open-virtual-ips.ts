@@ -6,7 +6,7 @@ import { type Balancer, usablePorts } from "./balancer.ts";
 import { LoopbackBalancer } from "./loopback-balancer.ts";
 import { openNftablesBalancer } from "./nftables-balancer.ts";
 import { removeRange } from "./range-state.ts";
-import { forEachInSlices } from "./time-slices.ts";
+import { forEachInSlices } from "./for-each-in-slices.ts";
 import { VipAddresses } from "./vip-addresses.ts";
 import type { VipFlags } from "./vip-flags.ts";
 import { VipStore } from "./vip-store.ts";
@@ -86,7 +86,8 @@ class BalancedVirtualIps implements VirtualIps {
       this.#restored.add(key);
       this.#change(key, service, address);
     });
-    if (this.#restored.size > 0) await this.#balancer.flush();
+    // The start does not wait, because loading a large table takes seconds, and the previous rules work meanwhile.
+    if (this.#restored.size > 0) void this.#balancer.flush();
     return this;
   }
 

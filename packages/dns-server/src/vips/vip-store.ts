@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import type { Log } from "@mesolite/runtime";
 import { openStore, ThrottledLog } from "@mesolite/service";
-import { forEachInSlices } from "./time-slices.ts";
+import { forEachInSlices } from "./for-each-in-slices.ts";
 import type { VipService } from "./virtual-ips.ts";
 
 export interface StoredVip {
