@@ -249,7 +249,7 @@ describe("virtual IPs and cluster names", { tags: ["slow"], retry: 0 }, () => {
     upDir = `${scratch.path}/up`;
     await (await startUp(`${scratch.path}/killed`)).stop("SIGKILL");
     const up = await startUp(upDir);
-    expect(await leftovers(0)).toMatch(/^local 198\.19\.\d+\.1 [^\n]*\n$/);
+    expect(await leftovers(0), up.output()).toMatch(/^local 198\.19\.\d+\.1 [^\n]*\n$/);
     for (const kind of ["command", "bridge"] as const) await send("POST", "/v2/apps", app(kind, kind, undefined));
     for (const client of ["command", "bridge"])
       for (const server of ["command", "bridge"]) await poll(() => getFrom(client, server)).toMatch(taskOf(server));
