@@ -53,14 +53,14 @@ export async function startMachine(host: Host, directory: string, resolvConf: st
     throw error;
   }
   const enter = ["--target", `${holder.pid}`, "--mount", "--net", "/bin/sh", "-c"];
-  const options = { env: { PATH: `${repository}/bin:${process.env["PATH"]}:/usr/sbin` } };
+  const env = { PATH: `${repository}/bin:${process.env["PATH"]}:/usr/sbin` };
   return {
     host,
     engine,
     stop,
-    start: (line) => start("/usr/bin/nsenter", [...enter, `exec ${line}`], options),
+    start: (line) => start("/usr/bin/nsenter", [...enter, `exec ${line}`], { env, withServiceDiscovery: true }),
     run: async (line) => {
-      const { stdout, stderr } = await promisify(execFile)("/usr/bin/nsenter", [...enter, line], { ...options, timeout: 60_000 });
+      const { stdout, stderr } = await promisify(execFile)("/usr/bin/nsenter", [...enter, line], { env, timeout: 60_000 });
       return stdout + stderr;
     },
   };

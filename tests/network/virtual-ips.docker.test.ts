@@ -263,5 +263,5 @@ describe("virtual IPs and cluster names", { tags: ["slow"], retry: 0 }, () => {
 });
 
 function commandCheck(value: string): object {
-  return { protocol: "COMMAND", command: { value }, intervalSeconds: 1, gracePeriodSeconds: 60 };
+  return { protocol: "COMMAND", command: { value }, intervalSeconds: 1, delaySeconds: 0, gracePeriodSeconds: 60 };
 }
