@@ -22,9 +22,9 @@ const planted = `data:text/javascript,${encodeURIComponent(`
     throw new Error("planted");
   }, 20).unref();`)}`;
 
-/** Starts a shell in the namespace. Its /run is empty, so that `up` finds no Docker Engine. */
+/** Starts a shell in the namespace. All shells share a private /run, so that `up` finds no Docker Engine. */
 function shell(code: string, env: Record<string, string> = {}): Program {
-  const args = [...(network?.prefix ?? []), "unshare", "--mount", "sh", "-ec", `mount -t tmpfs tmpfs /run\n${code}`];
+  const args = [...(network?.prefix ?? []), "unshare", "--mount", "sh", "-ec", `mkdir -p run; mount --bind run /run\n${code}`];
   const options = { env: { PATH: `${repository}/bin:${process.env["PATH"]}`, ...env }, cwd: scratch.path };
   return start("/usr/bin/env", args, { ...options, withServiceDiscovery: true });
 }
