@@ -39,11 +39,13 @@ const routes = {
   },
 };
 
-createServer({ keepAliveTimeout: 0 }, async (request, response) => {
+async function respond(request, response) {
   const { pathname, searchParams } = new URL(request.url, "http://task");
   try {
     response.end(await routes[pathname](Object.fromEntries(searchParams)));
   } catch (error) {
     response.end(error.code ?? error.message);
   }
-}).listen(port, "0.0.0.0");
+}
+
+createServer({ keepAliveTimeout: 0 }, (request, response) => void respond(request, response)).listen(port, "0.0.0.0");
