@@ -27,7 +27,9 @@ const { output } = await build.write({
   chunkFileNames: (chunk) =>
     chunk.isDynamicEntry && chunk.name !== "src" ? "[name].js" : `${largestPackage(chunk.moduleIds)}.js`,
   // Every program loads these small modules. One file for all of them shortens each start.
-  codeSplitting: { groups: [{ name: "base", test: /packages\/base\/src\/(flags\/|(assert|bytes|duration|result)\.ts)/ }] },
+  codeSplitting: {
+    groups: [{ name: "base", test: /packages\/base\/src\/(flags\/|(assert|bytes|duration|one-line|result|span-text)\.ts)/ }],
+  },
   comments: false,
 });
 await build.close();
