@@ -40,13 +40,11 @@ async function startCluster(validitySeconds: number) {
 
   /** Stands for the network between the CA and the proxies. It alternates between the proxies, and can delay or block requests. */
   const network = { challenges: 0, isBlocked: false, delay: Promise.resolve() };
-  const relay = createServer(async ({ url: path, headers }, response) => {
+  const relay = createServer(({ url: path, headers }, response) => {
     const { port: proxyPort } = proxies[network.challenges++ % 2];
-    await network.delay;
     if (network.isBlocked) return void response.writeHead(404).end();
-    get({ host: "127.0.0.1", port: proxyPort, path, headers, agent: false }, (reply) =>
-      reply.pipe(response.writeHead(reply.statusCode)),
-    );
+    const target = { host: "127.0.0.1", port: proxyPort, path, headers, agent: false };
+    void network.delay.then(() => get(target, (reply) => reply.pipe(response.writeHead(reply.statusCode))));
   }).listen(challengePort, "127.0.0.1");
   await once(relay, "listening");
   onTestFinished(() => void relay.close().closeAllConnections());

@@ -89,5 +89,5 @@ test("four orders run concurrently, and the end of the term cancels them without
   expect(hosts.filter((host) => orders.isRunning(host))).toEqual(["a", "b", "c", "d"]);
   stop.abort();
   await vi.waitUntil(() => !hosts.some((host) => orders.isRunning(host)), 20_000);
-  expect([...records.values()].map((record) => Object.keys(record))).toEqual(Array(4).fill(["host", "order"]));
+  expect([...records.values()].map((record) => Object.keys(record))).toEqual(Array.from({ length: 4 }, () => ["host", "order"]));
 });

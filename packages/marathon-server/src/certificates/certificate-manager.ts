@@ -59,7 +59,7 @@ export class CertificateManager {
   readonly #feed = new KeyFeed(() => this.#onProxyProgress());
   readonly #routes = new TlsRoutes();
   readonly #stop = new AbortController();
-  readonly #parsed = new WeakMap<Encrypted, Result<ParsedCertificate, string> | undefined>();
+  readonly #parsed = new WeakMap<Encrypted, Result<ParsedCertificate> | undefined>();
   #orders: AcmeOrders | undefined;
   #uses: CertificateUses = { secrets: new Map(), acme: new Map() };
   #statuses: ReadonlyMap<string, string> = new Map();
@@ -267,7 +267,7 @@ export class CertificateManager {
   }
 
   /** Returns undefined if the value cannot be decrypted. */
-  #parse(value: Encrypted, label: string): Result<ParsedCertificate, string> | undefined {
+  #parse(value: Encrypted, label: string): Result<ParsedCertificate> | undefined {
     if (this.#needsParsing(value)) {
       const text = decryptText(this.#parts.box, value, label);
       this.#parsed.set(value, text === undefined ? undefined : parseCertificate(text));

@@ -5,7 +5,7 @@ import type { CertificateUse } from "./certificate-uses.ts";
 import { hostProblem, type ParsedCertificate, validityProblem } from "./parse-certificate.ts";
 
 /** The contents of a secret that a route names. */
-export type SecretContents = Result<ParsedCertificate, string> | "missing" | "undecryptable";
+export type SecretContents = Result<ParsedCertificate> | "missing" | "undecryptable";
 
 export function secretStatus(use: CertificateUse, contents: SecretContents, nowMs: number): Certificate {
   const { host, secret, services } = use;

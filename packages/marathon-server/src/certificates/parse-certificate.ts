@@ -17,7 +17,7 @@ export interface ParsedCertificate {
 const maxChainLength = 10;
 
 /** Parses a certificate chain and its private key in PEM format. An error message never quotes the text. */
-export function parseCertificate(text: string): Result<ParsedCertificate, string> {
+export function parseCertificate(text: string): Result<ParsedCertificate> {
   const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   if (blocks.length === 0) return err("it contains no certificate in PEM format");
   if (blocks.length > maxChainLength) return err(`its chain has more than ${maxChainLength} certificates`);
@@ -40,7 +40,7 @@ export function parseCertificate(text: string): Result<ParsedCertificate, string
   }
 }
 
-function parseKey(text: string): Result<KeyObject, string> {
+function parseKey(text: string): Result<KeyObject> {
   if (!text.includes("PRIVATE KEY-----")) return err("it contains no private key; append the key to the certificate chain");
   if (/BEGIN ENCRYPTED|Proc-Type: 4,ENCRYPTED/.test(text))
     return err("the private key is password-protected; decrypt it with `openssl pkey`");
