@@ -58,9 +58,10 @@ const dnsPollIntervalMs = 10;
 export function watchRecords(port, name) {
   /** For each port, the times at which it appeared. A later task may reuse a port. */
   const appearances = new Map();
-  let [listed, isStopped] = [new Set(), false];
+  const stopping = new AbortController();
+  let listed = new Set();
   const polling = (async () => {
-    while (!isStopped) {
+    while (!stopping.signal.aborted) {
       const resolver = new Resolver({ timeout: 1000, tries: 1 }); // A new resolver has an empty cache.
       resolver.setServers([`127.0.0.1:${port}`]);
       const ports = new Set((await resolver.resolveSrv(name).catch(() => [])).map((record) => record.port));
@@ -72,7 +73,7 @@ export function watchRecords(port, name) {
   return {
     appearances,
     stop() {
-      isStopped = true;
+      stopping.abort();
       return polling;
     },
   };

@@ -88,7 +88,7 @@ test.each([
   ],
   [
     '{"update_marathon":[{"principals":{"type":"ANY"},"parts":{"values":["metrics"]}}]}',
-    'rule 1 of "update_marathon": the resource "metrics" cannot be used in a rule: expected one of leader, events, config, artifacts',
+    'rule 1 of "update_marathon": the resource "metrics" cannot be used in a rule: expected one of leader, events, config, artifacts, evacuations',
   ],
 ])("rejects %s with an error message", (text, message) => {
   const read = parseAcls(text);

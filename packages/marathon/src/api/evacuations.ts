@@ -33,7 +33,9 @@ function evacuationJson(now: ReadContext, evacuation: ActiveEvacuation, caller: 
     startedAt: timestampOf(startedAtMs),
     force,
     remaining: apps.reduce((sum, { status, instances }) => (status === "kept" ? sum : sum + instances), 0),
-    apps: apps.filter(({ appId }) => canView(appId)).map(({ host: _, ...app }) => ({ ...app, text: evacuationText(app) })),
+    apps: apps
+      .filter(({ appId }) => canView(appId))
+      .map(({ appId, instances, method, status }) => ({ appId, instances, method, status, text: evacuationText({ status }) })),
   };
 }
 
