@@ -100,11 +100,12 @@ async function startMaster(taskCount, agentCount) {
   const [subscribed, heartbeat] = [{ type: "SUBSCRIBED", subscribed: { get_state } }, { type: "HEARTBEAT" }].map((event) =>
     encodeRecord(master.Event.encode(event)),
   );
-  const server = createServer(async (request, response) => {
+  const respond = async (request, response) => {
     if (JSON.parse(await text(request)).type !== "SUBSCRIBE") return void response.end("{}");
     const timer = setInterval(() => response.write(heartbeat), 15_000);
     response.on("close", () => clearInterval(timer)).write(subscribed);
-  });
+  };
+  const server = createServer((request, response) => void respond(request, response));
   await once(server.listen(0, "127.0.0.1"), "listening");
   return server;
 }

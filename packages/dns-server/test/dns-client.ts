@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import packet from "dns-packet";
 import { frame, FrameReader } from "../src/transport/tcp-frames.ts";
 
-export function queryOf(name, type = "A", { id = 7, edns = undefined, ...fields } = {}) {
+export function queryOf(name, type = "A", { id = 7, edns, ...fields } = {}) {
   const additionals = edns === undefined ? [] : [{ type: "OPT", name: ".", udpPayloadSize: edns, ...fields.opt }];
   return packet.encode({
     type: "query",

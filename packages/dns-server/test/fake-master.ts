@@ -11,7 +11,7 @@ export function agent(number, address = `10.0.0.${number}`, port = 5051) {
   return { agent_info, active: true, version: "1.12.0", pid: `slave(1)@${address}:${port}` };
 }
 
-export function framework(name, { id = `${name}-id`, hostname = undefined, pid = undefined } = {}) {
+export function framework(name, { id = `${name}-id`, hostname, pid } = {}) {
   return {
     framework_info: { id: { value: id }, name, user: "", hostname },
     active: true,
@@ -66,7 +66,7 @@ export function subscribed({
 export const recordOf = (event) => encodeRecord(master.Event.encode(event));
 
 /** The calls SUBSCRIBE and GET_MASTER. Each subscription receives `state`, or a 503 response while it is undefined. */
-export async function fakeMaster(state, { authorization = undefined } = {}) {
+export async function fakeMaster(state, { authorization } = {}) {
   const streams = new Set();
   const fake = {
     state,

@@ -66,7 +66,7 @@ export function testCatalog(overrides = {}) {
       flush();
     },
     setService({ endpoints, ...definition }) {
-      catalog.setService(
+      void catalog.setService(
         definition.id,
         { ...definition, endpoints: new Map(endpoints.map((each) => [each.id, each])) },
         "marathon-id",
@@ -74,7 +74,7 @@ export function testCatalog(overrides = {}) {
       flush();
     },
     removeService(id) {
-      catalog.setService(id, undefined, "marathon-id");
+      void catalog.setService(id, undefined, "marathon-id");
       flush();
     },
   };

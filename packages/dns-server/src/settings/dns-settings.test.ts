@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { flagsOf, tempDir } from "../../test/test-server.ts";
 import { dnsSettingsOf } from "./dns-settings.ts";
 
-function settingsOf(flags, file = undefined) {
+function settingsOf(flags, file) {
   const config = file === undefined ? undefined : `${tempDir()}/config.json`;
   if (config) writeFileSync(config, typeof file === "string" ? file : JSON.stringify({ masters: ["m1"], ...file }));
   return dnsSettingsOf(flagsOf({ config, ...flags }), silentLog);
