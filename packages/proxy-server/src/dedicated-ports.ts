@@ -5,7 +5,7 @@ import type { Log } from "@mesolite/runtime";
 const retryIntervalMs = 1_000;
 
 /** Each port takes a file descriptor. */
-export const maxDedicatedPorts = 10_000;
+const maxDedicatedPorts = 10_000;
 
 /** Listens for TCP connections. @throws the unmodified listen error */
 export function listenTcp(host: string, port: number, accept: (socket: Socket) => void, log: Log): Promise<Server> {

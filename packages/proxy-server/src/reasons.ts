@@ -17,7 +17,7 @@ export const reasons = {
   no_route: {
     status: 404,
     text: "No route matches this host and path.",
-    advice: "run `mesolite explain APP` to see the addresses of an app, and check the proxy's --group",
+    advice: "run `mesolite services` to list the routes, and check the proxy's --group",
   },
   client_timeout: { status: 408, text: "The client stopped sending or receiving data." },
   client_limit: { status: 429, text: "This client has too many connections or requests in flight." },

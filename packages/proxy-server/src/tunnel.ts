@@ -40,7 +40,7 @@ export class Tunnels {
       dialer.cancel();
       this.#context.record(traffic);
     });
-    dialer.dial("none");
+    dialer.dial("tunnel");
   }
 
   /** Copies data in both directions, with backpressure. Each direction ends separately, and an error ends both. */

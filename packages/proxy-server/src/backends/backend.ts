@@ -2,9 +2,27 @@
 import { connect, type Socket } from "node:net";
 import { cachedLookup } from "./cached-lookup.ts";
 
-/** Enough for the bursts of a busy route. Beyond this, the least recently used connection is closed. */
-const maxIdleConnections = 256;
+/** The limit for all backends together. Beyond it, the least recently used connection is closed. */
+const maxIdleConnections = 2_000;
 const maxIdleMs = 30_000;
+
+/** The idle connections of all backends, least recently used first. */
+const allIdle = new Set<BackendConnection>();
+let expiryTimer: NodeJS.Timeout | undefined;
+
+function closeExpired(): void {
+  const expiredMs = performance.now() - maxIdleMs;
+  for (const connection of allIdle) {
+    if (allIdle.size <= maxIdleConnections && connection.idleSinceMs > expiredMs) break;
+    connection.close();
+  }
+  if (allIdle.size > 0) return;
+  clearInterval(expiryTimer);
+  expiryTimer = undefined;
+}
+
+/** All HTTP connections read into this buffer. That is cheaper than a stream, which allocates 64 KiB for each read. */
+const readBuffer = Buffer.allocUnsafe(64 * 1024);
 
 /**
  * A server may close an idle connection while a request is on its way. The proxy then cannot know whether the request was
@@ -31,7 +49,6 @@ export class Backend {
   lastError: string | undefined;
   /** The most recently used connection is last. */
   readonly #idle: BackendConnection[] = [];
-  #idleTimer: NodeJS.Timeout | undefined;
   #isPooling = true;
   #avoidMs = 0;
   #avoidUntilMs = 0;
@@ -57,24 +74,27 @@ export class Backend {
   /** Without pooling, idle connections are closed now, and the others when their requests finish. */
   setPooling(isPooling: boolean): void {
     this.#isPooling = isPooling;
-    if (!isPooling) for (const connection of this.#idle.splice(0)) connection.close();
+    if (!isPooling) while (this.#idle.length > 0) this.#idle.at(-1)!.close();
   }
 
   /** @param canRepeat whether the request can be sent again if the server has just closed the connection */
   takeIdle(nowMs: number, canRepeat: boolean): BackendConnection | undefined {
     const connection = this.#idle.at(-1);
-    if (!connection || (!canRepeat && nowMs - connection.idleSinceMs >= this.#safeIdleMs(nowMs))) return undefined;
-    this.#idle.pop();
+    if (!connection) return undefined;
+    // The caller's new connection replaces this one, so that the pool does not grow.
+    if (!canRepeat && nowMs - connection.idleSinceMs >= this.#safeIdleMs(nowMs)) return void connection.close();
     connection.reuse();
     return connection;
   }
 
-  /** Opens a connection. Unless the caller closes it first, `done` is called once, and never synchronously. */
-  connect(timeoutMs: number, done: (error: string | undefined) => void): BackendConnection {
+  /**
+   * Opens a connection. Unless the caller closes it first, `done` is called once, and never synchronously.
+   * @param isTunnel whether the caller may `detach` the connection
+   */
+  connect(timeoutMs: number, isTunnel: boolean, done: (error: string | undefined) => void): BackendConnection {
     // While one request finds out whether a failed backend is back, the others keep avoiding it.
     if (this.#avoidMs > 0) this.#avoidUntilMs = performance.now() + timeoutMs;
-    const socket = connect({ host: this.host, port: this.port, noDelay: true, allowHalfOpen: true, lookup: cachedLookup });
-    const connection = new BackendConnection(this, socket);
+    const connection = new BackendConnection(this, isTunnel);
     const settle = (error: string | undefined): void => {
       clearTimeout(timer);
       connection.user = undefined;
@@ -86,21 +106,29 @@ export class Backend {
     };
     const timer = setTimeout(() => connection.user?.onBackendClosed("ETIMEDOUT"), timeoutMs).unref();
     connection.user = { onBackendData() {}, onBackendDrain() {}, onBackendClosed: (error) => settle(error ?? "ECONNRESET") };
-    socket.once("connect", () => settle(undefined));
+    connection.socket.once("connect", () => settle(undefined));
     return connection;
   }
 
-  /** Called by a connection whose request has finished. */
-  addIdle(connection: BackendConnection): void {
-    if (!this.#isPooling) return connection.close();
-    if (this.#idle.push(connection) > maxIdleConnections) this.#idle.shift()?.close();
-    this.#idleTimer ??= setTimeout(() => this.#closeExpired(), maxIdleMs).unref();
+  get isPooling(): boolean {
+    return this.#isPooling;
   }
 
-  /** Called by an idle connection that the server has closed. */
+  addIdle(connection: BackendConnection): void {
+    this.#idle.push(connection);
+    allIdle.add(connection);
+    expiryTimer ??= setInterval(closeExpired, 1_000).unref();
+    if (allIdle.size > maxIdleConnections) closeExpired();
+  }
+
   removeIdle(connection: BackendConnection): void {
-    const index = this.#idle.indexOf(connection);
-    if (index >= 0) this.#idle.splice(index, 1);
+    if (this.#idle.at(-1) === connection) this.#idle.pop();
+    else this.#idle.splice(this.#idle.indexOf(connection), 1);
+    allIdle.delete(connection);
+  }
+
+  /** Notes that the server has closed an idle connection. */
+  onIdleClosed(connection: BackendConnection): void {
     const atMs = performance.now();
     const idleMs = atMs - connection.idleSinceMs;
     if (idleMs / 2 < this.#safeIdleMs(atMs)) this.#earlyClose = { idleMs, atMs };
@@ -111,13 +139,6 @@ export class Backend {
     if (!earlyClose || nowMs - earlyClose.atMs > earlyCloseMemoryMs) return safeIdleMs;
     // A server that closes within milliseconds does not really keep connections open.
     return earlyClose.idleMs < 20 ? 0 : earlyClose.idleMs / 2;
-  }
-
-  #closeExpired(): void {
-    const expiredMs = performance.now() - maxIdleMs;
-    while (this.#idle[0] && this.#idle[0].idleSinceMs <= expiredMs) this.#idle.shift()?.close();
-    const [oldest] = this.#idle;
-    this.#idleTimer = oldest && setTimeout(() => this.#closeExpired(), oldest.idleSinceMs - expiredMs + 1_000).unref();
   }
 }
 
@@ -140,11 +161,21 @@ export class BackendConnection {
   idleSinceMs = 0;
   #state: ConnectionState = "closed";
 
-  constructor(backend: Backend, socket: Socket) {
+  constructor(backend: Backend, isTunnel: boolean) {
+    const options = { host: backend.host, port: backend.port, noDelay: true, allowHalfOpen: true, lookup: cachedLookup };
+    const callback = (length: number): boolean => {
+      const chunk = Buffer.allocUnsafe(length);
+      readBuffer.copy(chunk, 0, 0, length);
+      this.#onData(chunk);
+      return true;
+    };
+    const socket = isTunnel
+      ? connect(options).on("data", this.#onData)
+      : connect({ ...options, onread: { buffer: readBuffer, callback } });
     this.backend = backend;
     this.socket = socket;
     this.#moveTo("request");
-    socket.on("data", this.#onData).on("end", this.#onEnd);
+    socket.on("end", this.#onEnd);
     socket.on("drain", () => this.user?.onBackendDrain());
     socket.on("error", (error: NodeJS.ErrnoException) => this.#onLost(error.code ?? error.message));
     socket.on("close", () => this.#onLost("ECONNRESET"));
@@ -168,11 +199,11 @@ export class BackendConnection {
 
   /** Returns the connection to the pool after a complete request and response. */
   release(nowMs: number): void {
+    if (!this.backend.isPooling) return this.close();
     this.user = undefined;
     this.idleSinceMs = nowMs;
+    if (this.socket.isPaused()) this.socket.resume();
     this.#moveTo("idle");
-    this.socket.resume();
-    this.backend.addIdle(this);
   }
 
   close(): void {
@@ -190,7 +221,7 @@ export class BackendConnection {
 
   #onLost(error: string | undefined): void {
     const { user } = this;
-    if (this.#state === "idle") this.backend.removeIdle(this);
+    if (this.#state === "idle") this.backend.onIdleClosed(this);
     this.close();
     user?.onBackendClosed(error);
   }
@@ -198,8 +229,10 @@ export class BackendConnection {
   #moveTo(state: ConnectionState): void {
     if (this.#state === "request") this.backend.requests--;
     else if (this.#state === "longLived") this.backend.longLived--;
+    else if (this.#state === "idle") this.backend.removeIdle(this);
+    this.#state = state;
     if (state === "request") this.backend.requests++;
     else if (state === "longLived") this.backend.longLived++;
-    this.#state = state;
+    else if (state === "idle") this.backend.addIdle(this);
   }
 }

@@ -20,8 +20,9 @@ export interface DialTimeouts {
  * - `any`: the request can be repeated, so any pooled connection will do.
  * - `recent`: only a pooled connection that the server is not about to close.
  * - `none`: a new connection.
+ * - `tunnel`: a new connection that can be detached from HTTP.
  */
-export type Reuse = "any" | "recent" | "none";
+export type Reuse = "any" | "recent" | "none" | "tunnel";
 
 export interface DialClient {
   /** May be called synchronously. */
@@ -58,9 +59,9 @@ export class Dialer {
     const backend = backendOf(instance);
     this.#traffic.instance = instance;
     this.#traffic.attempts++;
-    const pooled = reuse === "none" ? undefined : backend.takeIdle(nowMs, reuse === "any");
+    const pooled = reuse === "none" || reuse === "tunnel" ? undefined : backend.takeIdle(nowMs, reuse === "any");
     if (pooled) return this.#client.onConnected(pooled, instance);
-    const connection = backend.connect(this.#timeouts.connectTimeoutMs, (error) => {
+    const connection = backend.connect(this.#timeouts.connectTimeoutMs, reuse === "tunnel", (error) => {
       this.#connecting = undefined;
       if (error === undefined) return this.#client.onConnected(connection, instance);
       this.#traffic.error = error;

@@ -77,7 +77,8 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
   start(): void {
     const { isChunked, contentLength = 0 } = this.#parsed.headers;
     this.#setCounted(true);
-    this.#dialer.dial(this.#replay && !isChunked && contentLength <= maxReplayBytes ? "any" : "recent");
+    if (this.#owner.request.takeSocket) this.#dialer.dial("tunnel");
+    else this.#dialer.dial(this.#replay && !isChunked && contentLength <= maxReplayBytes ? "any" : "recent");
   }
 
   /** Stops using the instance. The rest of the request body is discarded. */
@@ -113,7 +114,7 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
       this.#body = "streaming";
     }
     socket.write(head, "latin1");
-    for (const chunk of this.#replay ?? []) this.#sendBody(connection, chunk);
+    if (this.#resends > 0) for (const chunk of this.#replay ?? []) this.#sendBody(connection, chunk);
     if (this.#body === "streaming") request.body.resume();
     else if (headers.isChunked) socket.write("0\r\n\r\n", "latin1");
   }
@@ -144,7 +145,7 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
     if (this.#body === "streaming") this.#owner.request.body.pause();
     // The loss of a pooled connection says nothing about the health of the instance.
     if (!connection.isReused) this.#dialer.exclude(connection.backend);
-    this.#dialer.dial("none");
+    this.#dialer.dial(this.#owner.request.takeSocket ? "tunnel" : "none");
   }
 
   onContinue(): void {

@@ -13,7 +13,7 @@ const maxRotatedFiles = 5;
 const maxFieldLength = 1_024;
 
 /** Headers and queries are never logged, because they may contain secrets. */
-export function accessLogLine(traffic: Traffic, time: string, durationMs: number): string {
+function accessLogLine(traffic: Traffic, time: string, durationMs: number): string {
   const { claim, instance } = traffic;
   let line = `{"time":"${time}","client":"${traffic.client}","protocol":"${traffic.protocol}"`;
   if (traffic.method) line += `,"method":${quote(traffic.method)},"host":"${traffic.host}","path":${quote(traffic.path)}`;
@@ -43,8 +43,9 @@ export class AccessLog {
   #timer: NodeJS.Timeout | undefined;
   #writing: Promise<void> | undefined;
   #isBroken = false;
-  #timeMs = 0;
-  #time = "";
+  /** Formatting a date is slow, so it is done once a second. */
+  #secondMs = 0;
+  #secondText = "";
 
   constructor(path: string, log: Log, maxFileBytes = defaultMaxFileBytes) {
     this.#path = path;
@@ -54,8 +55,12 @@ export class AccessLog {
 
   add(traffic: Traffic, durationMs: number): void {
     const nowMs = Date.now();
-    if (nowMs !== this.#timeMs) [this.#timeMs, this.#time] = [nowMs, new Date(nowMs).toISOString()];
-    const line = accessLogLine(traffic, this.#time, durationMs);
+    const fraction = nowMs % 1_000;
+    if (nowMs - fraction !== this.#secondMs) {
+      this.#secondMs = nowMs - fraction;
+      this.#secondText = new Date(nowMs).toISOString().slice(0, -4);
+    }
+    const line = accessLogLine(traffic, `${this.#secondText}${String(fraction).padStart(3, "0")}Z`, durationMs);
     let batch = this.#batches.at(-1);
     if (!batch || batch.length + 3 * line.length > batchBytes) {
       if (this.#batches.length * batchBytes >= maxBufferedBytes) return void this.droppedLines++;
