@@ -2,7 +2,7 @@
 import { blocks, code, codeBlock, table } from "./markdown.ts";
 
 /** The name is a pattern: see name-patterns.ts. */
-type Metric = readonly [name: string, type: "gauge" | "counter" | "timer", description: string];
+type Metric = readonly [name: string, type: "gauge" | "counter" | "timer" | "histogram", description: string];
 
 /** Metrics by the heading under which they are listed. */
 type MetricGroups = Readonly<Record<string, readonly Metric[]>>;
@@ -290,6 +290,28 @@ export const marathonMetrics: MetricGroups = {
   ],
 };
 
+export const proxyMetrics: MetricGroups = {
+  "Proxy process": [
+    ["proxy_connections", "gauge", "Open connections of clients."],
+    ["proxy_requests_in_flight", "gauge", "HTTP requests in flight, including WebSockets."],
+    ["proxy_services", "gauge", "Services that this proxy serves."],
+    ["proxy_failed_ports", "gauge", "Dedicated ports that the proxy cannot listen on."],
+    ["proxy_marathon_connected", "gauge", "1 while the proxy follows Marathon, and 0 while it serves its last routes."],
+    ["proxy_rejected_connections_total", "counter", "Connections that were closed because of a connection limit."],
+    ["proxy_failed_tls_handshakes_total", "counter", "TLS handshakes that failed or timed out."],
+    ["proxy_access_log_dropped_lines_total", "counter", "Lines that were lost because the disk was too slow or not writable."],
+  ],
+  "Proxy routes": [
+    ["proxy_requests_total", "counter", "Finished HTTP requests, with the label `code`, such as `2xx`."],
+    ["proxy_request_duration_seconds", "histogram", "Time until the end of the response, without WebSockets and event streams."],
+    ["proxy_tcp_connections_total", "counter", "Finished connections of TCP ports."],
+    ["proxy_errors_total", "counter", "Failures, with the label [`reason`](../operations/proxy.md#errors)."],
+    ["proxy_retries_total", "counter", "Attempts after the first one of a request or connection."],
+    ["proxy_received_bytes_total", "counter", "Bytes of request bodies and tunnels that were received from clients."],
+    ["proxy_sent_bytes_total", "counter", "Bytes of response bodies and tunnels that were sent to clients."],
+  ],
+};
+
 export function metricsPage(): string {
   return blocks(
     "# Metrics",
@@ -314,6 +336,9 @@ export function metricsPage(): string {
     "The endpoints are `/metrics`, which has the sections `gauges` and `counters`, and `/metrics/prometheus`.",
     metricTables(marathonMetrics),
     "`/metrics/prometheus` also has the gauge `marathon_certificates_expiry_gauge_seconds`, with the labels `host` and `source`. It is the Unix time at which a [certificate](../guides/https.md) expires, or 0 if the host has no usable certificate.",
+    "## Proxy",
+    'The endpoint is `/metrics` on the [admin port](../operations/proxy.md#admin-endpoints), in Prometheus format. The series of routes have the labels `service` and `route`, and appear with the first request. Requests that match no route have `route="none"`, and routes beyond `--max_route_metrics` share `route="other"`.',
+    metricTables(proxyMetrics),
   );
 }
 

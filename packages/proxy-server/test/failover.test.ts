@@ -1,5 +1,7 @@
+import { once } from "node:events";
 import { Agent, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { Worker } from "node:worker_threads";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { fakeEndpoint } from "../../service/test/fake-service-feed.ts";
 import {
@@ -32,6 +34,23 @@ describe("retries", () => {
     expect((await lab.routes())[0]!.backends[0]).toMatchObject({ connectError: "ECONNREFUSED" });
     await echoBackend("a", port);
     await eventually(async () => (await lab.send()).echo.name).toBe("a");
+  });
+
+  test("a POST whose connection times out goes to another instance", async () => {
+    // The thread never accepts, so the kernel ignores further connections once the backlog is full.
+    const frozen = new Worker(
+      `const server = require("node:net").createServer().listen({ host: "127.0.0.1", port: 0, backlog: 1 }, () => {
+        require("node:worker_threads").parentPort.postMessage(server.address().port);
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+      });`,
+      { eval: true, execArgv: [] },
+    );
+    onTestFinished(async () => void (await frozen.terminate()));
+    const [port] = await once(frozen, "message");
+    const lab = await ProxyLab.start([service("/web", [port, (await echoBackend("b")).port])], ["--connect_timeout=100ms"]);
+    for (let i = 0; i < 2; i++) await once(lab.raw("", port).socket, "connect");
+    expect((await lab.send("/", post)).echo).toMatchObject({ name: "b", body: "order" });
+    expect((await lab.routes())[0]!.backends[0]).toMatchObject({ connectError: "ETIMEDOUT", requests: 0 });
   });
 
   test("a request waits for an instance to appear, and for the only instance to listen", async () => {

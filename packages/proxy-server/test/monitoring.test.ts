@@ -1,5 +1,8 @@
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { proxyMetrics } from "../../../scripts/reference/metrics.ts";
 import { fakeEndpoint } from "../../service/test/fake-service-feed.ts";
+import { reasons } from "../src/reasons.ts";
 import { closedPort, echoBackend, eventually, ProxyLab, route, service } from "./proxy-lab.ts";
 
 test("errors name their reason and a command, and only the logs name the instance", async () => {
@@ -84,4 +87,14 @@ test("an invalid flag or a taken port fails the start with the name of the flag"
   const lab = await ProxyLab.start([]);
   await expect(lab.startProxy(["--trusted_proxies=10.0.0.0/33"])).rejects.toThrow("--trusted_proxies: 10.0.0.0/33 is not");
   await expect(lab.startProxy([`--https_port=${lab.proxy.port}`])).rejects.toThrow(/--https_port: .* is already in use/);
+});
+
+test("the manual lists every metric and every reason", async () => {
+  const { body } = await (await ProxyLab.start([])).admin("/metrics");
+  const documented = Object.values(proxyMetrics)
+    .flat()
+    .map(([name, type]) => `${name} ${type}`);
+  expect(new Set(body.match(/(?<=^# TYPE ).*/gm))).toEqual(new Set(documented));
+  const page = readFileSync(new URL("../../../docs/operations/proxy.md", import.meta.url), "utf8");
+  for (const [reason, { status }] of Object.entries(reasons)) expect(page).toContain(`| ${status} | \`${reason}\` |`);
 });
