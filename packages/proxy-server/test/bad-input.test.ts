@@ -7,7 +7,7 @@ import { maxCancelledStreams, maxConcurrentStreams } from "../src/http/http2-ser
 import { ca, echoBackend, eventually, ProxyLab, RawClient, route, sendHttp2, service, tcpBackend } from "./proxy-lab.ts";
 
 /** `shop.test` goes to a backend that calls `onRequest`, and `good.test` to one that works. */
-async function start(argv: string[] = [], onRequest = (_: Socket): unknown => undefined) {
+async function start(argv: string[] = [], onRequest: (socket: Socket) => unknown = () => {}) {
   const seen = { bytes: "" };
   const backend = await tcpBackend((socket) => {
     socket.on("data", (chunk) => (seen.bytes += String(chunk))).once("data", () => onRequest(socket));

@@ -23,7 +23,7 @@ test("TCP: retries a refused connection, and each direction ends separately", as
 
 test("TCP: the client can keep sending after the instance has ended its side", async () => {
   let received: Promise<string> | undefined;
-  const [backend, port] = [await tcpBackend((socket) => (received = text(socket.end("bye")))), await closedPort()];
+  const [backend, port] = [await tcpBackend((socket) => void (received = text(socket.end("bye")))), await closedPort()];
   const lab = await ProxyLab.start([tcpService("/db", port, [backend.port])]);
   const client = lab.raw("", port, { allowHalfOpen: true });
   await once(client.socket, "end");

@@ -2,6 +2,7 @@
 import type { LookupAddress } from "node:dns";
 import { lookup } from "node:dns/promises";
 import type { LookupFunction } from "node:net";
+import { callbackify } from "node:util";
 
 const refreshMs = 10_000;
 const maxHosts = 20_000;
@@ -31,9 +32,11 @@ function addressesOf(host: string): Promise<LookupAddress[]> {
   return entry.addresses;
 }
 
-export const cachedLookup: LookupFunction = (host, options, callback) => {
-  addressesOf(host).then(
-    (addresses) => (options.all ? callback(null, addresses) : callback(null, addresses[0]!.address, addresses[0]!.family)),
-    (error: NodeJS.ErrnoException) => callback(error, ""),
-  );
-};
+const lookupAll = callbackify(addressesOf);
+
+export const cachedLookup: LookupFunction = (host, options, callback) =>
+  lookupAll(host, (error, addresses) => {
+    if (error) callback(error, "");
+    else if (options.all) callback(null, addresses);
+    else callback(null, addresses[0]!.address, addresses[0]!.family);
+  });
