@@ -27,8 +27,8 @@ test("TCP: the client can keep sending after the instance has ended its side", a
   const lab = await ProxyLab.start([tcpService("/db", port, [backend.port])]);
   const client = lab.raw("", port, { allowHalfOpen: true });
   await once(client.socket, "end");
-  client.socket.end("last words");
-  expect(await received).toBe("last words");
+  client.socket.end("more data");
+  expect(await received).toBe("more data");
 });
 
 test("TCP: a reset reaches the other side, and an idle connection is closed", async () => {
