@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { watchProtocol } from "@mesolite/api";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { KeyFeed } from "./key-feed.ts";
 
 const entry = (id: string, group = "external", pem = "1") => ({ id, pem, hosts: [{ host: id, groups: [group] }] });
@@ -57,4 +58,14 @@ test("a challenge waits for every proxy of the host's group, but only for a limi
   expect(delivery()).toBe("delivered");
   clock.nowMs = 20_000;
   expect(delivery()).toBe("noProxy");
+});
+
+test("a request without a change completes before a proxy's client times out", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { feed, read } = setUp();
+  const onResponse = vi.fn();
+  void feed.read({ groups: ["*"], after: (await read()).cursor }, new AbortController().signal).then(onResponse);
+  await vi.advanceTimersByTimeAsync(watchProtocol.idleTimeoutMs - 1_000);
+  expect(onResponse).toHaveBeenCalled();
 });
