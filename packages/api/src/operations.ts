@@ -993,7 +993,9 @@ const server = {
         string(),
         "The proxy groups, or `*` for all. The caller needs the permission `fetch_certificate_keys` for each group.",
       ),
-      after: optionalText("The `cursor` of the previous response. If nothing has changed since, the request waits up to 5 s."),
+      after: optionalText(
+        "The `cursor` of the previous response. If nothing has changed since, the request waits a few seconds.",
+      ),
       proxy: optionalText("A unique ID of the proxy. Marathon starts an ACME challenge only after the proxies have fetched it."),
     },
     responses: { 200: returns(certificateKeysSchema) },

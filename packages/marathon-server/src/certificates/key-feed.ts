@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { CertificateKey, CertificateKeys } from "@mesolite/api";
+import { type CertificateKey, type CertificateKeys, watchProtocol } from "@mesolite/api";
 
 /** A certificate for the proxies, with the proxy groups of each host. */
 export interface KeyEntry extends Omit<CertificateKey, "hosts"> {
@@ -25,8 +25,8 @@ interface Proxy {
   readonly seenAtMs: number;
 }
 
-/** A request waits this long for a change. It is shorter than the read timeouts of clients and of standby Marathons. */
-const maxWaitMs = 5_000;
+/** A request waits this long for a change. A proxy's client times out after `idleTimeoutMs`. */
+const maxWaitMs = watchProtocol.idleTimeoutMs / 2;
 /** A proxy counts as connected for this long after a request. Orders also wait this long for a proxy that lags behind. */
 export const proxyTimeoutMs = 10_000;
 /** About 500 KB. */
