@@ -119,6 +119,15 @@ describe("default spreading", () => {
     expect(c.marathon.state.offers.size).toBe(0);
   });
 
+  test("an agent takes 1% of a large app before emptier agents are preferred", () => {
+    const c = new FakeCluster(agents(120), { launchTokens: 200 }).start();
+    const app = sleepApp("/a", 200, { portDefinitions: [] });
+    expect(c.http("POST", "/v2/apps?dryRun=true", app).json.apps[0].placement).toHaveLength(100);
+    c.http("POST", "/v2/apps", app);
+    c.advance(1_000);
+    expect(byAgent(c).filter((count) => count > 0)).toEqual(Array.from({ length: 100 }, () => 2));
+  });
+
   test("agents that do not fit cause no delay", () => {
     const c = new FakeCluster([...agents(1), { id: "small", hostname: "small", cpus: 0.05, mem: 4096 }]).start();
     c.http("POST", "/v2/apps", sleepApp("/a", 4));

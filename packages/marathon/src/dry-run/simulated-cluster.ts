@@ -2,7 +2,7 @@ import { Random } from "@mesolite/base";
 import { fromMillis, toMillis } from "@mesolite/resources";
 import type { Resource } from "@mesolite/wire";
 import { placeOfOffer } from "../matching/constraint-value.ts";
-import { EvenChoice, spreadsByDefault } from "../matching/even-choice.ts";
+import { EvenChoice, freeShareOf, spreadsByDefault } from "../matching/even-choice.ts";
 import {
   agentMismatches,
   matchOffer,
@@ -151,17 +151,20 @@ export class SimulatedCluster {
     outcome.waiting = without;
   }
 
-  /** Default spreading: each pass launches one instance on each of the agents that have the fewest. */
+  /** Default spreading: each pass fills the agents up to a level, which starts at the free share. */
   *#launchByLevel(outcome: PlacementResult): Sliced<void> {
     const sizes = new Map<string | undefined, number>();
     for (const { agent } of outcome.placed) sizes.set(agent?.agentId, (sizes.get(agent?.agentId) ?? 0) + 1);
     const open = new Set(this.sites);
-    for (let level = 0; open.size > 0; level++) {
+    for (let level = freeShareOf(outcome.app); open.size > 0; level++) {
       yield open.size / 1000;
       for (const site of open) {
         if (this.isExhausted || outcome.lack || !hasUnplaced(outcome)) return;
-        if ((sizes.get(site.offer.agent_id.value) ?? 0) > level) continue;
-        if ((yield* this.#launchAt(outcome, site, 1)) === 0) open.delete(site);
+        const size = sizes.get(site.offer.agent_id.value) ?? 0;
+        if (size >= level) continue;
+        const launched = yield* this.#launchAt(outcome, site, Math.min(level - size, this.context.config.maxInstancesPerOffer));
+        sizes.set(site.offer.agent_id.value, size + launched);
+        if (launched === 0) open.delete(site);
       }
     }
   }

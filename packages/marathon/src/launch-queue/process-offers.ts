@@ -1,6 +1,6 @@
 import type { Offer } from "@mesolite/wire";
 import { extendDiscovery } from "../every-agent/update-coverage.ts";
-import { spreadsByDefault } from "../matching/even-choice.ts";
+import { freeShareOf, spreadsByDefault } from "../matching/even-choice.ts";
 import { matchOffer } from "../matching/match-offer.ts";
 import type { Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -254,12 +254,12 @@ function* launchCandidates(
   if (app.spread?.length || !canLaunchMore(turn, use)) return;
   const scheduled = scheduledOf(turn, round, app);
   const isSpread = spreadsByDefault(app, turn.state.config) && (offer.allocation_info?.role ?? app.role) === app.role;
-  // The first instance on an agent is always within its share. Computing the share later saves that work if the app does not fit.
-  const isFirst =
-    isSpread && !turn.state.instances.countsByAgent(app.id, app.versionInfo.lastConfigChangeAt).has(offer.agent_id.value);
+  // Compute the agent's share only when the free share is used up. This saves that work if the app does not fit.
+  const sizes = isSpread ? turn.state.instances.countsByAgent(app.id, app.versionInfo.lastConfigChangeAt) : undefined;
+  const free = freeShareOf(app) - (sizes?.get(offer.agent_id.value) ?? 0);
   let share = isSpread ? undefined : Infinity;
   for (let launched = 0, [instance] = scheduled; instance; launched++, [instance] = scheduled) {
-    if (launched > 0 || !isFirst) share ??= launched + shareOf(turn, round, app, offer, scheduled.length);
+    if (launched >= free) share ??= launched + shareOf(turn, round, app, offer, scheduled.length);
     if (launched === share) return void skippedBy.add(keyOf(app));
     yield { instance, pool };
     scheduled.shift(); // The caller resumes the generator only after launching this instance.

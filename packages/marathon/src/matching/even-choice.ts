@@ -8,6 +8,14 @@ export function spreadsByDefault({ spread, onEveryAgent }: App, { spreadInstance
   return spreadInstances && spread === undefined && !onEveryAgent;
 }
 
+/**
+ * Returns how many instances of an app an agent may have regardless of emptier agents. Spreading more finely than 1% per agent
+ * hardly improves availability, and it makes a large scale-up slower, because each offer then launches fewer tasks.
+ */
+export function freeShareOf({ instances }: App): number {
+  return Math.max(1, Math.floor(instances / 100));
+}
+
 /** Options that have the same values for all fields. */
 interface Group<T> {
   readonly values: readonly string[];
