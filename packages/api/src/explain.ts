@@ -612,7 +612,7 @@ export const appExplanationSchema = object(
     ).optional(),
     lastOffers: array(
       rejectStepSchema,
-      "The results of each offer check, for only the most recent offer from each agent.",
+      "The results of the offer checks. Only the latest offer of each agent is counted.",
     ).optional(),
     addresses: array(serviceAddressSchema, "The addresses of the app. Absent if there are none.").optional(),
     trafficProblems: array(serviceProblemSchema, "Why the app receives no traffic. Absent if there is no problem.").optional(),

@@ -10,7 +10,7 @@ export const defaultDrainSeconds = 30;
 const exposure = object(
   {
     host: text(
-      "The host name that clients request, such as `shop.example.com`. `*.example.com` matches one more label, and `*` matches every host.",
+      "The host name that clients request, such as `shop.example.com`. `*.example.com` matches its direct subdomains, and `*` matches every host.",
     ).optional(),
     path: text("The path prefix that clients request. It matches whole segments.").max(1024).optional("`/`"),
     port: union([string(), integer().min(0)], "The name or the index of the port that receives the traffic.").optional(

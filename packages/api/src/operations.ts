@@ -994,9 +994,11 @@ const server = {
         "The proxy groups, or `*` for all. The caller needs the permission `fetch_certificate_keys` for each group.",
       ),
       after: optionalText(
-        "The `cursor` of the previous response. If nothing has changed since, the request waits a few seconds.",
+        "The `cursor` of the previous response. The request waits up to a few seconds for a change (long polling).",
       ),
-      proxy: optionalText("A unique ID of the proxy. Marathon starts an ACME challenge only after the proxies have fetched it."),
+      proxy: optionalText(
+        "A unique ID of the proxy. Marathon starts an ACME challenge only after the proxies have fetched the challenge.",
+      ),
     },
     responses: { 200: returns(certificateKeysSchema) },
     errors: { 422: ["invalidParameter"] },

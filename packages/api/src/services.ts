@@ -50,7 +50,7 @@ const httpOptions = {
 
 const route = object(
   {
-    host: string("A lowercase host name. `*.example.com` matches one more label, and `*` matches every host."),
+    host: string("A lowercase host name. `*.example.com` matches its direct subdomains, and `*` matches every host."),
     path: string("A path prefix, which matches whole segments. `/` matches every path."),
     portIndex,
     groups,
@@ -175,7 +175,7 @@ export const watchReportSchema = object(
     revision: integer("The last update that the watcher has applied."),
     busyEndpoints: array(string(), "The IDs of `draining` endpoints that still have traffic from this watcher."),
   },
-  "The progress of a watcher. Marathon stops a draining instance when every watcher has released it.",
+  "A report from a DNS server or proxy. Marathon stops a draining instance when no report lists it as busy.",
 ).named("WatchReport");
 
 export type ServiceDefinition = Infer<typeof serviceDefinitionSchema>;

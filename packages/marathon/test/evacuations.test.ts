@@ -94,7 +94,7 @@ describe("an evacuation", () => {
     c.advance(600_000);
     expect([hosts(c), statuses(c)]).toEqual([["0", "1"], ["/a waitsForCapacity"]]);
     const { causes, agents: misfits } = c.http("GET", "/v2/apps/a/explain").json;
-    expect(causes.at(-1).text).toMatch(/^1 instance runs on host-0, which is being drained: a replacement fits on no other/);
+    expect(causes.at(-1).text).toMatch(/^1 instance runs on host-0, which is being drained: no other agent has room for a/);
     expect(misfits).toMatchObject([{ host: "host-1", mismatches: [{ reason: "UnfulfilledConstraint" }] }]);
     expect(c.http("PUT", path, { force: true }).status).toBe(200);
     expect([hosts(c), statuses(c)]).toEqual([["1"], []]);

@@ -47,7 +47,9 @@ export async function listVersions(name: string, { marathon, json }: Addresses &
   const { kind, id } = await findApp(name, marathon);
   const { history } = (await optional(marathonAt(marathon)[kind].versions(id, { embed: ["history"] }))) ?? {};
   if (!history)
-    throw new CommandError("This Marathon does not record the health of versions: it is Apache Marathon, or an older release.");
+    throw new CommandError(
+      "This server does not record which versions were healthy. It is Apache Marathon or an older Mesolite.",
+    );
   if (json) return print(`${JSON.stringify(history)}\n`);
   const rows = history.map(({ version, isCurrent, health, instances, lastConfigChangeAt }) => [
     version,

@@ -30,7 +30,7 @@ export function* clusterLines(cluster: ClusterTable): Generator<string> {
   yield JSON.stringify({ sha256: hash.digest("hex") });
 }
 
-/** The table may change between lines. Such a change schedules another write. */
+/** The table may change while its lines are being written. Such a change schedules another write. */
 function* linesOf(cluster: ClusterTable): Generator<Line> {
   yield { format, masters: cluster.masters };
   for (const host of cluster.hosts) yield { host };

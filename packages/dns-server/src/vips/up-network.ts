@@ -81,7 +81,7 @@ async function claimAsRoot(claim: Claim, lock: Lock, dnsEnv: UpNetwork["dnsEnv"]
   return { dnsEnv, notes, release };
 }
 
-/** Removes the table, the routes and the resolver of a stopped cluster. It does nothing while the cluster is running. */
+/** Removes the nftables table, the routes and the resolver of a stopped cluster. A running cluster is left alone. */
 export async function removeUpNetwork(clusterDir: string): Promise<Result<void>> {
   const claim = readClaims().find(({ dir }) => dir === clusterDir);
   return claim ? removeIfStopped(claim, () => false) : ok(undefined);

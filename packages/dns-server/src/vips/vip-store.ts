@@ -41,7 +41,9 @@ export class VipStore {
         onVip(key, JSON.parse(decoder.decode(bytes)) as StoredVip),
       );
     } catch (error) {
-      this.#log.warn(`Failed to read the virtual IPs in ${this.#dir}: ${(error as Error).message}. Remove it if it is damaged`);
+      this.#log.warn(
+        `Failed to read the virtual IPs in ${this.#dir}: ${(error as Error).message}. If that directory is damaged, remove it, and the addresses will be assigned again`,
+      );
     }
   }
 

@@ -9,7 +9,7 @@ import { matchOffer, type MatchContext } from "./match-offer.ts";
 import { OfferPool, reservedRole, unreserved } from "./offer-pool.ts";
 import type { PlacedInstance } from "./placed-instances.ts";
 
-/** One change that helps a task of the app fit an offer. */
+/** One change to the app's definition that helps its task fit an offer. */
 export type FitChange = WithoutText<RenderedFitChange>;
 
 interface Case {

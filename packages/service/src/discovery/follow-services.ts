@@ -149,7 +149,7 @@ class Follower implements ServiceFollower {
     const { signal } = connection;
     let reporter: WatchReporter | undefined;
     let frameworkId: string | undefined;
-    /** Undefined once the snapshot has replaced the previous services. */
+    /** Collects the services until the `synced` event, and is undefined afterwards. */
     let snapshot: Snapshot | undefined = new Snapshot();
     let isSynced = false;
     let receivedRevision = 0;

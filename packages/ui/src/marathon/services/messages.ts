@@ -18,7 +18,7 @@ export const serviceMessages = catalogue({
       unreachable: "none: unreachable",
     },
     draining: "Draining",
-    drainingNote: "It finishes its requests, and is then stopped.",
+    drainingNote: "The instance will be stopped when its open requests have finished.",
     evacuatingNote: "Its agent is being drained.",
   },
   zh: {
