@@ -79,6 +79,21 @@ test("accepts a running task that is TASK_LOST on a removed agent, and undeliver
   expect(() => history.checkAllDelivered()).toThrow(/1 of 1 updates of task u never arrived/);
 });
 
+test("exempts only the updates of the agent that was shut down when a task ID is reused on another agent", () => {
+  const historyAfterShutdownOf = (agentId: string): UpdateHistory => {
+    const history = new UpdateHistory();
+    const delivered = { ...status("t", "TASK_RUNNING", 2), agent_id: { value: "second" } };
+    history.sent({ ...status("t", "TASK_RUNNING", 1), agent_id: { value: "first" } });
+    history.mayBeReused(["t"]);
+    history.sent(delivered);
+    history.received(delivered);
+    history.agentShutDown(agentId);
+    return history;
+  };
+  expect(() => historyAfterShutdownOf("first").checkAllDelivered()).not.toThrow();
+  expect(() => historyAfterShutdownOf("second").checkAllDelivered()).toThrow(/1 of 2 updates of task t never arrived/);
+});
+
 test("accepts duplicate updates, and running tasks that were not reported as terminal", () => {
   const history = new UpdateHistory();
   history.sent(status("t", "TASK_RUNNING", 1));
