@@ -213,7 +213,8 @@ export class UpdateHistory {
   readonly #removed = new Set<string>();
   readonly #owners = new Map<string, string>();
   readonly #gone = new Map<string, TaskState>();
-  readonly #agents = new Map<string, string>();
+  /** The agent that sent each update. After a restore, the same task ID may be used on several agents. */
+  readonly #agentsByUuid = new Map<string, string>();
   readonly #shutDown = new Set<string>();
   readonly #reusable = new Set<string>();
 
@@ -229,7 +230,7 @@ export class UpdateHistory {
   /** Records that an agent sent or resent an update. */
   sent(status: TaskStatus, frameworkId = ""): void {
     this.#owners.set(status.task_id.value, frameworkId);
-    this.#agents.set(status.task_id.value, status.agent_id?.value ?? "");
+    this.#agentsByUuid.set(textOf(status.uuid), status.agent_id?.value ?? "");
     if (addOnce(this.#sent, status) && goneStates.has(status.state)) this.#endsByUuid.set(textOf(status.uuid), status.state);
   }
 
@@ -293,15 +294,15 @@ export class UpdateHistory {
   }
 
   /**
-   * Checks at quiescence that every update that an agent sent has reached its framework.
+   * Checks at quiescence that every update that an agent sent has reached its framework, unless that agent was shut down.
    * @param isRemoved whether a framework is gone, in which case no delivery is required
    */
   checkAllDelivered(isRemoved: (frameworkId: string) => boolean = () => false): void {
     for (const [taskId, sent] of this.#sent) {
       const owner = this.#owners.get(taskId) ?? "";
-      if (this.#removed.has(owner) || isRemoved(owner) || this.#shutDown.has(this.#agents.get(taskId) ?? "")) continue;
+      if (this.#removed.has(owner) || isRemoved(owner)) continue;
       const delivered = this.#delivered.get(taskId) ?? [];
-      const missing = sent.filter((uuid) => !delivered.includes(uuid));
+      const missing = sent.filter((uuid) => !delivered.includes(uuid) && !this.#shutDown.has(this.#agentsByUuid.get(uuid) ?? ""));
       if (missing.length > 0)
         throw new Violation("updates", `${missing.length} of ${sent.length} updates of task ${taskId} never arrived`);
     }
