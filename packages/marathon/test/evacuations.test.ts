@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { restoredStore } from "../src/backup/restored-store.ts";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
 import { resident } from "./resident-app.ts";
-import { teams } from "./teams.ts";
+import { allow, teams } from "./teams.ts";
 
 const path = "/v2/evacuations/agent-0";
 const healthChecks = [{ protocol: "HTTP", path: "/health", intervalSeconds: 2, timeoutSeconds: 1, maxConsecutiveFailures: 0 }];
@@ -227,5 +228,29 @@ describe("an evacuation", () => {
     c.advance(10_000);
     expect([ann("PUT", path).status, olga("PUT", path).status, ann("DELETE", path).status]).toEqual([403, 201, 403]);
     expect(ann("GET", path).json).toMatchObject({ remaining: 1, apps: [] });
+  });
+
+  it("is not granted by `permissive` to a principal that may update only some apps", () => {
+    const update_apps = [
+      { principals: { values: ["olga"] }, apps: { type: "ANY" } },
+      allow("ann", "/eng/%"),
+      { principals: { type: "ANY" }, apps: { type: "NONE" } },
+    ];
+    const { ann, olga } = teams({ permissive: true, update_apps });
+    const responses = [ann("PUT", path, { force: true }), olga("PUT", path), ann("DELETE", path)];
+    expect(responses.map(({ status }) => status)).toEqual([403, 201, 403]);
+  });
+
+  it("is neither restarted nor cancelled by a restore", () => {
+    const c = clusterWith(3, sleepApp("/a", 3));
+    c.http("PUT", path);
+    const backup = new Map(c.store);
+    c.http("DELETE", path);
+    c.http("PUT", "/v2/evacuations/agent-1");
+    const restored = restoredStore(c.store, backup, c.nowMs);
+    c.store.clear();
+    for (const [key, value] of restored) c.store.set(key, value);
+    c.restart();
+    expect(c.http("GET", "/v2/evacuations").json.evacuations).toMatchObject([{ agentId: "agent-1" }]);
   });
 });

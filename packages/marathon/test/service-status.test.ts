@@ -80,6 +80,15 @@ describe("addresses", () => {
     expect(addressesOf(running({ expose }, proxy, second))).toEqual(expected);
   });
 
+  it("include the l4lb name of a VIP label, and the fixed address of one", () => {
+    const labels = { VIP_0: "/Shop/my_db.v2:5432", VIP_1: "198.18.0.10:81" };
+    expect(addressesOf(running({ portDefinitions: [{ labels }] }, dns))).toEqual([
+      "web.shop.mesolite.internal:5432",
+      "shopmy-db.v2.marathon.l4lb.thisdcos.directory:5432",
+      "198.18.0.10:81",
+    ]);
+  });
+
   it("include the plain name only while a DNS server is connected", () => {
     expect([addressesOf(running({})), addressesOf(running({}, dns))]).toEqual([[], ["web.shop.mesolite.internal"]]);
   });
