@@ -2,6 +2,7 @@ import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
 import type { AcmeHost } from "../model/acme-records.ts";
 import type { Instance } from "../model/instance.ts";
 import { volumesExcept } from "../model/reservation.ts";
+import type { EvacuationRecord } from "../state/evacuation-state.ts";
 import { retainedOf, type RetainedVolumes, type VolumeDeletion } from "../state/volume-state.ts";
 import { storeKeys } from "../store-keys.ts";
 
@@ -37,6 +38,10 @@ export function restoredStore(current: Contents, backup: Contents, nowMs: number
     const restored = read<AcmeHost>(backup, storeKeys.acmeHost(record.host))?.certificate;
     if ((record.certificate?.expiresAtMs ?? 0) > (restored?.expiresAtMs ?? 0)) put(storeKeys.acmeHost(record.host), record);
   }
+  // An evacuation belongs to maintenance that is in progress. One from the backup would empty an agent that is back in service.
+  for (const key of backup.keys()) if (key.startsWith(storeKeys.evacuation(""))) result.delete(key);
+  for (const record of records<EvacuationRecord>(current, storeKeys.evacuation("")))
+    put(storeKeys.evacuation(record.agentId), record);
   return result;
 }
 
