@@ -6,7 +6,7 @@ import { endEvacuation, startEvacuation } from "../evacuation/run-evacuations.ts
 import { evacuationText } from "../explain/evacuation-text.ts";
 import { constraintMismatches, scalarNames, wantedAmount } from "../matching/match-offer.ts";
 import type { ApiResponse } from "../messages.ts";
-import { type Caller, forbidden, viewOf } from "../permissions/permissions.ts";
+import { type Caller, forbiddenToEvacuate, viewOf } from "../permissions/permissions.ts";
 import type { Refusal } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { violation } from "../runspec/failure.ts";
@@ -23,6 +23,8 @@ type OtherAgent = NonNullable<Parsed<typeof evacuationRequestSchema>["otherAgent
 
 /** Every change to an app is checked against all evacuations, so their number is limited. */
 const maxEvacuations = 1_000;
+/** Longer durations are shortened to one year, so that they stay finite. */
+const maxDurationMs = 365 * 24 * 3600_000;
 
 function evacuationJson(now: ReadContext, evacuation: ActiveEvacuation, caller: Caller): Evacuation {
   const { agentId, startedAtMs, force } = evacuation;
@@ -60,8 +62,9 @@ function couldRun(state: MarathonState, app: App, { attributes, resources, ...ag
   return constraintMismatches(app, { ...agent, attributes: asText }, [], state.homeRegion).length === 0;
 }
 
+/** Returns the evacuation that a request describes, without starting it. */
 function requested(...[state, [agentId = ""], request, nowMs]: Parameters<Preview>): Result<ActiveEvacuation, Refusal> {
-  const refusal = forbidden(state, request, "update_marathon", "evacuations");
+  const refusal = forbiddenToEvacuate(state, request);
   if (refusal) return err(refusal);
   if (!/^\w[\w.-]{0,199}$/.test(agentId))
     return err({ kind: "invalid", violations: [violation("/agentId", "is not a valid agent ID")] });
@@ -90,9 +93,6 @@ function requested(...[state, [agentId = ""], request, nowMs]: Parameters<Previe
   return ok({ ...record, unmovableApps, instanceIds });
 }
 
-/** Longer durations are shortened to one year, so that they stay finite. */
-const maxDurationMs = 365 * 24 * 3600_000;
-
 export const putEvacuation: { readonly write: Write; readonly preview: Preview } = {
   write: (turn, params, request) => {
     const evacuation = requested(turn.state, params, request, turn.nowMs);
@@ -110,7 +110,7 @@ export const putEvacuation: { readonly write: Write; readonly preview: Preview }
 export const deleteEvacuation: Write = (turn, [agentId = ""], request) => {
   const evacuation = turn.state.evacuations.get(agentId);
   if (!evacuation) return notFound(agentId);
-  const refusal = forbidden(turn.state, request, "update_marathon", "evacuations");
+  const refusal = forbiddenToEvacuate(turn.state, request);
   if (refusal) return refusalResponse(refusal);
   endEvacuation(turn, evacuation);
   return { status: 204 };

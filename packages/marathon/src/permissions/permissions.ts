@@ -92,15 +92,30 @@ export function forbiddenCertificateKeys(
 
 /**
  * Returns an error unless the caller may open the service watch stream. The stream shows every app, and a watcher can delay every
- * kill. An ACL file that predates `watch_services` must not grant that through `permissive`, so without a matching rule the caller
- * must be allowed to view and update all apps.
+ * kill.
  * @param kind absent for an observer, which cannot delay kills
  */
 export function forbiddenToWatch(state: AclState, caller: Caller, kind: string | undefined): Forbidden | undefined {
-  const { acls } = state.config;
-  if (!acls || kind === undefined) return forbiddenToViewAll(state, caller);
-  const { principal } = caller;
-  const request = { principal, action: "watch_services", object: kind } as const;
+  return kind === undefined ? forbiddenToViewAll(state, caller) : forbiddenOnAllApps(state, caller, "watch_services", kind);
+}
+
+/** Returns an error unless the caller may start and end evacuations, which can stop the instances of any app. */
+export function forbiddenToEvacuate(state: AclState, caller: Caller): Forbidden | undefined {
+  return forbiddenOnAllApps(state, caller, "update_marathon", "evacuations");
+}
+
+/**
+ * Checks a permission that affects all apps. An ACL file that predates the permission must not grant it to every principal, so
+ * `permissive` applies only if the caller may view and update all apps.
+ */
+function forbiddenOnAllApps(
+  { config: { acls } }: AclState,
+  { principal }: Caller,
+  action: "watch_services" | "update_marathon",
+  object: string,
+): Forbidden | undefined {
+  if (!acls) return undefined;
+  const request = { principal, action, object };
   const permissive = acls.permissive && allowsAll(acls, principal, "view_apps") && allowsAll(acls, principal, "update_apps");
   return decide({ ...acls, permissive }, request).isAllowed ? undefined : { kind: "forbidden", message: denialMessage(request) };
 }
