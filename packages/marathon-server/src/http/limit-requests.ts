@@ -1,17 +1,18 @@
 import type { ApiError } from "@mesolite/api";
 import type { RequestListener } from "node:http";
 
-const streamPaths: ReadonlySet<string | undefined> = new Set(["/v2/events", "/v2/services::watch"]);
+const uncountedPaths: ReadonlySet<string | undefined> = new Set(["/v2/events", "/v2/services::watch", "/v2/certificates/keys"]);
 
 /**
- * Rejects requests while too many are in progress. Event streams do not count, because they stay open indefinitely.
+ * Rejects requests while too many are in progress. Streams do not count, because they stay open indefinitely. Neither do the
+ * long polls for certificates, because each proxy always has one open.
  * @param max undefined for no limit
  */
 export function limitRequests(listener: RequestListener, max: number | undefined): RequestListener {
   if (max === undefined) return listener;
   let inProgress = 0;
   return (request, response) => {
-    if (streamPaths.has(request.url?.split("?", 1)[0])) return listener(request, response);
+    if (uncountedPaths.has(request.url?.split("?", 1)[0])) return listener(request, response);
     if (inProgress >= max) {
       const message = `Too many concurrent requests! Allowed: ${max}.`;
       return void response
