@@ -3,18 +3,19 @@ import type { CertificateList } from "@mesolite/api";
 import { forbidden, viewOf } from "../permissions/permissions.ts";
 import { storeAcmeChange } from "../secrets/record-certificates.ts";
 import { certificateId } from "../state/certificate-state.ts";
+import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import type { Read, Write } from "./request.ts";
-import { json, refusalResponse } from "./responses.ts";
+import { refusalResponse } from "./responses.ts";
 
 export const listCertificates: Read = (state, _params, request) => {
   const canView = viewOf(state, request);
   const { statuses } = state.certificates;
-  const certificates = [...statuses.keys()].sort().flatMap((id) => {
-    const certificate = statuses.get(id)!;
-    const services = certificate.services.filter(canView);
-    return services.length === 0 ? [] : [{ ...certificate, services }];
-  });
-  return json<CertificateList>({ certificates });
+  const certificates = [...statuses.keys()]
+    .sort()
+    .map((id) => statuses.get(id)!)
+    .filter(({ services }) => services.some(canView));
+  const pieces = arrayPieces(certificates, (one) => JSON.stringify({ ...one, services: one.services.filter(canView) }));
+  return { status: 200, body: objectPieces<CertificateList>("certificates", pieces) };
 };
 
 export const resetCertificateDelay: Write = (turn, [name = ""], request) => {
