@@ -7,6 +7,9 @@ import { array, boolean, enumOf, type Infer, type Input, integer, literal, numbe
 /** The DNS domain of services. The app `/shop/db` is `db.shop.mesolite.internal`. */
 export const serviceDomain = "mesolite.internal";
 
+/** The DNS domain of the virtual IPs that `VIP_n` labels name, as in DC/OS. */
+export const vipDomain = "l4lb.thisdcos.directory";
+
 /** The timing and limits of the watch protocol, on which Marathon and the watchers must agree. */
 export const watchProtocol = {
   heartbeatIntervalMs: 1_000,

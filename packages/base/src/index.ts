@@ -5,6 +5,7 @@ export * from "./canonical-text.ts";
 export * from "./container.ts";
 export * from "./core.ts";
 export * from "./decode-text.ts";
+export * from "./dns-labels.ts";
 export * from "./duration.ts";
 export * from "./env.ts";
 export * from "./hex-text.ts";

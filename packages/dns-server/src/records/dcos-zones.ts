@@ -1,10 +1,11 @@
 /** The names that DC/OS serves in addition to those of mesos-dns. */
+import { vipDomain } from "@mesolite/api";
+import { toLabel } from "@mesolite/base";
 import type { ClusterTable } from "../cluster/cluster-table.ts";
 import { type IpSource, taskAddresses } from "../cluster/cluster-task.ts";
-import { toLabel } from "./dns-names.ts";
 import { addressRecords, type Lookup, noRecords, type Zone } from "./record-set.ts";
 import type { IndexedTask, TaskIndex } from "./task-index.ts";
-import { type VirtualServices, vipDomain } from "./virtual-services.ts";
+import type { VirtualServices } from "./virtual-services.ts";
 
 const ttls = { ttlSeconds: 5, negativeTtlSeconds: 1 };
 const containerSources: readonly IpSource[] = ["netinfo", "mesos", "docker", "host"];

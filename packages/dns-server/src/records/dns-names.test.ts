@@ -1,5 +1,6 @@
+import { toLabel, toLabels } from "@mesolite/base";
 import { expect, it } from "vitest";
-import { taskSuffix, toLabel, toLabels, withTaskSuffix } from "./dns-names.ts";
+import { taskSuffix, withTaskSuffix } from "./dns-names.ts";
 
 it.each([
   ["Web.Shop_1", "web-shop-1"],

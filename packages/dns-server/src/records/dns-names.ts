@@ -1,37 +1,10 @@
-/** How mesos-dns and DC/OS derive DNS labels from the names of tasks and frameworks. */
+/** The syntax of DNS names, and the suffixes that mesos-dns appends to the names of tasks. */
 import { createHash } from "node:crypto";
+import { toLabel } from "@mesolite/base";
 
 const maxLabelLength = 63;
-const maxRfc952Length = 24;
 const maxNameLength = 253;
 const zBase32 = "ybndrfg8ejkmcpqxot1uwisza345h769";
-
-/** Converts any text to one label. The result is empty if the text has no ASCII letter or digit. */
-export function toLabel(text: string, enforcesRfc952 = false): string {
-  const maxLength = enforcesRfc952 ? maxRfc952Length : maxLabelLength;
-  const label = text
-    .replace(/[._]/g, "-")
-    .replace(/[^a-zA-Z0-9-]/g, "")
-    .toLowerCase()
-    .replace(enforcesRfc952 ? /^[\d-]+/ : /^-+/, "");
-  const head = withoutTrailingDashes(label.slice(0, maxLength));
-  // If the cut removed dashes, the characters after the cut take their place.
-  return withoutTrailingDashes((head + label.slice(maxLength).replace(/^-+/, "")).slice(0, maxLength));
-}
-
-function withoutTrailingDashes(label: string): string {
-  return label.replace(/-+$/, "");
-}
-
-/** Converts each dot-separated part to a label. */
-export function toLabels(text: string, enforcesRfc952 = false): string {
-  return text
-    .slice(0, 4 * maxNameLength)
-    .split(".")
-    .map((part) => toLabel(part, enforcesRfc952))
-    .filter((label) => label !== "")
-    .join(".");
-}
 
 /** Whether a name, without its final dot, fits into a DNS message and consists of printable ASCII characters. */
 export function isDnsName(name: string): boolean {

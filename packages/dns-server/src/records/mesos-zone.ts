@@ -1,6 +1,7 @@
+import { toLabel, toLabels } from "@mesolite/base";
 import type { ClusterFramework, ClusterTable } from "../cluster/cluster-table.ts";
 import { type ClusterTask, type IpSource, taskAddresses } from "../cluster/cluster-task.ts";
-import { isDnsName, relativeName, toLabel, toLabels, withTaskSuffix } from "./dns-names.ts";
+import { isDnsName, relativeName, withTaskSuffix } from "./dns-names.ts";
 import { NameIndex } from "./name-index.ts";
 import {
   addressRecords,

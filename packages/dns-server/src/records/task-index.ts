@@ -1,5 +1,6 @@
+import { toLabel } from "@mesolite/base";
 import type { ClusterTask } from "../cluster/cluster-task.ts";
-import { isDnsName, taskSuffix, toLabel } from "./dns-names.ts";
+import { isDnsName, taskSuffix } from "./dns-names.ts";
 import { NameIndex } from "./name-index.ts";
 import type { CacheLease } from "./record-set.ts";
 

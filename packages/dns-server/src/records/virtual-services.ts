@@ -1,13 +1,12 @@
 import { isIPv4 } from "node:net";
-import type { ServiceEndpoint } from "@mesolite/api";
+import { type ServiceEndpoint, vipDomain } from "@mesolite/api";
+import { toLabel, toLabels } from "@mesolite/base";
 import type { FollowedService } from "@mesolite/service/discovery";
 import type { ClusterTable } from "../cluster/cluster-table.ts";
 import { type ClusterTask, taskAddresses } from "../cluster/cluster-task.ts";
 import type { Protocol, VipBackend, VipService, VirtualIps } from "../vips/virtual-ips.ts";
-import { isDnsName, toLabel, toLabels } from "./dns-names.ts";
+import { isDnsName } from "./dns-names.ts";
 import { NameIndex } from "./name-index.ts";
-
-export const vipDomain = "l4lb.thisdcos.directory";
 
 /** Where a task's port is reachable. */
 interface Place {

@@ -38,7 +38,7 @@ export function diagnoseTraffic(
     derivedServiceOf(app).labelIssues.map((issue): Problem => ({ code: "ignoredLabel", ...issue })),
   ];
   return {
-    addresses: addressesOf(service, watchers),
+    addresses: addressesOf(service, watchers, state.config.frameworkName),
     problems: problems.flatMap((list) => list.slice(0, maxPerCode)).map(renderServiceProblem),
   };
 }

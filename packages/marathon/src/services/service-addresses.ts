@@ -1,4 +1,12 @@
-import type { ServiceAddress, ServiceDefinition, ServiceListener, ServiceRoute, ServiceWatcher } from "@mesolite/api";
+import {
+  type ServiceAddress,
+  type ServiceDefinition,
+  type ServiceListener,
+  type ServiceRoute,
+  type ServiceWatcher,
+  vipDomain,
+} from "@mesolite/api";
+import { toLabel, toLabels } from "@mesolite/base";
 import type { Address } from "../model/instance-address.ts";
 import type { ServiceState } from "../state/service-state.ts";
 
@@ -44,9 +52,16 @@ function summarize(proxies: readonly ServiceWatcher[]): Proxies {
   return { all: proxies.slice(0, maxPerRoute), http: distinct("port"), https: distinct("httpsPort") };
 }
 
-export function addressesOf({ routes, listeners, ports, dnsName }: ServiceDefinition, watchers: Watchers): ServiceAddress[] {
+export function addressesOf(
+  { routes, listeners, ports, dnsName }: ServiceDefinition,
+  watchers: Watchers,
+  frameworkName: string,
+): ServiceAddress[] {
   const virtual = ports.flatMap(({ vips }, portIndex) =>
-    vips.map(({ address = dnsName, port }): ServiceAddress => ({ kind: "dns", address: `${address}:${port}`, portIndex })),
+    vips.flatMap(({ address = dnsName, name, port }) => {
+      const labelled = name === undefined ? [] : [`${toLabels(name)}.${toLabel(frameworkName)}.${vipDomain}`];
+      return [address, ...labelled].map((host): ServiceAddress => ({ kind: "dns", address: `${host}:${port}`, portIndex }));
+    }),
   );
   const all = [
     ...routes.flatMap((route) => routeAddresses(route, watchers.proxiesOf(route.groups))),
