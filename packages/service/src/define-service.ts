@@ -47,8 +47,8 @@ export interface StartOverrides {
 /** One kind of daemon in a cluster. */
 export interface Service<Name extends string = string, Table extends FlagTable = FlagTable> extends DaemonProgram<Table> {
   /**
-   * The service's name, as one lowercase word. `mesolite NAME` runs it, and it appears in the names of the certificate files. `mesolite up` also uses it for
-   * the state directory and for the options `--NAME-port` and `--NAME.FLAG`.
+   * The service's name, as one lowercase word. `mesolite NAME` runs it, and it appears in the names of the certificate files.
+   * `mesolite up` also uses it for the state directory and for the options `--NAME-port` and `--NAME.FLAG`.
    */
   readonly name: Name;
   /** The display name, such as `Mesos master`. */

@@ -50,7 +50,7 @@ interface Check {
 }
 
 /**
- * Keeps the certificates in line with the routes while this Marathon is the leader. It validates the certificates in secrets, starts
+ * Manages the certificates of the routes while this Marathon is the leader. It validates the certificates in secrets, starts
  * ACME orders, reports statuses to the core and publishes keys to the proxies. It is outside the core, because the core never sees
  * a plaintext secret (ADR 13).
  */

@@ -31,7 +31,7 @@ export async function createOrder(ca: AcmeConnection, host: string): Promise<str
 }
 
 /**
- * Takes an order from any state to its end, and returns the certificate chain. The proxies must be ready to respond to the HTTP-01
+ * Completes a new or resumed order, and returns the certificate chain. The proxies must be ready to respond to the HTTP-01
  * challenge.
  */
 export async function completeOrder(

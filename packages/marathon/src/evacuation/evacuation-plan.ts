@@ -52,7 +52,7 @@ export interface Relocation {
   readonly start: number;
   readonly stop: readonly Instance[];
   readonly status: Status;
-  /** When the moves can change without any event. */
+  /** The next time at which the result changes only because time has passed. */
   readonly recheckAtMs: number;
 }
 
@@ -78,8 +78,8 @@ export function relocationOf({ state, nowMs }: ReadContext, app: App, evacuation
   const isUnplaced = (instance: Instance): boolean => isScheduled(instance) && instance.sinceMs + placementTimeoutMs <= nowMs;
   const isProgressing = start + dying > 0 || stoppable.length < leaving.length || !pending.every(isUnplaced);
 
-  // Stop the instances whose replacements are serving. If no replacement is on its way, stop others to make room, down to the
-  // minimum. An instance whose health is still unknown is protected like one that is serving.
+  // Stop the instances whose replacements are serving. If no replacement is starting, stop one more instance to free capacity, as
+  // long as the app keeps its minimum. An instance whose health is still unknown is protected like one that is serving.
   let replaced = stayingServing + stoppable.length - app.instances;
   const stop: Instance[] = [];
   for (const instance of stoppable.toSorted((a, b) => Number(serves(a)) - Number(serves(b)))) {
@@ -88,7 +88,7 @@ export function relocationOf({ state, nowMs }: ReadContext, app: App, evacuation
     if (replaced-- <= 0 && !isSpare) break;
     stop.push(instance);
     serving = servingAfter;
-    if (isSpare) break; // Make room for one replacement at a time.
+    if (isSpare) break;
   }
   const times = staying.map((one) => (isScheduled(one) ? one.sinceMs + placementTimeoutMs : servesFromMs(state, one)));
   return {

@@ -77,7 +77,7 @@ export function scaleAndRelocate(turn: Turn, app: App): void {
   if (recheckAtMs < Infinity) setTimer(turn, `relocate/${app.id}`, recheckAtMs, { kind: "steadyCheck", appId: app.id });
 }
 
-/** Stops the instances that get no replacement first, when their turn has come. */
+/** Stops the instances that do not wait for a replacement, once the evacuation has reached their phase. */
 export function advanceEvacuations(turn: Turn, touched: readonly string[]): void {
   const { state } = turn;
   for (const evacuation of state.evacuations.values()) {

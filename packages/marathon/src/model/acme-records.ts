@@ -1,4 +1,4 @@
-/** What Marathon stores for ACME. These records are separate from secrets, so no app can mount them and no client can set them. */
+/** The stored ACME records. They are separate from secrets, so no app can mount them and no client can set them. */
 import type { StoredSecret } from "./stored-secret.ts";
 
 /** A value that the server process has encrypted. */

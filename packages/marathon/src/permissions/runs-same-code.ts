@@ -4,8 +4,8 @@ import { isSameConfig } from "../runspec/app/same-config.ts";
 import type { Pod } from "../runspec/pod/pod.ts";
 
 /**
- * Whether two definitions differ only in instance count, resources, traffic and rollout settings. A difference in any other field counts
- * as a change to the code that runs, so fields that are added later are covered by default.
+ * Whether two definitions differ only in instance count, resources, traffic and rollout settings. A difference in any other
+ * field counts as a change to the code that runs, so fields that are added later are covered by default.
  */
 export function runsSameCode(before: App, after: App): boolean {
   const resized = after.pod && before.pod ? { ...after, pod: podSizedAs(after.pod, before.pod) } : appSizedAs(after, before);

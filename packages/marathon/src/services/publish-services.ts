@@ -79,7 +79,7 @@ function compareService({ state }: Turn, draft: Draft, id: string): void {
   if (app && !root.apps.has(id)) services.deletedApps.add(id);
   else services.deletedApps.delete(id);
   if (before?.app !== app || !root.apps.has(id)) {
-    // A route that this app has claimed or given up may change its holder.
+    // If this app has claimed or released a route, another app may have lost or gained that route.
     for (const one of [before?.app, app]) for (const rival of one ? rivalsOf(root, one) : []) services.changedServices.add(rival);
   }
   if (!app) {

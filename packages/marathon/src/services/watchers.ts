@@ -10,7 +10,7 @@ import { startPublishing } from "./publish-services.ts";
 
 /** How long a disconnected watcher still delays kills. It keeps sending traffic, and normally reconnects within a second. */
 const reconnectTimeoutMs = 5_000;
-/** The same for the watchers of the previous leader. They may need two timeouts to give up on a leader that has gone silent. */
+/** How long a watcher of the previous leader delays kills. It may need two timeouts to detect that the leader is gone. */
 const failoverTimeoutMs = 10_000;
 
 export function resumeWatchers(turn: Turn): void {
@@ -57,7 +57,7 @@ export function onWatcherExpired(turn: Turn, id: string): void {
 export function onWatchReported(turn: Turn, id: string, { revision, busyEndpoints }: WatchReport): void {
   const { services, kills } = turn.state;
   const watcher = services.watchers.get(id);
-  // A revision from the future would release endpoints that the watcher has not seen.
+  // A revision that Marathon has not sent yet would release endpoints that the watcher has not seen.
   if (!watcher || revision > services.revision) return;
   services.watchers.set(id, { ...watcher, revision });
   if (kills.draining.size === 0) return;

@@ -19,7 +19,7 @@ import { virtualIpsOf } from "./vip-labels.ts";
 
 export interface DerivedService {
   readonly definition: ServiceDefinition;
-  /** The path of the field that defines each route and listener, by claim key. */
+  /** The routes and listeners by claim key, each with the path of the field that defines it. */
   readonly claims: ReadonlyMap<string, Sourced<ServiceRoute | ServiceListener>>;
   readonly labelIssues: readonly LabelIssue[];
 }
