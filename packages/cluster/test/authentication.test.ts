@@ -128,7 +128,7 @@ test("a master without authentication relays an agent's challenge and the client
 });
 
 test.each([
-  [["--authenticate_http"], /^master: --authenticate_http_readwrite: no credentials are configured: set --credentials=PATH /],
+  [["--authenticate_http"], /^master: --authenticate_http_readwrite: no credentials are configured: set --credentials=PATH\. /],
   [
     ["--credentials=/nowhere"],
     /^master: --credentials=\/nowhere: cannot read the file: ENOENT.* Expected a file with one line PRINCIPAL/,
@@ -141,7 +141,7 @@ test.each([
 
 test("an agent without credentials names its own flag in the error", async () => {
   await expect(start.agentOptions(join(dir, "none"), "127.0.0.1:1", ["--authenticate_http_readonly"])).rejects.toThrow(
-    /^agent: --authenticate_http_readonly: .* --http_credentials=PATH /,
+    /^agent: --authenticate_http_readonly: .* --http_credentials=PATH\. /,
   );
 });
 
