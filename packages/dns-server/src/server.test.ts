@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import packet from "dns-packet";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { fakeEndpoint, fakeService, FakeServiceFeed } from "../../service/test/fake-service-feed.ts";
 import { queryOf, sendTcp, sendUdp, summaryOf } from "../test/dns-client.ts";
 import { agent, fakeMaster, framework, task, taskUpdated } from "../test/fake-master.ts";
@@ -22,6 +22,15 @@ function configFile(config) {
 }
 
 describe("the DNS server", () => {
+  it("notifies systemd that it has started, even if no master leads", async () => {
+    const dir = tempDir();
+    writeFileSync(`${dir}/systemd-notify`, '#!/bin/sh\necho "$@" > "$NOTIFY_SOCKET"\n', { mode: 0o755 });
+    onTestFinished(() => void vi.unstubAllEnvs());
+    vi.stubEnv("PATH", dir).stubEnv("NOTIFY_SOCKET", `${dir}/notified`);
+    await testServer({ master: (await fakeMaster(undefined)).address });
+    expect(readFileSync(`${dir}/notified`, "utf8")).toBe("--ready\n");
+  });
+
   it("returns SERVFAIL until a master leads, and then follows its events with one subscription", async () => {
     const master = await fakeMaster(undefined);
     const dns = await testServer({ master: master.address });

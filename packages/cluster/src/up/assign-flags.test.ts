@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { assignFlags } from "./assign-flags.ts";
+import { assignFlags, servicesWithOwnFlags } from "./assign-flags.ts";
 
 const nothing = { master: [], agent: [], marathon: [], dns: [], proxy: [] };
 
@@ -46,4 +46,12 @@ test.each([
   ["stray", /unexpected argument "stray"/],
 ])("rejects %s and suggests an alternative", (word, message) => {
   expect(() => assignFlags([word])).toThrow(message);
+});
+
+test.each([
+  [["--logging_level=ERROR"], []],
+  [["--logging_level=ERROR", "--vip_mode=nftables"], ["dns"]],
+  [["--proxy.logging_level=ERROR"], ["proxy"]],
+])("%j asks for the optional services %j", (args, expected) => {
+  expect(servicesWithOwnFlags(assignFlags(args))).toEqual(expected);
 });

@@ -1,12 +1,13 @@
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { must } from "@mesolite/base";
 import { expect, test } from "vitest";
+import { tempDir } from "../../test/test-server.ts";
 import { parseRange } from "../vips/ipv4-range.ts";
-import { taskNsswitchConf, taskResolvConf } from "./resolver-files.ts";
+import { publishedRange, publishResolver, taskNsswitchConf, taskResolvConf, unpublishResolver } from "./resolver-files.ts";
 
-const lines = (machine: string, upstream = ""): string[] =>
-  taskResolvConf(must(parseRange("198.18.0.0/16"), "the range"), machine, upstream)
-    .split("\n")
-    .slice(1, -1);
+const range = must(parseRange("198.18.0.0/16"), "the range");
+
+const lines = (machine: string, upstream = ""): string[] => taskResolvConf(range, machine, upstream).split("\n").slice(1, -1);
 
 test("the machine's settings follow the cluster's name server", () => {
   const machine =
@@ -33,4 +34,22 @@ test.each([
   ["hosts: files dns # resolve\n", undefined],
 ])("nsswitch.conf %j", (machine, expected) => {
   expect(taskNsswitchConf(machine)).toBe(expected);
+});
+
+test("the published files can be published again and removed", () => {
+  const dir = tempDir();
+  publishResolver(dir, range);
+  publishResolver(dir, range);
+  expect(publishedRange(dir)).toEqual(range);
+  unpublishResolver(dir);
+  expect(readdirSync(dir)).toEqual([]);
+});
+
+test.each(["resolv.conf", "nsswitch.conf"])("another program's %s is neither overwritten nor removed", (name) => {
+  const dir = tempDir();
+  writeFileSync(`${dir}/${name}`, "# The machine's own file\n");
+  expect(() => publishResolver(dir, range)).toThrow("--resolver_dir");
+  unpublishResolver(dir);
+  expect(readdirSync(dir)).toEqual([name]);
+  expect(readFileSync(`${dir}/${name}`, "utf8")).toBe("# The machine's own file\n");
 });

@@ -23,6 +23,7 @@ test("invalid ports and backends are dropped", () => {
     { weight: Number.NaN },
     { container: { address: "::1", port: 80 } },
     { address: "127.0.0.1", agentAddress: "10.0.0.1" },
+    { address: "0.0.0.0", agentAddress: "10.0.0.1" },
   ];
   const backends = [good, ...bad.map((change) => ({ ...good, ...change }))];
   expect(usablePorts([80, 70_000].map((port) => ({ protocol: "tcp", port, backends })))).toEqual([
