@@ -63,6 +63,12 @@ export function assignFlags(args: readonly string[]): ServiceFlags {
   return assigned;
 }
 
+/** Returns the optional services that have a flag which no required service has received. `--logging_level` does not count. */
+export function servicesWithOwnFlags(flags: ServiceFlags): readonly ServiceName[] {
+  const shared = new Set(services.flatMap(({ name, up }) => (up.optional ? [] : flags[name])));
+  return services.map(({ name }) => name).filter((name) => flags[name].some((arg) => !shared.has(arg)));
+}
+
 /**
  * Returns the services that get a flag. If a required service has a flag of that name, an optional service gets it only if both use
  * the same row, such as --logging_level. Otherwise Marathon's --https_port would also move the proxy's port.

@@ -17,7 +17,7 @@ import { fixedAddresses, portOptionOf, type Ports } from "./up-options.ts";
 
 /** How many ports from the default upwards are tried. */
 const maxCandidates = 100;
-/** Limits the starts that may lose a port to another process. Each cluster that starts at the same moment can cost one. */
+/** How often the start is tried if another process takes a chosen port first, as a cluster that starts concurrently may. */
 const maxAttempts = 10;
 
 /** @throws StartError */

@@ -87,7 +87,7 @@ async function start(given: UpOptions, notify: (line: string) => void, cleanup: 
     let ports: Ports | undefined;
     const context = (): StartContext => ({ marathon, ports, env: name === "dns" ? network?.dnsEnv : undefined });
     const supervisor = supervise(name, { after, context, onReady: (ready) => (ports = ready.ports) });
-    // The cluster runs without a service that the user has not asked for.
+    // If a service that the user has not configured fails to start, the cluster runs without it.
     const withoutIt = (error: Error): ComponentReady => ({ urls: [], notes: [`${title} did not start: ${error.message}`] });
     if (!configured.includes(name) && !options.explicitPorts.includes(name))
       started.set(name, supervisor.started.catch(withoutIt));
@@ -130,7 +130,7 @@ function moreAgents(requested: UpOptions, { agents }: UpOptions): readonly strin
 
 interface Assigned {
   readonly flags: ServiceFlags;
-  /** The services for which the user has given a flag. */
+  /** The optional services that the user has configured. `up` fails if one of them does not start. */
   readonly configured: readonly ServiceName[];
   readonly warnings: readonly string[];
 }
@@ -138,7 +138,7 @@ interface Assigned {
 /** The code that reads credentials is loaded only if the user gives flags. */
 async function assign({ flags: args, dir, disabled }: UpOptions): Promise<Assigned> {
   if (args.length === 0) return { flags: mapServices(() => []), configured: [], warnings: [] };
-  const { assignFlags } = await import("./assign-flags.ts");
+  const { assignFlags, servicesWithOwnFlags } = await import("./assign-flags.ts");
   const { missingPermissionNote, shareCredentials } = await import("./share-credentials.ts");
   const given = assignFlags(args);
   const flags = shareCredentials(given, dir);
@@ -147,7 +147,7 @@ async function assign({ flags: args, dir, disabled }: UpOptions): Promise<Assign
   );
   return {
     flags,
-    configured: services.map(({ name }) => name).filter((name) => given[name].length > 0),
+    configured: servicesWithOwnFlags(given),
     warnings: followers.flatMap(({ name }) => missingPermissionNote(flags, name) ?? []),
   };
 }

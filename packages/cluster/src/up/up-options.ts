@@ -78,7 +78,7 @@ export interface ComponentData {
 /** Port numbers by the name of the flag that sets them. */
 export type Ports = Readonly<Record<string, number>>;
 
-/** What an optional service needs to know that is not known when its thread is created. */
+/** The settings of an optional service that become known only after its thread has been created. */
 export interface StartContext {
   /** Marathon's URL, which depends on Marathon's flags. */
   readonly marathon?: string | undefined;

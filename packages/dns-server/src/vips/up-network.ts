@@ -4,7 +4,7 @@
  * for as long as tasks are running. The next `up` removes the ranges of clusters that were killed and have no tasks.
  */
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readlinkSync, rmSync, statSync, symlinkSync } from "node:fs";
+import { existsSync, readlinkSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { must, ok, type Result } from "@mesolite/base";
 import { makeDirectory } from "@mesolite/runtime";
 import { publishedRange, publishResolver, unpublishResolver } from "../resolver/resolver-files.ts";
@@ -40,6 +40,8 @@ export async function claimUpNetwork(clusterDir: string, hasTasks: HasTasks): Pr
   const routes = isRoot ? await readRoutes() : ok([]);
   const claims = isRoot ? readClaims() : [];
   const own = claims.find(({ dir }) => dir === clusterDir)?.range;
+  // Without a claim, a published resolver is from before a reboot. Its address is unreachable, or belongs to another cluster now.
+  if (isRoot && !own) unpublishResolver(upResolverDir(clusterDir));
   const taken = [...claims.map(({ range }) => range), ...(routes.ok ? routes.value.map(({ destination }) => destination) : [])];
   const start = createHash("sha256").update(clusterDir).digest().readUInt8(0) % ranges.length;
   const free = [...ranges.slice(start), ...ranges.slice(0, start)].filter(
@@ -49,8 +51,11 @@ export async function claimUpNetwork(clusterDir: string, hasTasks: HasTasks): Pr
     const lock = await tryLock("up", range);
     if (!lock) continue;
     const dnsEnv = { MESOS_VIP_RANGE: range.text, MESOS_RESOLVER_DIR: upResolverDir(clusterDir) };
-    if (!isRoot) return { dnsEnv, notes: [], release: () => lock.release() };
-    return claimAsRoot({ dir: clusterDir, range }, lock, dnsEnv, hasTasks);
+    const release = (): Promise<void> => lock.release();
+    if (!isRoot) return { dnsEnv, notes: [], release };
+    if (own || routes.ok) return claimAsRoot({ dir: clusterDir, range }, lock, dnsEnv, hasTasks);
+    // Without a working `ip` program, the cluster adds nothing to the machine, and `mesolite down` could not remove a claim.
+    return { dnsEnv, notes: [`Tasks cannot resolve cluster names: ${routes.error}`], release };
   }
   const note = "Virtual IPs and cluster names in tasks are disabled, because no range in 198.19.0.0/16 is free.";
   return { dnsEnv: disabledEnv, notes: [note], release: async () => {} };
@@ -63,7 +68,6 @@ async function claimAsRoot(claim: Claim, lock: Lock, dnsEnv: UpNetwork["dnsEnv"]
   const notes: string[] = [];
   try {
     if (!readClaims().some((one) => one.dir === dir)) {
-      unpublishResolver(upResolverDir(dir)); // It names a range from before a reboot, which may belong to another cluster now.
       makeDirectory(claimsDir);
       symlinkSync(dir, claimPath(range));
     }
@@ -123,9 +127,9 @@ async function removeClaim({ range, dir }: Claim): Promise<Result<void>> {
 }
 
 function readClaims(): readonly Claim[] {
-  const names = new Set(existsSync(claimsDir) ? readdirSync(claimsDir).map((name) => `${claimsDir}/${name}`) : []);
+  if (!existsSync(claimsDir)) return [];
   return ranges.flatMap((range) => {
-    const dir = names.has(claimPath(range)) ? claimedDir(range) : undefined;
+    const dir = claimedDir(range);
     return dir === undefined ? [] : [{ range, dir }];
   });
 }
