@@ -57,12 +57,12 @@ export class ResolverMounts {
     this.#timer = setInterval(() => void this.#repair(), pollIntervalMs).unref();
   }
 
-  /** Call it before each script is sent to the helper. */
+  /** Moves the helper if its namespace is out of date. Call this before each script is sent to the helper. */
   beforeLaunch(): void {
     const startedMs = performance.now();
     if (startedMs < this.#nextCheckMs) return;
     const mounts = this.#mounts();
-    const state = mounts.length === 0 ? "" : identify(mounts) + unsharedMounts();
+    const state = mounts.length === 0 ? "" : identify(mounts) + unpropagatedMounts(readOrEmpty("/proc/self/mountinfo"));
     // In a burst of launches, checking takes at most 2 % of the time.
     if (mounts.length > 0) this.#nextCheckMs = startedMs + Math.min(100, 50 * (performance.now() - startedMs));
     if (state === this.#helperState) return;
@@ -109,7 +109,8 @@ export class ResolverMounts {
     if (state === this.#repairedState || this.#isRepairing) return;
     this.#repairedState = state;
     this.#isRepairing = true;
-    const seen = new Set([await namespaceOf(process.pid), undefined]);
+    // A task of an earlier agent can be in the machine's namespace, which is that of pid 1, even if this agent has its own.
+    const seen = new Set([await namespaceOf(process.pid), await namespaceOf(1), undefined]);
     for (const pid of this.#options.pids()) {
       const namespace = await namespaceOf(pid);
       if (seen.has(namespace)) continue;
@@ -144,12 +145,15 @@ function identify(mounts: readonly FileMount[]): string {
 }
 
 /**
- * Returns the machine's mount table, unless its root is a shared mount, as under systemd. Otherwise new mounts do not propagate
- * to the helper's namespace, and a task would not see a file system that was mounted before its launch.
+ * Returns the lines of a mountinfo table whose parent is not a shared mount. Such a mount does not propagate to the helper's
+ * namespace, so a task would write to the directory below a newly mounted disk. Under systemd, mounts are shared by default.
  */
-function unsharedMounts(): string {
-  const table = readOrEmpty("/proc/self/mountinfo");
-  return /^\S+ \S+ \S+ \S+ \/ \S+ shared:/m.test(table) ? "" : table;
+export function unpropagatedMounts(table: string): string {
+  const shared = new Set(table.match(/^\d+(?= \S+ \S+ \S+ \S+ \S+ shared:)/gm));
+  return table
+    .split("\n")
+    .filter((line) => !shared.has(line.split(" ", 2)[1] ?? ""))
+    .join("\n");
 }
 
 function namespaceOf(pid: number): Promise<string | undefined> {
