@@ -1,7 +1,9 @@
+import { execFile } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { isIPv6 } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Random } from "@mesolite/base";
+import { promisify } from "node:util";
+import { oneLine, Random } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
 import { type Daemon, type ServerContext, startServer } from "@mesolite/service";
 import type { StartOverrides } from "@mesolite/service/define-service";
@@ -15,7 +17,7 @@ import { headerFlags } from "./protocol/response-writer.ts";
 import { startTaskResolver } from "./resolver/task-resolver.ts";
 import { Responder } from "./responder.ts";
 import { dnsSettingsOf } from "./settings/dns-settings.ts";
-import { ConfiguredListeners } from "./transport/configured-listeners.ts";
+import { ConfiguredListeners, listInterfaces } from "./transport/configured-listeners.ts";
 import { DnsListeners } from "./transport/dns-listeners.ts";
 import { cleanUpAndExit, openVirtualIps } from "./vips/open-virtual-ips.ts";
 
@@ -32,7 +34,7 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
   if (flags.cleanup) return cleanUpAndExit(flags);
   const settings = dnsSettingsOf(flags, log);
   for (const [name, path] of Object.entries(settings.tlsEnvironment)) if (path !== undefined) process.env[name] ??= path;
-  return startServer({ name: "dns", subject: "The DNS server", tls: { listens: false }, log }, async (server) => {
+  const daemon = await startServer({ name: "dns", subject: "The DNS server", tls: { listens: false }, log }, async (server) => {
     const marathon = flags.marathon.length > 0 ? marathonClientFromFlags(flags, server.tls, { program: "dns", log }) : undefined;
     if (!marathon) log.info("--marathon is not set, so there are no names below mesolite.internal");
     const vips = await openVirtualIps({ flags, workDir: settings.workDir, log });
@@ -64,12 +66,13 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
       nowMs: () => performance.now(),
       note,
     });
-    const configured = new ConfiguredListeners(
-      (address, port) => listeners.add(address, port, responder.exchange),
-      settings.ips,
-      settings.port,
+    const configured = new ConfiguredListeners({
+      listen: (address, port) => listeners.add(address, port, responder.exchange),
+      ips: settings.ips,
+      port: settings.port,
+      interfaces: listInterfaces,
       log,
-    );
+    });
     await configured.start();
     const { port } = configured;
     const refresh = async (): Promise<void> => {
@@ -96,6 +99,18 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
     );
     return { port, url: `http://${hostAndPort(http.ip === "0.0.0.0" ? "127.0.0.1" : http.ip, httpPort)}` };
   });
+  await notifySystemd(log);
+  return daemon;
+}
+
+/** Lets systemd start the agent, whose first tasks need the published resolver. Node cannot write to systemd's socket itself. */
+async function notifySystemd(log: Log): Promise<void> {
+  if (!process.env["NOTIFY_SOCKET"]) return;
+  try {
+    await promisify(execFile)("systemd-notify", ["--ready"], { timeout: 10_000 });
+  } catch (error) {
+    log.warn(`Failed to notify systemd that the DNS server has started: ${oneLine((error as Error).message, 300)}`);
+  }
 }
 
 function repeatUntilStop(server: ServerContext, step: () => Promise<void>): void {

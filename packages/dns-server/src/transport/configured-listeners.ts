@@ -15,6 +15,14 @@ export function listInterfaces(): ReturnType<typeof networkInterfaces> {
   }
 }
 
+export interface ConfiguredListenersParts {
+  readonly listen: (address: string, port: number) => Promise<DnsListener>;
+  readonly ips: readonly string[];
+  readonly port: number;
+  readonly interfaces: typeof listInterfaces;
+  readonly log: Log;
+}
+
 /**
  * The listeners for `--ip` and `--port`. A wildcard gets one listener for each address of the machine. A wildcard socket would
  * collide with systemd-resolved on 127.0.0.53, and could respond from another address than the one that the client queried.
@@ -22,17 +30,13 @@ export function listInterfaces(): ReturnType<typeof networkInterfaces> {
 export class ConfiguredListeners {
   /** The port, once a listener is open. */
   port: number;
-  readonly #listen: (address: string, port: number) => Promise<DnsListener>;
-  readonly #ips: readonly string[];
-  readonly #log: Log;
+  readonly #parts: ConfiguredListenersParts;
   /** The value is undefined for an address on which listening has failed. */
   readonly #open = new Map<string, DnsListener | undefined>();
 
-  constructor(listen: (address: string, port: number) => Promise<DnsListener>, ips: readonly string[], port: number, log: Log) {
-    this.#listen = listen;
-    this.#ips = ips;
-    this.port = port;
-    this.#log = log;
+  constructor(parts: ConfiguredListenersParts) {
+    this.#parts = parts;
+    this.port = parts.port;
   }
 
   /** The addresses to publish. Loopback addresses are included only if there are no others. */
@@ -45,25 +49,26 @@ export class ConfiguredListeners {
   /** @throws StartError if an address in `--ip` fails, or if every address of a wildcard fails */
   async start(): Promise<void> {
     const failures = await this.#update();
-    const fatal = failures.find(({ address }) => this.#ips.includes(address) || this.addresses.length === 0);
+    const fatal = failures.find(({ address }) => this.#parts.ips.includes(address) || this.addresses.length === 0);
     if (fatal) throw new StartError(`dns: ${fatal.message}`, 1, fatal.isInUse ? "addressInUse" : "listenFailed");
-    for (const { message } of failures) this.#log.warn(message);
+    for (const { message } of failures) this.#parts.log.warn(message);
   }
 
   /** Follows the addresses of the machine, and retries those that have failed. */
   async refresh(): Promise<void> {
-    for (const { message } of await this.#update()) this.#log.warn(message);
+    for (const { message } of await this.#update()) this.#parts.log.warn(message);
   }
 
   /** Returns the failures that are new. */
   async #update(): Promise<{ readonly address: string; readonly message: string; readonly isInUse: boolean }[]> {
-    const wanted = new Set(this.#ips.flatMap(expandWildcard));
+    const { ips, interfaces, listen } = this.#parts;
+    const wanted = new Set(ips.flatMap((ip) => expandWildcard(ip, interfaces)));
     const failures = [];
     for (const [address, listener] of this.#open) if (!wanted.has(address) && this.#open.delete(address)) await listener?.close();
     for (const address of wanted) {
       if (this.#open.get(address)) continue;
       try {
-        const listener = await this.#listen(address, this.port);
+        const listener = await listen(address, this.port);
         this.#open.set(address, listener);
         this.port = listener.port;
       } catch (error) {
@@ -81,8 +86,8 @@ export class ConfiguredListeners {
   }
 }
 
-function expandWildcard(ip: string): readonly string[] {
+function expandWildcard(ip: string, interfaces: typeof listInterfaces): readonly string[] {
   if (ip !== "0.0.0.0" && ip !== "::") return [ip];
-  const all = Object.values(listInterfaces()).flatMap((entries = []) => entries);
+  const all = Object.values(interfaces()).flatMap((entries = []) => entries);
   return all.filter(({ family, scopeid }) => family === "IPv4" || (ip === "::" && !scopeid)).map(({ address }) => address);
 }
