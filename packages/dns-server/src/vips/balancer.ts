@@ -24,9 +24,13 @@ export function usablePorts(ports: readonly VipPort[]): readonly VipPort[] {
 
 function isUsable(backend: VipBackend): boolean {
   const { weight, container, agentAddress = backend.address } = backend;
-  // A task on another machine must not be able to direct connections to this machine's loopback addresses.
+  // A task on another machine must not be able to direct connections to this machine's loopback addresses. Linux
+  // delivers connections to 0.0.0.0 there too.
   const isTarget = ({ address, port }: { readonly address: string; readonly port: number }): boolean =>
-    parseIpv4(address) !== undefined && isPort(port) && (!isLoopback(address) || isLoopback(agentAddress));
+    parseIpv4(address) !== undefined &&
+    address !== "0.0.0.0" &&
+    isPort(port) &&
+    (!isLoopback(address) || isLoopback(agentAddress));
   return Number.isFinite(weight) && weight >= 0 && isTarget(backend) && (container === undefined || isTarget(container));
 }
 
