@@ -8,7 +8,6 @@ import packet, { type SoaData, type SrvData } from "dns-packet";
 export interface Codec<Value> {
   /** `bytes` is the size of the last encoded value. */
   readonly encode: ((value: Value, buffer: Buffer, offset: number) => void) & { readonly bytes: number };
-  readonly decode: (buffer: Buffer, offset: number) => Value;
 }
 
 export const { name, a, aaaa, ns, soa, srv } = packet as unknown as {

@@ -1,5 +1,3 @@
-import { name as nameCodec } from "./codecs.ts";
-
 export const rcodes = { noError: 0, formErr: 1, servFail: 2, nxDomain: 3, notImp: 4, refused: 5, badVers: 16 } as const;
 export type Rcode = (typeof rcodes)[keyof typeof rcodes];
 
@@ -48,13 +46,30 @@ export function readQuery(message: Buffer): Query | undefined {
   return {
     message,
     questionEnd,
-    name: nameCodec.decode(message, headerBytes).toLowerCase(),
+    name: readName(message, questionEnd - 5),
     type: message.readUInt16BE(questionEnd - 4),
     isInternetClass: queryClass === 1 || queryClass === 255,
     hasEdns,
     udpBytes: hasEdns ? Math.min(Math.max(message.readUInt16BE(questionEnd + 3), plainUdpBytes), maxUdpBytes) : plainUdpBytes,
     error: hasEdns && message[questionEnd + 6] !== 0 ? rcodes.badVers : undefined,
   };
+}
+
+const dot = ".".charCodeAt(0);
+const nameBuffer = Buffer.allocUnsafeSlow(255);
+
+/**
+ * Decodes the name that `findQuestionEnd` has validated. dns-packet's decoder is slower, because it creates a string for each label.
+ * @param end the offset of the zero that terminates the name
+ */
+function readName(message: Buffer, end: number): string {
+  let length = 0;
+  for (let at = headerBytes + 1, nextLabel = at + (message[headerBytes] ?? 0); at < end; at++) {
+    const byte = message[at] ?? 0;
+    nameBuffer[length++] = at === nextLabel ? dot : byte;
+    if (at === nextLabel) nextLabel += 1 + byte;
+  }
+  return nameBuffer.toString("latin1", 0, length).toLowerCase();
 }
 
 function rejected(message: Buffer, error: Rcode): Query {

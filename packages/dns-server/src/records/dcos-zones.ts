@@ -36,8 +36,10 @@ export function dcosTaskZone(cluster: ClusterTable, tasks: TaskIndex): Zone {
       if (!/^(agent|container|auto)ip$/.test(kind) || rest.length > 0) return "absent";
       if (framework === undefined || name === undefined) return noRecords;
       const group = tasks.byName.get(name);
-      const records = group?.records(`${framework}.${kind}`, cluster.epoch, () =>
-        addressRecords(addresses(group.members, name, framework, kind), [group]),
+      const records = group?.records(
+        () => `${framework}.${kind}`,
+        cluster.epoch,
+        () => addressRecords(addresses(group.members, name, framework, kind), [group]),
       );
       return records ?? "absent";
     },

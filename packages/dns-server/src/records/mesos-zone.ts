@@ -117,10 +117,10 @@ export class MesosZone implements Zone {
     let found: RecordSet | undefined;
     // Both the task's part and the framework's part may contain dots, so any dot can be the boundary.
     for (let dot = name.indexOf("."); dot >= 0; dot = name.indexOf(".", dot + 1))
-      for (const scope of this.#scopes(name.slice(dot + 1))) {
-        const task = name.slice(0, dot);
-        found = mergeRecords(found, mergeRecords(this.#ofGroup({ task, ...scope }), this.#ofOneTask({ task, ...scope })));
-        if (this.#tasks.byName.isParent(task)) found ??= noRecords;
+      for (const { framework, isOnAgent } of this.#scopes(name.slice(dot + 1))) {
+        const parts = { task: name.slice(0, dot), framework, isOnAgent };
+        found = mergeRecords(found, mergeRecords(this.#ofGroup(parts), this.#ofOneTask(parts)));
+        if (!found && this.#tasks.byName.isParent(parts.task)) found = noRecords;
       }
     return found;
   }
@@ -148,13 +148,13 @@ export class MesosZone implements Zone {
 
   #ofGroup(name: TaskName): RecordSet | undefined {
     const group = this.#tasks.byName.get(name.task);
-    const variant = `${name.framework} ${name.isOnAgent} ${name.protocol ?? ""} ${name.portName ?? ""}`;
+    const variant = (): string => `${name.framework} ${name.isOnAgent} ${name.protocol ?? ""} ${name.portName ?? ""}`;
     return group?.records(variant, this.#cluster.epoch, () => this.#derive(group.members, name, [group]));
   }
 
   #ofOneTask(name: TaskName): RecordSet | undefined {
     const suffixStart = name.task.lastIndexOf("-") - 5;
-    if (name.task[suffixStart - 1] !== "-") return undefined;
+    if (suffixStart < 1 || name.task[suffixStart - 1] !== "-") return undefined;
     const suffix = name.task.slice(suffixStart);
     for (const indexed of this.#tasks.withSuffix(suffix)) {
       const task = indexed.mesosNames.find((each) => withTaskSuffix(each, suffix) === name.task);
@@ -176,11 +176,14 @@ export class MesosZone implements Zone {
     return hasName ? this.#cluster.agents.get(task.agentId)?.address : undefined;
   }
 
-  *#addresses(candidates: Iterable<IndexedTask>, name: TaskName): Generator<string> {
+  #addresses(candidates: Iterable<IndexedTask>, name: TaskName): string[] {
+    const addresses: string[] = [];
     for (const indexed of candidates) {
       const agent = this.#agentIfNamed(indexed, name);
-      if (agent !== undefined) yield* name.isOnAgent ? [agent] : taskAddresses(indexed.task, agent, this.#settings.ipSources);
+      if (agent === undefined) continue;
+      addresses.push(...(name.isOnAgent ? [agent] : taskAddresses(indexed.task, agent, this.#settings.ipSources)));
     }
+    return addresses;
   }
 
   *#srv(candidates: Iterable<IndexedTask>, name: TaskName): Generator<SrvRecord> {

@@ -13,14 +13,15 @@ export class NameGroup<Member> implements CacheLease {
 
   /**
    * Returns records that are derived from the members, or undefined if there are none.
+   * @param variantOf returns the key under which a large group remembers the records
    * @param epoch must change whenever an input of `derive` other than the members changes
    */
-  records(variant: string, epoch: number, derive: () => RecordSet): RecordSet | undefined {
+  records(variantOf: () => string, epoch: number, derive: () => RecordSet): RecordSet | undefined {
     let records: RecordSet | undefined;
     if (this.members.size < minMembersToRemember) records = derive();
     else {
       if (this.#remembered?.epoch !== epoch) this.#remembered = { epoch, variants: new Map() };
-      const { variants } = this.#remembered;
+      const [{ variants }, variant] = [this.#remembered, variantOf()];
       if (!variants.has(variant) && variants.size === maxRememberedVariants) variants.clear();
       variants.set(variant, (records = variants.get(variant) ?? derive()));
     }
