@@ -149,7 +149,7 @@ export class CatalogUpdater {
 
   #onClusterChanged(): void {
     this.catalog.serial = nowSeconds();
-    // An empty file would pass for an empty cluster after a restart.
+    // Before the first state has arrived, a saved cache would look like an empty cluster after a restart.
     if (this.catalog.cluster.isLoaded) this.#cache?.markStale();
   }
 

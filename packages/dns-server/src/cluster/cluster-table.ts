@@ -130,7 +130,7 @@ export class ClusterTable {
     if (agent_added) {
       const id = agent_added.agent.agent_info.id?.value ?? "";
       this.#setAgent(id, clusterAgentOf(agent_added.agent));
-      // The master publishes the tasks of an agent before the agent, so the other tasks have exited in the meantime.
+      // The master publishes the tasks of an agent before the agent, so any task that it has not published has exited.
       this.#removeUnconfirmedTasks(id);
       this.#stopAwaiting(id);
     }

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { isIP } from "node:net";
+import { parseResolvConf } from "@mesolite/base";
 import type { Resolver } from "./forwarder.ts";
 
 /** As in the C library, which ignores further `nameserver` lines. */
@@ -28,7 +29,7 @@ export class SystemResolvers {
     const text = await readFile(this.#path, "utf8").catch(() => this.#text ?? "");
     if (text === this.#text) return;
     this.#text = text;
-    const lines = [...text.matchAll(/^nameserver[ \t]+([^\s#;]+)/gm)];
-    this.current = lines.flatMap(([, address = ""]) => parseResolver(address) ?? []).slice(0, maxSystemResolvers);
+    const { nameservers } = parseResolvConf(text);
+    this.current = nameservers.flatMap((address) => parseResolver(address) ?? []).slice(0, maxSystemResolvers);
   }
 }

@@ -26,7 +26,7 @@ interface DrainingEndpoint {
   readonly cachedUntilMs: number;
 }
 
-/** Everything that the server knows. It joins the master's tasks with Marathon's services, and does no I/O. */
+/** The data of all zones. The catalog joins the master's tasks with Marathon's services, and does no I/O. */
 export class Catalog {
   readonly cluster: ClusterTable;
   readonly tasks: TaskIndex;

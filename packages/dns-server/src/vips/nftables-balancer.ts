@@ -1,4 +1,4 @@
-/** Keeps the nftables table of a VIP range in line with the services. Only one change is in progress at a time. */
+/** Synchronizes the nftables table of a VIP range with the services. Only one change is in progress at a time. */
 import { err, ok, type Result } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
 import { ThrottledLog } from "@mesolite/service";
@@ -61,7 +61,7 @@ class NftablesBalancer implements Balancer {
   #changed = new Set<string>();
   /** `unknown` means that the table's content may differ from `#applied`, so the next change replaces the whole table. */
   #table: "absent" | "unknown" | "current";
-  /** Until the first flush, the table of the previous run is left alone. */
+  /** Until the first flush, the table of the previous run is not changed. */
   #hasFlushed = false;
   #isRepairDue = false;
   #isStopped = false;

@@ -93,7 +93,7 @@ export async function removeRange(range: Ipv4Range): Promise<Result<void>> {
     const routes = await readRoutes();
     if (!routes.ok) return routes;
     const own = routes.value.filter((route) => belongsTo(range, route));
-    // The range's route is added before the table, so it also tells whether a firewall flush has left other settings behind.
+    // The range's route is added before the table, so it shows that firewall settings may exist even if the table was flushed.
     if (own.length === 2 || (await tableState(range)) !== "missing") {
       const removed = await removeFirewallState(range, routes.value);
       if (!removed.ok) return removed;
