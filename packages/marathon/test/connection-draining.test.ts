@@ -317,3 +317,13 @@ it("an ACL file without watch_services lets only a principal that may view and u
 it("a store that has only watchers counts as empty for an import", () => {
   expect(isInUse(new WatchedCluster().connect().store.keys())).toBe(false);
 });
+
+it("retires fewer instances in one step if they must drain, because each of them costs more", () => {
+  const c = new WatchedCluster(3, { launchTokens: 1_000, maxInstancesPerOffer: 100 }).connect();
+  c.deploy(sleepApp("/a", 250, { portDefinitions: [] }));
+  const sizes = new Set();
+  c.afterEach = () => void sizes.add(c.marathon.state.kills.draining.size);
+  c.http("DELETE", "/v2/apps/a");
+  while (c.fireDue());
+  expect([...sizes].filter((size) => size > 0)).toEqual([167, 250]);
+});
