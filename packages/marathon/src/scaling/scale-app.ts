@@ -101,10 +101,14 @@ export function decommissionAll(turn: Turn, appId: string): void {
   retireInstances(turn, appId, others, decommission);
 }
 
+/** Retiring an instance takes about this many times as long if Marathon must also drain it and notify the watchers. */
+const drainCost = 3;
+
 /** Retires as many instances as the kill budget of the current event allows. If any remain, the app is processed again later. */
 export function retireInstances(turn: Turn, appId: string, instances: readonly Instance[], stop = retire): void {
-  const now = instances.slice(0, turn.killBudget);
-  turn.killBudget -= now.length;
+  const cost = turn.state.services.watchers.size > 0 ? drainCost : 1;
+  const now = instances.slice(0, Math.ceil(turn.killBudget / cost));
+  turn.killBudget = Math.max(0, turn.killBudget - now.length * cost);
   for (const instance of now) stop(turn, instance);
   if (now.length < instances.length) turn.state.unsettledApps.add(appId);
 }

@@ -2,6 +2,7 @@
 import type { ServiceDefinition, ServiceEndpoint } from "@mesolite/api";
 import { recordHealth } from "../endpoints/endpoint-records.ts";
 import { serviceAppOf } from "../endpoints/endpoint-state.ts";
+import { isSame } from "../runspec/fields.ts";
 import { rivalsOf, servedDefinitionOf } from "../runspec/service/claims.ts";
 import { markEndpointChanged, type PublishedService } from "../state/service-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
@@ -122,8 +123,4 @@ function compareEndpoint(turn: Turn, draft: Draft, appId: string, instanceId: st
   // Watchers report only when an update has a draining endpoint, so it is sent again even if it has not changed.
   if (endpoint && isSame(before, endpoint)) changeOf(draft, appId).endpoints.push(endpoint);
   drain.revision = services.revision + 1;
-}
-
-function isSame<T>(a: T, b: T): boolean {
-  return a === b || (a !== undefined && b !== undefined && JSON.stringify(a) === JSON.stringify(b));
 }
