@@ -9,7 +9,7 @@ export function renderServiceProblem(problem: WithoutText<ServiceProblem>): Serv
 function problemText(problem: WithoutText<ServiceProblem>): string {
   switch (problem.code) {
     case "noProxy":
-      return `no connected proxy serves the group ${problem.groups.join(" or ")}: start one with "mesolite proxy --group=${problem.groups[0]}"`;
+      return `no connected proxy serves the group ${problem.groups.join(" or ")}: start one with "mesolite proxy --marathon=URL --group=${problem.groups[0]}"`;
     case "noHttpsPort":
       return `the route for ${problem.host} needs HTTPS, but none of its proxies has an HTTPS port: start them without --no-https`;
     case "noDnsServer":

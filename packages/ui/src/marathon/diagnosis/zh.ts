@@ -262,7 +262,8 @@ const endpointStates: Readonly<Record<string, string>> = {
 const certificateStatuses = { valid: "仍然有效，但需要处理", pending: "正在申请", expired: "已过期", failed: "不可用" } as const;
 
 export const serviceProblem = renderer<ServiceProblem, "code">("code", {
-  noProxy: ({ groups }) => `代理组 ${groups.join(" 或 ")} 没有已连接的代理：请运行“mesolite proxy --group=${groups[0]}”`,
+  noProxy: ({ groups }) =>
+    `代理组 ${groups.join(" 或 ")} 没有已连接的代理：请运行“mesolite proxy --marathon=URL --group=${groups[0]}”`,
   noHttpsPort: ({ host }) => `${host} 的路由需要 HTTPS，但其代理都没有 HTTPS 端口：请在启动代理时去掉 --no-https`,
   noDnsServer: () => "没有已连接的 DNS 服务器，因此无法访问该服务的名称和虚拟 IP：请在每个节点上运行“mesolite dns”",
   noServingInstance: ({ states }) => {
