@@ -120,6 +120,14 @@ describe("clients", () => {
     await isUnaffected();
   });
 
+  test("an unknown expectation is ignored, and an upgrade that is pipelined behind it closes the connection", async () => {
+    const { lab, isUnaffected } = await start();
+    const request = "GET / HTTP/1.1\r\nHost: good.test\r\n";
+    await lab.raw(`${request}Expect: x\r\n\r\n${request}Connection: Upgrade\r\nUpgrade: websocket\r\n\r\n`).closed;
+    expect((await lab.send("/", { headers: { host: "good.test", expect: "x" } })).status).toBe(200);
+    await isUnaffected();
+  });
+
   test("one address cannot take all connections, and the total is limited", async () => {
     const { lab, servesOthers } = await start(["--max_connections=4", "--max_connections_per_client=2"]);
     const open = async (localAddress: string, total: number): Promise<void> => {

@@ -1,10 +1,13 @@
 import { once } from "node:events";
 import { Agent, type ServerResponse } from "node:http";
-import type { Socket } from "node:net";
+import { connect as connectHttp2 } from "node:http2";
+import { connect, type Socket } from "node:net";
+import { connect as connectTls } from "node:tls";
 import { Worker } from "node:worker_threads";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { fakeEndpoint } from "../../service/test/fake-service-feed.ts";
 import {
+  ca,
   closedPort,
   echoBackend,
   eventually,
@@ -198,5 +201,29 @@ describe("restarts", () => {
     await Promise.all([stopped, idle.closed]);
     expect(lab.accessLog()).toMatchObject([{ status: 200 }, { status: 200 }]);
     expect(lab.logged.join()).not.toContain("did not finish");
+  });
+
+  test("a shutdown sends GOAWAY to an HTTP/2 client whose handshake completes after the signal", async () => {
+    const backend = await heldBackend();
+    const lab = await ProxyLab.start([service("/web", [backend.port])]);
+    const reply = lab.send();
+    const socket = connect(lab.proxy.httpsPort!, "127.0.0.1");
+    await eventually(async () => [backend.held.length, await lab.metric("proxy_connections")]).toEqual([1, 2]);
+    const stopped = lab.proxy.stop();
+    const createConnection = () => connectTls({ socket, ca, servername: "shop.test", ALPNProtocols: ["h2"] });
+    const session = connectHttp2("https://shop.test", { createConnection }).on("error", () => {});
+    await once(session, "goaway");
+    backend.held[0]!.end("done");
+    expect((await reply).body).toBe("done");
+    await stopped;
+  });
+
+  test("a shutdown closes an idle event stream instead of waiting for it", async () => {
+    const backend = await httpBackend((_, response) => response.setHeader("Content-Type", "text/event-stream").flushHeaders());
+    const lab = await ProxyLab.start([service("/web", [backend.port])]);
+    (await lab.open()).on("error", () => {});
+    await lab.proxy.stop();
+    expect(lab.logged.join()).not.toContain("did not finish");
+    expect(lab.accessLog()).toEqual([expect.not.objectContaining({ reason: expect.anything() })]);
   });
 });
