@@ -5,13 +5,13 @@ import type { Limits } from "./proxy-context.ts";
 
 export interface Client {
   readonly address: string;
-  /** Whether the address is in `--trusted_proxies`. Such a client stands for many others, so it has no limit of its own. */
+  /** Whether the address is in `--trusted_proxies`. Such a client forwards for many others, so the per-client limit does not apply. */
   readonly isTrusted: boolean;
   connections: number;
   requests: number;
 }
 
-/** The error is the invalid entry. */
+/** On failure, returns the first invalid entry as the error. */
 export function parseTrustedProxies(entries: readonly string[]): Result<BlockList> {
   const ranges = new BlockList();
   for (const entry of entries) {

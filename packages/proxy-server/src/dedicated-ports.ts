@@ -85,7 +85,7 @@ export class DedicatedPorts {
         this.#listening--;
         return void server.close();
       }
-      if (port.error !== undefined) this.#log.info(`Listening on the dedicated port ${number} now`);
+      if (port.error !== undefined) this.#log.info(`Listening on the dedicated port ${number}`);
       port.server = server;
       port.error = undefined;
     } catch (error) {

@@ -13,7 +13,7 @@ const checkLogs = "run `mesolite logs APP`";
 
 export const reasons = {
   bad_request: { status: 400, text: "The request is not valid HTTP." },
-  ambiguous_path: { status: 400, text: "The path has a dot segment, or servers could read it as the path of another route." },
+  ambiguous_path: { status: 400, text: "The path contains a . or .. segment, or matches another route once it is normalized." },
   no_route: {
     status: 404,
     text: "No route matches this host and path.",

@@ -1,4 +1,4 @@
-/** Plain TCP, and the part of a WebSocket after its handshake. */
+/** Long-lived connections: plain TCP, WebSockets after their handshake, and the idle timeout of event streams. */
 import type { Socket } from "node:net";
 import { Dialer } from "./backends/dialer.ts";
 import type { Client } from "./clients.ts";
@@ -9,8 +9,12 @@ import { Traffic } from "./traffic.ts";
 /** Keep-alive probes detect a peer that vanished, and keep the state of firewalls alive. */
 const probeAfterMs = 60_000;
 
-/** During a shutdown, a tunnel is closed once it has been idle for this long. */
+/** During a shutdown, a tunnel or an event stream is closed once it has been idle for this long. */
 const stoppingIdleMs = 1_000;
+
+interface EventStream {
+  setStallTimeout(timeoutMs: number): void;
+}
 
 export class Tunnels {
   /** The open connections of TCP ports. */
@@ -18,6 +22,7 @@ export class Tunnels {
   readonly #context: ProxyContext;
   /** The sockets to the instances. */
   readonly #open = new Set<Socket>();
+  readonly #eventStreams = new Set<EventStream>();
 
   constructor(context: ProxyContext) {
     this.#context = context;
@@ -60,7 +65,18 @@ export class Tunnels {
     client.setTimeout(limits.tunnelTimeoutMs, close);
   }
 
+  /** An event stream never finishes, so a shutdown would otherwise wait for its full timeout with all ports closed. */
+  addEventStream(stream: EventStream): void {
+    this.#eventStreams.add(stream);
+    if (this.#context.isStopping) stream.setStallTimeout(stoppingIdleMs);
+  }
+
+  removeEventStream(stream: EventStream): void {
+    this.#eventStreams.delete(stream);
+  }
+
   stop(): void {
+    for (const stream of this.#eventStreams) stream.setStallTimeout(stoppingIdleMs);
     for (const socket of this.#open) socket.setTimeout(stoppingIdleMs);
   }
 }

@@ -77,6 +77,7 @@ export class Exchange implements ForwarderOwner {
     const { context, traffic } = this;
     clearTimeout(this.#stallTimer);
     this.#forwarder?.stop();
+    if (traffic.isLongLived) this.tunnels.removeEventStream(this);
     context.requests--;
     this.request.connection.client.requests--;
     if (traffic.status === 0 || (!traffic.isLongLived && !this.response.isFinished)) traffic.reason ??= "client_closed";
@@ -99,6 +100,8 @@ export class Exchange implements ForwarderOwner {
   }
 
   #onStall(): void {
+    // Closing an idle event stream during a shutdown is not a failure.
+    if (this.context.isStopping && this.traffic.isLongLived) return this.response.abort();
     this.fail(this.#forwarder?.isWaitingForInstance ? "instance_timeout" : "client_timeout");
   }
 

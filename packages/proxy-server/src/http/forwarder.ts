@@ -155,7 +155,7 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
 
   onResponseHead(head: ResponseHead): void {
     if (head.status === 101) return void (this.#upgradeHead = head);
-    const { context, response, traffic } = this.#owner;
+    const { context, request, response, traffic, tunnels } = this.#owner;
     const headers = this.#headersFor(head);
     // `Content-Length` comes last, because Node.js decodes a `Content-Disposition` that follows it as UTF-8.
     if (head.contentLength !== undefined) headers.push("Content-Length", String(head.contentLength));
@@ -164,6 +164,8 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
       this.#setCounted(false);
       this.#connection?.markLongLived();
       this.#owner.setStallTimeout(context.limits.tunnelTimeoutMs);
+      // Clients reconnect only if they used GET.
+      if (request.method === "GET") tunnels.addEventStream(this.#owner);
     }
     traffic.status = head.status;
     response.start(head.status, headers);

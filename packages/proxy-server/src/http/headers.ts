@@ -5,7 +5,7 @@
 import { invalidValueCharacter, listItems, maxConnectionOptions, type ResponseHead, token } from "../backends/response-parser.ts";
 import type { ClientRequest } from "./client-request.ts";
 
-/** Browsers send each cookie as a header of its own over HTTP/2. */
+/** The limit is high because browsers send each cookie as a separate header over HTTP/2. */
 export const maxRequestHeaders = 256;
 export const maxRequestHeaderBytes = 32 * 1024;
 

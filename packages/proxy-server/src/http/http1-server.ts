@@ -14,16 +14,19 @@ export type RequestHandler = (request: ClientRequest, response: ClientResponse) 
 
 interface ConnectionState {
   readonly connection: ClientConnection;
-  /** The response that was started last. */
+  /** The response in progress. An idle connection has none, so that it does not keep the last request in memory. */
   current: ServerResponse | undefined;
+  /** The number of pipelined requests that wait for the current one. */
   waiting: number;
+  /** Listens to the `close` event of each response. */
+  readonly onResponseClosed: (this: ServerResponse) => void;
 }
 
 export class Http1Server {
   readonly #context: ProxyContext;
   readonly #handle: RequestHandler;
   readonly #server: Server;
-  readonly #states = new WeakMap<Socket, ConnectionState>();
+  readonly #states = new Map<Socket, ConnectionState>();
 
   constructor(context: ProxyContext, handle: RequestHandler) {
     const { headerTimeoutMs, keepAliveTimeoutMs } = context.limits;
@@ -38,7 +41,8 @@ export class Http1Server {
       insecureHTTPParser: false,
       requireHostHeader: false, // The proxy rejects such a request itself, with a reason.
     });
-    for (const event of ["request", "checkContinue"])
+    // Without a listener for `checkExpectation`, Node.js would send a 417 that the connection's state does not include.
+    for (const event of ["request", "checkContinue", "checkExpectation"])
       this.#server.on(event, (request: IncomingMessage, response: ServerResponse) => this.#onRequest(request, response));
     this.#server.on("upgrade", (request, _socket, firstBytes) => this.#onUpgrade(request, firstBytes));
     this.#server.on("clientError", (error, socket) => this.#onClientError(error, socket as Socket));
@@ -46,12 +50,22 @@ export class Http1Server {
   }
 
   accept(socket: Socket, connection: ClientConnection): void {
-    this.#states.set(socket, { connection, current: undefined, waiting: 0 });
+    const state: ConnectionState = {
+      connection,
+      current: undefined,
+      waiting: 0,
+      onResponseClosed() {
+        if (state.current === this) state.current = undefined;
+      },
+    };
+    this.#states.set(socket, state);
+    socket.once("close", () => this.#states.delete(socket));
     this.#server.emit("connection", socket);
   }
 
+  /** Node's method of the same name would also close a connection whose client is still receiving the end of a response. */
   closeIdleConnections(): void {
-    this.#server.closeIdleConnections();
+    for (const [socket, { current, waiting }] of this.#states) if (!current && waiting === 0) socket.destroy();
   }
 
   /** Stops the timers. */
@@ -61,7 +75,8 @@ export class Http1Server {
 
   #onRequest(request: IncomingMessage, response: ServerResponse): void {
     const { socket } = request;
-    const state = this.#states.get(socket)!;
+    const state = this.#states.get(socket);
+    if (!state) return;
     if (response.socket) return this.#start(state, request, response, undefined);
     if (++state.waiting > maxPipelinedRequests) return void socket.destroy();
     // Node.js is still assigning the socket when it emits this event.
@@ -77,7 +92,7 @@ export class Http1Server {
     if (body.socket.destroyed) return;
     const { method = "", url = "", rawHeaders } = body;
     const protocol = body.httpVersion === "1.1" ? "HTTP/1.1" : "HTTP/1.0";
-    state.current = response;
+    state.current = response.on("close", state.onResponseClosed);
     this.#handle(
       { connection: state.connection, protocol, method, url, rawHeaders, body, hasImplicitBody: false, takeSocket },
       new Http1Response(response, this.#context),
@@ -87,8 +102,8 @@ export class Http1Server {
   /** Node.js has stopped parsing this connection, and provides no response object. */
   #onUpgrade(request: IncomingMessage, firstBytes: Buffer): void {
     const { socket } = request;
-    const state = this.#states.get(socket)!;
-    if (state.waiting > 0 || state.current?.socket) return void socket.destroy();
+    const state = this.#states.get(socket);
+    if (!state || state.waiting > 0 || state.current?.socket) return void socket.destroy();
     if (firstBytes.length > 0) socket.unshift(firstBytes);
     if (!canUpgrade(request)) {
       socket.unshift(headWithoutUpgrade(request));
@@ -108,10 +123,11 @@ export class Http1Server {
   }
 
   #onClientError({ code = "" }: NodeJS.ErrnoException, socket: Socket): void {
-    const state = this.#states.get(socket)!;
+    const state = this.#states.get(socket);
+    if (!state) return;
     const reason = parseErrorReason(code);
     const isResponding = state.current?.socket && state.current.headersSent;
-    // Browsers open spare connections, and TCP health checks send nothing.
+    // A connection that has sent nothing is not logged: browsers open spare connections, and so do TCP health checks.
     if (reason && socket.writable && socket.bytesRead > 0 && !isResponding) {
       const { status } = reasons[reason];
       const body = reasonBody(reason);

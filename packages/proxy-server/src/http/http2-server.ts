@@ -29,6 +29,7 @@ export class Http2Server {
   readonly #handle: RequestHandler;
   readonly #warn: (address: string, line: string) => void;
   readonly #sessions = new Set<ServerHttp2Session>();
+  #isStopped = false;
 
   constructor(limits: Limits, handle: RequestHandler, warn: (address: string, line: string) => void) {
     this.#limits = limits;
@@ -91,10 +92,12 @@ export class Http2Server {
     });
     // Node.js only ends its side of the connection, and then waits for the client.
     socket.once("finish", () => setTimeout(() => socket.destroy(), closeTimeoutMs).unref());
+    if (this.#isStopped) session.close();
   }
 
   /** Sends GOAWAY. Each connection closes when its requests have finished. */
   stop(): void {
+    this.#isStopped = true;
     for (const session of this.#sessions) session.close();
   }
 }
