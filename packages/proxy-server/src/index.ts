@@ -1,1 +1,2 @@
+export { tuneHeap } from "./heap-tuning.ts";
 export { startProxy } from "./start-proxy.ts";

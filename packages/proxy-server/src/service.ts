@@ -9,7 +9,11 @@ export const proxyService = defineService({
   programs: ["mesolite-proxy"],
   version: "mesolite-proxy 0.1.0",
   flags: proxyFlags,
-  start: async (flags, log) => (await load()).startProxy(flags, log),
+  async start(flags, log) {
+    const { startProxy, tuneHeap } = await load();
+    tuneHeap();
+    return startProxy(flags, log);
+  },
   reference: {
     intro:
       "`mesolite proxy` is the load balancer. It sends HTTP requests and TCP connections to the instances of Marathon's services.",

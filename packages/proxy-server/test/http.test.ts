@@ -109,6 +109,14 @@ describe("forwarding", () => {
     expect((await lab.open()).headers["content-disposition"]).toBe(value);
   });
 
+  test("does not change the bytes of a binary body with a length", async () => {
+    const body = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
+    const backend = await httpBackend((_, response) => response.end(body));
+    const lab = await ProxyLab.start([service("/web", [backend.port])]);
+    for (const stream of [await lab.open(), lab.http2().request({ ":authority": "shop.test" })])
+      expect(Buffer.concat(await stream.toArray())).toEqual(body);
+  });
+
   test("serves HTTP/1.0 without a host, absolute URLs, and pipelined requests in order", async () => {
     const lab = await labWithEcho({ host: "*" });
     expect(await lab.raw("GET /old HTTP/1.0\r\n\r\n").closed).toContain('"url":"/old"');
@@ -173,6 +181,7 @@ describe("streaming", () => {
     const limit = 128 * 2 ** 20;
     expect(Math.max(...(await Promise.all([fill(upload, limit), fill(responses[0]!, limit)])))).toBeLessThan(limit / 2);
     upload.destroy();
+    responses[0]!.write("x"); // While the proxy is not reading, only a failed write shows that the client has left.
     await eventually(() => lab.metric("proxy_requests_in_flight")).toBe(0);
   });
 

@@ -6,16 +6,37 @@ import { cachedLookup } from "./cached-lookup.ts";
 const maxIdleConnections = 2_000;
 const maxIdleMs = 30_000;
 
-/** The idle connections of all backends, least recently used first. */
-const allIdle = new Set<BackendConnection>();
+/** The idle connections of all backends. Each request moves an entry, for which a `Set` would keep reallocating its table. */
+class IdleList {
+  size = 0;
+  oldest: BackendConnection | undefined;
+  #newest: BackendConnection | undefined;
+
+  add(connection: BackendConnection): void {
+    connection.olderIdle = this.#newest;
+    if (this.#newest) this.#newest.newerIdle = connection;
+    else this.oldest = connection;
+    this.#newest = connection;
+    this.size++;
+  }
+
+  delete(connection: BackendConnection): void {
+    const { olderIdle, newerIdle } = connection;
+    if (olderIdle) olderIdle.newerIdle = newerIdle;
+    else this.oldest = newerIdle;
+    if (newerIdle) newerIdle.olderIdle = olderIdle;
+    else this.#newest = olderIdle;
+    connection.olderIdle = connection.newerIdle = undefined;
+    this.size--;
+  }
+}
+
+const allIdle = new IdleList();
 let expiryTimer: NodeJS.Timeout | undefined;
 
 function closeExpired(): void {
   const expiredMs = performance.now() - maxIdleMs;
-  for (const connection of allIdle) {
-    if (allIdle.size <= maxIdleConnections && connection.idleSinceMs > expiredMs) break;
-    connection.close();
-  }
+  while (allIdle.oldest && (allIdle.size > maxIdleConnections || allIdle.oldest.idleSinceMs <= expiredMs)) allIdle.oldest.close();
   if (allIdle.size > 0) return;
   clearInterval(expiryTimer);
   expiryTimer = undefined;
@@ -144,9 +165,10 @@ export class Backend {
 
 /** The request that currently uses a connection. */
 export interface ConnectionUser {
+  /** The next read overwrites the chunk, unless the connection was opened as a tunnel. */
   onBackendData(chunk: Buffer): void;
   onBackendDrain(): void;
-  /** @param error the error code, or undefined if the server closed the connection in order */
+  /** @param error the error code, or undefined if the server closed the connection cleanly */
   onBackendClosed(error: string | undefined): void;
 }
 
@@ -159,14 +181,15 @@ export class BackendConnection {
   user: ConnectionUser | undefined;
   isReused = false;
   idleSinceMs = 0;
+  /** The neighbors in the list of idle connections. */
+  olderIdle: BackendConnection | undefined;
+  newerIdle: BackendConnection | undefined;
   #state: ConnectionState = "closed";
 
   constructor(backend: Backend, isTunnel: boolean) {
     const options = { host: backend.host, port: backend.port, noDelay: true, allowHalfOpen: true, lookup: cachedLookup };
     const callback = (length: number): boolean => {
-      const chunk = Buffer.allocUnsafe(length);
-      readBuffer.copy(chunk, 0, 0, length);
-      this.#onData(chunk);
+      this.#onData(readBuffer.subarray(0, length));
       return true;
     };
     const socket = isTunnel

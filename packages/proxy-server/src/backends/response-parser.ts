@@ -20,6 +20,7 @@ export interface ResponseHead {
 export interface ResponseHandler {
   onContinue(): void;
   onResponseHead(head: ResponseHead): void;
+  /** The chunk is a view of the buffer that was pushed. */
   onResponseBody(chunk: Buffer): void;
 }
 
@@ -30,6 +31,9 @@ const statusLine = /^HTTP\/1\.[01] [1-5]\d\d(?: |$)/;
 export const token = /^[\w!#$%&'*+.^`|~-]+$/;
 export const invalidValueCharacter = /[^\t\x20-\x7e\x80-\xff]/;
 const chunkSizeLine = /^([\da-f]{1,12})[ \t]*(?:;|$)/i;
+
+/** Lines are decoded in windows of this size, which is cheaper than one call for each line. */
+const windowBytes = 512;
 
 export class ResponseParser {
   /** The bytes that followed the response in the last chunk. */
@@ -67,6 +71,8 @@ export class ResponseParser {
 
   /** @returns a description of the problem if the response is invalid. The parser must then not be used again. */
   push(chunk: Buffer): string | undefined {
+    let window = "";
+    let windowStart = 0;
     for (let offset = 0; offset < chunk.length;) {
       const state = this.#state;
       if (state === "done" || state === "untilClose") {
@@ -82,12 +88,17 @@ export class ResponseParser {
         offset = end;
         continue;
       }
-      const newline = chunk.indexOf(10, offset);
-      const end = newline < 0 ? chunk.length : newline;
-      this.#lineBytes += end - offset + 1;
+      if (offset >= windowStart + window.length) {
+        windowStart = offset;
+        window = chunk.toString("latin1", offset, offset + windowBytes);
+      }
+      const start = offset - windowStart;
+      const newline = window.indexOf("\n", start);
+      const end = newline < 0 ? window.length : newline + 1;
+      this.#lineBytes += end - start;
       if (this.#lineBytes > maxResponseHeaderBytes) return `headers larger than ${maxResponseHeaderBytes} bytes`;
-      const line = this.#partialLine + chunk.toString("latin1", offset, end);
-      offset = end + 1;
+      const line = this.#partialLine + window.slice(start, newline < 0 ? end : newline);
+      offset = windowStart + end;
       this.#partialLine = newline < 0 ? line : "";
       const problem = newline < 0 ? undefined : this.#onLine(state, line.endsWith("\r") ? line.slice(0, -1) : line);
       if (problem !== undefined) return problem;

@@ -38,7 +38,8 @@ export interface ClientResponse {
   flush(): void;
   /** Returns false if the caller should wait for `onceDrained`. */
   write(chunk: Buffer): boolean;
-  end(lastChunk?: Buffer): void;
+  /** @param lastChunk bytes in Latin-1 */
+  end(lastChunk?: string): void;
   /** Ends the response in a way that the client recognizes as a failure. */
   abort(): void;
   onceDrained(listener: () => void): void;
@@ -78,8 +79,8 @@ export class Http1Response implements ClientResponse {
     return this.#response.write(chunk);
   }
 
-  end(lastChunk?: Buffer): void {
-    this.#response.end(lastChunk);
+  end(lastChunk = ""): void {
+    this.#response.end(lastChunk, "latin1");
   }
 
   abort(): void {
@@ -134,8 +135,8 @@ export class Http2Response implements ClientResponse {
     return !this.#stream.writable || this.#stream.write(chunk);
   }
 
-  end(lastChunk?: Buffer): void {
-    if (this.#stream.writable) this.#stream.end(lastChunk);
+  end(lastChunk?: string): void {
+    if (this.#stream.writable) this.#stream.end(lastChunk ? Buffer.from(lastChunk, "latin1") : undefined);
   }
 
   abort(): void {

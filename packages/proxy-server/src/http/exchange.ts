@@ -121,6 +121,6 @@ export class Exchange implements ForwarderOwner {
       "Content-Length",
       String(bytes.length),
     ]);
-    response.end(bytes);
+    response.end(bytes.toString("latin1"));
   }
 }

@@ -53,7 +53,8 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
   #isClientBehind = false;
   #needsFlush = false;
   #upgradeHead: ResponseHead | undefined;
-  #lastChunk: Buffer | undefined;
+  /** The end of the body in Latin-1. Node.js joins a string with the headers, and it needs no buffer. */
+  #lastChunk: string | undefined;
 
   constructor(owner: ForwarderOwner, parsed: ParsedRequest, balancer: Balancer) {
     const { headers } = parsed;
@@ -127,10 +128,10 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
   onBackendData(chunk: Buffer): void {
     const parser = this.#parser!;
     this.#replay = undefined;
-    this.#owner.onProgress();
     const problem = parser.push(chunk);
     if (problem !== undefined) return this.#failWith("invalid_response", problem);
     if (this.#upgradeHead) return this.#upgrade(this.#upgradeHead, parser.rest);
+    this.#owner.onProgress();
     if (parser.isDone) return this.#finish(parser.canReuseConnection);
     if (this.#needsFlush) this.#owner.response.flush();
     this.#needsFlush = false;
@@ -176,8 +177,8 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
     const { response, traffic } = this.#owner;
     traffic.bytesOut += chunk.length;
     this.#needsFlush = false;
-    if (this.#parser!.isDone) return void (this.#lastChunk = chunk);
-    if (response.write(chunk) || this.#isClientBehind) return;
+    if (this.#parser!.isDone) return void (this.#lastChunk = chunk.toString("latin1"));
+    if (response.write(Buffer.from(chunk)) || this.#isClientBehind) return;
     this.#isClientBehind = true;
     this.#connection?.socket.pause();
     response.onceDrained(() => {

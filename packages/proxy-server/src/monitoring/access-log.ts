@@ -1,9 +1,10 @@
 /** Writes one JSON line for each request, in batches and off the event loop. A slow disk loses lines and delays no request. */
 import { open, rename } from "node:fs/promises";
 import type { Log } from "@mesolite/runtime";
+import type { Instance } from "../routing/balancer.ts";
 import type { Traffic } from "../traffic.ts";
 
-const flushIntervalMs = 100;
+const flushIntervalMs = 250;
 /** Several seconds of lines at full load. Further lines are dropped and counted. */
 const maxBufferedBytes = 4 * 2 ** 20;
 const batchBytes = 64 * 1024;
@@ -11,20 +12,27 @@ const batchBytes = 64 * 1024;
 const defaultMaxFileBytes = 50 * 2 ** 20;
 const maxRotatedFiles = 5;
 const maxFieldLength = 1_024;
+const maxCachedInstances = 500;
 
 /** Headers and queries are never logged, because they may contain secrets. */
-function accessLogLine(traffic: Traffic, time: string, durationMs: number): string {
-  const { claim, instance } = traffic;
+function accessLogLine(traffic: Traffic, time: string, durationMs: number, destination: string): string {
   let line = `{"time":"${time}","client":"${traffic.client}","protocol":"${traffic.protocol}"`;
   if (traffic.method) line += `,"method":${quote(traffic.method)},"host":"${traffic.host}","path":${quote(traffic.path)}`;
   if (traffic.status) line += `,"status":${traffic.status}`;
   line += `,"durationMs":${Math.round(durationMs * 10) / 10},"bytesIn":${traffic.bytesIn},"bytesOut":${traffic.bytesOut}`;
-  if (claim) line += `,"service":${quote(claim.service.id)},"route":${quote(claim.balancer.name)}`;
-  if (instance) line += `,"task":${quote(instance.endpoint.id)},"backend":${quote(`${instance.host}:${instance.port}`)}`;
+  line += destination;
   if (traffic.attempts > 1) line += `,"attempts":${traffic.attempts}`;
   if (traffic.reason) line += `,"reason":"${traffic.reason}"`;
   if (traffic.error) line += `,"error":${quote(traffic.error)}`;
   return `${line}}\n`;
+}
+
+/** Returns the fields that name the route and the instance. */
+function destinationFields({ claim, instance }: Traffic): string {
+  if (!claim) return "";
+  const fields = [`,"service":${quote(claim.service.id)},"route":${quote(claim.balancer.name)}`];
+  if (instance) fields.push(`,"task":${quote(instance.endpoint.id)},"backend":${quote(`${instance.host}:${instance.port}`)}`);
+  return fields.join(""); // Unlike `+`, this returns a flat string, which is cheaper to copy.
 }
 
 const needsEscape = /[^\x20\x21\x23-\x5b\x5d-\x7e]/;
@@ -46,6 +54,8 @@ export class AccessLog {
   /** Formatting a date is slow, so it is done once a second. */
   #secondMs = 0;
   #secondText = "";
+  /** The formatted fields of the instances that were logged in this second. */
+  readonly #destinations = new Map<Instance | undefined, string>();
 
   constructor(path: string, log: Log, maxFileBytes = defaultMaxFileBytes) {
     this.#path = path;
@@ -59,8 +69,14 @@ export class AccessLog {
     if (nowMs - fraction !== this.#secondMs) {
       this.#secondMs = nowMs - fraction;
       this.#secondText = new Date(nowMs).toISOString().slice(0, -4);
+      this.#destinations.clear();
     }
-    const line = accessLogLine(traffic, `${this.#secondText}${String(fraction).padStart(3, "0")}Z`, durationMs);
+    let destination = this.#destinations.get(traffic.instance);
+    if (destination === undefined) {
+      destination = destinationFields(traffic);
+      if (traffic.instance && this.#destinations.size < maxCachedInstances) this.#destinations.set(traffic.instance, destination);
+    }
+    const line = accessLogLine(traffic, `${this.#secondText}${String(fraction).padStart(3, "0")}Z`, durationMs, destination);
     let batch = this.#batches.at(-1);
     if (!batch || batch.length + 3 * line.length > batchBytes) {
       if (this.#batches.length * batchBytes >= maxBufferedBytes) return void this.droppedLines++;

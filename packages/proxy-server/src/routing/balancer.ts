@@ -138,7 +138,8 @@ export class Balancer {
       }
     }
     const hasEqualWeights = instances.every(({ endpoint }) => endpoint.weight === instances[0]!.endpoint.weight);
-    return (this.#rotation = { instances, hasEqualWeights });
+    // An array that grew by `push` reserves room for 17 entries. The copy has the exact size.
+    return (this.#rotation = { instances: instances.slice(), hasEqualWeights });
   }
 }
 
@@ -166,7 +167,7 @@ export function backendOf(instance: Instance): Backend {
   if (known) return known;
   const backend = new Backend(instance.host, instance.port);
   service.backends ??= new Map();
-  service.backends.set(id, [...(service.backends.get(id) ?? []), backend]);
+  service.backends.set(id, service.backends.get(id)?.concat(backend) ?? [backend]);
   return backend;
 }
 
