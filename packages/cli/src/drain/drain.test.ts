@@ -171,3 +171,13 @@ test.each([
   expect(lines[0]).toContain(reason);
   expect(calls.map(({ type }) => type)).toEqual(["DRAIN_AGENT"]);
 });
+
+test("says how to use the agent again if the master rejects the drain after the evacuation", async () => {
+  const { addresses } = await masterWith([{}], (nth) => (nth > 1 ? "Not authorized" : undefined));
+  const marathon = await serve((_, response) =>
+    response.setHeader("Content-Type", "application/json").end(JSON.stringify({ agentId: id, remaining: 0, apps: [] })),
+  );
+  await expect(drain("node-a", { ...addresses, marathon })).rejects.toThrow(
+    `Cannot drain node-a: Not authorized\nMarathon's instances have left the agent, and it stays deactivated. To use it again, run "mesolite undrain node-a"`,
+  );
+});
