@@ -49,7 +49,10 @@ export async function drain(name: string, options: DrainOptions): Promise<void> 
     drain_agent: { agent_id: { value: agent.id }, max_grace_period, mark_gone: gone === true },
   };
   const problem = await acrossFailover("the master", () => operate(url, call));
-  if (problem !== undefined) throw new CommandError(`Cannot drain ${agent.hostname}: ${problem}`);
+  if (problem !== undefined) {
+    const remedy = `Marathon's instances have left the agent, and it stays deactivated. To use it again, run "mesolite undrain ${name}"`;
+    throw new CommandError(`Cannot drain ${agent.hostname}: ${problem}${isEvacuated ? `\n${remedy}` : ""}`);
+  }
   // The master keeps tasks off the agent from here on, so REACTIVATE_AGENT alone must be enough to use the agent again.
   await endEvacuation(agent, addresses, isEvacuated);
   const within = grace === undefined ? "" : ` within ${grace}`;
