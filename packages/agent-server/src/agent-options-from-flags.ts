@@ -115,7 +115,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
       sandboxDirectory: flags.sandbox_directory,
       config: flags.docker_config,
     },
-    dns: { resolverDir: resolverDirOf(flags), dockerDefaults: containerDnsFlag(flags.default_container_dns, log) },
+    dns: { resolverDir: resolverDirOf(flags.resolver_dir), dockerDefaults: containerDnsFlag(flags.default_container_dns, log) },
     streamHeartbeatMs: flags.http_heartbeat_interval,
     fetcher: {
       cacheDir: flags.fetcher_cache_dir,
@@ -131,7 +131,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
   return options;
 }
 
-function resolverDirOf({ resolver_dir: dir }: AgentServerFlags): string | undefined {
+function resolverDirOf(dir: string): string | undefined {
   if (dir.includes("\n")) throw new StartError("agent: --resolver_dir: the path must not contain a line break");
   return dir === "" ? undefined : resolve(dir);
 }
