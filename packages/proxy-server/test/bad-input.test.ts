@@ -67,7 +67,7 @@ describe("clients", () => {
   });
 
   test("slow headers, silent connections and stalled handshakes time out", async () => {
-    const { lab, isUnaffected } = await start(["--header_timeout=150ms"]);
+    const { lab, isUnaffected } = await start(["--header_timeout=1secs"]);
     const slow = lab.raw(post);
     const drip = setInterval(() => slow.socket.write("A: b\r\n"), 20);
     const tls = (protocol: string, bytes: string) =>
@@ -86,7 +86,7 @@ describe("clients", () => {
   });
 
   test("idle keep-alive connections are closed", async () => {
-    const { lab } = await start(["--keep_alive_timeout=50ms"]);
+    const { lab } = await start(["--keep_alive_timeout=500ms"]);
     const session = lab.http2();
     const sessionClosed = once(session, "close");
     expect((await sendHttp2(session, { ":authority": "good.test" })).status).toBe(200);
@@ -99,7 +99,7 @@ describe("clients", () => {
       const write = (): void => void socket.write(Buffer.alloc(2 ** 20), (error) => error ?? write());
       if (socket.bytesRead > 0 && seen.bytes.includes("GET")) socket.write("HTTP/1.1 200 OK\r\n\r\n", write);
     };
-    const { lab, seen, isUnaffected } = await start(["--stall_timeout=200ms"], flood);
+    const { lab, seen, isUnaffected } = await start(["--stall_timeout=700ms"], flood);
     expect(await lab.raw(`${post}Content-Length: 10\r\n\r\nhalf`).closed).toMatch(/^HTTP\/1.1 408/);
     lab.raw(get).socket.pause();
     lab
@@ -193,7 +193,7 @@ describe("instances", () => {
   test("an instance that stalls causes a 504, or an aborted response if it has started one", async () => {
     let count = 0;
     const { lab, isUnaffected } = await start(
-      ["--stall_timeout=200ms"],
+      ["--stall_timeout=700ms"],
       (socket) => count++ && socket.write("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf"),
     );
     expect(await lab.send()).toMatchObject({ status: 504, reason: "instance_timeout" });

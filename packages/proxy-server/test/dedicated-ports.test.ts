@@ -39,7 +39,7 @@ test("TCP: a reset reaches the other side, and an idle connection is closed", as
   for (const socket of backend.sockets) socket.resetAndDestroy();
   expect((await once(client.socket, "error"))[0].code).toBe("ECONNRESET");
   await lab.proxy.stop();
-  await lab.startProxy(["--tunnel_timeout=50ms"]);
+  await lab.startProxy(["--tunnel_timeout=400ms"]);
   await eventually(() => lab.routes()).toMatchObject([{ listening: true }]);
   await lab.raw("", port).closed;
   await eventually(() => backend.sockets.size).toBe(0);

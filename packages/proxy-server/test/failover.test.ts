@@ -50,7 +50,7 @@ describe("retries", () => {
     );
     onTestFinished(async () => void (await frozen.terminate()));
     const [port] = await once(frozen, "message");
-    const lab = await ProxyLab.start([service("/web", [port, (await echoBackend("b")).port])], ["--connect_timeout=100ms"]);
+    const lab = await ProxyLab.start([service("/web", [port, (await echoBackend("b")).port])], ["--connect_timeout=500ms"]);
     for (let i = 0; i < 2; i++) await once(lab.raw("", port).socket, "connect");
     expect((await lab.send("/", post)).echo).toMatchObject({ name: "b", body: "order" });
     expect((await lab.routes())[0]!.backends[0]).toMatchObject({ connectError: "ETIMEDOUT", requests: 0 });

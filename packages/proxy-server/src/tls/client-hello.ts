@@ -9,6 +9,9 @@ const recordHeaderBytes = 5;
 const handshakeRecord = 22;
 const serverNameExtension = 0;
 
+/** Each chunk costs far more memory than its bytes, so the chunks of a record that arrives byte by byte are joined. */
+const maxChunks = 64;
+
 /**
  * Waits for the first TLS record, and leaves it in the socket's buffer. The socket is destroyed if the record does not arrive in
  * time. A record has at most 64 KiB.
@@ -27,7 +30,7 @@ export function peekServerName(
   const chunks: Buffer[] = [];
   let missingBytes = recordHeaderBytes;
   const onData = (chunk: Buffer): void => {
-    chunks.push(chunk);
+    if (chunks.push(chunk) > maxChunks) chunks.push(Buffer.concat(chunks.splice(0)));
     missingBytes -= chunk.length;
     if (missingBytes > 0) return;
     const bytes = Buffer.concat(chunks);
