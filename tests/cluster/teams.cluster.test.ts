@@ -228,5 +228,5 @@ test("doctor accepts this cluster, and warns about a master without ACLs", async
   expect(admin).toEqual({ status: 0, output: "Authentication is enabled on: master, marathon, 1 agent.\n" });
   expect(team).toEqual({ status: 1, output: expect.stringMatching(/ACLs were not checked: .*view_flags/) as string });
   const { output } = await mesolite("admin", "doctor", `--master=http://127.0.0.1:${port}`);
-  expect(output).toContain(`--acls is not set on master http://127.0.0.1:${port}. A principal`);
+  expect(output).toContain(`--acls is not set on master http://127.0.0.1:${port}. Any principal`);
 });
