@@ -92,7 +92,8 @@ test("agents, frameworks and tasks keep their IDs, and the documented commands c
 
   await replaceMaster();
   await expect.poll(settings).toEqual(before);
-  await cluster.master.waitForOutput("(before) subscribed");
+  // The master logs "resubscribed" if the agent has reported the framework first.
+  await eventually("the framework has subscribed", () => /\(before\) (re)?subscribed/.test(cluster.master.output()));
   expect(framework.states(id)).toEqual(["TASK_STARTING", "TASK_RUNNING"]);
   expect(isAlive(Number(readFileSync(`${directory}/pid`, "utf8")))).toBe(true);
   await eventually("the task is killed", async () => {
