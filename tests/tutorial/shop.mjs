@@ -27,7 +27,7 @@ async function query(request) {
 
 /** Never retries a query, so that every failure of a name or a virtual IP reaches the client. */
 function web(port) {
-  const server = http.createServer(async (request, response) => {
+  const respond = async (request, response) => {
     if (request.url === "/health") return void response.end();
     if (request.url !== "/") return void response.writeHead(404).end();
     try {
@@ -39,8 +39,8 @@ function web(port) {
     } catch (error) {
       response.writeHead(500).end(String(error));
     }
-  });
-  server.listen(Number(port));
+  };
+  http.createServer((request, response) => void respond(request, response)).listen(Number(port));
 }
 
 /** Sends POST requests through each proxy without retries, and prints one line for each. SIGTERM lets the last ones finish. */

@@ -14,7 +14,9 @@ test("reports tasks whose status updates a framework has not acknowledged", () =
   agent.update("t1", "TASK_FINISHED");
   expect(reported()).toBeUndefined();
   world.advance(20_000);
-  expect(reported()).toMatch(/^1 task has a status update that the framework has not acknowledged \(longest wait: \d+ s\)\. Later /);
+  expect(reported()).toMatch(
+    /^1 task has a status update that the framework has not acknowledged \(longest wait: \d+ s\)\. Later /,
+  );
   framework.acknowledge(framework.lastStatus);
   expect(reported()).toBeUndefined();
 });
