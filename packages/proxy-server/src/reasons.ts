@@ -5,7 +5,7 @@ export const reasonHeader = "Mesolite-Proxy-Error";
 interface ReasonText {
   readonly status: number;
   readonly text: string;
-  /** What the operator should do. `APP` stands for the ID of the service. */
+  /** Advice for the operator. `APP` stands for the ID of the service. */
   readonly advice?: string;
 }
 

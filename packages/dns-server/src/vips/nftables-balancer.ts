@@ -38,7 +38,7 @@ export async function openNftablesBalancer(range: Ipv4Range, log: Log): Promise<
   return ok(new NftablesBalancer(range, lock, state !== "missing", log));
 }
 
-/** What the kernel needs for one address. */
+/** The kernel configuration for one address. */
 interface AddressRules {
   readonly ports: readonly PortRule[];
   /** The TCP flows of the endpoints with weight 0. */

@@ -38,7 +38,7 @@ export interface CertificateManagerParts {
   readonly log: Log;
 }
 
-/** What one check of all certificates has found so far. */
+/** The findings so far of one check of all certificates. */
 interface Check {
   readonly nowMs: number;
   /** The status of each certificate as JSON, by `certificateId`. */

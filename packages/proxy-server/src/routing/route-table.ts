@@ -36,7 +36,7 @@ export class RouteTable {
     return this.#services;
   }
 
-  /** Of the routes that match, returns the one with the most specific host, and then with the longest path. */
+  /** Returns the matching route with the most specific host, and then with the longest path. */
   match(host: string, path: string): Balancer | undefined {
     const exact = this.#matchPath(host, path);
     if (exact) return exact;
