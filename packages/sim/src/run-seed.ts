@@ -58,6 +58,7 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     runFaultPhase(world, draw, faultPhaseMs, faults);
     world.heal();
     world.run(60_000);
+    world.clients.canaries?.stop();
     const upToDate = world.clients.operators.marathon.settle();
     world.clients.operators.master.settle();
     world.clients.machines?.settle();

@@ -165,13 +165,13 @@ export const machines: Readonly<Record<string, Machine>> = {
     states: [...words("forgotten TASK_STAGING TASK_STARTING TASK_RUNNING TASK_KILLING TASK_UNREACHABLE"), "ended"],
     events: words(`KILL RECONCILE ACKNOWLEDGE TASK_STARTING TASK_RUNNING TASK_KILLING ${taskEnds}`),
     never: [
-      rule("TASK_UNREACHABLE", "TASK_GONE", "agents send it after a reboot, and reregister first"),
       rule("TASK_STAGING", "TASK_KILLING TASK_FINISHED", "TASK_STARTING comes first, and carries the latest state"),
       rule("TASK_STARTING", "TASK_GONE", "agents send TASK_RUNNING in the same step, along with the latest state"),
       rule("TASK_KILLING", "TASK_FINISHED", "a killed task is reported as killed, however it exited"),
       rule("TASK_KILLING", "TASK_DROPPED", "the agent has the task"),
     ],
     seldom: [
+      rule("TASK_UNREACHABLE", "TASK_GONE", "agents send it after a reboot, and reregister first unless the update is delayed"),
       rule("TASK_KILLING", "TASK_GONE", "the agent has usually recorded the kill, and sends TASK_KILLED"),
       rule("TASK_STARTING", "TASK_DROPPED", "a restored Marathon can reuse the id of a task whose updates are still in transit"),
     ],
@@ -205,8 +205,8 @@ export const machines: Readonly<Record<string, Machine>> = {
       ),
       rule(
         "ScaleApplication|RestartApplication|StopApplication",
-        "acmeRecordChanged certificatesChecked clockSet eventStreamAttached eventStreamDetached matchOffers readinessCheck",
-        "the simulation has no certificates, clock changes, event streams, readiness checks, or offer batches that need several steps",
+        "acmeRecordChanged certificatesChecked clockSet eventStreamAttached eventStreamDetached readinessCheck",
+        "the simulation has no certificates, clock changes, event streams or readiness checks",
       ),
     ],
   },

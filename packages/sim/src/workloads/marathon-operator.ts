@@ -163,12 +163,12 @@ export class MarathonOperator {
     if (app.pod && this.#pods) return this.#actOnPod(app, app.pod, this.#pods);
     const path = `/v2/apps${app.id}`;
     if (this.#routes?.chance(0.2))
-      return this.#write("update", app.id, { method: "PATCH", path, body: drawRoutes(this.#routes), query: this.#force() });
+      return this.write("update", app.id, { method: "PATCH", path, body: drawRoutes(this.#routes), query: this.#force() });
     switch (this.#random.int(10)) {
       case 0:
       case 1:
       case 2:
-        return this.#write("scale", app.id, {
+        return this.write("scale", app.id, {
           method: "PUT",
           path,
           body: { instances: this.#instances(app) },
@@ -176,14 +176,14 @@ export class MarathonOperator {
         });
       case 3:
       case 4:
-        return this.#write("update", app.id, {
+        return this.write("update", app.id, {
           method: "PUT",
           path,
           body: { ...this.#change(), ...(this.#routes?.chance(0.5) && drawRoutes(this.#routes)) },
           query: this.#force(),
         });
       case 5:
-        return this.#write("restart", app.id, { method: "POST", path: `${path}/restart`, query: this.#force() });
+        return this.write("restart", app.id, { method: "POST", path: `${path}/restart`, query: this.#force() });
       case 6:
         return this.#remove(app);
       case 7:
@@ -220,7 +220,7 @@ export class MarathonOperator {
   deleteMissingVolumes(): void {
     const { marathon } = this.#leader();
     const missing = marathon ? [...allVolumes(marathon.state)].filter(({ state }) => state === "missing") : [];
-    for (const { id } of missing) this.#write("deleteVolume", "*", { method: "DELETE", path: `/v2/volumes/${id}` });
+    for (const { id } of missing) this.write("deleteVolume", "*", { method: "DELETE", path: `/v2/volumes/${id}` });
   }
 
   /**
@@ -232,7 +232,7 @@ export class MarathonOperator {
       const isWaiting = reservation && task && goal === "Running" && !condition.startsWith("Unreachable");
       if (!isWaiting || !isLost(id, agent?.agentId ?? "")) continue;
       const query = { wipe: ["true"], force: ["true"] };
-      this.#write("killTasks", appId, { method: "DELETE", path: `/v2/apps${appId}/tasks/${task.id}`, query });
+      this.write("killTasks", appId, { method: "DELETE", path: `/v2/apps${appId}/tasks/${task.id}`, query });
     }
   }
 
@@ -245,7 +245,7 @@ export class MarathonOperator {
     const applied = [...this.#apps.values(), ...absent].slice(0, maxApps);
     const drawn = drawHistoryRequest(random, state, new Map(applied.map(({ id, definition }) => [id, definition])), backups);
     if (drawn?.kind === "reapply") for (const script of applied) this.#apps.set(script.id, script);
-    if (drawn) this.#write(drawn.kind, "*", drawn.request);
+    if (drawn) this.write(drawn.kind, "*", drawn.request);
   }
 
   #remember(app: AppScript): void {
@@ -271,7 +271,7 @@ export class MarathonOperator {
           commands: app.pod.containers.map(() => "run"),
           isUnhealthy: false,
         });
-        this.#write("update", app.id, { method: "PUT", path: `/v2/pods${app.id}`, body, query });
+        this.write("update", app.id, { method: "PUT", path: `/v2/pods${app.id}`, body, query });
         continue;
       }
       const path = `/v2/apps${app.id}`;
@@ -280,8 +280,8 @@ export class MarathonOperator {
       const { deadlineSeconds, canary, ...upgradeStrategy } = app.upgradeStrategy;
       const isCautious = deadlineSeconds !== undefined || canary !== undefined;
       const body = { cmd: "run", ...(isUnhealthy && { healthChecks: [] }), ...(isCautious && { upgradeStrategy }) };
-      if (isFlapping || isCautious) this.#write("update", app.id, { method: "PUT", path, body, query });
-      else if (this.#random.chance(0.5)) this.#write("restart", app.id, { method: "POST", path: `${path}/restart`, query });
+      if (isFlapping || isCautious) this.write("update", app.id, { method: "PUT", path, body, query });
+      else if (this.#random.chance(0.5)) this.write("restart", app.id, { method: "POST", path: `${path}/restart`, query });
       else continue;
       replaced.add(app.id);
     }
@@ -300,10 +300,10 @@ export class MarathonOperator {
     if (kind === "killTasks") {
       const instances = this.#leader().marathon?.state.instances.ofApp(app.id) ?? [];
       const ids = instances.filter(() => random.chance(0.5)).map(({ id }) => id);
-      return this.#write(kind, app.id, { method: "DELETE", path: `${path}::instances`, body: ids });
+      return this.write(kind, app.id, { method: "DELETE", path: `${path}::instances`, body: ids });
     }
     const next = { ...pod, ...(kind === "scale" ? { instances: random.int(maxInstances + 1) } : this.#containers(random)) };
-    this.#write(kind, app.id, { method: "PUT", path, body: podBody(next), query: this.#force() }, (status) => {
+    this.write(kind, app.id, { method: "PUT", path, body: podBody(next), query: this.#force() }, (status) => {
       if (status !== undefined && status < 300) app.pod = next;
     });
   }
@@ -320,7 +320,7 @@ export class MarathonOperator {
   #createPod(random: Random): void {
     const id = `/pod-${this.#created++}`;
     const pod = { id, instances: random.int(maxInstances + 1), ...this.#containers(random), upgrade: this.#rolloutSafeguards() };
-    this.#write("create", id, { method: "POST", path: "/v2/pods", body: podBody(pod) }, (status) => {
+    this.write("create", id, { method: "POST", path: "/v2/pods", body: podBody(pod) }, (status) => {
       if (status === undefined || status < 300)
         this.#remember({ id, distinctHosts: false, keepsData: false, definition: podBody(pod), pod });
     });
@@ -345,12 +345,12 @@ export class MarathonOperator {
         onEveryAgent: true,
         ...change,
       };
-      return this.#write("create", coveringId, { method: "POST", path: "/v2/apps", body });
+      return this.write("create", coveringId, { method: "POST", path: "/v2/apps", body });
     }
     const kind = random.pick(["update", "update", "update", "restart", "killTasks", "remove"] as const);
-    if (kind === "update") return this.#write(kind, coveringId, { method: "PUT", path, body: change, query });
-    if (kind === "restart") return this.#write(kind, coveringId, { method: "POST", path: `${path}/restart`, query });
-    this.#write(kind, coveringId, { method: "DELETE", path: kind === "remove" ? path : `${path}/tasks` });
+    if (kind === "update") return this.write(kind, coveringId, { method: "PUT", path, body: change, query });
+    if (kind === "restart") return this.write(kind, coveringId, { method: "POST", path: `${path}/restart`, query });
+    this.write(kind, coveringId, { method: "DELETE", path: kind === "remove" ? path : `${path}/tasks` });
   }
 
   #create(): void {
@@ -381,7 +381,7 @@ export class MarathonOperator {
         unreachableStrategy: "disabled",
       }),
     };
-    this.#write("create", app.id, { method: "POST", path: "/v2/apps", body }, (status) => {
+    this.write("create", app.id, { method: "POST", path: "/v2/apps", body }, (status) => {
       // Marathon may have stored the app even if Marathon crashed before it responded.
       if (status === undefined || status < 300) this.#remember({ ...app, definition: body });
     });
@@ -425,7 +425,7 @@ export class MarathonOperator {
   }
 
   #remove(app: AppScript, path = `/v2/apps${app.id}`): void {
-    this.#write("remove", app.id, { method: "DELETE", path }, (status) => {
+    this.write("remove", app.id, { method: "DELETE", path }, (status) => {
       if (status === 200 || status === 202 || status === 404) this.#apps.delete(app.id);
     });
   }
@@ -434,14 +434,14 @@ export class MarathonOperator {
     const isScaled = this.#random.chance(0.3);
     const isWiped = app.keepsData && !isScaled && (this.#data?.chance(0.3) ?? false);
     const query: MarathonRequest["query"] = isScaled ? { scale: ["true"] } : isWiped ? { wipe: ["true"] } : {};
-    this.#write("killTasks", app.id, { method: "DELETE", path: `/v2/apps${app.id}/tasks`, query });
+    this.write("killTasks", app.id, { method: "DELETE", path: `/v2/apps${app.id}/tasks`, query });
   }
 
   /** Rolls a deployment back, or cancels it without a rollback. */
   #cancel(): void {
     const [id] = this.#leader().marathon?.state.deployments.keys() ?? [];
     const query: MarathonRequest["query"] = this.#random.chance(0.5) ? { force: ["true"] } : {};
-    if (id !== undefined) this.#write("cancel", "*", { method: "DELETE", path: `/v2/deployments/${id}`, query });
+    if (id !== undefined) this.write("cancel", "*", { method: "DELETE", path: `/v2/deployments/${id}`, query });
   }
 
   #read(app: AppScript): void {
@@ -505,8 +505,11 @@ export class MarathonOperator {
     return this.#random.chance(0.5) ? { force: ["true"] } : {};
   }
 
-  /** @param key the app that the request may change, or "*" for any app */
-  #write(
+  /**
+   * Sends a request that changes Marathon's state, and records whether it was acknowledged.
+   * @param key the app that the request may change, or "*" for any app
+   */
+  write(
     kind: keyof MarathonOperator["counts"],
     key: string,
     request: MarathonRequest,

@@ -5,6 +5,7 @@ import type { MarathonBackups } from "../nodes/marathon-backups.ts";
 import type { MarathonNode } from "../nodes/marathon-node.ts";
 import type { MasterNode } from "../nodes/master-node.ts";
 import type { EventQueue } from "../platform/event-queue.ts";
+import { CanaryOperator } from "./canary-operator.ts";
 import { EvacuationOperator } from "./evacuation-operator.ts";
 import { guest } from "./guest.ts";
 import { JobOperator } from "./job-operator.ts";
@@ -28,6 +29,7 @@ export interface Clients {
   readonly operators: Operators;
   readonly machines: MachineOperator | undefined;
   readonly evacuations: EvacuationOperator | undefined;
+  readonly canaries: CanaryOperator | undefined;
   readonly jobs: JobOperator | undefined;
   readonly secrets: SecretOperator | undefined;
   readonly whitelister: WhitelistOperator | undefined;
@@ -75,6 +77,7 @@ export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRu
   const jobsRandom = new Random(seed ^ 0x109f79);
   const hasJobs = jobsRandom.chance(0.4);
   const evacuationsRandom = new Random(seed ^ 0x0e7ac0a7);
+  const canariesRandom = new Random(seed ^ 0x0ca4a215);
   const roles = frameworks.map(({ name }) => name);
   const operators = {
     master: new MasterOperator(() => cluster.leadingMaster ?? random.pick(masters), new Random(seed ^ 0x0bea7e11), roles),
@@ -98,6 +101,9 @@ export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRu
     machines: drawMachineOperator(seed, cluster, operators.master),
     evacuations: evacuationsRandom.chance(0.4)
       ? new EvacuationOperator(queue, evacuationsRandom, () => cluster.leadingMarathon)
+      : undefined,
+    canaries: canariesRandom.chance(0.1)
+      ? new CanaryOperator(queue, canariesRandom, () => cluster.leadingMarathon, operators.marathon)
       : undefined,
     jobs: hasJobs ? new JobOperator(queue, jobsRandom, leader) : undefined,
   };
