@@ -267,16 +267,31 @@ describe("upgrades", () => {
     await eventually(() => lab.metric("proxy_requests_in_flight")).toBe(0);
   });
 
-  test("ignores an offer of h2c, and keeps serving the connection", async () => {
-    const lab = await labWithEcho();
+  describe.for(["HTTP", "HTTPS"])("an offer of h2c over %s", (scheme) => {
     const head = "HTTP/1.1\r\nHost: shop.test\r\nConnection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AA\r\n";
-    const client = lab.raw(`POST / ${head}Content-Length: 4\r\n\r\nbo`);
-    await eventually(() => lab.metric("proxy_requests_in_flight")).toBe(1);
-    client.socket.write("dy");
-    await client.until('"body":"body"');
-    client.socket.write(`GET /second ${head}\r\n`);
-    await client.until("/second");
-    expect(client.received).not.toMatch(/h2c|http2-settings/);
+    const send = (lab: ProxyLab, bytes: string) =>
+      scheme === "HTTP" ? lab.raw(bytes) : new RawClient(connectTls({ host: "127.0.0.1", port: lab.proxy.httpsPort, ca }), bytes);
+
+    test.for([
+      ["Content-Length: 4\r\n\r\nbo", "dy"],
+      ["Transfer-Encoding: chunked\r\n\r\n2\r\nbo\r\n", "2\r\ndy\r\n0\r\n\r\n"],
+    ] as const)("is ignored, and the connection keeps serving requests: %j", async ([start, rest]) => {
+      const lab = await labWithEcho();
+      const client = send(lab, `POST / ${head}${start}`);
+      await eventually(() => lab.metric("proxy_requests_in_flight")).toBe(1);
+      client.socket.write(rest);
+      await client.until('"body":"body"');
+      client.socket.write(`GET /second ${head}\r\n`);
+      await client.until("/second");
+      expect(client.received).not.toMatch(/h2c|http2-settings/);
+      const pipelined = `POST / ${head}${start}${rest}GET /last HTTP/1.1\r\nHost: shop.test\r\nConnection: close\r\n\r\n`;
+      expect(await send(lab, pipelined).closed).toMatch(/"body":"body".*"\/last"/s);
+    });
+
+    test("does not hide an invalid chunk", async () => {
+      const client = send(await labWithEcho(), `POST / ${head}Transfer-Encoding: chunked\r\n\r\nzz\r\n`);
+      expect(await client.closed).toMatch(/^HTTP\/1.1 400/);
+    });
   });
 });
 
