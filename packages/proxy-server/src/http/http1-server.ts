@@ -12,6 +12,14 @@ const maxPipelinedRequests = 32;
 
 export type RequestHandler = (request: ClientRequest, response: ClientResponse) => void;
 
+/** The undocumented parser that Node.js attaches to a socket. `onIncoming` is llhttp's callback `on_headers_complete`. */
+interface NodeParser {
+  onIncoming: (request: IncomingMessage & { readonly upgrade: boolean }, keepAlive: boolean) => number;
+}
+
+/** The result with which `on_headers_complete` makes llhttp skip the body and stop. */
+const stopAfterHeaders = 2;
+
 interface ConnectionState {
   readonly connection: ClientConnection;
   /** The response in progress. An idle connection has none, so that it does not keep the last request in memory. */
@@ -60,7 +68,7 @@ export class Http1Server {
     };
     this.#states.set(socket, state);
     socket.once("close", () => this.#states.delete(socket));
-    this.#server.emit("connection", socket);
+    this.#parse(socket);
   }
 
   /** Node's method of the same name would also close a connection whose client is still receiving the end of a response. */
@@ -71,6 +79,21 @@ export class Http1Server {
   /** Stops the timers. */
   close(): void {
     this.#server.close();
+  }
+
+  /**
+   * Starts a parser that stops after the headers of an upgrade request, so that `#onUpgrade` receives the body unparsed. Node.js 26
+   * would parse that body. Its `shouldUpgradeCallback` is no alternative: after a declined upgrade, Node.js ignores parse errors and
+   * discards pipelined requests.
+   */
+  #parse(socket: Socket): void {
+    this.#server.emit("connection", socket);
+    const { parser } = socket as Socket & { parser: NodeParser };
+    const { onIncoming } = parser;
+    parser.onIncoming = (request, keepAlive) => {
+      const result = onIncoming(request, keepAlive);
+      return request.upgrade ? stopAfterHeaders : result;
+    };
   }
 
   #onRequest(request: IncomingMessage, response: ServerResponse): void {
@@ -107,7 +130,7 @@ export class Http1Server {
     if (firstBytes.length > 0) socket.unshift(firstBytes);
     if (!canUpgrade(request)) {
       socket.unshift(headWithoutUpgrade(request));
-      this.#server.emit("connection", socket);
+      this.#parse(socket);
       return void process.nextTick(() => socket.resume());
     }
     const response = new ServerResponse(request);
