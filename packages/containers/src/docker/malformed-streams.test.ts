@@ -23,6 +23,8 @@ beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "mesolite-streams-"))))
 afterEach(() => rmSync(directory, { recursive: true }));
 
 const head = "HTTP/1.1 200 OK\r\n\r\n";
+const inspected = (State: object): Behaviour =>
+  sends(head + JSON.stringify({ State, Config: {}, HostConfig: {}, NetworkSettings: {} }));
 
 /** @param behaviour handles requests to `path`. All other requests get a generic successful response. */
 async function engineThat(path: string, behaviour: Behaviour): Promise<Engine> {
@@ -87,12 +89,37 @@ test.each([
 test("when a backed-up stream ends long after the container's exit, stderr reports the possible loss", async () => {
   const frame = `\x01\0\0\0\0\x10\0\0${"x".repeat(2 ** 20)}`;
   const State = { Running: false, FinishedAt: new Date(Date.now() - 5000).toISOString() };
-  const inspected = JSON.stringify({ State, Config: {}, HostConfig: {}, NetworkSettings: {} });
   await misbehavingServer(
-    (request) => sends(head + (request.includes("/attach") ? frame : inspected)),
+    (request) => (request.includes("/attach") ? sends(head + frame) : inspected(State)),
     join(directory, "docker.sock"),
   );
   await flushOutput();
   expect(statSync(join(directory, "stdout")).size).toBe(2 ** 20);
   expect(readFileSync(join(directory, "stderr"), "utf8")).toContain("the Docker Engine may have discarded the last part");
+});
+
+const frameOf = (text: string): string => `\x01\0\0\0\0\0\0${String.fromCharCode(text.length)}${text}`;
+const running = inspected({ Running: true, Status: "running" });
+const exitsLater = inspected({ Running: false, Status: "exited", FinishedAt: "2999-01-01T00:00:00Z" });
+
+// Podman closes the output stream first, and records the exit afterwards.
+test.each<readonly [string, Behaviour, string, RegExp]>([
+  ["the container still runs, and the log has no later output: no warning", running, "", /^$/],
+  ["the exit has a later time, and the log has no later output: no warning", exitsLater, "", /^$/],
+  ["the container still runs, and the log has later output: a warning", running, "two\n", /was recovered/],
+  ["the engine is down, and the log has no later output: a warning", sends(""), "", /was recovered/],
+])("when the output stream ends, %s", async (_name, firstState, later, warning) => {
+  const states = [firstState];
+  await misbehavingServer(
+    (request) => {
+      if (request.includes("/attach")) return sends(head + frameOf("one\n"));
+      if (request.includes("/logs")) return sends(head + (later && frameOf(`2026-01-01T00:00:00Z ${later}`)));
+      return request.includes("/containers/c/json") ? (states.shift() ?? exitsLater) : sends(`${head}{}`);
+    },
+    join(directory, "docker.sock"),
+  );
+  await flushOutput();
+  const read = (name: string): string => (existsSync(join(directory, name)) ? readFileSync(join(directory, name), "utf8") : "");
+  expect(read("stdout")).toBe(`one\n${later}`);
+  expect(read("stderr")).toMatch(warning);
 });
