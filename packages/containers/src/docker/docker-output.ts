@@ -36,6 +36,11 @@ export class DockerOutput implements OutputSource {
    * Marks where the output that is missing from the sandbox begins. Undefined while the log writer is attached to the container.
    */
   #gap: LogGap | undefined;
+  /**
+   * Whether the engine or the log writer was down during the gap. Otherwise the stream only ended before the container's exit was
+   * recorded, which is normal with Podman.
+   */
+  #wasOutage: boolean;
   #connection = new AbortController();
   #receivedBytes = 0;
   #isClosed = false;
@@ -49,6 +54,7 @@ export class DockerOutput implements OutputSource {
     this.#source = source;
     this.#files = files;
     this.#gap = gap;
+    this.#wasOutage = gap !== undefined;
     this.#flushTimeoutMs = flushTimeoutMs;
     const first = gap ? undefined : this.#attach();
     this.ready = Promise.resolve(first).then(() => undefined);
@@ -81,6 +87,7 @@ export class DockerOutput implements OutputSource {
       } catch {
         // The engine is down or rejected the request, for example because the container is paused.
         this.#gap ??= { sinceMs: Date.now() };
+        this.#wasOutage = true;
       } finally {
         this.#connection.abort();
       }
@@ -110,13 +117,15 @@ export class DockerOutput implements OutputSource {
     }
     const { signal } = this.#connection;
     const write = (frame: OutputFrame): void => this.#write(frame);
+    const wasOutage = this.#wasOutage;
     const fill = async (live?: LiveOutput): Promise<void> => {
-      const message = await fillGap({ engine: this.#engine, source: this.#source, gap, live, write, signal });
-      if (!this.#isClosed) this.#files.stderr.note(message);
+      const message = await fillGap({ engine: this.#engine, source: this.#source, gap, wasOutage, live, write, signal });
+      if (message !== undefined && !this.#isClosed) this.#files.stderr.note(message);
     };
     if (!output || hasExited(state) || (before?.Running && !state.Running)) return fill().then(() => true);
     if (output instanceof Error) throw output;
     this.#gap = undefined;
+    this.#wasOutage = false;
     if (state.Status === "created") return this.#copy(output);
     return this.#copy(output, (frames) => fill({ requestedMs, frames }));
   }

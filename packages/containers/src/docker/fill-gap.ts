@@ -24,6 +24,8 @@ interface GapToFill {
   readonly engine: Engine;
   readonly source: DockerSource;
   readonly gap: LogGap;
+  /** Whether output may have been missed even if the log has none for the gap, because the engine or the log writer was down. */
+  readonly wasOutage: boolean;
   /** Undefined if the container has exited. The gap then extends to the end of the log. */
   readonly live: LiveOutput | undefined;
   readonly write: (frame: OutputFrame) => void;
@@ -46,13 +48,19 @@ const maxOverlapBytes = 256 * 1024;
  */
 const probeBytes = 4096;
 
-/** Writes the missing output. Never rejects. Returns a message about the gap for the task's stderr. */
-export async function fillGap(task: GapToFill): Promise<string> {
+/** Writes the missing output. Never rejects. Returns a message for the task's stderr, or undefined if nothing was missed. */
+export async function fillGap(task: GapToFill): Promise<string | undefined> {
   const { sinceMs } = task.gap;
   const since = sinceMs > 0 ? new Date(sinceMs).toISOString() : "the container's start";
   const period = `output from ${since} to ${new Date().toISOString()}`;
+  let recoveredBytes = 0;
+  const write = (frame: OutputFrame): void => {
+    recoveredBytes += frame.bytes.length;
+    task.write(frame);
+  };
   try {
-    await copyLog(task);
+    await copyLog({ ...task, write });
+    if (recoveredBytes === 0 && !task.wasOutage) return undefined;
     return `${period} was recovered from the Docker Engine's log; parts of it may be missing, repeated or altered`;
   } catch (error) {
     return `${period} may be missing: the Docker Engine's log cannot be read (${oneLine((error as Error).message, 200)})`;
