@@ -30,12 +30,9 @@ ensureBuilt(); // After the setup, because the JVM driver is built only if a JDK
 const folder = mkdtempSync(join(tmpdir(), "mesolite-test-"));
 const totals = { passed: 0, failures: [], skips: [], retried: [] };
 try {
-  if (projects.includes("unit")) await runProject("unit", totals);
-  // Simulations are CPU-bound and system tests mostly wait, so they run concurrently, with the simulations at low priority.
-  await Promise.all([
-    projects.includes("system") && runProject("system", totals),
-    projects.includes("sim") && runProject("sim", totals, { isBeside: projects.includes("system") }),
-  ]);
+  // Simulations are CPU-bound and the other tests often wait, so the simulations run beside them at low priority.
+  const others = projects.filter((project) => project !== "sim");
+  await Promise.all([runInOrder(others), projects.includes("sim") && runProject("sim", totals, { isBeside: others.length > 0 })]);
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }
@@ -65,6 +62,10 @@ function filesWithSlowTests() {
     );
 }
 
+async function runInOrder(names) {
+  for (const name of names) await runProject(name, totals);
+}
+
 /** @param isBeside run at low priority beside another project, and print the output at the end */
 async function runProject(project, into, { isBeside = false } = {}) {
   const file = join(folder, `${project}.json`);
@@ -84,7 +85,12 @@ async function runProject(project, into, { isBeside = false } = {}) {
     {
       cwd: root,
       stdio: ["ignore", isBeside ? "pipe" : "inherit", isBeside ? "pipe" : "inherit"],
-      env: { ...process.env, MESOLITE_TEST_RESULTS: file, MESOLITE_TEST_SUITE: isSlowSuite ? "slow" : "default" },
+      env: {
+        ...process.env,
+        MESOLITE_TEST_BUILD: "1",
+        MESOLITE_TEST_RESULTS: file,
+        MESOLITE_TEST_SUITE: isSlowSuite ? "slow" : "default",
+      },
     },
   );
   const output = [];
