@@ -1,6 +1,7 @@
 // A full cluster with each process on its own host, and the controls for injecting faults.
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { shortRunJvmOptions } from "../support/java.ts";
 import { repository } from "../support/program.ts";
 import { addHosts, type Host, type Hosts } from "../tutorial/hosts.ts";
 import type { Role } from "./history.ts";
@@ -128,7 +129,7 @@ function zookeeperCommand({ index, directory, zookeepers }: CommandParts): reado
   writeFileSync(`${directory}/zoo.cfg`, [...lines, ...more].join("\n"));
   const jars = ["zookeeper", "slf4j-api", "slf4j-simple"].map((name) => `/usr/share/java/${name}.jar`).join(":");
   const main = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
-  return ["java", "-Xmx128m", "-XX:+UseSerialGC", "-Dzookeeper.preAllocSize=1024", "-cp", jars, main, `${directory}/zoo.cfg`];
+  return ["java", "-Xmx128m", ...shortRunJvmOptions, "-Dzookeeper.preAllocSize=1024", "-cp", jars, main, `${directory}/zoo.cfg`];
 }
 
 interface MemberParts {

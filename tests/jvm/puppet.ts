@@ -2,6 +2,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../support/eventually.ts";
+import { shortRunJvmOptions } from "../support/java.ts";
 import { repository } from "../support/program.ts";
 import { downloadJar, mesosJars } from "./mesos-jars.ts";
 
@@ -18,7 +19,8 @@ export function compilePuppet(jars: Jars, directory: string): string {
   const sources = ["PuppetFramework", "EchoExecutor", "StateKeeper"].map((name) =>
     join(import.meta.dirname, `java/${name}.java`),
   );
-  const javac = spawnSync("javac", ["-nowarn", "-cp", mesos, "-d", classes, ...sources], { encoding: "utf8" });
+  const jvm = shortRunJvmOptions.map((option) => `-J${option}`);
+  const javac = spawnSync("javac", [...jvm, "-nowarn", "-cp", mesos, "-d", classes, ...sources], { encoding: "utf8" });
   if (javac.status !== 0) throw new Error(`javac: ${javac.error?.message ?? javac.stderr}`);
   return [join(repository, "dist/mesolite-driver.jar"), mesos, classes].join(":");
 }
@@ -31,15 +33,7 @@ export class Puppet {
 
   /** @param args see PuppetFramework.main */
   constructor(classPath: string, args: readonly string[]) {
-    this.#child = spawn("java", [
-      "-Xmx64m",
-      "-XX:+UseSerialGC",
-      "-XX:TieredStopAtLevel=1",
-      "-cp",
-      classPath,
-      "PuppetFramework",
-      ...args,
-    ]);
+    this.#child = spawn("java", ["-Xmx64m", ...shortRunJvmOptions, "-cp", classPath, "PuppetFramework", ...args]);
     for (const stream of [this.#child.stdout, this.#child.stderr])
       stream.on("data", (chunk: Buffer) => {
         this.#output += chunk.toString();

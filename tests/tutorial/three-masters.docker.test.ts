@@ -6,6 +6,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { docker, importNginxImage } from "../docker/image.ts";
 import { type PrivateDockerd, startPrivateDockerd } from "../docker/private-dockerd.ts";
 import { eventually } from "../support/eventually.ts";
+import { shortRunJvmOptions } from "../support/java.ts";
 import { need } from "../support/needs.ts";
 import { type Program, repository, runProgram, start } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
@@ -87,7 +88,9 @@ function startZooKeeper(ip: string, index: number): void {
   const log = openSync(`${directory}/log`, "a");
   const main = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
   zookeepers.push(
-    spawn(program, [...words, "java", "-Xmx128m", "-cp", jars, main, `${directory}/zoo.cfg`], { stdio: ["ignore", log, log] }),
+    spawn(program, [...words, "java", "-Xmx128m", ...shortRunJvmOptions, "-cp", jars, main, `${directory}/zoo.cfg`], {
+      stdio: ["ignore", log, log],
+    }),
   );
   closeSync(log);
 }

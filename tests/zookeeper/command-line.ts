@@ -1,5 +1,6 @@
 // Runs ZooKeeper's command-line client (zkCli) as a reference for our client.
 import { spawn } from "node:child_process";
+import { shortRunJvmOptions } from "../support/java.ts";
 
 const jars = ["zookeeper", "slf4j-api", "slf4j-nop"].map((name) => `/usr/share/java/${name}.jar`).join(":");
 
@@ -9,7 +10,7 @@ const jars = ["zookeeper", "slf4j-api", "slf4j-nop"].map((name) => `/usr/share/j
  */
 export async function zkCli(connectString: string, commands: readonly string[]): Promise<string[]> {
   const main = "org.apache.zookeeper.ZooKeeperMain";
-  const args = ["-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", jars, main, "-server", connectString];
+  const args = ["-Xmx128m", ...shortRunJvmOptions, "-cp", jars, main, "-server", connectString];
   const child = spawn("java", args, { stdio: ["pipe", "pipe", "pipe"] });
   let output = "";
   child.stdout.on("data", (chunk: Buffer) => (output += chunk.toString()));

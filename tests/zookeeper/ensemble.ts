@@ -5,6 +5,7 @@ import { closeSync, mkdirSync, openSync, readdirSync, readFileSync, writeFileSyn
 import { connect } from "node:net";
 import { join } from "node:path";
 import { eventually } from "../support/eventually.ts";
+import { shortRunJvmOptions } from "../support/java.ts";
 import { freePorts, scratchDir } from "../support/scratch.ts";
 
 /** Netty is required for TLS. */
@@ -162,7 +163,7 @@ class Server implements EnsembleServer {
     };
     const flags = Object.entries(properties).map(([name, value]) => `-D${name}=${value}`);
     const main = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
-    const args = ["-Xmx256m", "-XX:+UseSerialGC", ...flags, "-cp", jars, main, join(this.directory, "zoo.cfg")];
+    const args = ["-Xmx256m", ...shortRunJvmOptions, ...flags, "-cp", jars, main, join(this.directory, "zoo.cfg")];
     this.child = spawn("java", args, { stdio: ["ignore", log, log] });
     closeSync(log);
   }
