@@ -1,4 +1,5 @@
 import { type Page, chromium } from "playwright-core";
+import { chromiumProgram } from "../support/chromium.ts";
 
 const args = [
   "--no-sandbox",
@@ -24,7 +25,7 @@ export interface OpenPage {
  * @param login the credentials for the browser's authentication prompt
  */
 export async function openBrowser(login?: { readonly username: string; readonly password: string }): Promise<OpenPage> {
-  const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args });
+  const browser = await chromium.launch({ executablePath: chromiumProgram, args });
   const page = await browser.newPage(login && { httpCredentials: login });
   page.setDefaultTimeout(timeoutMs);
   const errors: string[] = [];

@@ -1,11 +1,12 @@
 /** Tests the sandbox view in a real browser, with large directories, unusual file names and unreachable agents. */
+import { randomUUID } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
-import { need } from "../support/needs.ts";
+import { onMachineWith } from "../support/needs.ts";
 import { scratchDir } from "../support/scratch.ts";
-import { startCluster } from "./cluster.ts";
+import { type Cluster, startApps, startCluster } from "./cluster.ts";
 import { openBrowser } from "./pages.ts";
 
 const entries = 20_000;
@@ -19,30 +20,27 @@ const command = [
   "exec sleep 1000",
 ].join("; ");
 
-async function startTask(marathonUrl: string, cmd = command, env = {}): Promise<void> {
-  const answer = await fetch(`${marathonUrl}/v2/apps`, {
-    method: "POST",
-    headers: { "Content-Type": "application/json" },
-    body: JSON.stringify({ id: "/files", cmd, env, cpus: 0.1, mem: 32 }),
-  });
-  expect(answer.status).toBe(201);
-}
+/** The tests only read the sandbox of /files, so they share it. */
+let cluster: Cluster;
+const { beforeAll, afterAll } = onMachineWith("chromium");
+beforeAll(async () => {
+  cluster = await startCluster();
+  await startApps(cluster.marathonUrl, [{ id: "/files", cmd: command, cpus: 0.1, mem: 32 }]);
+});
+afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-async function openSandbox(page: Page, marathonUrl: string): Promise<void> {
-  await page.goto(`${marathonUrl}/ui/`);
+async function openSandbox(page: Page): Promise<void> {
+  await page.goto(`${cluster.marathonUrl}/ui/`);
   await page.getByRole("link", { name: "/files" }).click();
   await page.getByRole("link", { name: /^Log and files of / }).click();
   await page.getByText("All files").click();
 }
 
-test("a directory of 20,000 files can be counted, scrolled and searched; a hidden tab sends no requests", async (context) => {
-  need(context, "chromium");
-  await using cluster = await startCluster();
-  await startTask(cluster.marathonUrl);
+test("a directory of 20,000 files can be counted, scrolled and searched; a hidden tab sends no requests", async () => {
   await using browser = await openBrowser();
   const { page, errors } = browser;
   await page.clock.install();
-  await openSandbox(page, cluster.marathonUrl);
+  await openSandbox(page);
   const table = page.getByRole("table", { name: "sandbox files" });
   const row = (name: string) => table.getByRole("row").filter({ hasText: name });
   await row("odd/").waitFor();
@@ -70,13 +68,10 @@ test("a directory of 20,000 files can be counted, scrolled and searched; a hidde
   expect(errors).toEqual([]);
 });
 
-test("files with unusual names are displayed correctly and can be opened", async (context) => {
-  need(context, "chromium");
-  await using cluster = await startCluster();
-  await startTask(cluster.marathonUrl);
+test("files with unusual names are displayed correctly and can be opened", async () => {
   await using browser = await openBrowser();
   const { page, errors } = browser;
-  await openSandbox(page, cluster.marathonUrl);
+  await openSandbox(page);
   const table = page.getByRole("table", { name: "sandbox files" });
   await table.getByRole("button", { name: "odd/" }).click();
   await table.getByRole("row").nth(4).waitFor();
@@ -97,13 +92,10 @@ test("files with unusual names are displayed correctly and can be opened", async
   expect(errors).toEqual([]);
 });
 
-test("reports an unreachable agent and a deleted sandbox, and keeps the last known content", async (context) => {
-  need(context, "chromium");
-  await using cluster = await startCluster();
-  await startTask(cluster.marathonUrl);
+test("reports an unreachable agent and a deleted sandbox, and keeps the last known content", async () => {
   await using browser = await openBrowser();
   const { page } = browser;
-  await openSandbox(page, cluster.marathonUrl);
+  await openSandbox(page);
   const table = page.getByRole("table", { name: "sandbox files" });
   await table.getByRole("button", { name: "many/" }).click();
   await page.getByText("20,000 entries").waitFor();
@@ -123,10 +115,7 @@ test("reports an unreachable agent and a deleted sandbox, and keeps the last kno
   await alert.getByText("There is no sandbox").waitFor();
 });
 
-test("keeps the scroll position when files above it are added or removed", async (context) => {
-  need(context, "chromium");
-  await using cluster = await startCluster();
-  await startTask(cluster.marathonUrl, "sleep 1000");
+test("keeps the scroll position when files above it are added or removed", async () => {
   await using browser = await openBrowser();
   const { page } = browser;
   let before = 0;
@@ -147,7 +136,7 @@ test("keeps the scroll position when files above it are added or removed", async
       json: { total: 5_000 + before, entries: Array.from({ length: limit }, (_, i) => entry(offset + i)) },
     });
   });
-  await openSandbox(page, cluster.marathonUrl);
+  await openSandbox(page);
   const table = page.getByRole("table", { name: "sandbox files" });
   await page.getByText("5,000 entries").waitFor();
   await table.hover();
@@ -166,19 +155,18 @@ test("keeps the scroll position when files above it are added or removed", async
   }
 });
 
-test("the log view follows rotations without losing or repeating lines, and marks output that was deleted", async (context) => {
-  need(context, "chromium");
-  await using cluster = await startCluster();
+test("the log view follows rotations without losing or repeating lines, and marks output that was deleted", async () => {
   const scratch = scratchDir("log-view");
   onTestFinished(() => scratch.remove());
   const waitFor = (name: string): string => `until [ -e ${scratch.path}/${name} ]; do sleep 0.05; done`;
   const print = (first: number, last: number): string => `seq -f '%0200g' ${first} ${last}`;
   const cmd = [print(1, 30), waitFor("more"), print(31, 150), waitFor("flood"), print(151, 1000), "sleep 1000"].join("; ");
-  await startTask(cluster.marathonUrl, cmd, { CONTAINER_LOGGER_MAX_STDOUT_SIZE: "4KB" });
+  const id = `/log-${randomUUID().slice(0, 8)}`; // A retry needs a new app.
+  await startApps(cluster.marathonUrl, [{ id, cmd, env: { CONTAINER_LOGGER_MAX_STDOUT_SIZE: "4KB" }, cpus: 0.1, mem: 32 }]);
   await using browser = await openBrowser();
   const { page } = browser;
   await page.goto(`${cluster.marathonUrl}/ui/`);
-  await page.getByRole("link", { name: "/files" }).click();
+  await page.getByRole("link", { name: id }).click();
   await page.getByRole("link", { name: /^Log and files of / }).click();
   const log = page.getByRole("region", { name: "file contents" });
   const shown = async (): Promise<number[]> => ((await log.textContent())?.match(/\d{200}/g) ?? []).map(Number);
