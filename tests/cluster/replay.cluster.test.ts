@@ -1,4 +1,5 @@
 // Tests that replaying a real master's recording reaches the same state.
+import { randomBytes } from "node:crypto";
 import { readdirSync } from "node:fs";
 import { afterEach, describe, expect, test } from "vitest";
 import { startCluster, type TestCluster } from "../support/cluster.ts";
@@ -67,10 +68,10 @@ describe("a recorded master", () => {
     const cluster = await startCluster("rotation", [], undefined, undefined, flags);
     cleanups.push(() => cluster.stop());
     const rotated = (): boolean => readdirSync(`${records.path}/${readdirSync(records.path)[0]}`)[0] !== "000001.rec";
-    let calls = 0;
-    for (; calls < 3_000 && !rotated(); calls++) {
-      // Random digits compress poorly.
-      const infos = Array.from({ length: 1_000 }, (_, i) => ({ role: `r${i}`, weight: 1 + Math.random() }));
+    // Long random names compress poorly, so few calls fill the recording.
+    const roles = Array.from({ length: 400 }, () => randomBytes(100).toString("hex"));
+    for (let calls = 0; calls < 3_000 && !rotated(); calls++) {
+      const infos = roles.map((role) => ({ role, weight: 1 + Math.random() }));
       await json(`http://${cluster.masterAddress}/api/v1`, {
         method: "POST",
         body: { type: "UPDATE_WEIGHTS", update_weights: { weight_infos: infos } },
