@@ -78,3 +78,19 @@ test("a principal that the ACLs keep from watching services causes a warning", (
   expect(missingPermissionNote(flags, "dns")).toBeUndefined();
   expect(missingPermissionNote(flags, "proxy")).toContain('give the principal "ann" the watch_services permission');
 });
+
+const tokensOnly = { ...given, master: ["--http_token_keys=/key", "--authenticate_http_readwrite"], agent: [] };
+
+test("a master that accepts only tokens gets a generated password for the DNS server, which stays the same after a restart", () => {
+  const start = () => {
+    const { master, dns, agent, marathon } = shareCredentials(tokensOnly, dir);
+    expect([agent, marathon, dns]).toEqual([[], [], [`--credential=${dir}/dns-credential.json`]]);
+    const path = master.at(-1)?.replace("--credentials=", "") ?? "";
+    expect(statSync(path).mode & 0o777).toBe(0o600);
+    const { principal, secret } = JSON.parse(readFileSync(`${dir}/dns-credential.json`, "utf8"));
+    expect(readFileSync(path, "utf8")).toBe(`${principal} ${secret}\n`);
+    return `${principal} ${secret}`;
+  };
+  expect(start()).toMatch(/^dns .{36}$/);
+  expect(start()).toBe(start());
+});
