@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { missingPermissionNote, shareCredentials } from "./share-credentials.ts";
+import { missingPermissionNotes, shareCredentials } from "./share-credentials.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "mesolite-share-"));
 afterAll(() => rmSync(dir, { recursive: true }));
@@ -75,8 +75,8 @@ test("a principal that the ACLs keep from watching services causes a warning", (
   const rule = { principals: { values: ["ann"] }, watcher_kinds: { values: ["dns"] } };
   const acls = `--acls=${JSON.stringify({ permissive: false, watch_services: [rule] })}`;
   const flags = shareCredentials({ ...given, master: [], marathon: [`--http_credentials_file=${file}`, acls] }, dir);
-  expect(missingPermissionNote(flags, "dns")).toBeUndefined();
-  expect(missingPermissionNote(flags, "proxy")).toContain('give the principal "ann" the watch_services permission');
+  expect(missingPermissionNotes(flags, "dns")).toEqual([]);
+  expect(missingPermissionNotes(flags, "proxy").join()).toContain('give the principal "ann" the watch_services permission');
 });
 
 const tokensOnly = { ...given, master: ["--http_token_keys=/key", "--authenticate_http_readwrite"], agent: [] };
@@ -93,4 +93,32 @@ test("a master that accepts only tokens gets a generated password for the DNS se
   };
   expect(start()).toMatch(/^dns .{36}$/);
   expect(start()).toBe(start());
+});
+
+test.each([
+  ["the operator API is open", ["--http_token_keys=/key", "--authenticate_http_readonly"], []],
+  ["the master must report the missing file", [...tokensOnly.master, "--authenticate_agents"], []],
+  ["the DNS server does not run", tokensOnly.master, ["dns"]],
+] as const)("no password is generated for the master if %s", (_, master, disabled) => {
+  expect(shareCredentials({ ...tokensOnly, master }, dir, disabled)).toEqual({ ...tokensOnly, master });
+});
+
+test("Marathon accepts generated passwords only for the services that run", () => {
+  const flags = { ...given, master: [], marathon: ["--http_token_keys=/key"] };
+  const principals = (disabled) => {
+    const path = shareCredentials(flags, dir, disabled).marathon[1]?.replace("--http_credentials_file=", "");
+    return path && readFileSync(path, "utf8").match(/^\w+/gm);
+  };
+  expect([["dns"], [], ["dns", "proxy"]].map(principals)).toEqual([["proxy"], ["dns", "proxy"], undefined]);
+});
+
+test("ACLs of the master that hide tasks from the DNS server cause a warning", () => {
+  const notes = (principal: string) => {
+    const rules = [{ principals: { values: [principal] }, users: { type: "ANY" } }];
+    const acls = `--acls=${JSON.stringify({ permissive: false, view_frameworks: rules, view_tasks: rules })}`;
+    const flags = shareCredentials({ ...tokensOnly, master: [...tokensOnly.master, acls] }, dir);
+    return [...missingPermissionNotes(flags, "dns"), ...missingPermissionNotes(flags, "proxy")];
+  };
+  expect(notes("dns")).toEqual([]);
+  expect(notes("ann")).toEqual([expect.stringContaining('give the principal "dns" the view_frameworks and view_tasks')]);
 });

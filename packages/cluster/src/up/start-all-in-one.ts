@@ -139,15 +139,13 @@ interface Assigned {
 async function assign({ flags: args, dir, disabled }: UpOptions): Promise<Assigned> {
   if (args.length === 0) return { flags: mapServices(() => []), configured: [], warnings: [] };
   const { assignFlags, servicesWithOwnFlags } = await import("./assign-flags.ts");
-  const { missingPermissionNote, shareCredentials } = await import("./share-credentials.ts");
+  const { missingPermissionNotes, shareCredentials } = await import("./share-credentials.ts");
   const given = assignFlags(args);
-  const flags = shareCredentials(given, dir);
-  const followers = services.filter(
-    ({ name, flags: table }) => !disabled.includes(name) && table.some((row) => row.name === "marathon_credential"),
-  );
+  const flags = shareCredentials(given, dir, disabled);
+  const followers = services.filter(({ name, up }) => up.optional && !disabled.includes(name));
   return {
     flags,
     configured: servicesWithOwnFlags(given),
-    warnings: followers.flatMap(({ name }) => missingPermissionNote(flags, name) ?? []),
+    warnings: followers.flatMap(({ name }) => missingPermissionNotes(flags, name)),
   };
 }
