@@ -3,7 +3,7 @@
  * parameters, and an English `text`.
  */
 import { textSchema as text } from "./offer-explanation.ts";
-import { array, enumOf, type Infer, integer, literal, object, record, string, union } from "./schema.ts";
+import { array, boolean, enumOf, type Infer, integer, literal, object, record, string, union } from "./schema.ts";
 import { appServiceSchema } from "./services.ts";
 
 export const serviceAddressSchema = object(
@@ -14,6 +14,9 @@ export const serviceAddressSchema = object(
     ),
     address: string("The address, such as `http://shop.localhost:8000` or `db.shop.mesolite.internal:5432`."),
     portIndex: integer("The index in the service's `ports`. Absent for a DNS name without a port.").optional(),
+    unserved: boolean(
+      "True if no connected proxy serves the address. It then lacks the proxy's port, and has `*` in place of the proxy's host.",
+    ).optional(),
   },
   "An address at which clients reach a service.",
 ).named("ServiceAddress");

@@ -80,6 +80,14 @@ describe("addresses", () => {
     expect(addressesOf(running({ expose }, proxy, second))).toEqual(expected);
   });
 
+  it.each<[object, string]>([
+    [{ ...shop, path: "/api" }, "http://shop.example.com/api"],
+    [{ ...shop, tls: "acme" }, "https://shop.example.com"],
+    [{ listenPort: 5432 }, "*:5432"],
+  ])("of %j are marked as unserved without a proxy", (expose, address) => {
+    expect(serviceOf(running({ expose })).addresses).toMatchObject([{ address, unserved: true }]);
+  });
+
   it("include the l4lb name of a VIP label, and the fixed address of one", () => {
     const labels = { VIP_0: "/Shop/my_db.v2:5432", VIP_1: "198.18.0.10:81" };
     expect(addressesOf(running({ portDefinitions: [{ labels }] }, dns))).toEqual([

@@ -1,6 +1,7 @@
 import type { Cause, Explanation, RoleOffers, UnmatchedAgent } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
 import { shortId } from "../cluster/task.ts";
+import { addressText } from "../services/services-report.ts";
 import { bullet, details, joined, maxAgents, more } from "./layout.ts";
 import { roleLines, toDo } from "./role-report.ts";
 
@@ -25,7 +26,7 @@ export function appReport(explanation: Explanation, nowMs: number): string {
 
 function trafficLines({ addresses = [], trafficProblems = [] }: Explanation): string[] {
   return [
-    ...(addresses.length > 0 ? ["", "Addresses", ...addresses.map(({ address }) => `  ${address}`)] : []),
+    ...(addresses.length > 0 ? ["", "Addresses", ...addresses.map((one) => `  ${addressText(one)}`)] : []),
     ...(trafficProblems.length > 0 ? ["", "Traffic problems", ...trafficProblems.flatMap(({ text }) => bullet(text))] : []),
   ];
 }

@@ -1,14 +1,18 @@
-import type { Certificate, ServiceEndpoint, ServiceStatus } from "@mesolite/api";
+import type { Certificate, ServiceAddress, ServiceEndpoint, ServiceStatus } from "@mesolite/api";
 import { columns } from "../terminal/columns.ts";
 import { cleanText } from "../terminal/print.ts";
 
 /** The number of addresses in a row of the list. The details of a service show all of them. */
 const maxListedAddresses = 3;
 
+export function addressText({ address, unserved }: ServiceAddress): string {
+  return unserved ? `${address} (no proxy serves it)` : address;
+}
+
 /** Lists services with one row each, followed by their problems. */
 export function serviceTable(services: readonly ServiceStatus[]): string {
   const rows = services.map((service) => {
-    const all = service.addresses.map(({ address }) => address);
+    const all = service.addresses.map(addressText);
     const more = all.length > maxListedAddresses ? [`and ${all.length - maxListedAddresses} more`] : [];
     return [service.id, servingText(service), [...all.slice(0, maxListedAddresses), ...more].join(" ")].map(cleanText);
   });
@@ -29,10 +33,10 @@ export function serviceDetails(service: ServiceStatus): string {
     `${id}: ${servingText(service)} serving\n${problems.map(({ text }) => `  ${cleanText(text)}\n`).join("")}`,
     table(
       ["ADDRESS", "PORT", "FROM"],
-      addresses.map(({ kind, address, portIndex }) => [
+      addresses.map(({ kind, address, portIndex, unserved }) => [
         address,
         portName(portIndex),
-        kind === "dns" ? "the cluster" : "outside, through a proxy",
+        kind === "dns" ? "the cluster" : unserved ? "nowhere: no proxy serves it" : "outside, through a proxy",
       ]),
     ),
     table(
@@ -58,9 +62,9 @@ export function certificateTable(certificates: readonly Certificate[], services:
 /** Returns what `apply` prints about a service. */
 export function appliedLines({ id, addresses, problems }: ServiceStatus): Record<"addresses" | "warnings", readonly string[]> {
   return {
-    // Every service has a name, so only addresses with a port are worth a line.
+    // Every service has a name, so only addresses with a port are worth a line. An unserved address gets a warning instead.
     addresses: addresses
-      .filter(({ portIndex }) => portIndex !== undefined)
+      .filter(({ portIndex, unserved }) => portIndex !== undefined && !unserved)
       .map(({ kind, address }) => cleanText(`${id} is at ${address}${kind === "dns" ? " inside the cluster" : ""}`)),
     // `apply` has already printed the state of the instances, and Marathon's warnings about labels.
     warnings: problems

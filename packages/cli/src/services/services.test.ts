@@ -74,6 +74,13 @@ test("shows the state of each instance of a service, and its share of the traffi
   expect(text).toMatch(/^old +serving +90% +a:31000\ncanary +serving +10% +a:31000\nleaving +draining +none/m);
 });
 
+test("shows a route that no proxy serves, which apply does not print as an address", async () => {
+  const services = [{ ...web, addresses: [{ kind: "url", address: "http://shop.localhost", portIndex: 0, unserved: true }] }];
+  expect(await output(services, show())).toContain("http://shop.localhost (no proxy serves it)");
+  expect(await output(services, show("/shop/web"))).toMatch(/^http:\/\/shop.localhost +http +nowhere: no proxy serves it/m);
+  expect(await output(services, (marathon) => printAppliedServices(marathon, () => true))).toBe("");
+});
+
 test("ends with the certificates of the services", async () => {
   expect(await output([{ ...web, id: "/pay" }], show())).toContain(`
 CERTIFICATE      SOURCE      STATUS  EXPIRES (UTC)     NEXT ORDER

@@ -74,21 +74,23 @@ export function addressesOf(
 
 function routeAddresses({ host, path, portIndex, tls, redirectToHttps }: ServiceRoute, proxies: Proxies): ServiceAddress[] {
   const schemes = [...(tls || redirectToHttps ? (["https"] as const) : []), ...(redirectToHttps ? [] : (["http"] as const))];
-  return schemes.flatMap((scheme) =>
-    proxies[scheme].map((proxy) => ({
-      kind: "url",
-      address: urlOf(scheme, host === "*" ? proxy.host : host, proxy.port, path),
-      portIndex,
-    })),
+  return schemes.flatMap((scheme): ServiceAddress[] =>
+    proxies[scheme].length === 0
+      ? [{ kind: "url", address: urlOf(scheme, host, defaultPorts[scheme], path), portIndex, unserved: true }]
+      : proxies[scheme].map((proxy) => ({
+          kind: "url",
+          address: urlOf(scheme, host === "*" ? proxy.host : host, proxy.port, path),
+          portIndex,
+        })),
   );
 }
 
 function listenerAddresses({ port, mode, portIndex }: ServiceListener, proxies: Proxies): ServiceAddress[] {
-  return proxies.all.map(({ host }) =>
+  const at = (host: string): ServiceAddress =>
     mode === "http"
       ? { kind: "url", address: urlOf("http", host, port, "/"), portIndex }
-      : { kind: "tcp", address: `${bracketed(host)}:${port}`, portIndex },
-  );
+      : { kind: "tcp", address: `${bracketed(host)}:${port}`, portIndex };
+  return proxies.all.length === 0 ? [{ ...at("*"), unserved: true }] : proxies.all.map(({ host }) => at(host));
 }
 
 const defaultPorts = { http: 80, https: 443 } as const;

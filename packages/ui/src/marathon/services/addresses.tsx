@@ -31,9 +31,9 @@ export function Addresses({ appId }: { appId: string }): ReactNode {
   );
 }
 
-function Address({ kind, address }: ServiceAddress): ReactNode {
+function Address({ kind, address, unserved }: ServiceAddress): ReactNode {
   // A browser cannot open a URL with a wildcard host.
-  const isLink = kind === "url" && /^https?:\/\/[^*/]+(\/|$)/.test(address);
+  const isLink = kind === "url" && !unserved && /^https?:\/\/[^*/]+(\/|$)/.test(address);
   return (
     <li>
       {isLink ? (
@@ -44,6 +44,7 @@ function Address({ kind, address }: ServiceAddress): ReactNode {
         <span className="mono">{address}</span>
       )}
       {kind !== "url" && <span className="muted"> {messages.addressKinds[kind]}</span>}
+      {unserved && <span className="muted"> {messages.unserved}</span>}
     </li>
   );
 }

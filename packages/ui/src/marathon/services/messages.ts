@@ -7,6 +7,7 @@ export const serviceMessages = catalogue({
     noAddress: "None. Add expose or clusterPort to the definition.",
     notLoaded: "The addresses could not be loaded.",
     addressKinds: { tcp: "TCP", dns: "inside the cluster" },
+    unserved: "(no proxy serves it)",
     traffic: "Traffic",
     share: (percent: number) => `${numberText(percent)} %`,
     noTraffic: {
@@ -26,6 +27,7 @@ export const serviceMessages = catalogue({
     noAddress: "暂无。请在定义中添加 expose 或 clusterPort。",
     notLoaded: "无法加载访问地址。",
     addressKinds: { tcp: "TCP", dns: "集群内部" },
+    unserved: "（没有代理提供该地址）",
     traffic: "流量",
     share: (percent) => `${numberText(percent)}%`,
     noTraffic: {
