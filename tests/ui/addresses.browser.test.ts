@@ -30,7 +30,11 @@ test("the page of an app links to its address, and shows its problems and a drai
   await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fshop%2Fweb`);
   const addresses = page.getByRole("region", { name: "Addresses" });
   const instances = page.getByRole("table", { name: "Instances" });
-  await addresses.getByText(/proxy.*internal/i).waitFor();
+  await addresses
+    .getByRole("status")
+    .getByText(/proxy.*internal/i)
+    .waitFor();
+  await addresses.getByText("(no proxy serves it)").waitFor();
   await instances.getByText("50 %").nth(1).waitFor();
   const link = addresses.getByRole("link", { name: /^http:\/\/shop\.localhost:\d+/ });
   const [opened] = await Promise.all([page.waitForEvent("popup"), link.click()]);

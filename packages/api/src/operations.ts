@@ -28,7 +28,7 @@ import {
   pluginListSchema,
 } from "./server-info.ts";
 import { serviceListSchema, serviceResponseSchema } from "./service-status.ts";
-import { serviceWatchEventSchema, watchReportSchema } from "./services.ts";
+import { serviceWatcherListSchema, serviceWatchEventSchema, watchReportSchema } from "./services.ts";
 import { killedTaskSchema, taskIdsSchema, taskListSchema, volumeListSchema, volumeResponseSchema } from "./tasks.ts";
 
 function json(schema: AnySchema): Readonly<Record<string, AnySchema>> {
@@ -675,6 +675,12 @@ const core = {
     responses: { 200: returns(serviceResponseSchema) },
     errors: { 404: ["serviceNotFound"] },
   },
+  listServiceWatchers: {
+    method: "GET",
+    path: "/v2/services::watchers",
+    summary: "List the DNS servers and proxies that follow the services",
+    responses: { 200: returns(serviceWatcherListSchema) },
+  },
 
   listVolumes: {
     method: "GET",
@@ -961,6 +967,8 @@ const server = {
       port: integer("The watcher's DNS or HTTP port.").optional(),
       httpsPort: integer("The HTTPS port of a proxy.").optional(),
       groups: array(string(), "The groups that a proxy serves.").optional(),
+      adminHost: optionalText("The address that `adminPort` is bound to."),
+      adminPort: integer("The watcher's HTTP port without authentication, which `mesolite doctor` checks.").optional(),
     },
     responses: {
       200: {

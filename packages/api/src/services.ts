@@ -164,9 +164,16 @@ export const serviceWatcherSchema = object(
     port: integer("The daemon's DNS or HTTP port.").optional(),
     httpsPort: integer("The HTTPS port of a proxy.").optional(),
     groups: array(string(), "The groups that a proxy serves.").optional(),
+    adminHost: string("The address that `adminPort` is bound to, such as `127.0.0.1` or `0.0.0.0`.").optional(),
+    adminPort: integer("The port of a DNS server's HTTP API, or the admin port of a proxy.").optional(),
   },
   "A DNS server or proxy that follows the services.",
 ).named("ServiceWatcher");
+
+export const serviceWatcherListSchema = object(
+  { watchers: array(serviceWatcherSchema, "The watchers, including those that have disconnected in the last few seconds.") },
+  "A list of DNS servers and proxies.",
+).named("ServiceWatcherList");
 
 export const drainWaitFields = {
   watchers: array(serviceWatcherSchema, "Up to five of the watchers that have not released the instance."),
@@ -189,4 +196,5 @@ export type ServiceListener = Infer<typeof listener>;
 export type ServiceEndpoint = Infer<typeof endpoint>;
 export type ServiceWatchEvent = Infer<typeof serviceWatchEventSchema>;
 export type ServiceWatcher = Infer<typeof serviceWatcherSchema>;
+export type ServiceWatcherList = Infer<typeof serviceWatcherListSchema>;
 export type WatchReport = Input<typeof watchReportSchema>;

@@ -213,6 +213,9 @@ export class MarathonClient {
       (await this.connection.get<api.ServiceList>("/v2/services", { signal, query: { app } })).services,
     get: async (id: string, options?: CallOptions): Promise<api.ServiceStatus> =>
       (await this.connection.get<api.ServiceResponse>(`/v2/services${encodeId(id)}`, options)).service,
+    /** Lists the DNS servers and proxies. */
+    watchers: async (options?: CallOptions): Promise<readonly api.ServiceWatcher[]> =>
+      (await this.connection.get<api.ServiceWatcherList>("/v2/services::watchers", options)).watchers,
   };
 
   readonly certificates = {

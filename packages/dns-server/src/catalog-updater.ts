@@ -1,6 +1,7 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import type { ServiceWatcher } from "@mesolite/api";
 import type { MarathonClient } from "@mesolite/client";
 import type { Log } from "@mesolite/runtime";
 import { ThrottledLog } from "@mesolite/service";
@@ -19,6 +20,9 @@ export interface CatalogUpdaterParts {
   readonly vips: VirtualIps;
   readonly log: Log;
 }
+
+/** The addresses by which Marathon lists this server. */
+type OwnListeners = Pick<ServiceWatcher, "port" | "adminHost" | "adminPort">;
 
 const tickMs = 1_000;
 
@@ -64,8 +68,8 @@ export class CatalogUpdater {
     this.#hosts = new HostLookups(cluster.hosts, hostNames, () => this.#onClusterChanged());
   }
 
-  /** Loads the cache of the master's state, and starts following. @param port the DNS port, by which Marathon lists this server */
-  async start(port: number): Promise<void> {
+  /** Loads the cache of the master's state, and starts following. */
+  async start(listeners: OwnListeners): Promise<void> {
     const { settings, marathon, log } = this.#parts;
     const { cluster } = this.catalog;
     const cached = await this.#cache?.read(parseClusterLines);
@@ -95,7 +99,7 @@ export class CatalogUpdater {
       },
       log,
     );
-    if (marathon) this.marathon = this.#followMarathon(marathon, port);
+    if (marathon) this.marathon = this.#followMarathon(marathon, listeners);
     this.#timer = setInterval(() => this.#tick(), tickMs);
   }
 
@@ -112,13 +116,13 @@ export class CatalogUpdater {
     return workDir === undefined ? undefined : join(workDir, file);
   }
 
-  #followMarathon(marathon: MarathonClient, port: number): ServiceFollower {
+  #followMarathon(marathon: MarathonClient, listeners: OwnListeners): ServiceFollower {
     const { vips, log } = this.#parts;
     const { catalog } = this;
     return followServices({
       marathon,
       log,
-      watcher: { kind: "dns", host: hostname(), port },
+      watcher: { kind: "dns", host: hostname(), ...listeners },
       cacheFile: this.#pathOf("services.jsonl"),
       onChange: async (id, service) => {
         this.#hasServiceChanges = true;

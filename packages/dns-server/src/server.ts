@@ -82,7 +82,16 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
     };
     await refresh();
     repeatUntilStop(server, refresh);
-    await updater.start(port);
+    const { http } = settings;
+    const metrics = () => dnsMetrics(updater, responder, listeners, forwarding?.forwarder);
+    const admin = http && {
+      adminHost: http.ip || "0.0.0.0",
+      adminPort: await server.listenHttp(
+        { host: http.ip, port: http.port, flags: { address: "--http_ip", port: "--http_port" } },
+        dnsHttp({ settings, updater, metrics, port, guardOrigin: overrides?.guardOrigin, log }),
+      ),
+    };
+    await updater.start({ port, ...admin });
     if (settings.ips.length > 0) {
       log.info(`Serving DNS on ${settings.ips.map((ip) => hostAndPort(ip, port)).join(", ")}`);
       const listen = async (address: string): Promise<void> => void (await listeners.add(address, 53, responder.localExchange));
@@ -90,14 +99,8 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
       server.onStop(() => resolver.stop());
     }
 
-    const { http } = settings;
-    if (!http) return { port, url: `dns://${hostAndPort(configured.addresses[0] ?? "", port)}` };
-    const metrics = () => dnsMetrics(updater, responder, listeners, forwarding?.forwarder);
-    const httpPort = await server.listenHttp(
-      { host: http.ip, port: http.port, flags: { address: "--http_ip", port: "--http_port" } },
-      dnsHttp({ settings, updater, metrics, port, guardOrigin: overrides?.guardOrigin, log }),
-    );
-    return { port, url: `http://${hostAndPort(http.ip === "0.0.0.0" ? "127.0.0.1" : http.ip, httpPort)}` };
+    if (!admin) return { port, url: `dns://${hostAndPort(configured.addresses[0] ?? "", port)}` };
+    return { port, url: `http://${hostAndPort(admin.adminHost === "0.0.0.0" ? "127.0.0.1" : admin.adminHost, admin.adminPort)}` };
   });
   await notifySystemd(log);
   return daemon;

@@ -63,6 +63,21 @@ describe("GET /v2/services", () => {
   });
 });
 
+describe("GET /v2/services::watchers", () => {
+  it("lists the DNS servers and proxies, with or without an admin port, also after a failover", () => {
+    const watchers = [{ ...proxy, adminHost: "0.0.0.0", adminPort: 9090 }, dns];
+    const c = running({}, ...watchers);
+    expect(c.http("GET", "/v2/services::watchers").json).toEqual({ watchers });
+    c.restart();
+    expect(c.http("GET", "/v2/services::watchers").json.watchers).toEqual(expect.arrayContaining(watchers));
+  });
+
+  it("requires the permission to view all apps", () => {
+    const { ann, olga } = teams();
+    expect([ann, olga].map((send) => send("GET", "/v2/services::watchers").status)).toEqual([403, 200]);
+  });
+});
+
 describe("addresses", () => {
   const second = { ...proxy, host: "fd00::2", port: 80, httpsPort: 443, groups: ["*"] };
 

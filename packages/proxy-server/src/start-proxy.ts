@@ -109,7 +109,15 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     follower = followServices({
       marathon,
       log,
-      watcher: { kind: "proxy", host, port, httpsPort, groups: [...flags.group] },
+      watcher: {
+        kind: "proxy",
+        host,
+        port,
+        httpsPort,
+        groups: [...flags.group],
+        adminHost: flags.admin_ip || "0.0.0.0",
+        adminPort,
+      },
       cacheFile: flags.work_dir === undefined ? undefined : join(flags.work_dir, "services.jsonl"),
       onChange(id, service) {
         routes.update(id, service);

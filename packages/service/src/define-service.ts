@@ -106,8 +106,8 @@ export interface SecuritySettings {
    */
   readonly authenticationFlags: Readonly<Record<string, string>>;
   /**
-   * An HTTP port that has no authentication, and so must not be reachable from other machines. `mesolite doctor --NAME URL` checks
-   * it by requesting `path`.
+   * An HTTP port that has no authentication, and so must not be reachable from other machines. `mesolite doctor` checks it by
+   * requesting `path`, at the addresses that Marathon lists and those in `--NAME URL`.
    */
   readonly openPort?: { readonly flag: string; readonly path: string; readonly risk: string; readonly remedy: string };
   /** The setting that encrypts the traffic on all of the daemon's ports. */

@@ -9,7 +9,7 @@ import { CommandError, report } from "../report.ts";
 import { appPolicyWarning } from "./app-policies.ts";
 import { missingAclsWarning } from "./missing-acls.ts";
 import { type Checked, diagnose, type Findings } from "./unauthenticated-access.ts";
-import { addOpenPortOptions, checkOpenPorts } from "./open-ports.ts";
+import { addOpenPortOptions, checkOpenPorts, namedOpenPorts, reportedOpenPorts } from "./open-ports.ts";
 import { checkDowngrade, checkHttpPort, isLoopbackUrl } from "./plain-text.ts";
 import { checkZooKeeper } from "./zookeeper-access.ts";
 
@@ -26,9 +26,11 @@ export function addDoctorCommand(program: Command): void {
     .action((addresses: Addresses) =>
       report(async () => {
         const daemons = await examine(addresses);
-        const others = await checkOpenPorts((service) => command.getOptionValue(service) as readonly string[] | undefined);
-        const { text, hasRisks } = diagnose([...daemons, ...others]);
         const { marathon } = addresses;
+        const reported = daemons.some(({ kind }) => kind === "marathon") ? await reportedOpenPorts(marathon) : undefined;
+        const others = await checkOpenPorts([...namedOpenPorts(command), ...(reported?.ports ?? [])]);
+        const unchecked = [...(reported?.unchecked ?? []), ...(others.unchecked ?? [])];
+        const { text, hasRisks } = diagnose([...daemons, ...others.daemons], unchecked);
         await print(text + (await appPolicyWarning(marathon)) + (await missingAclsWarning(marathon, daemons)));
         if (hasRisks) process.exitCode = 1;
       }),

@@ -32,23 +32,25 @@ export interface Diagnosis {
 }
 
 /**
- * Lists what each daemon allows without authentication, with the flag that prevents it. Agents with the same findings are
- * grouped.
+ * Lists what each daemon allows without authentication, with the flag that prevents it. Agents, DNS servers and proxies
+ * with the same findings are grouped.
+ * @param moreNotes messages about checks that could not be made, which belong to no single daemon
  */
-export function diagnose(daemons: readonly Checked[]): Diagnosis {
+export function diagnose(daemons: readonly Checked[], moreNotes: readonly string[] = []): Diagnosis {
   const lines: string[] = [];
   const namesByRisks = new Map<string, string[]>();
   const silent = daemons.filter(({ flags }) => flags === undefined).map(({ name }) => name);
-  const notes = daemons.flatMap(({ unchecked = [] }) => unchecked);
+  const notes = [...daemons.flatMap(({ unchecked = [] }) => unchecked), ...moreNotes];
   if (silent.length > 0) notes.unshift(`Authentication was not checked on ${headOf(silent)}: /flags could not be read.`);
   const unknown = notes.map((note) => `${note}\n`).join("");
   for (const { kind, name, flags, isReadable, risks = [] } of daemons) {
     if (flags === undefined) continue;
     const open = riskLines(kind, flags, isReadable === true, risks);
-    const key = open.join("\n");
-    const others = kind === "agent" ? namesByRisks.get(key) : undefined;
+    const isGrouped = kind === "agent" || serviceNamed(kind).security.openPort !== undefined;
+    const key = [isGrouped ? kind : name, ...open].join("\n");
+    const others = namesByRisks.get(key);
     if (others) others.push(name);
-    else namesByRisks.set(kind === "agent" ? key : `${name}\n${key}`, [name]);
+    else namesByRisks.set(key, [name]);
   }
   for (const [key, names] of namesByRisks) {
     const open = key.split("\n").filter((line) => line.startsWith("  "));

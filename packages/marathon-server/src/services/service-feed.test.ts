@@ -91,9 +91,15 @@ test("invalid reports are rejected and never reach the core", async () => {
   expect(events.slice(1).map((event) => event.report.busyEndpoints)).toEqual([[], ["t"], []]);
 });
 
-test.each(["kind=x", "kind=dns&host=a", "kind=dns&id=../a&host=a", "kind=dns&id=a&host=a%0A", "kind=dns&id=a&host=a&port=70000"])(
-  "the query %s is rejected",
-  async (query) => expect((await fetch(`${(await started()).url}/v2/services::watch?${query}`)).status).toBe(422),
+test.each([
+  "kind=x",
+  "kind=dns&host=a",
+  "kind=dns&id=../a&host=a",
+  "kind=dns&id=a&host=a%0A",
+  "kind=dns&id=a&host=a&port=70000",
+  "kind=dns&id=a&host=a&adminHost=a/b",
+])("the query %s is rejected", async (query) =>
+  expect((await fetch(`${(await started()).url}/v2/services::watch?${query}`)).status).toBe(422),
 );
 
 test("the number of observers is limited", async () => {

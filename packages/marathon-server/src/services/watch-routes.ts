@@ -15,6 +15,7 @@ const maxWatchers = 5_000;
 /** Observers send no reports, so Marathon cannot detect that one is gone. They are meant for people and scripts. */
 const maxObservers = 32;
 const maxGroups = 64;
+const hostPattern = /^[\w.:%[\]-]{1,253}$/;
 /** Allows for `maxBusyEndpoints` IDs of ordinary length, and is parsed within a few milliseconds. */
 const maxReportBytes = 4 * 2 ** 20;
 
@@ -43,17 +44,19 @@ function watcherOf(query: URLSearchParams): Result<IdentifiedWatcher | undefined
   if (kind === null) return ok(undefined);
   if (kind !== "dns" && kind !== "proxy") return err("kind: expected dns or proxy");
   if (!/^[\w-]{1,64}$/.test(id)) return err("id: expected 1 to 64 letters, digits, dashes or underscores");
-  if (!/^[\w.:%[\]-]{1,253}$/.test(host)) return err("host: expected a host name or an IP address");
+  if (!hostPattern.test(host)) return err("host: expected a host name or an IP address");
+  const adminHost = query.get("adminHost");
+  if (adminHost !== null && !hostPattern.test(adminHost)) return err("adminHost: expected a host name or an IP address");
   if (groups.length > maxGroups || groups.some((group) => !/^[\x21-\x7e]{1,63}$/.test(group)))
     return err(`groups: expected at most ${maxGroups} names of proxy groups`);
-  const ports: { port?: number; httpsPort?: number } = {};
-  for (const name of ["port", "httpsPort"] as const) {
+  const ports: { port?: number; httpsPort?: number; adminPort?: number } = {};
+  for (const name of ["port", "httpsPort", "adminPort"] as const) {
     const text = query.get(name);
     if (text === null) continue;
     if (!/^\d{1,5}$/.test(text) || Number(text) > 65_535) return err(`${name}: expected a port number`);
     ports[name] = Number(text);
   }
-  return ok({ id, kind, host, ...ports, ...(groups.length > 0 && { groups }) });
+  return ok({ id, kind, host, ...ports, ...(groups.length > 0 && { groups }), ...(adminHost !== null && { adminHost }) });
 }
 
 /** Needs no permission of its own, because only the principal that opened a stream can report for it. */

@@ -33,7 +33,7 @@ import { createPod, deletePod, deletePodInstance, deletePodInstances, putPod } f
 import { listQueue, resetQueueDelay } from "./queue.ts";
 import type { Change, Explain, Preview, Read, Write } from "./request.ts";
 import { deleteSecret, listSecrets, putSecret, sealBody } from "./secrets.ts";
-import { getService, listServices } from "./services.ts";
+import { getService, listServices, listServiceWatchers } from "./services.ts";
 import { deleteAppTask, deleteAppTasks, deleteTasks, listTasks } from "./tasks.ts";
 import { rollBackOneApp, rollBackOnePod } from "./versions.ts";
 import { deleteVolume, listVolumes } from "./volumes.ts";
@@ -166,6 +166,7 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   resetCertificateDelay: { write: resetCertificateDelay },
   listServices: { read: listServices },
   getService: readApp(getService),
+  listServiceWatchers: { read: listServiceWatchers },
   listVolumes: { read: listVolumes },
   deleteVolume,
   listEvacuations: { read: listEvacuations },

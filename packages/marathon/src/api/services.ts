@@ -1,7 +1,7 @@
 /** The REST routes that show services. Apache Marathon has no such routes. */
-import type { ServiceList, ServiceResponse, ServiceStatus } from "@mesolite/api";
+import type { ServiceList, ServiceResponse, ServiceStatus, ServiceWatcherList } from "@mesolite/api";
 import { diagnoseTraffic } from "../explain/traffic-problems.ts";
-import { type CanView, viewOf } from "../permissions/permissions.ts";
+import { type CanView, forbiddenToWatch, viewOf } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { absoluteId, isWithin } from "../runspec/path-id.ts";
 import { servedDefinitionOf } from "../runspec/service/claims.ts";
@@ -29,6 +29,16 @@ export const getService: Read = (state, [path = ""], request) => {
   if (!app) return refusalResponse({ kind: "notFound", code: "serviceNotFound", message: `Service '${id}' does not exist` });
   const pieces = servicePieces(state, app, viewOf(state, request), watchersOf(state.services));
   return { status: 200, body: objectPieces<ServiceResponse>("service", pieces) };
+};
+
+/** The list describes the whole cluster, so it needs the same permission as reading the watch stream. */
+export const listServiceWatchers: Read = (state, _params, request) => {
+  const refusal = forbiddenToWatch(state, request, undefined);
+  if (refusal) return refusalResponse(refusal);
+  const pieces = arrayPieces([...state.services.watchers.values()], ({ identity }) =>
+    JSON.stringify({ ...identity, id: undefined }),
+  );
+  return { status: 200, body: objectPieces<ServiceWatcherList>("watchers", pieces) };
 };
 
 /** Yields one endpoint at a time, because a service can have thousands. */
