@@ -40,6 +40,8 @@ export class CatalogUpdater {
   #queue: Promise<unknown> = Promise.resolve();
   /** A flush that has not started yet, and therefore covers all changes so far. */
   #nextFlush: Promise<void> | undefined;
+  /** The changes of virtual IPs that the next flush must also wait for. */
+  #pendingVips = new Set<Promise<void>>();
   #timer: NodeJS.Timeout | undefined;
   #hasServiceChanges = false;
   #hasFollowedMarathon = false;
@@ -124,10 +126,12 @@ export class CatalogUpdater {
       log,
       watcher: { kind: "dns", host: hostname(), ...listeners },
       cacheFile: this.#pathOf("services.jsonl"),
-      onChange: async (id, service) => {
+      onChange: (id, service) => {
         this.#hasServiceChanges = true;
         catalog.serial = nowSeconds();
-        await Promise.all([...catalog.setService(id, service, this.marathon?.frameworkId), this.#flushVips()]);
+        for (const promise of catalog.setService(id, service, this.marathon?.frameworkId)) this.#pendingVips.add(promise);
+        // Changes share this promise, because resolving a separate one for each of 10,000 services would block the event loop.
+        return this.#flushVips();
       },
       // If no other instance can take over, waiting for the connections through a VIP would only lengthen the outage.
       isBusy: (service, { id }) =>
@@ -169,7 +173,8 @@ export class CatalogUpdater {
     return (this.#nextFlush ??= this.#enqueue(async () => {
       await nextTurn();
       this.#nextFlush = undefined;
-      const pending = new Set<Promise<void>>();
+      const pending = this.#pendingVips;
+      this.#pendingVips = new Set();
       for (const promises of this.catalog.virtualServices.flush()) {
         for (const promise of promises) pending.add(promise);
         if (this.#slices.isOver) await this.#slices.next();

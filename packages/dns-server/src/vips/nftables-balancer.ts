@@ -131,12 +131,12 @@ class NftablesBalancer implements Balancer {
   }
 
   async #repair(): Promise<void> {
-    const [state, routes] = await Promise.all([tableState(this.#range), readRoutes()]);
-    if (state !== "intact") {
+    if ((await tableState(this.#range)) !== "intact") {
       this.#log.warn(`Another program has removed the rules of the nftables table ${tableName(this.#range)}; restoring them`);
       this.#table = "unknown";
       return;
     }
+    const routes = await readRoutes(); // The tools run one at a time, because starting a process blocks the event loop.
     if (routes.ok && !hasRangeRoutes(this.#range, routes.value))
       this.#warnOnError("restore the routes of the virtual IPs", await addRoutes(this.#range, "range"));
     await this.#configureBridges(true);

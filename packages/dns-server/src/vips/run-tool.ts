@@ -1,6 +1,7 @@
 /** Runs the system's network tools. */
 import { execFile } from "node:child_process";
 import { Readable } from "node:stream";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { err, ok, oneLine, type Result } from "@mesolite/base";
 
 const packages = { nft: "nftables", ip: "iproute2", iptables: "iptables", conntrack: "conntrack" } as const;
@@ -29,9 +30,24 @@ export function runTool(
         else resolve(err(`${tool}: ${oneLine(stderr.trim() || error.message, 300)}`));
       });
       // If the tool exits before it has read its input, its exit status reports the failure.
-      if (child.stdin) Readable.from(input ?? []).pipe(child.stdin.on("error", () => {}));
+      if (child.stdin) Readable.from(inChunks(input ?? [])).pipe(child.stdin.on("error", () => {}));
     } catch (error) {
       resolve(err(`cannot start ${tool}: ${(error as Error).message}`)); // `spawn` throws if the machine is out of memory.
     }
   });
+}
+
+const chunkLength = 64 * 1024;
+
+/** Yields one chunk per turn of the event loop. A tool that reads quickly never causes backpressure, so a plain pipe would not pause. */
+async function* inChunks(parts: readonly string[]): AsyncGenerator<string> {
+  let chunk = "";
+  for (const part of parts) {
+    chunk += part;
+    if (chunk.length < chunkLength) continue;
+    yield chunk;
+    chunk = "";
+    await nextTurn();
+  }
+  if (chunk !== "") yield chunk;
 }

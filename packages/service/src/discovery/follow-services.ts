@@ -79,8 +79,11 @@ class Follower implements ServiceFollower {
   readonly #running: Promise<void>;
   /** The draining endpoints that the daemon has not released yet, by ID. */
   readonly #draining = new Map<string, DrainingEndpoint>();
-  /** The promises that `onChange` has returned for the current batch. A batch is one update or one snapshot. */
-  #promises: Promise<void>[] = [];
+  /**
+   * The distinct promises that `onChange` has returned for the current batch, each with its version that never rejects. A batch is
+   * one update or one snapshot.
+   */
+  #promises = new Map<Promise<void>, Promise<void>>();
   #batchHasDraining = false;
   #batch = 1;
   #appliedBatch = 0;
@@ -247,7 +250,7 @@ class Follower implements ServiceFollower {
       this.#options.log.error(`Cannot apply the change of service ${id}: ${String(error)}`);
     try {
       const promise = this.#options.onChange(id, service);
-      if (promise) this.#promises.push(promise.catch(logError));
+      if (promise && !this.#promises.has(promise)) this.#promises.set(promise, promise.catch(logError));
     } catch (error) {
       logError(error);
     }
@@ -256,11 +259,11 @@ class Follower implements ServiceFollower {
   /** Calls `onApplied` when the daemon has applied this batch and all earlier ones. */
   #endBatch(onApplied: () => void): void {
     const batch = this.#batch++;
-    this.#allApplied = Promise.all([this.#allApplied, ...this.#promises]).then(() => {
+    this.#allApplied = Promise.all([this.#allApplied, ...this.#promises.values()]).then(() => {
       this.#appliedBatch = batch;
       onApplied();
     });
-    this.#promises = [];
+    this.#promises = new Map();
     this.#batchHasDraining = false;
   }
 

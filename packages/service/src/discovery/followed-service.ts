@@ -83,6 +83,9 @@ export function isServiceChange(value: unknown): value is ServiceChange {
 
 const sliceMs = 5;
 
+/** The turn of the slice that is last in the queue. Concurrent jobs take turns, so that their slices do not add up to a long pause. */
+let lastTurn: Promise<void> = Promise.resolve();
+
 /** Divides long work into slices, between which the daemon serves its clients. */
 export class TimeSlices {
   #endMs = performance.now() + sliceMs;
@@ -92,7 +95,7 @@ export class TimeSlices {
   }
 
   async next(): Promise<void> {
-    await nextTurn();
+    await (lastTurn = lastTurn.then(() => nextTurn()));
     this.#endMs = performance.now() + sliceMs;
   }
 }
