@@ -1,6 +1,6 @@
 // Measures the memory of an idle cluster, the overhead of a running task, and start-up times.
 //
-// `up idle`: PSS of all processes of `mesolite up` (master, agent, Marathon) a few seconds after it starts. Floor: a Node process
+// `up idle`: PSS of all processes of `mesolite up` a few seconds after it starts. Floor: a Node process
 // that only listens on the same number of ports.
 // `per task supervisor`: PSS of the shell that supervises a command task. Floor: a shell that waits for a child.
 // `per task held`: growth of the heap and buffers of a master and an agent for each of 1,000 running tasks, after garbage
@@ -15,7 +15,7 @@
 // `start …`: run time of a program that prints its version or explains an app. Floor: a Node process that does nothing, or sends
 // the same requests.
 //
-//   node bench/footprint.mjs [--full]
+//   node bench/footprint.mjs [--full] [start] [test-cluster] [idle] [per-task] [task-group] [first-task]
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -44,14 +44,17 @@ import { runTasks } from "./real-tasks.mjs";
 const taskCount = sized(1000);
 const bin = join(import.meta.dirname, "../bin");
 
-export async function* run({ full = false } = {}) {
-  const scratchDir = mkdtempSync(join(tmpdir(), "mesolite-bench-"));
-  try {
-    yield* starts(join(scratchDir, "start"), full ? 31 : 11);
+/** Each group yields the results of its cases. */
+const groups = {
+  start: (scratchDir, full) => starts(join(scratchDir, "start"), full ? 31 : 11),
+  async *"test-cluster"(_scratchDir, full) {
     yield await inTurn({ name: "test cluster", unit: "ms", rounds: full ? 31 : 11, mark: 100, ours: testClusterMs });
-    const rounds = full ? 5 : 2;
-    const idle = (round) => withUp(join(scratchDir, `idle${round}`), idlePssMiB);
-    yield await inTurn({ name: "up idle", unit: "MB", rounds, mark: 150, ours: idle, floor: idleFloorMiB });
+  },
+  async *idle(scratchDir, full) {
+    const ours = (round) => withUp(join(scratchDir, `idle${round}`), idlePssMiB);
+    yield await inTurn({ name: "up idle", unit: "MB", rounds: full ? 5 : 2, mark: 150, ours, floor: idleFloorMiB });
+  },
+  async *"per-task"(scratchDir, full) {
     const costs = [];
     const floors = [];
     for (let round = 0; round < (full ? 3 : 1); round++) {
@@ -65,24 +68,23 @@ export async function* run({ full = false } = {}) {
     });
     yield line({ name: "per task supervisor", unit: "KB", mark: 1024, ...columns("supervisorKiB") });
     yield line({ name: "per task held", unit: "KB", mark: 2, ...columns("heldKiB") });
-    const group = (round) => groupKiB(join(scratchDir, `group${round}`));
-    yield await inTurn({
-      name: "task group of three",
-      unit: "KB",
-      rounds: full ? 3 : 1,
-      mark: 1024,
-      ours: group,
-      floor: groupFloorKiB,
-    });
-    const first = (round) => withUp(join(scratchDir, `first${round}`), firstTaskMs);
-    yield await inTurn({
-      name: "first task",
-      unit: "ms",
-      rounds: full ? 7 : 3,
-      mark: 2000,
-      ours: first,
-      floor: firstTaskFloorMs,
-    });
+  },
+  async *"task-group"(scratchDir, full) {
+    const ours = (round) => groupKiB(join(scratchDir, `group${round}`));
+    yield await inTurn({ name: "task group of three", unit: "KB", rounds: full ? 3 : 1, mark: 1024, ours, floor: groupFloorKiB });
+  },
+  async *"first-task"(scratchDir, full) {
+    const ours = (round) => withUp(join(scratchDir, `first${round}`), firstTaskMs);
+    yield await inTurn({ name: "first task", unit: "ms", rounds: full ? 7 : 3, mark: 2000, ours, floor: firstTaskFloorMs });
+  },
+};
+
+export async function* run({ full = false, words = [] } = {}) {
+  const unknown = words.find((word) => !Object.hasOwn(groups, word));
+  if (unknown !== undefined) throw new Error(`Unknown case "${unknown}". Expected one of: ${Object.keys(groups).join(", ")}`);
+  const scratchDir = mkdtempSync(join(tmpdir(), "mesolite-bench-"));
+  try {
+    for (const name of words.length > 0 ? words : Object.keys(groups)) yield* groups[name](scratchDir, full);
   } finally {
     rmSync(scratchDir, { recursive: true, force: true });
   }
