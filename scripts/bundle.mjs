@@ -13,6 +13,7 @@ const build = await rolldown({
   cwd: root,
   platform: "node",
   checks: { pluginTimings: false },
+  plugins: [{ name: "ascii-only", generateBundle: escapeNonAscii }],
   // Otherwise shared code may be placed in one program's entry file, and starting another program would run that one too.
   experimental: { chunkOptimization: false },
   resolve: { conditionNames: ["source", "node", "import", "default"], mainFields: ["module", "main"] },
@@ -41,6 +42,16 @@ for (const { fileName, imports = [] } of output) {
 writeFileSync(join(dist, "build.json"), `${JSON.stringify(buildInfo())}\n`);
 writeFileSync(join(dist, "third-party-licenses.txt"), licenses(output.flatMap((file) => Object.keys(file.modules ?? {}))));
 await bundleTypes();
+
+/** V8 keeps the source of every module in memory, with two bytes for each character if one of them is not ASCII. */
+function escapeNonAscii(_options, bundle) {
+  for (const file of Object.values(bundle)) {
+    if (file.type !== "chunk") continue;
+    // An escape would change the meaning after a backslash, and in a raw template.
+    if (/(?<!\\)(?:\\\\)*\\[\u0080-\uffff]|String\.raw`[^`]*[\u0080-\uffff]/.test(file.code)) continue;
+    file.code = file.code.replaceAll(/[\u0080-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
+  }
+}
 
 /** Maps each entry point in dist/ to its source file. */
 function entries() {

@@ -3,15 +3,7 @@
 import type { RequestListener } from "node:http";
 import { type Store, StoreError } from "@mesolite/coordination";
 import type { AuthConfig } from "@mesolite/http-api";
-import {
-  type LibprocessMessage,
-  type LibprocessNode,
-  listenFault,
-  listenHttp,
-  openLibprocessNode,
-  originGuard,
-  type Tls,
-} from "@mesolite/net";
+import { type LibprocessNode, listenFault, listenHttp, type Tls } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import { type AuditLog, openAuditLog } from "./audit/audit-log.ts";
 import { HttpAuthenticator } from "./auth/http-authenticator.ts";
@@ -19,13 +11,14 @@ import { type DaemonTlsOptions, openTls } from "./auth/tls.ts";
 import { backendFor } from "./coordination/backends.ts";
 import { type CoordinationOptions, type CoordinationPaths, type Coordinator, standalone } from "./coordination/coordinator.ts";
 import { Leadership, type LeadershipParts, type Term } from "./coordination/leadership.ts";
-import { decodeInternal, type NamedMessage } from "./libprocess/internal-messages.ts";
+import type { NamedMessage } from "./libprocess/internal-messages.ts";
+import type { LibprocessHandlers, LibprocessListenOptions } from "./libprocess/open-daemon-node.ts";
 import { Cleanup } from "./lifecycle/cleanup.ts";
 import { countRequests } from "./lifecycle/current-work.ts";
 import { type Daemon, type Failure, StartError } from "./lifecycle/daemon.ts";
 import { portHolderText } from "./lifecycle/process-info.ts";
 import { restartAdvice } from "./lifecycle/uncaught-errors.ts";
-import { hostOfPid, ThrottledLog } from "./logging/throttled-log.ts";
+import { ThrottledLog } from "./logging/throttled-log.ts";
 import type { DiskSpace } from "./storage/disk-space.ts";
 import { memoryStore, openWatchedStore } from "./storage/open-store.ts";
 
@@ -55,27 +48,6 @@ export interface HttpListenOptions {
   /** The flags that an error message names, such as `--ip` and `--port`. */
   readonly flags: { readonly address: string; readonly port: string };
   readonly tls?: Tls | undefined;
-}
-
-export interface LibprocessListenOptions {
-  readonly ip: string;
-  readonly port: number;
-  readonly advertiseIp: string;
-  readonly advertisePort?: number | undefined;
-  readonly guardOrigin?: Parameters<typeof originGuard>[0] | undefined;
-}
-
-export interface LibprocessHandlers<Message> {
-  /** Handles the HTTP requests on the same port. */
-  readonly listener: RequestListener;
-  /** Whether messages addressed to this libprocess ID are passed to the core. */
-  readonly isProcess: (id: string) => boolean;
-  /** The messages that the core handles. Others are logged and dropped. */
-  readonly messageNames: ReadonlySet<string>;
-  readonly onMessage: (from: string, message: Message) => void;
-  readonly isAuthenticationProcess: (id: string) => boolean;
-  readonly onAuthenticationMessage: (message: LibprocessMessage) => void;
-  readonly onLinkBroken: (pid: string) => void;
 }
 
 export interface CoordinatorChoice {
@@ -158,29 +130,14 @@ export class ServerContext {
   }
 
   /** Serves libprocess messages and HTTP on the port of `--ip` and `--port`. @throws StartError */
-  listenLibprocess<Message extends NamedMessage>(
-    { ip, port, advertiseIp, advertisePort, guardOrigin }: LibprocessListenOptions,
+  async listenLibprocess<Message extends NamedMessage>(
+    options: LibprocessListenOptions,
     handlers: LibprocessHandlers<Message>,
   ): Promise<LibprocessNode> {
-    return this.#listen({ host: ip, port, flags: { address: "--ip", port: "--port" } }, () =>
-      openLibprocessNode({
-        host: ip,
-        port,
-        advertiseIp,
-        ...(advertisePort === undefined ? {} : { advertisePort }),
-        listener: this.#tracked(handlers.listener),
-        guard: guardOrigin && originGuard(guardOrigin),
-        knows: (id) => handlers.isProcess(id) || handlers.isAuthenticationProcess(id),
-        onMessage: (message) => {
-          const { from, to, name, body } = message;
-          if (handlers.isAuthenticationProcess(to)) return handlers.onAuthenticationMessage(message);
-          const decoded = decodeInternal<Message>(handlers.messageNames, name, body);
-          if ("message" in decoded) handlers.onMessage(from, decoded.message);
-          else this.peerLog.write(hostOfPid(from), `Dropped a message from ${from}: ${decoded.dropped}`);
-        },
-        onLinkBroken: handlers.onLinkBroken,
-        onNote: (message, peer) => this.peerLog.write(peer, message),
-      }),
+    // Loaded on demand, because it imports the codec of every internal message, and only the master and the agent need those.
+    const { openDaemonNode } = await import("./libprocess/open-daemon-node.ts");
+    return this.#listen({ host: options.ip, port: options.port, flags: { address: "--ip", port: "--port" } }, () =>
+      openDaemonNode(options, { ...handlers, listener: this.#tracked(handlers.listener) }, this.peerLog),
     );
   }
 

@@ -9,7 +9,12 @@ export const restartAdvice = "Tasks keep running; restart the daemon";
  * summary line. That line contains the program name, the work in progress, the error and the advice.
  * @param exit receives the summary without the advice
  */
-export function logUncaughtErrors(program: string, log: Log, exit: (reason: string) => never, advice = restartAdvice): void {
+export function logUncaughtErrors(
+  program: string,
+  log: Pick<Log, "error">,
+  exit: (reason: string) => never,
+  advice = restartAdvice,
+): void {
   process.on("uncaughtException", (error: unknown) => {
     const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     const reason = `${program} crashed while ${busyWith()}: ${message.split("\n")[0]}`;

@@ -1,0 +1,51 @@
+import type { RequestListener } from "node:http";
+import { type LibprocessMessage, type LibprocessNode, openLibprocessNode, originGuard } from "@mesolite/net";
+import { hostOfPid, type ThrottledLog } from "../logging/throttled-log.ts";
+import { decodeInternal, type NamedMessage } from "./internal-messages.ts";
+
+export interface LibprocessListenOptions {
+  readonly ip: string;
+  readonly port: number;
+  readonly advertiseIp: string;
+  readonly advertisePort?: number | undefined;
+  readonly guardOrigin?: Parameters<typeof originGuard>[0] | undefined;
+}
+
+export interface LibprocessHandlers<Message> {
+  /** Handles the HTTP requests on the same port. */
+  readonly listener: RequestListener;
+  /** Whether messages addressed to this libprocess ID are passed to the core. */
+  readonly isProcess: (id: string) => boolean;
+  /** The messages that the core handles. Others are logged and dropped. */
+  readonly messageNames: ReadonlySet<string>;
+  readonly onMessage: (from: string, message: Message) => void;
+  readonly isAuthenticationProcess: (id: string) => boolean;
+  readonly onAuthenticationMessage: (message: LibprocessMessage) => void;
+  readonly onLinkBroken: (pid: string) => void;
+}
+
+/** Opens a daemon's libprocess port, and decodes the messages for its core. */
+export function openDaemonNode<Message extends NamedMessage>(
+  { ip, port, advertiseIp, advertisePort, guardOrigin }: LibprocessListenOptions,
+  handlers: LibprocessHandlers<Message>,
+  peerLog: ThrottledLog,
+): Promise<LibprocessNode> {
+  return openLibprocessNode({
+    host: ip,
+    port,
+    advertiseIp,
+    ...(advertisePort === undefined ? {} : { advertisePort }),
+    listener: handlers.listener,
+    guard: guardOrigin && originGuard(guardOrigin),
+    knows: (id) => handlers.isProcess(id) || handlers.isAuthenticationProcess(id),
+    onMessage: (message) => {
+      const { from, to, name, body } = message;
+      if (handlers.isAuthenticationProcess(to)) return handlers.onAuthenticationMessage(message);
+      const decoded = decodeInternal<Message>(handlers.messageNames, name, body);
+      if ("message" in decoded) handlers.onMessage(from, decoded.message);
+      else peerLog.write(hostOfPid(from), `Dropped a message from ${from}: ${decoded.dropped}`);
+    },
+    onLinkBroken: handlers.onLinkBroken,
+    onNote: (message, peer) => peerLog.write(peer, message),
+  });
+}
