@@ -12,11 +12,11 @@ let network: Netns | undefined;
 let first: Program;
 let second: Program;
 
-/** Node preloads this module in every thread. The proxy's thread throws when it finds the file. */
+/** Node preloads this module in every thread. The thread of the DNS server and the proxy throws when it finds the file. */
 const planted = `data:text/javascript,${encodeURIComponent(`
   import { rmSync, statSync } from "node:fs";
   import { workerData } from "node:worker_threads";
-  if (workerData?.service === "proxy") setInterval(() => {
+  if (workerData?.service === "optional") setInterval(() => {
     if (!statSync("crash", { throwIfNoEntry: false })) return;
     rmSync("crash");
     throw new Error("planted");
@@ -44,7 +44,12 @@ function definitions(content: string): string {
   const common = { cpus: 0.1, mem: 64, healthChecks: [{ protocol: "HTTP", intervalSeconds: 2, timeoutSeconds: 1 }] };
   const serve = "exec python3 -m http.server $PORT0";
   const query = "curl -fsS --retry 60 --retry-all-errors --retry-delay 1 -O http://db.shop.mesolite.internal:5432/row";
-  const db = { id: "db", cmd: `echo ${content} > row; ${serve}`, portDefinitions: [{ port: 0, clusterPort: 5432 }] };
+  // The DNS server knows `leader.mesos` only if the master has accepted its credential.
+  const db = {
+    id: "db",
+    cmd: `getent hosts leader.mesos && echo ${content} > row && ${serve}`,
+    portDefinitions: [{ port: 0, clusterPort: 5432 }],
+  };
   const web = { id: "web", cmd: `${query} && ${serve}`, dependencies: ["/shop/db"], expose: { host: "shop.localhost" } };
   return JSON.stringify({ id: "/shop", apps: [db, web].map((app) => ({ ...common, ...app })) });
 }
@@ -55,7 +60,9 @@ const asAnn = "set -a; . tls/you.env; MESOLITE_PRINCIPAL=ann; MESOLITE_SECRET=a;
 const { beforeAll } = onMachineWith("root", "netns", "python3", "curlAndJq");
 beforeAll(async () => {
   network = addNetns();
-  first = shell("exec mesolite up --dir first");
+  writeFileSync(`${scratch.path}/token-key`, "k".repeat(64), { mode: 0o600 });
+  const tokensOnly = "--master.http_token_keys=token-key --master.authenticate_http_readwrite";
+  first = shell(`exec mesolite up --dir first ${tokensOnly} --proxy.admin_ip=0.0.0.0`);
   await run("mesolite certs tls; umask 077; printf 'ann a\\nproxy p\\ndns d\\n' > users");
   await first.waitForOutput("Ctrl-C ends it", 60_000);
   const rule = (kind: string) => ({ principals: { values: [kind] }, watcher_kinds: { values: [kind] } });
@@ -92,6 +99,10 @@ test("an exposed app is served at the printed address, and reaches its database 
   expect(second.output()).toContain("DNS server: port 8053 is in use; using 8054 instead (--dns-port).");
   expect(two).toContain("/shop/web is at http://shop.localhost:8001");
   expect(await run("curl -fsS http://shop.localhost:8001/row")).toBe("second\n");
+});
+
+test("doctor finds the proxy whose admin port is open, and not the DNS server on loopback", async () => {
+  expect((await run("mesolite doctor", 1)).match(/^(dns|proxy) .*/gm)).toEqual(["proxy http://127.0.0.1:8404"]);
 });
 
 test("a port that the user has chosen is not replaced", async () => {

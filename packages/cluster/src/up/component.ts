@@ -3,17 +3,10 @@ import type { Flags, FlagTable, Logger } from "@mesolite/runtime";
 import { type Failure, type LogFlags, logUncaughtErrors, openLog, StartError } from "@mesolite/service";
 import { parseDaemonFlags, type Service, type StartOverrides, type UpPlace } from "@mesolite/service/define-service";
 import { type ServiceName, serviceNamed } from "../services.ts";
-import {
-  addressOf,
-  type ComponentData,
-  type ComponentReady,
-  fixedAddresses,
-  type StartContext,
-  type UpOptions,
-} from "./up-options.ts";
+import { addressOf, type ComponentData, type ComponentReady, fixedAddresses, type UpOptions } from "./up-options.ts";
 
-export interface RunningComponent {
-  readonly ready: ComponentReady;
+export interface RunningComponent<Ready = ComponentReady> {
+  readonly ready: Ready;
   /** Resolves when the component cannot continue. */
   readonly failed: Promise<Failure>;
   /** The number of tasks that keep running after `stop`. */
@@ -23,12 +16,14 @@ export interface RunningComponent {
   stop(): Promise<void>;
 }
 
-export interface ComponentStart extends ComponentData, StartContext {
+export interface ThreadStart {
   /** Why the previous thread exited; undefined at the first start. */
   readonly lastExit: string | undefined;
   /** Exits the thread. */
   readonly exit: (reason: string) => never;
 }
+
+export type ComponentStart = ComponentData & ThreadStart;
 
 /** Starts a service that has a single instance. @throws StartError */
 export async function startComponent(start: ComponentStart): Promise<RunningComponent> {
@@ -88,6 +83,6 @@ export function openComponentLog(program: string, flags: Flags & LogFlags, start
 }
 
 /** Logs an uncaught exception of this thread, and reports it to the supervisor. */
-export function reportCrashes(program: string, log: Logger, { exit }: ComponentStart): void {
+export function reportCrashes(program: string, log: Pick<Logger, "error">, { exit }: ThreadStart): void {
   logUncaughtErrors(program, log, exit, "Tasks keep running; the daemon restarts automatically");
 }

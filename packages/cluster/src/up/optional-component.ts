@@ -1,8 +1,8 @@
-// Starts an optional service of `mesolite up`, such as the DNS server. Its default ports move if they are in use, because several
-// clusters must be able to run on one machine with only the ports of the master, the agents and Marathon set.
-import type { Flags } from "@mesolite/runtime";
+// Starts the optional services of `mesolite up`, such as the DNS server, in one thread. Their default ports move if they are in use,
+// because several clusters must be able to run on one machine with only the ports of the master, the agents and Marathon set.
+import type { Flags, Logger } from "@mesolite/runtime";
 import { type LogFlags, StartError } from "@mesolite/service";
-import { serviceNamed, services } from "../services.ts";
+import { type ServiceName, serviceNamed, services } from "../services.ts";
 import {
   type ComponentStart,
   openComponentLog,
@@ -11,17 +11,69 @@ import {
   readFlags,
   reportCrashes,
   type RunningComponent,
+  type ThreadStart,
 } from "./component.ts";
 import { isPortInUse } from "./ports-in-use.ts";
-import { fixedAddresses, portOptionOf, type Ports } from "./up-options.ts";
+import { translateStartError } from "./translate-start-error.ts";
+import {
+  type ComponentReady,
+  fixedAddresses,
+  notStarted,
+  optionalThreadName,
+  type OptionalContext,
+  type OptionalData,
+  type OptionalReady,
+  portOptionOf,
+  type Ports,
+} from "./up-options.ts";
 
 /** How many ports from the default upwards are tried. */
 const maxCandidates = 100;
 /** How often the start is tried if another process takes a chosen port first, as a cluster that starts concurrently may. */
 const maxAttempts = 10;
 
-/** @throws StartError */
-export async function startOptionalComponent(start: ComponentStart): Promise<RunningComponent> {
+/** @throws StartError if a service that the user has configured, or that was running before a restart, does not start */
+export async function startOptionalServices({
+  members,
+  marathon,
+  env,
+  first,
+  ...start
+}: OptionalData & OptionalContext & ThreadStart): Promise<RunningComponent<OptionalReady>> {
+  const ready: { [Name in ServiceName]?: ComponentReady } = {};
+  const running: RunningComponent[] = [];
+  const stop = async (): Promise<void> => void (await Promise.all(running.map((component) => component.stop())));
+  const wanted = members.filter(({ service }) => !first || first[service]?.ports);
+  const logs: Logger[] = [];
+  // It is unknown which service has thrown an uncaught exception, so every log gets it.
+  const error: Logger["error"] = (...entry) => logs.forEach((log) => log.error(...entry));
+  reportCrashes(optionalThreadName(wanted), { error }, start);
+  for (const { service, flags, isConfigured } of wanted) {
+    try {
+      const context = { marathon, env: env?.[service], ports: first?.[service]?.ports };
+      const component = await startOne({ ...start, ...context, service, flags }, (log) => logs.push(log));
+      running.push(component);
+      ready[service] = component.ready;
+    } catch (caught) {
+      const failure = caught instanceof StartError ? translateStartError(service, start.options.dir, caught) : (caught as Error);
+      if (isConfigured || first) {
+        await stop();
+        throw failure;
+      }
+      ready[service] = notStarted(service, failure);
+    }
+  }
+  return { ready, failed: Promise.race(running.map(({ failed }) => failed)), stop };
+}
+
+interface MemberStart extends ComponentStart {
+  readonly marathon: string | undefined;
+  readonly env: Readonly<Record<string, string>> | undefined;
+  /** Set at a restart. */
+  readonly ports: Ports | undefined;
+}
+
+async function startOne(start: MemberStart, onLogOpened: (log: Logger) => void): Promise<RunningComponent> {
   const { options } = start;
   const service = serviceNamed(start.service);
   const { portFlag, optional } = service.up;
@@ -38,7 +90,7 @@ export async function startOptionalComponent(start: ComponentStart): Promise<Run
     ]);
   // The cast is safe because every daemon's flag table includes the logging flags.
   const log = openComponentLog(service.programs[0], flagsWith({}) as Flags & LogFlags, start);
-  reportCrashes(service.programs[0], log, start);
+  onLogOpened(log);
 
   const defaults: Ports = Object.fromEntries([
     ...(options.explicitPorts.includes(service.name) ? [] : [[portFlag, usual.port] as const]),

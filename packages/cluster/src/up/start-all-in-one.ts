@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { must, programBeside } from "@mesolite/base";
+import { setFlagsFromString } from "node:v8";
+import { programBeside } from "@mesolite/base";
 import { claimUpNetwork } from "@mesolite/dns-server/up-network";
 import { Cleanup, makeDir } from "@mesolite/service";
 import { mapServices, type ServiceName, serviceNamed, services } from "../services.ts";
@@ -11,13 +12,16 @@ import {
   type ComponentData,
   type ComponentReady,
   maxUpAgents,
-  type Ports,
+  notStarted,
+  type OptionalContext,
+  type OptionalData,
+  type OptionalReady,
+  optionalThreadName,
   type ServiceFlags,
-  type StartContext,
   type UpOptions,
 } from "./up-options.ts";
 
-/** A whole cluster in this process. Each service runs in its own thread, which is restarted when it exits. */
+/** A whole cluster in this process. The services run in threads, which are restarted when they exit. */
 export interface AllInOne {
   /** The address of each instance of each service. The list is empty for an optional service that does not run. */
   readonly urls: Readonly<Record<ServiceName, readonly string[]>>;
@@ -45,15 +49,13 @@ async function start(given: UpOptions, notify: (line: string) => void, cleanup: 
   const options = { ...given, agents: await agentsNeeded(given) };
   const { flags, configured, warnings } = await assign(options);
   const inUse = await portsInUse(options);
-  // The range of the virtual IPs is released last, when it is known whether any tasks keep running.
-  const network = options.disabled.includes("dns") ? undefined : await claimUpNetwork(options.dir, hasTasks);
-  if (network) cleanup.add(() => network.release());
+  // The threads load their code while the range of the virtual IPs is claimed. The range is released last, when it is known whether
+  // any tasks keep running.
+  const claiming = options.disabled.includes("dns") ? Promise.resolve(undefined) : claimUpNetwork(options.dir, hasTasks);
+  cleanup.add(async () => (await claiming)?.release());
   const started = new Map<ServiceName, Promise<ComponentReady>>();
   let runningTasks: number | undefined;
-  const supervise = (
-    service: ServiceName,
-    more: Pick<SupervisorOptions<ComponentReady>, "after" | "context" | "onReady"> = {},
-  ) => {
+  const supervise = (service: ServiceName, more: Pick<SupervisorOptions<ComponentReady>, "after" | "onReady">) => {
     const data: ComponentData = { service, options, flags: flags[service] };
     const supervisor = new Supervisor<ComponentReady>({
       name: serviceNamed(service).programs[0],
@@ -70,41 +72,76 @@ async function start(given: UpOptions, notify: (line: string) => void, cleanup: 
     return supervisor;
   };
   // Services stop in reverse order. The agents stop last, so that the master does not see them disconnect.
-  const agents = supervise("agent");
+  const agents = supervise("agent", { after: claiming }); // The first task needs the published resolver.
   const master = supervise("master", { onReady: () => agents.send({ kind: "masterStarted" }) });
+  const afterMaster = master.started.then(deferWasmOptimization);
   for (const { name, up } of services)
-    if (!started.has(name) && !up.optional) supervise(name, up.afterMaster && { after: master.started });
-  // An optional service starts last, so that it changes nothing on the machine if the cluster cannot start.
-  const required = Promise.all(started.values());
-  let marathon: string | undefined;
-  const after = required.then(async () => (marathon = (await started.get("marathon"))?.urls[0]));
-  after.catch(() => {}); // The error is thrown below.
-  for (const { name, title } of services.filter((service) => !started.has(service.name))) {
-    if (options.disabled.includes(name)) {
-      started.set(name, Promise.resolve({ urls: [], notes: [] }));
-      continue;
-    }
-    let ports: Ports | undefined;
-    const context = (): StartContext => ({ marathon, ports, env: name === "dns" ? network?.dnsEnv : undefined });
-    const supervisor = supervise(name, { after, context, onReady: (ready) => (ports = ready.ports) });
-    // If a service that the user has not configured fails to start, the cluster runs without it.
-    const withoutIt = (error: Error): ComponentReady => ({ urls: [], notes: [`${title} did not start: ${error.message}`] });
-    if (!configured.includes(name) && !options.explicitPorts.includes(name))
-      started.set(name, supervisor.started.catch(withoutIt));
-  }
-  const ready = await Promise.all(services.map(({ name }) => must(started.get(name), name))).catch((error: unknown) => {
+    if (!started.has(name) && !up.optional) supervise(name, up.afterMaster ? { after: afterMaster } : {});
+  const members = services
+    .filter(({ name, up }) => up.optional && !options.disabled.includes(name))
+    .map(({ name }) => ({
+      service: name,
+      flags: flags[name],
+      isConfigured: [...configured, ...options.explicitPorts].includes(name),
+    }));
+  // The optional services start last, so that they change nothing on the machine if the cluster cannot start.
+  const required = Promise.all([claiming, started.get("marathon"), ...started.values()]);
+  const context = required.then(([network, marathon]) => ({ marathon: marathon?.urls[0], env: { dns: network?.dnsEnv } }));
+  const optional = superviseOptional({ service: "optional", options, members }, context, notify, cleanup);
+  const [[network], optionalReady] = await Promise.all([required, optional, context]).catch((error: unknown) => {
     throw withAllPorts(inUse, error);
   });
+  const ready = await Promise.all(services.map(async ({ name }) => (await started.get(name)) ?? optionalReady[name]));
   return {
     urls: mapServices((service) => ready[services.indexOf(service)]?.urls ?? []),
     notes: [
-      ...new Set([...moreAgents(given, options), ...(network?.notes ?? []), ...warnings, ...ready.flatMap(({ notes }) => notes)]),
+      ...new Set([
+        ...moreAgents(given, options),
+        ...(network?.notes ?? []),
+        ...warnings,
+        ...ready.flatMap((one) => one?.notes ?? []),
+      ]),
     ],
     stop: async () => {
       await cleanup.run();
       return runningTasks;
     },
   };
+}
+
+/** Creates the thread of the optional services immediately, and starts them when `after` has resolved. */
+async function superviseOptional(
+  data: OptionalData,
+  after: Promise<OptionalContext>,
+  notify: (line: string) => void,
+  cleanup: Cleanup,
+): Promise<OptionalReady> {
+  const { members } = data;
+  if (members.length === 0) return {};
+  let context: OptionalContext = {};
+  const supervisor = new Supervisor<OptionalReady>({
+    name: optionalThreadName(members),
+    program,
+    data,
+    notify,
+    after: after.then((known) => (context = known)),
+    context: () => context,
+    onReady: (ready) => (context = { first: ready, ...context }),
+  });
+  cleanup.add(async () => void (await supervisor.stop()));
+  return supervisor.started.catch((error: Error) => {
+    if (members.some(({ isConfigured }) => isConfigured)) throw error;
+    return Object.fromEntries(members.map(({ service }) => [service, notStarted(service, error)]));
+  });
+}
+
+/**
+ * Marathon's HTTP client parses responses in WebAssembly. By default, V8 optimizes that parser after the first few responses, which
+ * costs as much CPU time as starting a thread. The larger budget leaves the optimization to clusters that are busy. The flag is set
+ * late, because a thread that starts after any flag has changed cannot use Node's cache of compiled built-in modules.
+ */
+function deferWasmOptimization(): void {
+  setFlagsFromString("--wasm-tiering-budget=2000000000");
 }
 
 /**

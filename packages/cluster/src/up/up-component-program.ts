@@ -1,36 +1,44 @@
-// A worker thread of `mesolite up`. It starts one service on the supervisor's request and reports why it exits.
+// A worker thread of `mesolite up`. It starts its services on the supervisor's request and reports why it exits.
 import { parentPort, workerData } from "node:worker_threads";
 import { must } from "@mesolite/base";
 import { StartError, type StartErrorCode } from "@mesolite/service";
-import { serviceNamed } from "../services.ts";
-import { type RunningComponent, startComponent } from "./component.ts";
+import { type ServiceName, serviceNamed } from "../services.ts";
+import { type RunningComponent, startComponent, type ThreadStart } from "./component.ts";
 import type { FromComponent, ToComponent } from "./supervisor.ts";
 import { translateStartError } from "./translate-start-error.ts";
-import type { ComponentData, ComponentReady, StartContext } from "./up-options.ts";
+import type { ComponentData, ComponentReady, OptionalContext, OptionalData, OptionalReady } from "./up-options.ts";
+
+type Ready = ComponentReady | OptionalReady;
+type Running = RunningComponent<Ready>;
 
 const port = must(parentPort ?? undefined, "a thread's port");
-const data = workerData as ComponentData;
+const data = workerData as ComponentData | OptionalData;
 const loaded = load();
-let running: Promise<RunningComponent> | undefined;
+let running: Promise<Running> | undefined;
 
 port.on("message", (message: ToComponent) => {
-  if (message.kind === "start") running = start(message.lastExit, message.context as StartContext | undefined);
+  if (message.kind === "start") running = start(message.lastExit, message.context as OptionalContext | undefined);
   else if (message.kind === "masterStarted") void running?.then((component) => component.onMasterStarted?.());
   else void running?.then(stop);
 });
 
-/** Each thread loads only the code of its own server, because loaded code accounts for most of an idle cluster's memory. */
-async function load(): Promise<typeof startComponent> {
-  if (data.service === "agent") return (await import("./agents-component.ts")).startAgents;
-  const { afterMaster, optional } = serviceNamed(data.service).up;
-  await afterMaster?.preload();
-  return optional ? (await import("./optional-component.ts")).startOptionalComponent : startComponent;
+/** Each thread loads only the code of its own servers, because loaded code accounts for most of an idle cluster's memory. */
+async function load(): Promise<(start: ThreadStart, context: OptionalContext | undefined) => Promise<Running>> {
+  const preload = (service: ServiceName) => serviceNamed(service).up.afterMaster?.preload();
+  if (data.service === "optional") {
+    for (const { service } of data.members) await preload(service);
+    const { startOptionalServices } = await import("./optional-component.ts");
+    return (start, context) => startOptionalServices({ ...data, ...start, ...context });
+  }
+  await preload(data.service);
+  const startLoaded = data.service === "agent" ? (await import("./agents-component.ts")).startAgents : startComponent;
+  return (start) => startLoaded({ ...data, ...start });
 }
 
-async function start(lastExit: string | undefined, context: StartContext | undefined): Promise<RunningComponent> {
+async function start(lastExit: string | undefined, context: OptionalContext | undefined): Promise<Running> {
   const startLoaded = await loaded;
   try {
-    const component = await startLoaded({ ...data, ...context, lastExit, exit });
+    const component = await startLoaded({ lastExit, exit }, context);
     report({ kind: "ready", ready: component.ready });
     void component.failed.then(async ({ reason, exitStatus }) => {
       await component.stop();
@@ -39,19 +47,20 @@ async function start(lastExit: string | undefined, context: StartContext | undef
     return component;
   } catch (error) {
     if (!(error instanceof StartError)) throw error;
-    const { message, exitStatus, code } = translateStartError(data.service, data.options.dir, error);
+    const { message, exitStatus, code } =
+      data.service === "optional" ? error : translateStartError(data.service, data.options.dir, error);
     return exit(message, exitStatus, code);
   }
 }
 
-async function stop(component: RunningComponent): Promise<void> {
+async function stop(component: Running): Promise<void> {
   const runningTasks = component.runningTasks?.() ?? 0;
   await component.stop();
   report({ kind: "stopped", runningTasks });
   process.exit(0);
 }
 
-function report(message: FromComponent<ComponentReady>): void {
+function report(message: FromComponent<Ready>): void {
   port.postMessage(message);
 }
 

@@ -1,4 +1,4 @@
-import { type ServiceName, services } from "../services.ts";
+import { type ServiceName, serviceNamed, services } from "../services.ts";
 
 /**
  * One port per service, such as `masterPort`. `agentPort` is the port of the first agent, and each further agent uses the next
@@ -78,15 +78,30 @@ export interface ComponentData {
 /** Port numbers by the name of the flag that sets them. */
 export type Ports = Readonly<Record<string, number>>;
 
-/** The settings of an optional service that become known only after its thread has been created. */
-export interface StartContext {
+/** The data of the thread that all optional services share. A thread for each would cost about 15 MB and delay the start. */
+export interface OptionalData {
+  readonly service: "optional";
+  readonly options: UpOptions;
+  readonly members: readonly OptionalMember[];
+}
+
+export interface OptionalMember extends Omit<ComponentData, "options"> {
+  /** Whether the user has configured the service. `up` fails if such a service does not start, and otherwise runs without it. */
+  readonly isConfigured: boolean;
+}
+
+/** The settings of the optional services that become known only after their thread has been created. */
+export interface OptionalContext {
   /** Marathon's URL, which depends on Marathon's flags. */
   readonly marathon?: string | undefined;
-  /** The ports of the first start. A restart uses the same ports. */
-  readonly ports?: Ports | undefined;
   /** Further settings, as environment variables. */
-  readonly env?: Readonly<Record<string, string>> | undefined;
+  readonly env?: { readonly [Name in ServiceName]?: Readonly<Record<string, string>> | undefined };
+  /** The result of the first start. A restart runs the same services on the same ports. */
+  readonly first?: OptionalReady | undefined;
 }
+
+/** A service that did not start has no `ports`. */
+export type OptionalReady = { readonly [Name in ServiceName]?: ComponentReady };
 
 /** What a component reports when it has started. */
 export interface ComponentReady {
@@ -95,4 +110,13 @@ export interface ComponentReady {
   readonly ports?: Ports;
   /** Warnings for the terminal, about features that are unavailable and flags that have no effect. */
   readonly notes: readonly string[];
+}
+
+/** Names the thread of the optional services in messages, such as `mesolite-dns or mesolite-proxy`. */
+export function optionalThreadName(members: readonly OptionalMember[]): string {
+  return members.map(({ service }) => serviceNamed(service).programs[0]).join(" or ");
+}
+
+export function notStarted(service: ServiceName, error: Error): ComponentReady {
+  return { urls: [], notes: [`${serviceNamed(service).title} did not start: ${error.message}`] };
 }
