@@ -1,7 +1,6 @@
 import type { Cause, Explanation, RoleOffers, UnmatchedAgent } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
 import { shortId } from "../cluster/task.ts";
-import { addressText } from "../services/services-report.ts";
 import { bullet, details, joined, maxAgents, more } from "./layout.ts";
 import { roleLines, toDo } from "./role-report.ts";
 
@@ -25,8 +24,9 @@ export function appReport(explanation: Explanation, nowMs: number): string {
 }
 
 function trafficLines({ addresses = [], trafficProblems = [] }: Explanation): string[] {
+  const lines = addresses.map(({ address, unserved }) => `  ${address}${unserved ? " (no proxy serves it)" : ""}`);
   return [
-    ...(addresses.length > 0 ? ["", "Addresses", ...addresses.map((one) => `  ${addressText(one)}`)] : []),
+    ...(lines.length > 0 ? ["", "Addresses", ...lines] : []),
     ...(trafficProblems.length > 0 ? ["", "Traffic problems", ...trafficProblems.flatMap(({ text }) => bullet(text))] : []),
   ];
 }

@@ -151,10 +151,14 @@ it("leaves out the master's reasons for an app that does not wait for offers", (
 
 it("shows the addresses and traffic problems of an app, with and without causes", () => {
   const traffic = {
-    addresses: [{ kind: "url", address: "http://shop.localhost:8000" }],
+    addresses: [
+      { kind: "url", address: "http://shop.localhost:8000" },
+      { kind: "tcp", address: "*:81", unserved: true },
+    ],
     trafficProblems: [{ code: "noDnsServer", text: "no DNS server is connected" }],
   };
-  const ending = "\n\nAddresses\n  http://shop.localhost:8000\n\nTraffic problems\n  - no DNS server is connected\n";
+  const ending =
+    "\n\nAddresses\n  http://shop.localhost:8000\n  *:81 (no proxy serves it)\n\nTraffic problems\n  - no DNS server is connected\n";
   expect(appReport({ ...app, ...traffic, running: 2, scheduled: 0, causes: [] }, nowMs)).toBe(
     `/big: 2 of 2 instances running${ending}`,
   );

@@ -5,7 +5,7 @@ import { cleanText } from "../terminal/print.ts";
 /** The number of addresses in a row of the list. The details of a service show all of them. */
 const maxListedAddresses = 3;
 
-export function addressText({ address, unserved }: ServiceAddress): string {
+function addressText({ address, unserved }: ServiceAddress): string {
   return unserved ? `${address} (no proxy serves it)` : address;
 }
 
