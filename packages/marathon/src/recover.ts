@@ -22,6 +22,7 @@ import { InstanceIndex } from "./state/instance-index.ts";
 import { recoverJobs } from "./state/job-state.ts";
 import { newKillState } from "./state/kill-state.ts";
 import type { HealthyVersions, MarathonState, RootVersion, TaskFailure, UnknownFields } from "./state/marathon-state.ts";
+import { MatchProgress } from "./state/match-progress.ts";
 import { newCounters } from "./state/metrics.ts";
 import { newReviveState } from "./state/revive-state.ts";
 import { newServiceState } from "./state/service-state.ts";
@@ -84,6 +85,7 @@ export function recoverState(
     spread: newSpreadState(),
     counters: newCounters(),
     offers: new Map(),
+    matchProgress: new MatchProgress(),
     halfTried: undefined,
     unsettledApps: new Set(),
     launchTokens: config.launchTokens,

@@ -12,7 +12,7 @@ import { type Coverage, instancesOf } from "../state/coverage.ts";
 import { recordUnused, recordUsed } from "../state/offer-stats.ts";
 import type { Turn } from "../turn.ts";
 import { nextSpec } from "../versions/canaries.ts";
-import { canLaunchMore, launch, placedOf, type MatchRound, type OfferUse } from "./use-offer.ts";
+import { canLaunchMore, keyOf, launch, placedOf, type MatchRound, type OfferUse } from "./use-offer.ts";
 
 /** Launches an instance on the offer's agent for each `onEveryAgent` app that matches the agent and has no instance there yet. */
 export function coverAgent(turn: Turn, round: MatchRound, use: OfferUse): void {
@@ -21,6 +21,9 @@ export function coverAgent(turn: Turn, round: MatchRound, use: OfferUse): void {
     const app = state.root.apps.get(appId);
     const agentId = use.offer.agent_id.value;
     if (!app || (use.offer.allocation_info?.role ?? app.role) !== app.role) continue;
+    const key = keyOf(app);
+    if (state.matchProgress.isMatched(key, use.offer)) continue;
+    state.matchProgress.advance(key, use.offer);
     const existing = coveredOf(turn, round, appId).get(agentId);
     if (!existing) cover(turn, round, nextSpec(state, app), coverage, use);
     // The agent is still listed as needing an instance if a duplicate was removed from it. It has an instance, so clear the entry.

@@ -7,7 +7,7 @@ import { recordUnused, recordUsed } from "../state/offer-stats.ts";
 import { specOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
 import { launchSpecs } from "./launchable-apps.ts";
-import { canLaunchMore, launch, moveToEnd, placedOf, type MatchRound, scheduledOf, useOf } from "./use-offer.ts";
+import { canLaunchMore, keyOf, launch, moveToEnd, placedOf, type MatchRound, scheduledOf, useOf } from "./use-offer.ts";
 
 /**
  * Launches the instances of apps with `spread`. These apps are handled first and see all queued offers together, so that each
@@ -16,6 +16,7 @@ import { canLaunchMore, launch, moveToEnd, placedOf, type MatchRound, scheduledO
  */
 export function launchSpread(turn: Turn, round: MatchRound, maxAttempts: number): void {
   for (const appId of [...round.candidates]) {
+    if (round.attempts > maxAttempts) return;
     const app = specOf(turn.state, appId);
     if (!app) continue;
     const specs = launchSpecs(turn, app);
@@ -24,20 +25,30 @@ export function launchSpread(turn: Turn, round: MatchRound, maxAttempts: number)
   }
 }
 
-/** Returns whether an instance was launched. */
+/**
+ * Returns whether an instance was launched. The attempt limit applies only after the first launch. Until then, each attempt rules
+ * out one offer, and the next batch would have to repeat those attempts.
+ */
 function launchEvenly(turn: Turn, round: MatchRound, app: App, fields: readonly string[], maxAttempts: number): boolean {
   const { state, nowMs } = turn;
-  const { config, random, homeRegion } = state;
+  const { config, random, homeRegion, matchProgress } = state;
   const scheduled = scheduledOf(turn, round, app);
+  const key = keyOf(app);
+  if (scheduled.length === 0 || state.launchTokens <= 0 || round.attempts > maxAttempts || matchProgress.isFinished(key))
+    return false;
   const stats = queueEntry(turn, app.id).stats;
   const placed = placedOf(turn, round, app);
   const offers = [...state.offers.values()].filter(
-    ({ id, allocation_info }) => (allocation_info?.role ?? app.role) === app.role && !state.spread.skipped.has(id.value),
+    (offer) =>
+      (offer.allocation_info?.role ?? app.role) === app.role &&
+      !state.spread.skipped.has(offer.id.value) &&
+      !matchProgress.isMatched(key, offer),
   );
   const choice = new EvenChoice(fields, placed, offers, placeOfOffer);
   const used = new Set<string>();
-  while (scheduled.length > 0 && state.launchTokens > 0 && round.attempts <= maxAttempts) {
+  while (scheduled.length > 0 && state.launchTokens > 0 && (round.attempts <= maxAttempts || used.size === 0)) {
     const [instance, offer] = [scheduled[0], choice.best()];
+    if (!offer) matchProgress.finish(key);
     if (!instance || !offer) break;
     const use = useOf(turn, round, offer);
     round.attempts++;

@@ -37,6 +37,8 @@ import {
  * offers wait for the next batch.
  */
 const maxAttemptsPerStep = 1_000;
+/** Skipping an app takes about as long as this many failed match attempts. */
+const attemptsPerSkip = 0.1;
 /** The capacity of the offer queue, like Marathon's --max_queued_offers. Further offers are declined without matching. */
 const maxQueuedOffers = 1_024;
 /**
@@ -55,8 +57,10 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
     discoverInOffer(turn, offer);
     recordOffer(state.spread, offer, offer.allocation_info?.role ?? state.config.mesosRole);
     if (state.evacuations.has(offer.agent_id.value)) evacuated.push(offer);
-    else if (state.offers.size < maxQueuedOffers) state.offers.set(offer.id.value, offer);
-    else surplus.push(offer);
+    else if (state.offers.size < maxQueuedOffers) {
+      state.offers.set(offer.id.value, offer);
+      state.matchProgress.add(offer);
+    } else surplus.push(offer);
   }
   decline(turn, evacuated, state.config.declineOfferDurationMs);
   decline(turn, surplus, undefined);
@@ -66,7 +70,7 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
 /** Matches one batch of queued offers. */
 export function processOffers(turn: Turn): void {
   const { offers, config, coverage, revive, spread } = turn.state;
-  if (offers.size === 0) return endExpiredHolds(turn);
+  if (offers.size === 0) return finishMatching(turn);
   // Offers that were kept must also be matched against the apps that have started to wait since then.
   if (spread.reviveRequests !== revive.requests) spread.skipped.clear();
   spread.reviveRequests = revive.requests;
@@ -91,13 +95,17 @@ export function processOffers(turn: Turn): void {
   matchOffers(turn, round);
   for (const [id, use] of round.uses) {
     // An offer that is already partly used must be accepted in this batch, even if other apps have not been matched against it.
-    if (!isUsed(use) && spread.skipped.get(id)?.size !== 0) continue;
+    if (!isUsed(use) && spread.skipped.get(id)?.size !== 0) {
+      // The next batch does not match `onEveryAgent` apps against this offer again, and may decline it with a long filter.
+      if (use.isWantedBack && isExhausted(round)) revive.ranOutOfTokens = true;
+      continue;
+    }
     respond(turn, round, use);
     offers.delete(id);
     spread.skipped.delete(id);
   }
   if (offers.size > 0 && isExhausted(round)) setTimer(turn, "match-offers", turn.nowMs, { kind: "matchOffers" });
-  else endExpiredHolds(turn);
+  else finishMatching(turn);
   const isWatched = ({ allocation_info, unavailability }: Offer): boolean =>
     revive.watched.has(allocation_info?.role ?? config.mesosRole) && !unavailability;
   const watched = round.declined.filter(isWatched);
@@ -109,6 +117,11 @@ export function processOffers(turn: Turn): void {
   );
   decline(turn, round.resent, undefined);
   if (round.resent.length > 0) turn.state.revive.ranOutOfTokens = true;
+}
+
+function finishMatching(turn: Turn): void {
+  turn.state.matchProgress.reset();
+  endExpiredHolds(turn);
 }
 
 /** Declines offers. Without a duration, the master applies its short default filter and soon offers the resources again. */
@@ -229,7 +242,8 @@ function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse, skip
     }
   }
   if (launchCount(use) > before) return moveToEnd(turn, round, app, specs);
-  if (app.spread?.length) return; // `launchSpread` has already matched the app against all offers.
+  // `launchSpread` has already matched the app against all offers.
+  if (app.spread?.length) return void (round.attempts += attemptsPerSkip);
   if (!unused && specs.some((spec) => skippedBy.has(keyOf(spec)))) return;
   unused ??= isResident(app) ? [{ reason: "NoCorrespondingReservationFound" }] : undefined;
   if (unused) recordUnused(stats, offer, unused, nowMs);

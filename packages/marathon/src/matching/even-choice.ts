@@ -33,6 +33,8 @@ export class EvenChoice<T> {
   readonly #sizes: readonly Map<string, number>[];
   readonly #groups = new Map<string, Group<T>>();
   readonly #groupOf = new Map<T, Group<T>>();
+  /** The groups that tie for the fewest instances, in reverse order. The list stays valid until the next launch. */
+  #emptiest: Group<T>[] = [];
 
   constructor(
     fields: readonly string[],
@@ -54,10 +56,9 @@ export class EvenChoice<T> {
   }
 
   best(): T | undefined {
-    let best: Group<T> | undefined;
-    for (const group of this.#groups.values())
-      if (group.options.size > 0 && (!best || this.#isEmptier(group, best))) best = group;
-    return best?.options.values().next().value;
+    while (this.#emptiest.at(-1)?.options.size === 0) this.#emptiest.pop();
+    if (this.#emptiest.length === 0) this.#emptiest = this.#findEmptiest().reverse();
+    return this.#emptiest.at(-1)?.options.values().next().value;
   }
 
   /** Records a launch on this option. The option moves to the end of its group, so that equally good options are used first. */
@@ -65,6 +66,7 @@ export class EvenChoice<T> {
     const group = this.#groupOf.get(option);
     if (!group) return;
     this.#count(group.values);
+    this.#emptiest = [];
     if (group.options.delete(option)) group.options.add(option);
   }
 
@@ -81,11 +83,22 @@ export class EvenChoice<T> {
     return this.#sizes[field]?.get(value ?? "") ?? 0;
   }
 
-  #isEmptier(a: Group<T>, b: Group<T>): boolean {
+  #findEmptiest(): Group<T>[] {
+    let emptiest: Group<T>[] = [];
+    for (const group of this.#groups.values()) {
+      if (group.options.size === 0) continue;
+      const order = this.#compare(group, emptiest[0] ?? group);
+      if (order < 0) emptiest = [group];
+      else if (order === 0) emptiest.push(group);
+    }
+    return emptiest;
+  }
+
+  #compare(a: Group<T>, b: Group<T>): number {
     for (const i of this.#sizes.keys()) {
       const difference = this.#sizeAt(i, a.values[i]) - this.#sizeAt(i, b.values[i]);
-      if (difference !== 0) return difference < 0;
+      if (difference !== 0) return difference;
     }
-    return false;
+    return 0;
   }
 }

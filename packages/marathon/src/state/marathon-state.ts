@@ -12,6 +12,7 @@ import type { HealthState } from "./health-state.ts";
 import type { InstanceIndex } from "./instance-index.ts";
 import type { JobState } from "./job-state.ts";
 import type { KillState } from "./kill-state.ts";
+import type { MatchProgress } from "./match-progress.ts";
 import type { Counters } from "./metrics.ts";
 import type { QueueEntry } from "./queue-entry.ts";
 import type { ReviveState } from "./revive-state.ts";
@@ -68,6 +69,7 @@ export interface MarathonState {
   readonly counters: Counters;
   /** Offers that are waiting to be matched. They are matched in batches of limited size. */
   readonly offers: Map<string, Offer>;
+  readonly matchProgress: MatchProgress;
   /** Set if an offer has been matched against only some of the waiting apps. Matching continues with `nextApp`. */
   halfTried: { readonly offerId: string; readonly nextApp: string; readonly skippedBy: Set<string> } | undefined;
   /** Apps whose processing was deferred because an event affected too many apps, longest waiting first. */
