@@ -100,7 +100,7 @@ const appPlanSchema = object(
         },
         "An agent.",
       ),
-      "The agents on which the new instances would be placed if the change were applied now. Absent if the available capacity is unknown.",
+      "One possible placement of the new instances. If several agents are equally suitable, the deployment may choose others. Absent if the available capacity is unknown.",
     ).optional(),
     waiting: integer("The number of instances that could not be placed.").optional(),
     causes: array(causeSchema, "Why some instances could not be placed and would have to wait.").optional(),

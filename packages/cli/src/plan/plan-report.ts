@@ -34,7 +34,7 @@ function appLines(app: AppPlan): string[] {
     ...canaryLines(app),
     ...volumeLines(app.volumes ?? []),
     ...(app.warnings ?? []).map((warning) => `  warning: ${warning}`),
-    ...(places.length > 0 ? [`  fits on ${shortened(places).join(", ")}`] : []),
+    ...(places.length > 0 ? [`  fits, for example on ${shortened(places).join(", ")}`] : []),
     ...(waiting > 0 ? [`  ${count(waiting)} would wait`] : []),
     ...causes.map(({ text }) => `  - ${text}`),
     ...(hasNamedThem ? [] : agents)

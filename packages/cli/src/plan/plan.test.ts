@@ -94,7 +94,7 @@ test("formats the plan report", () => {
 /web: 2 instances replaced by 3 new
   cpus: 0.1 -> 2
   env/A: "1" -> (not set)
-  fits on node-a (2)
+  fits, for example on node-a (2)
   1 instance would wait
   - Marathon receives offers, but none of them fits
     node-b: 1 cpus short
