@@ -161,7 +161,8 @@ class Follower implements ServiceFollower {
     const request = { watcher: { ...watcher, id: this.#id }, idleTimeoutMs: watchProtocol.idleTimeoutMs, signal };
     for await (const event of marathon.watchServices(request)) {
       this.lastContactMs = Date.now();
-      if (this.#slices.isOver) await this.#slices.next();
+      // A later update yields only after its first change has been applied, so that a new instance gets traffic without delay.
+      if (snapshot && this.#slices.isOver) await this.#slices.next();
       if (event.type === "subscribed") {
         frameworkId = event.frameworkId;
         const progress = () => ({ revision: appliedRevision, busyEndpoints: this.#busyEndpoints() });
