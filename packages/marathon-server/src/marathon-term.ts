@@ -35,6 +35,7 @@ import { Webhooks } from "./events/webhooks.ts";
 import { EventBus } from "./events/event-bus.ts";
 import { exitStatus } from "./exit-status.ts";
 import { detectOldMarathon } from "./import/detect-old-marathon.ts";
+import { inSlices } from "./in-slices.ts";
 import { prepareStore } from "./backup/prepare-store.ts";
 import { marathonHttp } from "./http/marathon-http.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
@@ -152,6 +153,8 @@ export class MarathonTerm implements Term {
     const term = new MarathonTerm(parts);
     term.#feed({ kind: "started", seed: nodeEnv().randomInt(2 ** 32), recovered, config: parts.config });
     await term.#runner.idleOrFull();
+    // Otherwise the first request that needs the claims would index all of them in one step.
+    await inSlices(term.#core.indexClaims());
     term.#certificates.start();
     return term;
   }

@@ -23,8 +23,10 @@ import { recoverState } from "./recover.ts";
 import { isResident } from "./runspec/app/resident.ts";
 import { onCallFailed, onDisconnected, onSchedulerEvent, subscribe } from "./scheduler/scheduler-events.ts";
 import { onCertificatesChecked, storeAcmeChange } from "./secrets/record-certificates.ts";
+import { continueIndexingClaims, startIndexingClaims } from "./services/publish-services.ts";
 import { resumeEndpoints } from "./services/resume-endpoints.ts";
 import {
+  continueKillingReleased,
   onDrainTimedOut,
   onWatchClosed,
   onWatcherExpired,
@@ -33,6 +35,7 @@ import {
   resumeWatchers,
 } from "./services/watchers.ts";
 import { settle } from "./settle.ts";
+import type { Sliced } from "./slices.ts";
 import type { MarathonState } from "./state/marathon-state.ts";
 import { storeKeys } from "./store-keys.ts";
 import { log, setTimer, Turn } from "./turn.ts";
@@ -46,6 +49,11 @@ export class Marathon implements Core<MarathonEvent, MarathonEffect> {
   /** The state that read requests use. Available after the first event. */
   get state(): MarathonState {
     return must(this.#state, "Marathon's state (before the first event)");
+  }
+
+  /** Prepares the index of claims for reads and changes. This only fills a cache, so a driver may run it between steps. */
+  *indexClaims(): Sliced<void> {
+    if (this.#state) yield* this.#state.root.tally.indexClaims();
   }
 
   step(event: MarathonEvent, nowMs: number): readonly MarathonEffect[] {
@@ -109,6 +117,7 @@ function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void
     turn.effects.push({ kind: "exit", code: 108, message: lostFrameworkId });
     return;
   }
+  startIndexingClaims(turn);
   resumeWatchers(turn);
   resumeEndpoints(turn);
   for (const instance of [...state.instances.all()]) {
@@ -176,7 +185,8 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
     case "watcherExpired":
       return onWatcherExpired(turn, timer.watcherId);
     case "publishServices":
-      return; // Nothing to do here, because changes are published after every event.
+      continueIndexingClaims(turn);
+      return continueKillingReleased(turn); // Changes are published after every event.
     case "revive":
       return onReviveTimer(turn);
     case "backoffEnded":

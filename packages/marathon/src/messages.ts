@@ -96,7 +96,7 @@ export type MarathonTimer =
   | { readonly kind: "drainTimedOut"; readonly instanceId: string }
   /** A disconnected watcher has not reconnected in time. */
   | { readonly kind: "watcherExpired"; readonly watcherId: string }
-  /** Publishes the next slice of a large change to services. */
+  /** Continues unfinished work on services: indexing claims, ending drains, or publishing a large change. */
   | { readonly kind: "publishServices" }
   | { readonly kind: "revive" }
   | { readonly kind: "backoffEnded"; readonly appId: string }

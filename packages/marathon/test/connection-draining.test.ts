@@ -327,3 +327,48 @@ it("retires fewer instances in one step if they must drain, because each of them
   while (c.fireDue());
   expect([...sizes].filter((size) => size > 0)).toEqual([167, 250]);
 });
+
+it("ends a limited number of drains in one step", () => {
+  const c = new WatchedCluster(3, { launchTokens: 2_000, maxInstancesPerOffer: 500 }).connect();
+  c.outcome = () => ["TASK_RUNNING"];
+  c.obeysKills = false;
+  c.deploy(sleepApp("/a", 1_010, { portDefinitions: [] }));
+  c.http("DELETE", "/v2/apps/a");
+  while (c.fireDue());
+  const { kills } = c.marathon.state;
+  const busy = c.draining.slice(-1);
+  c.report(busy);
+  expect(kills.draining.size).toBe(10);
+  while (c.fireDue());
+  expect([...kills.draining.values()].map(({ endpointId }) => endpointId)).toEqual(busy);
+});
+
+describe("a new leader with many routes", () => {
+  /** The last two apps are given a conflicting claim in the store. */
+  function recovered(): WatchedCluster {
+    const c = new WatchedCluster().connect();
+    const exposed = (i: number) => Array.from({ length: 50 }, (_, path) => ({ host: `host-${i}.test`, path: `/${path}` }));
+    const apps = Array.from({ length: 20 }, (_, i) => sleepApp(`/app-${10 + i}`, 0, { ...ports, expose: exposed(i) }));
+    expect(c.http("PUT", "/v2/apps", apps).status).toBe(200);
+    c.advance(1_000);
+    c.store.set("apps/app-29", Buffer.from(JSON.stringify({ ...c.storedJson("apps/app-29"), expose: exposed(18) })));
+    c.failOver();
+    return c;
+  }
+
+  it("indexes the claims in several steps before it publishes services", () => {
+    const c = recovered();
+    expect([c.marathon.state.services.claimIndexing === undefined, c.table.rows.size]).toEqual([false, 0]);
+    while (c.fireDue());
+    expect(c.syncs).toBe(2);
+    expect([...c.table.rows.values()].map(({ definition }) => definition.routes.length)).toEqual([...Array(19).fill(50), 0]);
+  });
+
+  it("rejects a taken claim even before the index is complete", () => {
+    const c = recovered();
+    const rival = sleepApp("/rival", 0, { ...ports, expose: { host: "host-17.test", path: "/1" } });
+    expect(c.http("POST", "/v2/apps", rival).status).toBe(422);
+    while (c.fireDue());
+    expect(c.marathon.state.root.tally.claims.get("host-18.test/1")).toEqual(["/app-28", "/app-29"]);
+  });
+});

@@ -76,8 +76,10 @@ export function decommission(turn: Turn, instance: Instance): void {
     expungeInstance(turn, instance);
     return;
   }
-  const stoppedAtMs = instance.goal === "Running" && instance.reservation ? turn.nowMs : instance.stoppedAtMs;
-  if (instance.goal !== "Decommissioned") putInstance(turn, { ...instance, goal: "Decommissioned", stoppedAtMs });
+  // A copy that adds a property is slow to make and slow to read, so only the instances that need `stoppedAtMs` get it.
+  if (instance.goal === "Running" && instance.reservation)
+    putInstance(turn, { ...instance, goal: "Decommissioned", stoppedAtMs: turn.nowMs });
+  else if (instance.goal !== "Decommissioned") putInstance(turn, { ...instance, goal: "Decommissioned" });
   requestKill(turn, instance.id);
 }
 

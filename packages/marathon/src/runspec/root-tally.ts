@@ -1,6 +1,8 @@
+import type { Sliced } from "../slices.ts";
 import type { App } from "./app/app.ts";
 import { servicePortsOf } from "./app/app-ports.ts";
 import { LayeredMap } from "./layered-map.ts";
+import { LazyClaims, withClaimant } from "./lazy-claims.ts";
 import { claimsOf } from "./service/claims.ts";
 
 /**
@@ -16,7 +18,11 @@ export interface RootTally {
   readonly servicePorts: ReadonlyMap<number, number>;
   /** The IDs of the apps that make each claim, in sorted order. See `claims.ts`. */
   readonly claims: ReadonlyMap<string, readonly string[]>;
+  /** Prepares `claims` in slices. Otherwise the first read of `claims` does all of that work. */
+  readonly indexClaims: () => Sliced<void>;
 }
+
+type Counts = Omit<RootTally, "claims" | "indexClaims">;
 
 interface Sides<T> {
   readonly before: T | null;
@@ -33,38 +39,46 @@ interface Change {
   readonly groups: Readonly<Record<string, Sides<Dependant>>>;
 }
 
-const nothing: RootTally = { dependants: 0, roles: new Map(), servicePorts: new Map(), claims: new Map() };
+const nothing: Counts = { dependants: 0, roles: new Map(), servicePorts: new Map() };
 
-export function tallyOf(apps: Iterable<App>, groups: Iterable<Dependant>): RootTally {
+export function tallyOf(apps: readonly App[], groups: Iterable<Dependant>): RootTally {
   const added = <T>(items: Iterable<T>): { before: null; after: T }[] => Array.from(items, (after) => ({ before: null, after }));
-  return counted(nothing, added(apps), added(groups));
+  const claims = new LazyClaims(apps);
+  return { ...counted(nothing, added(apps), added(groups)), claims, indexClaims: claims.index.bind(claims) };
 }
 
 export function tallyAfter(before: RootTally, change: Change): RootTally {
-  return counted(before, Object.values(change.apps), Object.values(change.groups));
+  const apps = Object.values(change.apps);
+  return { ...before, ...counted(before, apps, Object.values(change.groups)), claims: claimsAfter(before.claims, apps) };
 }
 
-function counted(tally: RootTally, apps: readonly Sides<App>[], groups: readonly Sides<Dependant>[]): RootTally {
+function counted(tally: Counts, apps: readonly Sides<App>[], groups: readonly Sides<Dependant>[]): Counts {
   const roles = new LayeredMap(tally.roles);
   const servicePorts = new LayeredMap(tally.servicePorts);
-  const claims = new LayeredMap(tally.claims);
   for (const { before, after } of apps) {
     if (before) {
       add(roles, before.role, -1);
       for (const port of servicePortsOf(before)) add(servicePorts, port, -1);
-      for (const key of claimsOf(before).keys()) removeClaimant(claims, key, before.id);
     }
     if (after) {
       add(roles, after.role, 1);
       for (const port of servicePortsOf(after)) add(servicePorts, port, 1);
-      for (const key of claimsOf(after).keys()) claims.set(key, [...(claims.get(key) ?? []), after.id].sort());
     }
   }
   const dependants = [...apps, ...groups].reduce(
     (sum, { before, after }) => sum + depends(after) - depends(before),
     tally.dependants,
   );
-  return { dependants, roles, servicePorts, claims };
+  return { dependants, roles, servicePorts };
+}
+
+function claimsAfter(previous: RootTally["claims"], apps: readonly Sides<App>[]): RootTally["claims"] {
+  const claims = new LayeredMap(previous);
+  for (const { before, after } of apps) {
+    if (before) for (const key of claimsOf(before).keys()) removeClaimant(claims, key, before.id);
+    if (after) for (const key of claimsOf(after).keys()) claims.set(key, withClaimant(claims.get(key), after.id));
+  }
+  return claims;
 }
 
 function removeClaimant(claims: LayeredMap<string, readonly string[]>, key: string, appId: string): void {

@@ -34,7 +34,7 @@ export interface RootDraft {
 
 /** The maps `apps` and `groups` must not be modified afterwards. */
 export function newRoot({ version, apps, groups }: Omit<Root, "tally">): Root {
-  return { version, apps, groups, tally: tallyOf(apps.values(), groups.values()) };
+  return { version, apps, groups, tally: tallyOf([...apps.values()], groups.values()) };
 }
 
 export function emptyRoot(version: string): Root {

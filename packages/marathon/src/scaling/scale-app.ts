@@ -97,7 +97,9 @@ export function decommissionAll(turn: Turn, appId: string): void {
     isKillRequested(kills, instance.id) &&
     hasLiveTask(instance) &&
     !isUnreachable(instance);
-  const others = instances.ofApp(appId).filter((instance) => !isKillPending(instance));
+  const others: Instance[] = [];
+  // Select one more instance than the budget allows, so that `retireInstances` marks the app to be processed again.
+  for (const instance of instances.ofApp(appId)) if (!isKillPending(instance) && others.push(instance) > turn.killBudget) break;
   retireInstances(turn, appId, others, decommission);
 }
 

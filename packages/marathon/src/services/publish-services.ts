@@ -4,6 +4,7 @@ import { recordHealth } from "../endpoints/endpoint-records.ts";
 import { serviceAppOf } from "../endpoints/endpoint-state.ts";
 import { isSame } from "../runspec/fields.ts";
 import { rivalsOf, servedDefinitionOf } from "../runspec/service/claims.ts";
+import { runSlice } from "../slices.ts";
 import { markEndpointChanged, type PublishedService } from "../state/service-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { endpointOf, weightsOf } from "./endpoints-of.ts";
@@ -36,9 +37,27 @@ export function startPublishing({ state: { services, root, instances } }: Turn):
   for (const id of instances.appIds()) services.changedServices.add(id);
 }
 
+/** Indexes the claims of the recovered apps, one slice now and the others in later steps. */
+export function startIndexingClaims(turn: Turn): void {
+  turn.state.services.claimIndexing = turn.state.root.tally.indexClaims();
+  continueIndexingClaims(turn);
+}
+
+export function continueIndexingClaims(turn: Turn): void {
+  const { services } = turn.state;
+  if (services.claimIndexing && !runSlice(services.claimIndexing)) continueLater(turn);
+  else services.claimIndexing = undefined;
+}
+
+/** Requests another step for the unfinished work on services. */
+export function continueLater(turn: Turn): void {
+  setTimer(turn, "publish-services", turn.nowMs, { kind: "publishServices" });
+}
+
 export function publishServices(turn: Turn): void {
   const { services } = turn.state;
   const { changedServices, changedInstances } = services;
+  if (services.claimIndexing) return;
   if (services.phase !== "syncing" && changedServices.size + changedInstances.size === 0) return;
   const draft: Draft = { changes: new Map(), removedServices: [], compared: new Set(), cost: 0 };
   // Services get only half of the budget, so that a change to thousands of definitions does not delay the endpoints.
@@ -56,8 +75,7 @@ export function publishServices(turn: Turn): void {
     const update = { type: "update", revision: ++services.revision, services: [...changes.values()], removedServices } as const;
     turn.effects.push({ kind: "updateServices", update });
   }
-  if (changedServices.size + changedInstances.size > 0)
-    setTimer(turn, "publish-services", turn.nowMs, { kind: "publishServices" });
+  if (changedServices.size + changedInstances.size > 0) continueLater(turn);
   else if (services.phase === "syncing") {
     services.phase = "synced";
     turn.effects.push({ kind: "servicesSynced" });

@@ -6,7 +6,7 @@ import type { Drain } from "../state/kill-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import { clearTimer, log, setTimer, type Turn } from "../turn.ts";
-import { startPublishing } from "./publish-services.ts";
+import { continueLater, startPublishing } from "./publish-services.ts";
 
 /** How long a disconnected watcher still delays kills. It keeps sending traffic, and normally reconnects within a second. */
 const reconnectTimeoutMs = 5_000;
@@ -69,12 +69,27 @@ export function onWatchReported(turn: Turn, id: string, { revision, busyEndpoint
   killReleased(turn);
 }
 
+export function continueKillingReleased(turn: Turn): void {
+  if (turn.state.services.hasReleasedDrains) killReleased(turn);
+}
+
+/** Ending this many drains takes a few milliseconds. */
+const maxReleasesPerStep = 1_000;
+
 function killReleased(turn: Turn): void {
   const { services, kills } = turn.state;
+  services.hasReleasedDrains = false;
+  let released = 0;
   let appliedByAll = Infinity;
   for (const { revision } of services.watchers.values()) appliedByAll = Math.min(appliedByAll, revision);
   for (const [instanceId, drain] of kills.draining) {
-    if (drain.revision <= appliedByAll && drain.busyWatchers.size === 0) killWithoutDrain(turn, instanceId);
+    const isReleased = drain.revision <= appliedByAll && drain.busyWatchers.size === 0;
+    if (!isReleased) continue;
+    if (++released > maxReleasesPerStep) {
+      services.hasReleasedDrains = true;
+      return continueLater(turn);
+    }
+    killWithoutDrain(turn, instanceId);
   }
 }
 

@@ -2,6 +2,7 @@ import type { ServiceDefinition, ServiceEndpoint } from "@mesolite/api";
 import type { IdentifiedWatcher } from "../messages.ts";
 import type { Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
+import type { Sliced } from "../slices.ts";
 
 /** The watchers of services, and what they have been sent (ADR 25). */
 export interface ServiceState {
@@ -11,6 +12,10 @@ export interface ServiceState {
   readonly records: Map<string, EndpointRecord>;
   /** `idle` until this term has its first watcher, so that a cluster without watchers does no work for them. */
   phase: "idle" | "syncing" | "synced";
+  /** Set after recovery, until the claims of all apps have been indexed. Nothing is published before that. */
+  claimIndexing: Sliced<void> | undefined;
+  /** Whether the watchers have released more draining instances than one step could pass on to the kill queue. */
+  hasReleasedDrains: boolean;
   /** The revision of the last update. It starts at 0 in each term. */
   revision: number;
   readonly published: Map<string, PublishedService>;
@@ -61,6 +66,8 @@ export function newServiceState(watchers: readonly IdentifiedWatcher[], records:
     watchers: new Map(watchers.map((identity) => [identity.id, { identity, isConnected: false, revision: 0 }])),
     records: new Map(records.map((record) => [record.instanceId, record])),
     phase: "idle",
+    claimIndexing: undefined,
+    hasReleasedDrains: false,
     revision: 0,
     published: new Map(),
     deletedApps: new Set(),
