@@ -267,6 +267,8 @@ function* launchCandidates(
   }
   if (app.spread?.length || !canLaunchMore(turn, use)) return;
   const scheduled = scheduledOf(turn, round, app);
+  // A large app stays a candidate for a while after its last launch. `countsByAgent` would then recount it in every batch.
+  if (scheduled.length === 0) return;
   const isSpread = spreadsByDefault(app, turn.state.config) && (offer.allocation_info?.role ?? app.role) === app.role;
   // Compute the agent's share only when the free share is used up. This saves that work if the app does not fit.
   const sizes = isSpread ? turn.state.instances.countsByAgent(app.id, app.versionInfo.lastConfigChangeAt) : undefined;
