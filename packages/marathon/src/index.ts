@@ -26,7 +26,7 @@ export { eventJson, type PublishedEvent } from "./events/event-types.ts";
 export { eventTypes, type JobEventType, jobEventTypes, type MarathonEventType } from "./events/event-types.ts";
 export { forbiddenFile, canViewStatistics } from "./permissions/agent-files.ts";
 export { forbidden, type MarathonAction, type CanView, viewOf, type Caller } from "./permissions/permissions.ts";
-export { runSlice, runToCompletion, type Sliced } from "./slices.ts";
+export { appsPerSlice, runSlice, runToCompletion, type Sliced } from "./slices.ts";
 export type { OldNodes } from "./takeover/old-storage.ts";
 export type { OldDefaults } from "./takeover/old-app.ts";
 export type { ImportWarning } from "./takeover/import-warning.ts";

@@ -4,6 +4,7 @@ import type { Result } from "@mesolite/base";
 import {
   type AcmeChange,
   type AcmeHost,
+  appsPerSlice,
   certificateId,
   type Encrypted,
   type MarathonState,
@@ -25,6 +26,8 @@ import { hostProblem, parseCertificate, type ParsedCertificate, validityProblem 
 const pollIntervalMs = 100;
 /** Parsing a certificate takes about as long as this much work in a slice. */
 const parseCost = 20;
+/** The core handles and records a report in one step, so a report has at most this many statuses. */
+export const maxStatusesPerReport = 500;
 
 export interface CertificateManagerParts {
   readonly state: () => Pick<MarathonState, "root" | "secrets" | "certificates">;
@@ -141,11 +144,24 @@ export class CertificateManager {
     if (this.#stop.signal.aborted) return;
     this.#feed.retain(check.keyIds);
     this.#isReady = true;
-    const removed = [...this.#statuses.keys()].filter((id) => !check.statuses.has(id));
-    this.#statuses = check.statuses;
-    if (check.changed.length + removed.length > 0) this.#parts.report(check.changed, removed);
+    yield* this.#report(check);
+    if (this.#stop.signal.aborted) return;
     this.#startOrders(check.due);
     this.#deleteUnusedRecords(check.nowMs);
+  }
+
+  *#report({ statuses, changed }: Check): Sliced<void> {
+    const removed: string[] = [];
+    for (const id of this.#statuses.keys()) {
+      if (!statuses.has(id)) removed.push(id);
+      yield 0.05;
+    }
+    this.#statuses = statuses;
+    while (changed.length + removed.length > 0 && !this.#stop.signal.aborted) {
+      const part = changed.splice(0, maxStatusesPerReport);
+      this.#parts.report(part, removed.splice(0, maxStatusesPerReport - part.length));
+      if (changed.length + removed.length > 0) yield appsPerSlice;
+    }
   }
 
   *#checkSecret(check: Check, name: string, uses: readonly CertificateUse[]): Sliced<void> {

@@ -32,7 +32,10 @@ export class TlsRoutes {
     if (root === this.#root) return undefined;
     this.#root = root;
     let hasChanged = false;
-    for (const id of this.#routes.keys()) if (!root.apps.has(id)) hasChanged = this.#routes.delete(id);
+    for (const id of this.#routes.keys()) {
+      if (!root.apps.has(id)) hasChanged = this.#routes.delete(id);
+      yield 0.05;
+    }
     for (const app of root.apps.values()) {
       const routes = app.expose === undefined ? none : this.#routesOf(servedDefinitionOf(root, app));
       hasChanged ||= !isDeepStrictEqual(routes, this.#routes.get(app.id) ?? none);
