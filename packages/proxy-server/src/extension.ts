@@ -1,12 +1,12 @@
 /** The interface between the proxy and the features that are not on the path of a request, such as certificates. */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { SecureContext, SecureContextOptions } from "node:tls";
+import type { SecureContext, SecureContextOptions, TLSSocket } from "node:tls";
 import type { ServiceEndpoint } from "@mesolite/api";
 
 /** The certificates of the HTTPS port. Both methods are called for each connection, so they must be cheap. */
 export interface Certificates {
   /** Returns the certificate for a lowercase SNI name, or undefined to use the default certificate. */
-  contextFor(serverName: string): SecureContext | undefined;
+  contextFor(serverName: string, connection: TLSSocket): SecureContext | undefined;
   /** Returns the default certificate. The proxy loads it again whenever this returns a different object. */
   defaultCertificate(): SecureContextOptions | undefined;
 }

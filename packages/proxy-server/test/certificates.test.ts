@@ -1,15 +1,15 @@
-import { once } from "node:events";
+import { EventEmitter, once } from "node:events";
 import { readdirSync, writeFileSync } from "node:fs";
 import { connect as connectTcp } from "node:net";
 import { join } from "node:path";
 import { Duplex } from "node:stream";
 import { connect, type ConnectionOptions } from "node:tls";
 import { silentLog } from "@mesolite/runtime";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { scratchDir } from "../../../tests/support/scratch.ts";
 import { testPem } from "../../../tests/support/test-certificates.ts";
 import { CertificateStore } from "../src/tls/certificate-store.ts";
-import { echoBackend, eventually, ProxyLab, route, service } from "./proxy-lab.ts";
+import { echoBackend, eventually, ProxyLab, RawClient, route, service } from "./proxy-lab.ts";
 
 const key = (name: string, hosts: string[], options = {}) => ({ id: name, hosts, pem: testPem(hosts, { name, ...options }) });
 /** Disables the lab's own certificate. */
@@ -123,6 +123,34 @@ test("the proxy responds to ACME challenges only for hosts whose certificate Mar
 test("the store keeps only the most recently used contexts", () => {
   const store = new CertificateStore(silentLog, 2);
   for (const name of ["a", "b", "c"]) store.set(key(name, [name]));
-  const [a, b] = ["a", "b", "a", "c"].map((name) => store.contextFor(name));
-  expect([store.contextFor("a") === a, store.contextFor("b") === b]).toEqual([true, false]);
+  const contextFor = (name: string) => store.contextFor(name, new EventEmitter());
+  const [a, b] = ["a", "b", "a", "c"].map(contextFor);
+  expect([contextFor("a") === a, contextFor("b") === b]).toEqual([true, false]);
+});
+
+test("a context is freed when the store has discarded it and its last connection has closed", () => {
+  const store = new CertificateStore(silentLog, 1);
+  for (const name of ["a", "b"]) store.set(key(name, [name]));
+  const [first, second] = [new EventEmitter(), new EventEmitter()];
+  const [closeA, closeB] = [store.contextFor("a", first), store.contextFor("b", second)].map((used) =>
+    vi.spyOn(used!.context, "close"),
+  );
+  const freed = () => [closeA.mock.calls.length, closeB.mock.calls.length];
+  second.emit("close");
+  expect(freed()).toEqual([0, 0]);
+  first.emit("close");
+  expect(freed()).toEqual([1, 0]);
+  store.delete("b");
+  expect(freed()).toEqual([1, 1]);
+});
+
+test("a connection keeps working after its certificate is removed", async () => {
+  const { lab, send } = await start();
+  await send({ changed: [key("own", ["plain.test"])] });
+  const socket = connect({ host: "127.0.0.1", port: lab.proxy.httpsPort, servername: "plain.test", rejectUnauthorized: false });
+  const client = new RawClient(socket);
+  await once(socket, "secureConnect");
+  await send({ removed: ["own"] });
+  socket.write("GET / HTTP/1.1\r\nHost: plain.test\r\nConnection: close\r\n\r\n");
+  expect(await client.closed).toMatch(/^HTTP\/1.1 200/);
 });

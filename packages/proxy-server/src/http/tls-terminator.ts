@@ -29,9 +29,12 @@ export class TlsTerminator {
     this.#context = context;
     this.#onSecure = onSecure;
     this.#log = log;
+    const contextFor = (name: string, socket: TLSSocket): SecureContext | undefined =>
+      this.#certificates?.contextFor(name.toLowerCase(), socket) ?? this.#fallback?.context;
     this.#named = this.#createServer({
-      SNICallback: (name, callback) =>
-        callback(null, this.#certificates?.contextFor(name.toLowerCase()) ?? this.#fallback?.context),
+      SNICallback(this: TLSSocket, name, callback) {
+        callback(null, contextFor(name, this));
+      },
     });
   }
 

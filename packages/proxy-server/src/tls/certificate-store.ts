@@ -1,16 +1,19 @@
 import { X509Certificate } from "node:crypto";
-import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
+import type { EventEmitter } from "node:events";
+import type { SecureContext, SecureContextOptions } from "node:tls";
 import type { CertificateKey } from "@mesolite/api";
 import type { Log } from "@mesolite/runtime";
+import { PackedPem } from "./packed-pem.ts";
+import { SharedContext } from "./shared-context.ts";
 
-/** A context takes about 20 KB and 1 ms to build. Above this number, the least recently used one is discarded. */
-const defaultMaxContexts = 1_000;
+/** A context takes about 25 KB and 1 ms to build. Above this number, the least recently used one is discarded. */
+const defaultMaxContexts = 500;
 
-interface Entry {
-  readonly key: CertificateKey;
-  /** Undefined if there is no certificate yet, or it cannot be loaded. */
-  options: SecureContextOptions | undefined;
-  expiresAtMs?: number;
+interface Entry extends Omit<CertificateKey, "pem"> {
+  readonly pem: PackedPem | undefined;
+  /** False if there is no certificate yet, or it cannot be loaded. */
+  isUsable: boolean;
+  expiresAtMs: number | undefined;
 }
 
 /** The certificates of a proxy by host. A secure context is built when a client first asks for its host. */
@@ -18,9 +21,10 @@ export class CertificateStore {
   readonly #entries = new Map<string, Entry>();
   readonly #byHost = new Map<string, readonly Entry[]>();
   /** Least recently used first. */
-  readonly #contexts = new Map<Entry, SecureContext>();
+  readonly #contexts = new Map<Entry, SharedContext>();
   readonly #log: Log;
   readonly #maxContexts: number;
+  #catchAll: { readonly entry: Entry; readonly options: SecureContextOptions } | undefined;
 
   constructor(log: Log, maxContexts = defaultMaxContexts) {
     this.#log = log;
@@ -36,19 +40,20 @@ export class CertificateStore {
   }
 
   get(id: string): CertificateKey | undefined {
-    return this.#entries.get(id)?.key;
+    const entry = this.#entries.get(id);
+    return entry && { id, hosts: entry.hosts, pem: entry.pem?.text, acmeThumbprint: entry.acmeThumbprint };
   }
 
   /** Returns whether anything has changed. A key without `pem` keeps the previous certificate. */
   set({ id, hosts, pem: newPem, acmeThumbprint }: CertificateKey): boolean {
     const previous = this.get(id);
     const pem = newPem ?? previous?.pem;
-    const key = { id, hosts, pem, acmeThumbprint };
-    if (JSON.stringify(key) === JSON.stringify(previous)) return false;
+    if (previous && JSON.stringify({ id, hosts, pem, acmeThumbprint }) === JSON.stringify(previous)) return false;
     this.delete(id);
-    const entry = { key, options: pem === undefined ? undefined : { cert: pem, key: pem } };
+    const packed = pem === undefined ? undefined : new PackedPem(pem);
+    const entry = { id, hosts, pem: packed, acmeThumbprint, isUsable: packed !== undefined, expiresAtMs: undefined };
     this.#entries.set(id, entry);
-    for (const host of hosts) this.#byHost.set(host, [...(this.#byHost.get(host) ?? []), entry]);
+    for (const host of hosts) this.#byHost.set(host, this.#byHost.get(host)?.concat(entry) ?? [entry]);
     return true;
   }
 
@@ -56,8 +61,8 @@ export class CertificateStore {
   delete(id: string): boolean {
     const entry = this.#entries.get(id);
     if (!entry) return false;
-    this.#contexts.delete(entry);
-    for (const host of entry.key.hosts) {
+    this.#discardContext(entry);
+    for (const host of entry.hosts) {
       const others = this.#byHost.get(host)?.filter((other) => other !== entry) ?? [];
       if (others.length > 0) this.#byHost.set(host, others);
       else this.#byHost.delete(host);
@@ -65,53 +70,68 @@ export class CertificateStore {
     return this.#entries.delete(id);
   }
 
-  /** Returns the context for the exact name, or else for its wildcard, or else for the host `*`. */
-  contextFor(serverName: string): SecureContext | undefined {
+  /**
+   * Returns the context for the exact name, or else for its wildcard, or else for the host `*`. The context is valid until the
+   * connection closes.
+   */
+  contextFor(serverName: string, connection: EventEmitter): SecureContext | undefined {
     const name = serverName.replace(/\.$/, "");
     for (const host of [name, name.replace(/^[^.]+/, "*"), "*"]) {
       const entry = this.#bestFor(host);
-      if (entry) return this.#contextOf(entry) ?? this.contextFor(serverName);
+      if (entry) return this.#contextOf(entry)?.useFor(connection) ?? this.contextFor(serverName, connection);
     }
     return undefined;
   }
 
-  /** Returns the certificate of the routes for the host `*`. */
+  /** Returns the certificate of the routes for the host `*`. The result is the same object until that certificate changes. */
   catchAll(): SecureContextOptions | undefined {
     const entry = this.#bestFor("*");
-    return entry && this.#contextOf(entry) && entry.options;
+    if (!entry || !this.#contextOf(entry)) return undefined;
+    if (this.#catchAll?.entry !== entry) this.#catchAll = { entry, options: optionsOf(entry) };
+    return this.#catchAll.options;
   }
 
   /** Returns the response to an HTTP-01 challenge, if Marathon orders the host's certificate. */
   challengeResponse(host: string, token: string): string | undefined {
-    const thumbprint = this.get(`acme:${host}`)?.acmeThumbprint;
+    const thumbprint = this.#entries.get(`acme:${host}`)?.acmeThumbprint;
     // The response repeats the token, so accept only the characters that RFC 8555 allows.
     return thumbprint !== undefined && /^[\w-]{1,256}$/.test(token) ? `${token}.${thumbprint}` : undefined;
   }
 
   /** If the routes of a host name different certificates, the one that expires last is served. */
   #bestFor(host: string): Entry | undefined {
-    const usable = this.#byHost.get(host)?.filter(({ options }) => options);
-    return usable?.sort((a, b) => expiryOf(b) - expiryOf(a) || (a.key.id < b.key.id ? -1 : 1))[0];
+    const usable = this.#byHost.get(host)?.filter(({ isUsable }) => isUsable);
+    return usable?.sort((a, b) => expiryOf(b) - expiryOf(a) || (a.id < b.id ? -1 : 1))[0];
   }
 
-  #contextOf(entry: Entry): SecureContext | undefined {
+  #contextOf(entry: Entry): SharedContext | undefined {
     try {
-      const context = this.#contexts.get(entry) ?? createSecureContext(entry.options);
+      const context = this.#contexts.get(entry) ?? new SharedContext(optionsOf(entry));
       this.#contexts.delete(entry);
       this.#contexts.set(entry, context);
-      if (this.#contexts.size > this.#maxContexts) this.#contexts.delete(this.#contexts.keys().next().value!);
+      if (this.#contexts.size > this.#maxContexts) this.#discardContext(this.#contexts.keys().next().value!);
       return context;
     } catch (error) {
-      this.#log.error(`Cannot load the certificate ${entry.key.id}: ${(error as Error).message}`);
-      entry.options = undefined;
+      this.#log.error(`Cannot load the certificate ${entry.id}: ${(error as Error).message}`);
+      entry.isUsable = false;
       return undefined;
     }
   }
+
+  #discardContext(entry: Entry): void {
+    this.#contexts.get(entry)?.release();
+    this.#contexts.delete(entry);
+  }
+}
+
+function optionsOf({ pem }: Entry): SecureContextOptions {
+  const text = pem?.text;
+  return { cert: text, key: text };
 }
 
 function expiryOf(entry: Entry): number {
   try {
-    return (entry.expiresAtMs ??= Date.parse(new X509Certificate(entry.key.pem ?? "").validTo));
+    return (entry.expiresAtMs ??= Date.parse(new X509Certificate(entry.pem?.text ?? "").validTo));
   } catch {
     return (entry.expiresAtMs = 0);
   }

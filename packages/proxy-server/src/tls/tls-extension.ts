@@ -36,7 +36,7 @@ export async function openTlsExtension(parts: TlsExtensionParts): Promise<ProxyE
   follower.wake();
   return {
     certificates: {
-      contextFor: (serverName) => store.contextFor(serverName),
+      contextFor: (serverName, connection) => store.contextFor(serverName, connection),
       defaultCertificate: () => store.catchAll() ?? fallback?.current,
     },
     acmeChallenge: (host, token) => Promise.resolve(store.challengeResponse(host, token)),
