@@ -126,6 +126,12 @@ describe("forwarding", () => {
     expect(await lab.raw(`${requests}Connection: close\r\n\r\n`).closed).toMatch(/"\/1".*"\/2".*"hi".*"\/3"/s);
   });
 
+  test("sends its own response to a client that has closed its side of the connection", async () => {
+    const client = (await labWithEcho()).raw();
+    client.socket.end("GET / HTTP/1.1\r\nHost: other.test\r\n\r\n");
+    expect(await client.closed).toMatch(/^HTTP\/1.1 404.*no_route/s);
+  });
+
   test("lets the instance decide on Expect: 100-continue", async () => {
     const backend = await httpBackend((incoming, response) => {
       if (incoming.url === "/denied") return void response.writeHead(413).end();
@@ -265,6 +271,25 @@ describe("upgrades", () => {
     expect(await lab.raw(handshake.replace("/chat", "/")).closed).toContain("no_route");
     expect(urls).toEqual(["/chat"]);
     await eventually(() => lab.metric("proxy_requests_in_flight")).toBe(0);
+  });
+
+  test("an upgrade may immediately follow a response on a TLS connection", async () => {
+    const backend = await tcpBackend((socket) =>
+      socket.on("data", (head) =>
+        socket.write(
+          head.includes("Upgrade")
+            ? "HTTP/1.1 101 OK\r\nUpgrade: websocket\r\n\r\n"
+            : "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok",
+        ),
+      ),
+    );
+    const lab = await ProxyLab.start([service("/web", [backend.port])]);
+    const client = new RawClient(
+      connectTls({ host: "127.0.0.1", port: lab.proxy.httpsPort, ca }),
+      "GET / HTTP/1.1\r\nHost: shop.test\r\n\r\n",
+    );
+    client.socket.once("data", () => client.socket.write(handshake));
+    await client.until("okHTTP/1.1 101");
   });
 
   describe.for(["HTTP", "HTTPS"])("an offer of h2c over %s", (scheme) => {

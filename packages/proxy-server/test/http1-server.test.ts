@@ -38,6 +38,17 @@ test("a connection is not idle while a slow client is still receiving the end of
   await eventually(() => (server.closeIdleConnections(), socket.destroyed)).toBe(true);
 });
 
+test("a response that was written completely counts as finished if the client leaves before the write is confirmed", async () => {
+  let isFinished: boolean | undefined;
+  const { socket } = await start((_, response) => {
+    response.onceClosed(() => (isFinished = response.isFinished));
+    response.start(200, ["Content-Length", "4"]);
+    response.end("done");
+  });
+  socket.destroy();
+  await eventually(() => isFinished).toBe(true);
+});
+
 test("an idle connection does not keep its last request in memory", async () => {
   setFlagsFromString("--expose-gc");
   const collectGarbage = runInNewContext("gc") as () => void;

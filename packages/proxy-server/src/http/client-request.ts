@@ -52,6 +52,8 @@ const noBytes = Buffer.alloc(0);
 export class Http1Response implements ClientResponse {
   readonly #response: ServerResponse;
   readonly #server: { readonly isStopping: boolean };
+  /** Whether the end was written to a socket without a backlog. A client may reset a TLS connection before Node.js confirms it. */
+  #isHandedOver = false;
 
   constructor(response: ServerResponse, server: { readonly isStopping: boolean }) {
     this.#response = response;
@@ -59,7 +61,7 @@ export class Http1Response implements ClientResponse {
   }
 
   get isFinished(): boolean {
-    return this.#response.writableFinished;
+    return this.#isHandedOver || this.#response.writableFinished;
   }
 
   sendContinue(): void {
@@ -80,7 +82,15 @@ export class Http1Response implements ClientResponse {
   }
 
   end(lastChunk = ""): void {
-    this.#response.end(lastChunk, "latin1");
+    const response = this.#response;
+    const { socket } = response;
+    if (!socket?.writable) return;
+    this.#isHandedOver = socket.writableLength === 0;
+    if (lastChunk === "") return void response.end("", "latin1");
+    // `end(lastChunk)` would append an empty chunk, and a write of two chunks costs more CPU time than a write of one.
+    socket.cork();
+    response.write(lastChunk, "latin1", (error) => error ?? response.end());
+    socket.uncork();
   }
 
   abort(): void {

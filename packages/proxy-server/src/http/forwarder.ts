@@ -8,6 +8,7 @@ import { type Balancer, cookieValue, type Instance } from "../routing/balancer.t
 import { barePrefix, withoutPrefix } from "../routing/request-target.ts";
 import type { Traffic } from "../traffic.ts";
 import type { Tunnels } from "../tunnel.ts";
+import { Batch } from "./batch.ts";
 import type { ClientRequest, ClientResponse } from "./client-request.ts";
 import { cookieNamed, headerValue, isHttps, requestHead, responseHeaders } from "./headers.ts";
 import type { ParsedRequest } from "./route-request.ts";
@@ -23,6 +24,11 @@ const maxResends = 2;
 /** Half a year, as in marathon-lb. */
 export const hstsSeconds = 15_768_000;
 const hstsValue = `max-age=${hstsSeconds}`;
+
+/** Requests without a body. No I/O event precedes the next tick, so their connections cannot fail in the meantime. */
+const headWrites = new Batch((run) => process.nextTick(run));
+/** HTTP/1 responses are completed when the event loop has read from all ready sockets. Node.js does the same for HTTP/2. */
+const responseEnds = new Batch((run) => setImmediate(run));
 
 export interface ForwarderOwner {
   readonly context: ProxyContext;
@@ -107,6 +113,7 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
     const url = (stripped ?? target.path) + target.query;
     const head = requestHead(request, headers, target.authority, url, stripped === undefined ? undefined : prefix);
     const { socket } = connection;
+    if (!headers.isChunked && !headers.contentLength) return headWrites.add(() => socket.write(head, "latin1"));
     if (this.#body === "unread") {
       // A small body has usually arrived with the headers, and is sent in the same packet.
       socket.cork();
@@ -243,7 +250,9 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
       connection.release(performance.now());
     }
     this.stop();
-    this.#owner.response.end(this.#lastChunk);
+    const { request, response } = this.#owner;
+    if (request.protocol === "HTTP/2") response.end(this.#lastChunk);
+    else responseEnds.add(() => response.end(this.#lastChunk));
   }
 
   #upgrade(head: ResponseHead, firstBytes: Buffer | undefined): void {

@@ -4,6 +4,7 @@ import type { Socket } from "node:net";
 import type { ProxyContext } from "../proxy-context.ts";
 import { type Reason, reasonBody, reasonHeader, reasons } from "../reasons.ts";
 import { Traffic } from "../traffic.ts";
+import { Batch } from "./batch.ts";
 import { type ClientConnection, type ClientRequest, type ClientResponse, Http1Response } from "./client-request.ts";
 import { maxRequestHeaderBytes } from "./headers.ts";
 
@@ -24,7 +25,7 @@ interface ConnectionState {
   readonly connection: ClientConnection;
   /** The response in progress. An idle connection has none, so that it does not keep the last request in memory. */
   current: ServerResponse | undefined;
-  /** The number of pipelined requests that wait for the current one. */
+  /** The number of requests that have not started, because they wait for their batch or for the current request. */
   waiting: number;
   /** Listens to the `close` event of each response. */
   readonly onResponseClosed: (this: ServerResponse) => void;
@@ -35,6 +36,11 @@ export class Http1Server {
   readonly #handle: RequestHandler;
   readonly #server: Server;
   readonly #states = new Map<Socket, ConnectionState>();
+  /**
+   * Requests start when the event loop has read from all ready sockets. By then, Node.js has also finished a previous response that
+   * the client has already received, so that the next request is not mistaken for a pipelined one.
+   */
+  readonly #starts = new Batch((run) => setImmediate(run));
 
   constructor(context: ProxyContext, handle: RequestHandler) {
     const { headerTimeoutMs, keepAliveTimeoutMs } = context.limits;
@@ -52,7 +58,10 @@ export class Http1Server {
     // Without a listener for `checkExpectation`, Node.js would send a 417 that the connection's state does not include.
     for (const event of ["request", "checkContinue", "checkExpectation"])
       this.#server.on(event, (request: IncomingMessage, response: ServerResponse) => this.#onRequest(request, response));
-    this.#server.on("upgrade", (request, _socket, firstBytes) => this.#onUpgrade(request, firstBytes));
+    this.#server.on("upgrade", (request, socket, firstBytes) => {
+      if (firstBytes.length > 0) socket.unshift(firstBytes);
+      this.#starts.add(() => this.#onUpgrade(request));
+    });
     this.#server.on("clientError", (error, socket) => this.#onClientError(error, socket as Socket));
     this.#server.emit("listening"); // The server never listens itself, but it needs this event to start its timeouts.
   }
@@ -100,15 +109,15 @@ export class Http1Server {
     const { socket } = request;
     const state = this.#states.get(socket);
     if (!state) return;
-    if (response.socket) return this.#start(state, request, response, undefined);
-    if (++state.waiting > maxPipelinedRequests) return void socket.destroy();
-    // Node.js is still assigning the socket when it emits this event.
-    response.once("socket", () =>
-      process.nextTick(() => {
-        state.waiting--;
-        this.#start(state, request, response, undefined);
-      }),
-    );
+    const earlierRequests = state.waiting++ + (state.current ? 1 : 0);
+    if (earlierRequests > maxPipelinedRequests) return void socket.destroy();
+    const startInTurn = (): void => {
+      // Node.js is still assigning the socket when it emits this event.
+      if (!response.socket) return void response.once("socket", () => process.nextTick(startInTurn));
+      state.waiting--;
+      this.#start(state, request, response, undefined);
+    };
+    this.#starts.add(startInTurn);
   }
 
   #start(state: ConnectionState, body: IncomingMessage, response: ServerResponse, takeSocket: ClientRequest["takeSocket"]): void {
@@ -123,11 +132,11 @@ export class Http1Server {
   }
 
   /** Node.js has stopped parsing this connection, and provides no response object. */
-  #onUpgrade(request: IncomingMessage, firstBytes: Buffer): void {
+  #onUpgrade(request: IncomingMessage): void {
     const { socket } = request;
     const state = this.#states.get(socket);
     if (!state || state.waiting > 0 || state.current?.socket) return void socket.destroy();
-    if (firstBytes.length > 0) socket.unshift(firstBytes);
+    socket.setTimeout(0); // The end of the previous response may have started the keep-alive timeout.
     if (!canUpgrade(request)) {
       socket.unshift(headWithoutUpgrade(request));
       this.#parse(socket);
