@@ -41,6 +41,22 @@ function killed(c: FakeCluster): string[] {
 }
 
 describe("an evacuation", () => {
+  it.each([
+    [{ whileDeactivated: true }, { drain: {} }],
+    [{}, undefined],
+  ])("with the options %j kills with the policy %j", (body, policy) => {
+    const c = clusterWith(1, sleepApp("/a", 1));
+    c.http("PUT", path, { ...body, force: true });
+    expect(c.calls.flatMap(({ kill }) => (kill ? [kill.kill_policy] : []))).toEqual([policy]);
+  });
+
+  it("applies its time limit to a task that the agent is already killing", () => {
+    const c = clusterWith(1, sleepApp("/a", 1, { taskKillGracePeriodSeconds: 3600 }));
+    c.update([...c.tasks.keys()][0]!, "TASK_KILLING");
+    c.http("PUT", path, { maxGracePeriodSeconds: 10 });
+    expect(c.calls.flatMap(({ kill }) => kill?.kill_policy?.grace_period ?? [])).toEqual([{ nanoseconds: 10e9 }]);
+  });
+
   it("starts a replacement, and stops the old instance when the replacement is healthy and ready", () => {
     const readinessChecks = [{ path: "/ready", portName: "default", intervalSeconds: 2, timeoutSeconds: 1 }];
     const c = clusterWith(3, sleepApp("/a", 3, { healthChecks, readinessChecks }));
@@ -183,6 +199,8 @@ describe("an evacuation", () => {
     expect(killed(c).map((name) => name.split("_")[0])).toEqual(["a", "job", "db", "pinned", "logs"]);
     const graces = c.calls.flatMap(({ kill }) => (kill ? [kill.kill_policy?.grace_period?.nanoseconds] : []));
     expect(graces).toEqual([10e9, undefined, undefined, undefined, undefined]);
+    const limits = c.calls.flatMap(({ kill }) => (kill ? [kill.kill_policy?.drain?.max_grace_period?.nanoseconds] : []));
+    expect(limits).toEqual([10e9, 10e9, 10e9, 10e9, 10e9]);
     expect([hosts(c, "/db"), hosts(c, "/logs"), c.http("GET", "/v2/apps/logs").json.app.instances]).toEqual([[], ["1"], 1]);
     c.http("DELETE", path);
     c.advance(20_000);

@@ -1,3 +1,4 @@
+import { beforeKillLabel, beforeKillText } from "@mesolite/base";
 import type { DrainConfig, FrameworkInfo, TaskInfo } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { commandTask, framework, scalar, World } from "../../test/world.ts";
@@ -95,5 +96,46 @@ describe("a draining agent", () => {
     expect(world.agent.state.drain).toBeDefined();
     world.ackAll("a");
     expect(world.agent.state.drain).toBeUndefined();
+  });
+});
+
+describe("a kill that is part of a drain", () => {
+  function kill(world: World, maxSeconds?: number): void {
+    const maxGrace = maxSeconds === undefined ? undefined : seconds(maxSeconds);
+    const kill_policy = { grace_period: maxGrace, drain: { max_grace_period: maxGrace } };
+    world.master({
+      name: "mesos.internal.KillTaskMessage",
+      body: { framework_id: { value: "f-1" }, task_id: { value: "t" }, kill_policy },
+    });
+  }
+
+  it("has the drain reason, also after a restart of the agent", () => {
+    const world = running();
+    kill(world);
+    expect(world.last("t")).toMatchObject({ state: "TASK_KILLING", reason: "REASON_AGENT_DRAINING" });
+    world.ackAll("t");
+    world.crash().up();
+    world.containerExited("t", { kind: "signaled", signal: 15 });
+    world.ackAll("t");
+    expect(world.last("t")).toMatchObject({ state: "TASK_KILLED", reason: "REASON_AGENT_DRAINING" });
+  });
+
+  it("limits the pre-kill command and the grace period together", () => {
+    const labels = [{ key: beforeKillLabel, value: beforeKillText({ command: "leave", timeoutSeconds: 300 }) }];
+    const world = running({ labels: { labels }, kill_policy: { grace_period: seconds(4) } });
+    kill(world, 10);
+    world.advance(5_000);
+    kill(world, 10); // A retry does not extend the limit.
+    world.advance(1_000);
+    expect(signals(world)).toEqual(["SIGTERM"]);
+    world.advance(4_000);
+    expect(signals(world)).toEqual(["SIGTERM", "SIGKILL"]);
+  });
+
+  it("does not extend a shorter grace period", () => {
+    const world = running({ kill_policy: { grace_period: seconds(4) } });
+    kill(world, 10);
+    world.advance(4_000);
+    expect(signals(world)).toEqual(["SIGTERM", "SIGKILL"]);
   });
 });
