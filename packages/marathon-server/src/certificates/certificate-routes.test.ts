@@ -1,7 +1,7 @@
 /** Certificates from secrets, in a Marathon without a master. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { scratchDir } from "../../../../tests/support/scratch.ts";
 import { testPem } from "../../../../tests/support/test-certificates.ts";
 import { MarathonClient } from "../../../client/src/index.ts";
@@ -44,6 +44,19 @@ test("only an explicit rule grants the keys, and only for its groups", async () 
     ["proxy", "*"],
   ])
     await expect(as(principal).certificates.keys({ group: [group] })).rejects.toMatchObject({ status: 403 });
+});
+
+test.each([
+  ["proxy", "admin", []],
+  ["admin", "proxy", ["--proxy_principals", "edge, admin"]],
+])("with authentication and without ACLs, %s gets the keys and %s does not", async (allowed, denied, more) => {
+  const flags = ["--http_credentials_file", credentials, ...more];
+  const { url, stop } = await startMarathon(marathonOptions(join(scratch.path, allowed), "127.0.0.1:1", flags));
+  onTestFinished(stop);
+  const fetchAs = (principal: string) =>
+    new MarathonClient({ url, credential: { principal, secret: "p" } }).certificates.keys({ group: ["*"] });
+  await vi.waitFor(() => fetchAs(allowed), wait);
+  await expect(fetchAs(denied)).rejects.toMatchObject({ status: 403, body: expect.stringContaining("--proxy_principals") });
 });
 
 test("proxies get only secrets that a route of their group uses as a certificate for its host", async () => {

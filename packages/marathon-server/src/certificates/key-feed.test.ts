@@ -31,6 +31,32 @@ test("a proxy receives all certificates of its groups in pages, and then only th
   expect(await read(second.cursor)).toMatchObject({ changed: [{ id: "h2", pem: "2" }], removed: ["h3", "h0"] });
 });
 
+test("a proxy does not see the IDs of certificates that its groups never had", async () => {
+  const { feed, read } = setUp();
+  for (const id of ["moved", "own"]) feed.set(entry(id));
+  feed.set(entry("deleted", "internal"));
+  const { cursor } = await read();
+  feed.set(entry("added", "internal"));
+  feed.set(entry("moved", "internal"));
+  feed.set(entry("moved", "other"));
+  feed.retain(new Set(["added", "moved"]));
+  expect(await read(cursor)).toMatchObject({ changed: [], removed: ["moved", "own"] });
+  expect(await read(cursor, undefined, ["*"])).toMatchObject({ removed: ["own", "deleted"] });
+});
+
+test("proxies start over when the feed has remembered too many former groups", async () => {
+  const { feed, read } = setUp();
+  const { cursor } = await read();
+  const groups = Array.from({ length: 10_001 }, (_, i) => `g${i}`);
+  feed.set({ id: "a", hosts: [{ host: "a", groups }] });
+  feed.set(entry("a"));
+  feed.retain(new Set(["a"]));
+  const reset = await read(cursor);
+  expect(reset).toMatchObject({ isReset: true, changed: [{ id: "a" }] });
+  feed.retain(new Set(["a"]));
+  expect(await read(reset.cursor)).toMatchObject({ isReset: false });
+});
+
 test("a request waits for a change, unless its cursor is from another leader", async () => {
   const { feed, read } = setUp();
   const { signal } = new AbortController();
