@@ -999,7 +999,7 @@ const server = {
     query: {
       group: array(
         string(),
-        "The proxy groups, or `*` for all. The caller needs the permission `fetch_certificate_keys` for each group.",
+        "The proxy groups, or `*` for all. With ACLs, the caller needs `fetch_certificate_keys` for each group. Otherwise an authenticated caller must be in `--proxy_principals`.",
       ),
       after: optionalText(
         "The `cursor` of the previous response. The request waits up to a few seconds for a change (long polling).",

@@ -101,6 +101,12 @@ export const marathonFlags = [
   flag("http_realm", "string", "Mesosphere", "Realm for HTTP basic authentication"),
   flag("acls", "content", undefined, "Access control lists (ACLs) for authorization, as JSON or the path of a JSON file"),
   flag(
+    "proxy_principals",
+    "string",
+    "proxy",
+    "Comma-separated principals that may fetch the private keys of certificates. With --acls, fetch_certificate_keys applies instead",
+  ),
+  flag(
     "secret_key_file",
     "path",
     undefined,

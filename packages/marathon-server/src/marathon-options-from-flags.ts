@@ -82,6 +82,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
     artifactStore: artifactStoreOf(flags, log),
     gzip: flags.http_compression,
     credentials,
+    proxyPrincipals: flags.proxy_principals.split(",").map((principal) => principal.trim()),
     masterCredential: masterCredentialOf(flags, log),
     allowOrigins: (flags.access_control_allow_origin ?? "")
       .split(",")

@@ -44,6 +44,8 @@ export interface MarathonOptions {
   readonly credentials?:
     | { readonly principals: Credentials; readonly principalOf?: AuthConfig["principalOf"]; readonly realm: string }
     | undefined;
+  /** The principals that may fetch the keys of certificates if authentication is enabled and there are no ACLs. */
+  readonly proxyPrincipals: readonly string[];
   /** Encrypts and decrypts secrets. If absent, there is no key and secrets cannot be set. */
   readonly secrets?: SecretBox | undefined;
   /** If absent, Marathon orders no certificates. */

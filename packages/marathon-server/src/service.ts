@@ -45,7 +45,7 @@ export const marathonService = defineService({
     },
   },
   security: {
-    authenticationFlags: { http_credentials: "deploy apps, which can run any command on the agents" },
+    authenticationFlags: { http_credentials: "run any command on the agents, and fetch the private keys of HTTPS certificates" },
     tlsSetting: "--ssl_keystore_path, --disable_http",
     keystoreVariable: "MESOSPHERE_KEYSTORE_PATH",
     exampleCommand: "marathon --master HOST:5050 …",

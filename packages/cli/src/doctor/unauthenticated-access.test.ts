@@ -58,7 +58,7 @@ agent a, agent b, agent c and 2 more
   read the logs and files of its tasks  --authenticate_http_readonly
 
 marathon http://m:8080
-  deploy apps, which can run any command on the agents  --http_credentials
+  run any command on the agents, and fetch the private keys of HTTPS certificates  --http_credentials
 
 The --authenticate_… flags need a credentials file, and Marathon's --http_credentials takes NAME:PASSWORD. See docs/operations/security.md for an example.
 

@@ -25,7 +25,7 @@ test("Marathon requires the same credentials if the master does, unless it has i
   const master = [...given.master, "--authenticate_http_readwrite"];
   expect(shareCredentials({ ...given, master }, dir).marathon[0]).toBe(`--http_credentials_file=${file}`);
   const marathon = ["--http_credentials=u:p", "--disable_mesos_authentication"];
-  expect(shareCredentials({ ...given, master, marathon }, dir).marathon).toEqual(marathon);
+  expect(shareCredentials({ ...given, master, marathon }, dir).marathon).toEqual([...marathon, "--proxy_principals=u"]);
 });
 
 test("agents that must authenticate get a credential file that only the daemons' user can read", () => {

@@ -80,6 +80,9 @@ function addClientCredentials(flags: ServiceFlags, dir: string, disabled: readon
     for (const [flag, credential] of Object.entries(credentials)) {
       if (!credential || !hasFlag(name, flag) || valueOf(flags[name], flag) !== undefined) continue;
       result[name] = [...result[name], `--${flag}=${saved(credential, join(dir, `${name}-${flag.replace("_", "-")}.json`))}`];
+      const isOtherProxyPrincipal = name === "proxy" && credential.principal !== name;
+      if (isOtherProxyPrincipal && valueOf(flags.marathon, "proxy_principals") === undefined)
+        result.marathon = [...result.marathon, `--proxy_principals=${credential.principal}`];
     }
   }
   return result;

@@ -225,7 +225,7 @@ export class CertificateManager {
       this.#checkAgainAt(check.nowMs + proxyTimeoutMs / 2, check);
     }
     if (delivery !== "noProxy") return { problem };
-    const advice = "Check that `mesolite proxy` is running and has the permission fetch_certificate_keys";
+    const advice = "Check that `mesolite proxy` is running, and that its log reports no missing permission";
     return { problem: `No proxy of the group ${groups.join(" or ")} is connected to respond to the ACME challenge. ${advice}` };
   }
 

@@ -9,11 +9,13 @@ import {
 import { type HttpRequest, type HttpResponse, jsonResponse, responseSignal } from "@mesolite/net";
 import type { AuditLog, SecretBox } from "@mesolite/service";
 import { errorResponse } from "../http/error-response.ts";
+import type { MarathonOptions } from "../marathon-options.ts";
 import type { CertificateManager } from "./certificate-manager.ts";
 
 export interface CertificateRouteParts {
   readonly state: () => MarathonState;
   readonly certificates: CertificateManager;
+  readonly options: Pick<MarathonOptions, "proxyPrincipals">;
   readonly audit?: AuditLog | undefined;
 }
 
@@ -28,14 +30,22 @@ export async function getCertificateKeys(
   const proxy = query.get("proxy") ?? undefined;
   if (groups.length === 0 || groups.length > 100 || (proxy?.length ?? 0) > 100)
     return errorResponse(422, "invalidParameter", "Specify 1 to 100 `group` parameters, and a `proxy` of at most 100 characters");
-  const [refusal] = groups.flatMap((group) => forbiddenCertificateKeys(parts.state(), caller, group) ?? []);
-  if (refusal) return errorResponse(403, "forbidden", refusal.message);
+  const denial = denialOf(parts, caller, groups);
+  if (denial !== undefined) return errorResponse(403, "forbidden", denial);
   const after = query.get("after") ?? undefined;
   const page = await parts.certificates.keys({ groups, after, proxy }, responseSignal(request.response));
   if (!page) return errorResponse(503, "unavailable", "Marathon is loading the certificates; retry later");
   const ids = page.changed.filter(({ pem }) => pem !== undefined).map(({ id }) => id);
   if (ids.length > 0) parts.audit?.recordAction(request.raw, `GET /v2/certificates/keys (${ids.length}): ${ids.join(", ")}`);
   return { ...jsonResponse(page), headers: { "Cache-Control": "no-store" } };
+}
+
+/** Returns why the caller may not fetch the keys of these groups. Being authenticated is never enough. */
+function denialOf({ state, options }: CertificateRouteParts, caller: Caller, groups: readonly string[]): string | undefined {
+  if (state().config.acls) return groups.flatMap((group) => forbiddenCertificateKeys(state(), caller, group) ?? [])[0]?.message;
+  const { principal } = caller;
+  if (principal === undefined || options.proxyPrincipals.includes(principal)) return undefined;
+  return `The principal "${principal}" may not fetch the private keys of certificates. Add it to Marathon's --proxy_principals`;
 }
 
 /**

@@ -17,6 +17,8 @@ interface Change {
   readonly atMs: number;
   /** Undefined if the certificate was removed. */
   readonly entry: KeyEntry | undefined;
+  /** The groups that had the certificate and no longer have it. Only their proxies may see its ID as removed. */
+  readonly formerGroups: readonly string[];
 }
 
 interface Proxy {
@@ -31,7 +33,7 @@ const maxWaitMs = watchProtocol.idleTimeoutMs / 2;
 export const proxyTimeoutMs = 10_000;
 /** About 500 KB. */
 const pageSize = 100;
-/** Above this number of remembered removals, they are discarded and the proxies fetch everything again. */
+/** Above this total number of former groups, they are discarded and the proxies fetch everything again. */
 const maxRemovals = 10_000;
 const maxProxies = 10_000;
 
@@ -58,19 +60,17 @@ export class KeyFeed {
   set(entry: KeyEntry): void {
     const previous = this.#changes.get(entry.id);
     if (previous?.entry && isSame(previous.entry, entry)) return;
-    if (previous && !previous.entry) this.#removals--;
     this.#append(entry.id, entry);
   }
 
   /** Removes all other certificates. */
   retain(ids: ReadonlySet<string>): void {
-    for (const [id, { entry }] of this.#changes) {
-      if (!entry || ids.has(id)) continue;
-      this.#append(id, undefined);
-      this.#removals++;
-    }
+    for (const [id, { entry }] of this.#changes) if (entry && !ids.has(id)) this.#append(id, undefined);
     if (this.#removals <= maxRemovals) return;
-    for (const [id, { entry }] of this.#changes) if (!entry) this.#changes.delete(id);
+    for (const [id, change] of this.#changes) {
+      if (change.entry) this.#changes.set(id, { ...change, formerGroups: [] });
+      else this.#changes.delete(id);
+    }
     this.#removals = 0;
     this.#epoch = randomUUID();
   }
@@ -101,8 +101,12 @@ export class KeyFeed {
   }
 
   #append(id: string, entry: KeyEntry | undefined): void {
+    const previous = this.#changes.get(id);
+    const former = new Set([...(previous?.formerGroups ?? []), ...groupsOf(previous?.entry)]);
+    for (const group of groupsOf(entry)) former.delete(group);
+    this.#removals += former.size - (previous?.formerGroups.length ?? 0);
     this.#changes.delete(id);
-    this.#changes.set(id, { revision: ++this.#revision, atMs: this.#nowMs(), entry });
+    this.#changes.set(id, { revision: ++this.#revision, atMs: this.#nowMs(), entry, formerGroups: [...former] });
     this.wake();
   }
 
@@ -142,17 +146,21 @@ export class KeyFeed {
     const changed: CertificateKey[] = [];
     const removed: string[] = [];
     let last = this.#revision;
-    for (const [id, { revision, entry }] of after === last ? [] : this.#changes) {
+    for (const [id, { revision, entry, formerGroups }] of after === last ? [] : this.#changes) {
       if (revision <= (after ?? 0)) continue;
       const hosts = entry?.hosts.filter((use) => servesAny(groups, use.groups)).map(({ host }) => host) ?? [];
       if (entry && hosts.length > 0) changed.push({ ...entry, hosts });
-      else if (after !== undefined) removed.push(id);
+      else if (after !== undefined && servesAny(groups, formerGroups)) removed.push(id);
       if (changed.length < pageSize) continue;
       last = revision;
       break;
     }
     return { cursor: `${this.#epoch}.${last}`, isReset: after === undefined, hasMore: last < this.#revision, changed, removed };
   }
+}
+
+function groupsOf(entry: KeyEntry | undefined): string[] {
+  return entry?.hosts.flatMap(({ groups }) => groups) ?? [];
 }
 
 function isSame(a: KeyEntry, b: KeyEntry): boolean {
