@@ -50,6 +50,9 @@ describe("mesolite drain", () => {
     const { status, output } = await ask("drain", drained ?? "", "--grace", "2secs");
     expect(output).toMatch(/web .*: moves; the replacement starts first[^]*Draining .*within 2secs[^]*is drained/);
     expect(status).toBe(0);
+    const { frameworks } = await json(`${master}/frameworks`);
+    const reasons = frameworks[0].completed_tasks.map(({ statuses }) => statuses.at(-1).reason);
+    expect([...new Set(reasons)]).toEqual(["REASON_AGENT_DRAINING"]);
     const others = slaves.filter(({ id }) => id !== drained).map(({ id }) => id);
     expect([...(await places())]).toEqual(others);
     expect(await json(`${master}/slaves?slave_id=${drained}`)).toMatchObject({
@@ -69,6 +72,10 @@ describe("mesolite drain", () => {
     const blocked = await ask("drain", drained ?? "", "--timeout", "1secs");
     expect([blocked.status, blocked.output]).toEqual([1, expect.stringContaining("Timed out with 1 instance left")]);
     expect((await ask("explain", "/big")).output).toContain("which is being drained");
+    // Marathon ends the evacuation itself if undrain cannot reach it.
+    const undrained = await runProgram("mesolite", ["undrain", drained ?? "", "--master", master, "--marathon", `${marathon}/x`]);
+    expect(undrained.output).toContain("is active again");
+    await expect.poll(() => json(`${marathon}/v2/evacuations`), { timeout: 30_000 }).toEqual({ evacuations: [] });
     expect((await ask("drain", drained ?? "", "--force", "--gone")).output).toContain("is drained and marked as gone");
     const last = await ask("drain", others[0] ?? "");
     expect([last.status, last.output]).toEqual([0, expect.stringContaining("no other agent could run it")]);

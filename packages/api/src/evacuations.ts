@@ -14,9 +14,14 @@ export const evacuationRequestSchema = object(
   {
     force: boolean("Stops all instances now, without waiting for replacements, deployments or job runs.").default(false),
     jobTimeoutSeconds: number("How long job runs may continue, counted from the start of the evacuation.").min(0).default(60),
-    maxGracePeriodSeconds: number("Limits the time that each task has to exit.").min(0).optional(),
+    maxGracePeriodSeconds: number("Limits the time that each task has to exit, including its `beforeKill` command.")
+      .min(0)
+      .optional(),
     keepResident: boolean(
       "Leaves instances with persistent volumes running. Set this if the agent will be marked as gone, so that they start elsewhere.",
+    ).default(false),
+    whileDeactivated: boolean(
+      "Set this if you have deactivated the agent in order to drain it. Marathon then deletes the evacuation when the master reactivates or drains the agent, and the tasks are killed with `REASON_AGENT_DRAINING`.",
     ).default(false),
     otherAgents: array(
       otherAgent,

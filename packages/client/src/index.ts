@@ -7,4 +7,5 @@ export type { CallOptions, ClientOptions, Connection, RequestOptions } from "./c
 export type { StreamItem, StreamOptions } from "./event-stream.ts";
 export * from "./marathon-client.ts";
 export * from "./mesos-client.ts";
+export { otherAgentsOf } from "./other-agents.ts";
 export { fetchTransport, type Transport } from "./transport.ts";

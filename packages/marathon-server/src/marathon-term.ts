@@ -11,7 +11,7 @@ import {
   type ProbeEffect,
   withSecretValues,
 } from "@mesolite/marathon";
-import { fetchText, createSchedulerClient, groupLocator, masterLocator, type SchedulerClient, staticFiles } from "@mesolite/net";
+import { createSchedulerClient, groupLocator, masterLocator, type SchedulerClient, staticFiles } from "@mesolite/net";
 import { type CoreRunner, nodeEnv, readTextFile, runCore } from "@mesolite/runtime";
 import {
   asMarathonError,
@@ -41,6 +41,8 @@ import { marathonHttp } from "./http/marathon-http.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
 import { masterListener } from "./mesos/master-listener.ts";
 import { Probes } from "./health/probe.ts";
+import { EvacuationWatch } from "./mesos/evacuation-watch.ts";
+import { getAgent } from "./mesos/get-agent.ts";
 import { listReservations } from "./mesos/list-reservations.ts";
 import { ServiceFeed } from "./services/service-feed.ts";
 
@@ -77,6 +79,7 @@ export class MarathonTerm implements Term {
   readonly #services: ServiceFeed;
   readonly #callbacks: Webhooks | undefined;
   readonly #certificates: CertificateManager;
+  readonly #evacuations: EvacuationWatch;
   readonly #runner: CoreRunner<MarathonEvent>;
   readonly #parts: MarathonTermParts;
   readonly #masters: ReturnType<typeof watchMasters> | undefined;
@@ -125,6 +128,12 @@ export class MarathonTerm implements Term {
     this.#runner = this.#drive();
     const { masterCredential } = options;
     const authorization = masterCredential && basicAuthorization(masterCredential);
+    this.#evacuations = new EvacuationWatch({
+      evacuations: () => this.#core.state.evacuations,
+      getAgent: (agentId) => getAgent(this.#client.masterUrl, agentId, authorization),
+      endEvacuation: (agentId) => this.#endEvacuation(agentId),
+      warn: (message) => log.warn(message),
+    });
     this.listener = marathonHttp({
       options: { ...options, core: parts.config },
       state: () => this.#core.state,
@@ -136,7 +145,7 @@ export class MarathonTerm implements Term {
       events: this.#events,
       services: this.#services,
       page: staticFiles({ root: options.pagesDir, index: "marathon.html", headers: pageHeaders }),
-      agentAddress: (agentId) => agentAddress(this.#client.masterUrl, agentId, authorization),
+      agentAddress: async (agentId) => (await getAgent(this.#client.masterUrl, agentId, authorization))?.pid.split("@")[1],
       authorization,
       authenticator: parts.authenticator,
       certificates: this.#certificates,
@@ -156,6 +165,7 @@ export class MarathonTerm implements Term {
     // Otherwise the first request that needs the claims would index all of them in one step.
     await inSlices(term.#core.indexClaims());
     term.#certificates.start();
+    term.#evacuations.start();
     return term;
   }
 
@@ -163,6 +173,7 @@ export class MarathonTerm implements Term {
   async end(): Promise<void> {
     clearInterval(this.#clockWatch);
     this.#certificates.stop();
+    this.#evacuations.stop();
     this.#client.close();
     this.#outage.clear();
     this.#events.closeAll();
@@ -244,6 +255,12 @@ export class MarathonTerm implements Term {
     if (status !== 204) throw new Error("Marathon could not store the state of the order");
   }
 
+  /** The reply is ignored, because the next poll repeats a request that was rejected. */
+  #endEvacuation(agentId: string): void {
+    const request = { method: "DELETE", path: `/v2/evacuations/${agentId}`, query: {}, remoteAddress: "" };
+    this.#runner.dispatch({ kind: "apiRequest", requestId: randomUUID(), ...request, isInternal: true });
+  }
+
   async #probe(probe: ProbeEffect): Promise<void> {
     const end = trackWork(() => `probing ${probe.protocol}://${probe.host}:${probe.port}${probe.path ?? ""}`);
     const result = await this.#probes.run(probe);
@@ -283,20 +300,6 @@ export class MarathonTerm implements Term {
       ...masterListener(master, this.#outage, (event) => this.#feed(event)),
     });
   }
-}
-
-/** Looks up an agent's address on the master. This also works with Apache Mesos. */
-async function agentAddress(
-  masterUrl: string | undefined,
-  agentId: string,
-  authorization: string | undefined,
-): Promise<string | undefined> {
-  if (masterUrl === undefined) return undefined;
-  const url = `${masterUrl}/slaves?slave_id=${encodeURIComponent(agentId)}`;
-  const { status, text } = await fetchText(url, { deadlineMs: 5_000, authorization });
-  if (status !== 200) throw new Error(`the master responded with ${status} ${text.slice(0, 200)}`.trim());
-  const { slaves } = JSON.parse(text) as { slaves: readonly { pid: string }[] };
-  return slaves[0]?.pid.split("@")[1];
 }
 
 /**

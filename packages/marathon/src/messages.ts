@@ -66,7 +66,7 @@ export interface SchedulerCallFailedEvent {
   readonly message: string;
 }
 
-/** A REST write request, which gets exactly one `reply` effect. Only `handleApi` should create these events. */
+/** A REST write request, which gets exactly one `reply` effect. For a client, only `handleApi` creates these events. */
 export interface ApiRequestEvent {
   readonly kind: "apiRequest";
   readonly requestId: string;
@@ -81,6 +81,8 @@ export interface ApiRequestEvent {
   readonly remoteAddress: string;
   /** The authenticated principal. */
   readonly principal?: string | undefined;
+  /** Set if the server process itself deletes an evacuation, which needs no permission. */
+  readonly isInternal?: true;
 }
 
 export type Query = Readonly<Record<string, readonly string[]>>;

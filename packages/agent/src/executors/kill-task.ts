@@ -1,4 +1,4 @@
-import type { internal, KillPolicy } from "@mesolite/wire";
+import type { DurationInfo, internal, KillPolicy } from "@mesolite/wire";
 import { agentIdOf } from "../state/agent-state.ts";
 import { hasCapability } from "../state/framework-record.ts";
 import type { SandboxOwner } from "../state/sandbox-path.ts";
@@ -7,7 +7,9 @@ import { log, type Turn } from "../state/turn.ts";
 import { requestKill } from "../tasks/end-run.ts";
 import { killGracefully } from "../tasks/kill-gracefully.ts";
 import { killGraceMs } from "../tasks/kill-policy.ts";
+import { preKillCommand } from "../tasks/pre-kill-command.ts";
 import { renewResourceVersion, sendResourceVersion } from "../updates/resource-version.ts";
+import { save } from "../updates/task-report.ts";
 import { agentStatus } from "../updates/task-status.ts";
 import { enqueueUpdate, runOfTask, streamKey } from "../updates/task-updates.ts";
 import { killHosted } from "./custom/shutdown.ts";
@@ -17,6 +19,8 @@ export function onKillTask(turn: Turn, body: internal.KillTaskMessage): void {
   const frameworkId = body.framework_id.value;
   const taskId = body.task_id.value;
   const run = runOfTask(turn.state, frameworkId, taskId);
+  const drain = body.kill_policy?.drain;
+  if (run && drain) return killForDrain(turn, markEvacuated(turn, run), drain.max_grace_period);
   if (run) return killRun(turn, run, body.kill_policy);
   // An agent that has no ID yet ignores launches, so the task is not running here. Do not send a status update: masters reject
   // updates without an agent ID, and the agent would retry the update forever.
@@ -58,11 +62,28 @@ function ranTask(completed: SandboxOwner, taskId: string): boolean {
   return completed.completedTasks.some((task) => task.info.task_id.value === taskId);
 }
 
+function markEvacuated(turn: Turn, run: TaskRun): TaskRun {
+  if (run.isEvacuated || run.phase === "ended") return run;
+  const marked: TaskRun = { ...run, isEvacuated: true };
+  save(turn, marked);
+  return marked;
+}
+
+/**
+ * Kills a task within a drain's maximum grace period. A task without a grace period gets that maximum. If the task has a pre-kill
+ * command, the maximum must cover both that command and the task's own grace period.
+ */
+export function killForDrain(turn: Turn, run: TaskRun, maxGrace: DurationInfo | undefined): void {
+  const own = run.task.info.kill_policy?.grace_period;
+  const isCapped = maxGrace && !preKillCommand(run) && (!own || maxGrace.nanoseconds < own.nanoseconds);
+  killRun(turn, run, isCapped ? { grace_period: maxGrace } : undefined, maxGrace && maxGrace.nanoseconds / 1e6);
+}
+
 /**
  * Kills one task, either directly or through its executor.
  * @param maxMs see `GracefulKill`
  */
-export function killRun(turn: Turn, run: TaskRun, policy: KillPolicy | undefined, maxMs?: number): void {
+function killRun(turn: Turn, run: TaskRun, policy: KillPolicy | undefined, maxMs?: number): void {
   if (run.kind === "hosted") return killHosted(turn, run, policy);
   const graceMs = killGraceMs(turn.state.config, run.task.info, policy);
   killGracefully(turn, run, { cause: "requested", graceMs, maxMs });

@@ -1,11 +1,10 @@
-import type { internal, KillPolicy } from "@mesolite/wire";
+import type { internal } from "@mesolite/wire";
 import { shutDownIfIdle } from "../executors/custom/shutdown.ts";
-import { killRun } from "../executors/kill-task.ts";
+import { killForDrain } from "../executors/kill-task.ts";
 import type { Drain } from "../state/agent-state.ts";
 import { log, put, type Turn } from "../state/turn.ts";
 import { encodeDrain } from "../store/agent-checkpoint.ts";
 import { drainKey } from "../store/store-keys.ts";
-import { preKillCommand } from "../tasks/pre-kill-command.ts";
 
 /** Handles DrainSlaveMessage. The master resends it on every registration until an operator reactivates the agent. */
 export function onDrain(turn: Turn, { config }: internal.DrainSlaveMessage): void {
@@ -22,29 +21,14 @@ export function onDrain(turn: Turn, { config }: internal.DrainSlaveMessage): voi
 export function continueDrain(turn: Turn): void {
   const { drain, frameworks } = turn.state;
   if (!drain) return;
-  const maxGrace = drain.config.max_grace_period;
   for (const { runs, executors, terminating } of [...frameworks.values()]) {
     if (terminating) continue;
     for (const taskId of [...runs.keys()]) {
       const run = runs.get(taskId); // Killing one task may have terminated others.
-      if (!run) continue;
-      // If the task has a pre-kill command, the drain's maximum grace period must cover both that command and the task's own grace
-      // period.
-      const policy = preKillCommand(run) ? undefined : policyOf(drain, run.task.info.kill_policy);
-      killRun(turn, run, policy, maxGrace && maxGrace.nanoseconds / 1e6);
+      if (run) killForDrain(turn, run, drain.config.max_grace_period);
     }
     for (const executor of [...executors.values()]) shutDownIfIdle(turn, executor);
   }
-}
-
-/**
- * Caps a task's grace period at the drain's maximum grace period. A task without a grace period gets that maximum. If neither is
- * set, the default grace period applies.
- */
-function policyOf({ config }: Drain, own: KillPolicy | undefined): KillPolicy | undefined {
-  const maxGrace = config.max_grace_period;
-  const wanted = own?.grace_period;
-  return maxGrace && (!wanted || maxGrace.nanoseconds < wanted.nanoseconds) ? { grace_period: maxGrace } : undefined;
 }
 
 /**

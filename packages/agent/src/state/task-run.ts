@@ -101,6 +101,8 @@ export interface TaskRun {
   readonly pid?: number;
   readonly network?: ContainerNetwork;
   readonly kill?: KillIntent;
+  /** Set if the framework kills the task as part of a drain. */
+  readonly isEvacuated?: true;
   readonly health?: HealthCheckState;
   readonly check?: GeneralCheckState;
 }

@@ -28,6 +28,7 @@ interface RunHeader {
   readonly pid?: number;
   readonly network?: ContainerNetwork;
   readonly kill?: KillIntent;
+  readonly isEvacuated?: true;
 }
 
 export function encodeTaskInfo(spec: InfoHeader["spec"], run: TaskRun): Uint8Array {
@@ -37,8 +38,8 @@ export function encodeTaskInfo(spec: InfoHeader["spec"], run: TaskRun): Uint8Arr
 }
 
 export function encodeTaskRun(run: TaskRun): Uint8Array {
-  const { phase, attempt, launchedAtMs, startedAtMs, pid, network, kill } = run;
-  const header: RunHeader = { phase, attempt, launchedAtMs, startedAtMs, pid, network, kill };
+  const { phase, attempt, launchedAtMs, startedAtMs, pid, network, kill, isEvacuated } = run;
+  const header: RunHeader = { phase, attempt, launchedAtMs, startedAtMs, pid, network, kill, isEvacuated };
   return encodeRecord(header, Task.encode(statusesOnly(run.task)));
 }
 

@@ -65,7 +65,7 @@ function statusUpdate(
   const timestamp = turn.nowMs / 1000;
   const agentId = turn.state.info.id ?? { value: "" };
   const { executorId, containerStatus } = container;
-  const { state, reason } = drainStatusOverride(turn.state, frameworkId, fields.state) ?? fields;
+  const { state, reason } = drainStatusOverride(turn.state, frameworkId, taskId.value, fields.state) ?? fields;
   const status: { -readonly [Field in keyof TaskStatus]: TaskStatus[Field] } = {
     task_id: taskId,
     state,
@@ -132,11 +132,14 @@ interface DrainContext {
 export function drainStatusOverride(
   { drain, frameworks }: DrainContext,
   frameworkId: string,
+  taskId: string,
   state: TaskState,
 ): Pick<TaskStatus, "state" | "reason"> | undefined {
-  if (!drain || (state !== "TASK_KILLING" && state !== "TASK_KILLED")) return undefined;
-  const info = frameworks.get(frameworkId)?.info;
-  const isGone = state === "TASK_KILLED" && drain.config.mark_gone && info && hasCapability(info, "PARTITION_AWARE");
+  if (state !== "TASK_KILLING" && state !== "TASK_KILLED") return undefined;
+  const framework = frameworks.get(frameworkId);
+  if (!drain && !framework?.runs.get(taskId)?.isEvacuated) return undefined;
+  const info = framework?.info;
+  const isGone = state === "TASK_KILLED" && drain?.config.mark_gone && info && hasCapability(info, "PARTITION_AWARE");
   return { state: isGone ? "TASK_GONE_BY_OPERATOR" : state, reason: "REASON_AGENT_DRAINING" };
 }
 

@@ -89,7 +89,7 @@ test("prints the master's reason for rejecting a drain", async () => {
 test("undrain reports that a disconnected agent accepts tasks when it reconnects", async () => {
   const { addresses } = await masterWith([{ deactivated: false, active: false }]);
   await undrain("node-a", addresses);
-  expect(lines).toEqual(["node-a is disconnected; it will accept tasks when it reconnects\n"]);
+  expect(lines.at(-1)).toBe("node-a is disconnected; it will accept tasks when it reconnects\n");
 });
 
 test("undrain reactivates a drained agent and leaves an active agent unchanged", async () => {
@@ -97,8 +97,15 @@ test("undrain reactivates a drained agent and leaves an active agent unchanged",
   await undrain(id, addresses);
   await undrain("node-b:5051", addresses);
   expect(calls.map(({ type }) => type)).toEqual(["REACTIVATE_AGENT"]);
-  expect(lines.at(-2)).toBe("node-a is active again\n");
+  expect(lines).toContain("node-a is active again\n");
   expect(lines.at(-1)).toBe("node-b is already active\n");
+});
+
+test("undrain reactivates a deactivated agent while Marathon is unreachable, and says so", async () => {
+  const { calls, addresses } = await masterWith([{ deactivated: true }]);
+  await undrain(id, addresses);
+  expect(calls.map(({ type }) => type)).toEqual(["REACTIVATE_AGENT"]);
+  expect(lines[0]).toContain("Cannot read the evacuations of Marathon at http://127.0.0.1:1");
 });
 
 test("reports an unknown agent and an invalid grace period", async () => {

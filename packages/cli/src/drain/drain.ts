@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AgentSummary as Agent, Json } from "@mesolite/client";
+import { displayUrl } from "@mesolite/net";
 import type { master } from "@mesolite/wire";
 import type { Addresses } from "../cluster/addresses.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
@@ -8,7 +9,7 @@ import { print } from "../terminal/print.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { CommandError } from "../report.ts";
 import { findAgent, getAgent, operate } from "./agents.ts";
-import { endEvacuation, evacuate } from "./evacuate.ts";
+import { endEvacuation, evacuate, hasEvacuation } from "./evacuate.ts";
 import { acrossFailover } from "./failover.ts";
 import { waitingText } from "./waiting-text.ts";
 
@@ -54,7 +55,7 @@ export async function drain(name: string, options: DrainOptions): Promise<void> 
     throw new CommandError(`Cannot drain ${agent.hostname}: ${problem}${isEvacuated ? `\n${remedy}` : ""}`);
   }
   // The master keeps tasks off the agent from here on, so REACTIVATE_AGENT alone must be enough to use the agent again.
-  await endEvacuation(agent, addresses, isEvacuated);
+  if (isEvacuated || (await hasEvacuation(agent, addresses))) await endEvacuation(agent, addresses);
   const within = grace === undefined ? "" : ` within ${grace}`;
   await print(`Draining ${agent.hostname}: stopping its tasks${within}; no new tasks will start there\n`);
   const isStillKnown = async (): Promise<boolean> => (await acrossFailover("the master", () => operate(url, call))) === undefined;
@@ -70,8 +71,15 @@ export async function drain(name: string, options: DrainOptions): Promise<void> 
 export async function undrain(name: string, addresses: Addresses): Promise<void> {
   const { master: url } = addresses;
   const agent = await findAgent(url, name);
-  if (await endEvacuation(agent, addresses, false))
+  const isEvacuating = await hasEvacuation(agent, addresses);
+  if (isEvacuating) {
+    await endEvacuation(agent, addresses);
     await print(`Marathon stops moving instances off ${agent.hostname}; those that have moved stay where they are\n`);
+  } else if (isEvacuating === undefined && !agent.drain_info) {
+    await print(
+      `Cannot read the evacuations of Marathon at ${displayUrl(addresses.marathon)} (--marathon). If a drain of ${agent.hostname} was interrupted, Marathon cancels it when it sees that the agent is active\n`,
+    );
+  }
   if (agent.deactivated === false) {
     const isAway = agent.active === false;
     return print(`${agent.hostname} is ${isAway ? "disconnected; it will accept tasks when it reconnects" : "already active"}\n`);

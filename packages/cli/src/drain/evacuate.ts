@@ -1,10 +1,10 @@
 /** The first part of a drain: Marathon moves its instances off the agent while they keep serving. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Evacuation, EvacuationRequest } from "@mesolite/api";
-import { type AgentSummary as Agent, ClientError, type MarathonClient } from "@mesolite/client";
+import { type AgentSummary as Agent, ClientError, type MarathonClient, otherAgentsOf } from "@mesolite/client";
 import { displayUrl } from "@mesolite/net";
 import type { Addresses } from "../cluster/addresses.ts";
-import { bestEffort, marathonAt, optional, required } from "../cluster/request.ts";
+import { attempt, bestEffort, marathonAt, optional, required } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { print } from "../terminal/print.ts";
 import { agentsOf, getAgent, operate } from "./agents.ts";
@@ -60,25 +60,15 @@ export async function evacuate(agent: Agent, name: string, addresses: Addresses,
 
 async function requestOf(agent: Agent, { master }: Addresses, options: EvacuateOptions): Promise<EvacuationRequest> {
   const { graceMs, timeoutMs, jobTimeoutMs, gone, force } = options;
-  const others = (await agentsOf(master)).filter(({ id }) => id !== agent.id);
-  const otherAgents = others.map(({ hostname, domain, attributes = {}, resources }) => ({
-    host: hostname,
-    region: domain?.fault_domain?.region?.name,
-    zone: domain?.fault_domain?.zone?.name,
-    attributes: Object.fromEntries(Object.entries(attributes).map(([key, value]) => [key, String(value)])),
-    resources: resources && scalarsOf(resources),
-  }));
+  const otherAgents = otherAgentsOf(await agentsOf(master), agent.id);
   return {
     force: force && timeoutMs === undefined,
     jobTimeoutSeconds: jobTimeoutMs === undefined ? undefined : jobTimeoutMs / 1000,
     maxGracePeriodSeconds: graceMs === undefined ? undefined : graceMs / 1000,
     keepResident: gone,
-    otherAgents: others.length <= maxOtherAgents ? otherAgents : undefined,
+    whileDeactivated: true,
+    otherAgents: otherAgents.length <= maxOtherAgents ? otherAgents : undefined,
   };
-}
-
-function scalarsOf(resources: Readonly<Record<string, string | number>>): Record<string, number> {
-  return Object.fromEntries(Object.entries(resources).filter((entry): entry is [string, number] => typeof entry[1] === "number"));
 }
 
 /** @returns the result of a dry run, or why this Marathon cannot evacuate the agent */
@@ -125,9 +115,9 @@ async function untilEvacuated(
     const evacuation = await optional(acrossFailover("Marathon", () => marathon.evacuations.get(id)));
     if (evacuation?.remaining === 0) return;
     if (!evacuation) {
-      // Another `mesolite drain` of the same agent deletes the evacuation when it has handed over to the master.
+      // The evacuation also ends when another client has the master drain the agent.
       if ((await acrossFailover("the master", () => getAgent(addresses.master, id)))?.drain_info) return;
-      throw new CommandError(`${hostname} is no longer draining: another client cancelled the evacuation`);
+      throw new CommandError(`${hostname} is no longer draining: another client reactivated it or cancelled the evacuation`);
     }
     for (const app of reportedApps(evacuation)) {
       const state = `${app.status} ${app.instances}`;
@@ -150,18 +140,18 @@ function timeoutText(hostname: string, { remaining }: Evacuation): string {
   return `Timed out with ${remaining} ${remaining === 1 ? "instance" : "instances"} left on ${hostname}. The agent stays deactivated, and Marathon keeps trying. Run the command again to wait, add --force to stop the instances, or cancel with "mesolite undrain"`;
 }
 
-/**
- * Deletes the agent's evacuation, so that Marathon accepts the agent's offers again.
- * @param isKnownToExist whether to wait for an unavailable Marathon. Otherwise the cluster may have no Marathon at all
- * @returns whether there was an evacuation
- */
-export async function endEvacuation({ id, hostname }: Agent, addresses: Addresses, isKnownToExist: boolean): Promise<boolean> {
+/** Returns whether Marathon has an evacuation of the agent, or undefined if that cannot be read. The cluster may have no Marathon. */
+export async function hasEvacuation({ id }: Agent, addresses: Addresses): Promise<boolean | undefined> {
+  const outcome = await attempt(marathonAt(addresses.marathon).evacuations.get(id));
+  return outcome.kind === "failed" ? undefined : outcome.kind === "found" && outcome.value.agentId === id;
+}
+
+/** Deletes the agent's evacuation, so that Marathon accepts the agent's offers again. */
+export async function endEvacuation({ id, hostname }: Agent, addresses: Addresses): Promise<void> {
   const { evacuations } = marathonAt(addresses.marathon);
-  if (!isKnownToExist && (await bestEffort(evacuations.get(id)))?.agentId !== id) return false;
   const remove = (): Promise<unknown> =>
     evacuations.remove(id).catch((error: unknown) => {
       if (!(error instanceof ClientError && error.status === 404)) throw error;
     });
   await required(acrossFailover("Marathon", remove), ({ message }) => `Cannot end the evacuation of ${hostname}: ${message}`);
-  return true;
 }

@@ -75,7 +75,7 @@ function requested(...[state, [agentId = ""], request, nowMs]: Parameters<Previe
     const message = `The limit of ${maxEvacuations} evacuations is reached. Delete those that have finished`;
     return err({ kind: "conflict", code: "conflict", message });
   }
-  const { force, jobTimeoutSeconds, maxGracePeriodSeconds, keepResident, otherAgents } = body.value;
+  const { force, jobTimeoutSeconds, maxGracePeriodSeconds, keepResident, whileDeactivated, otherAgents } = body.value;
   const record = {
     agentId,
     startedAtMs: known?.startedAtMs ?? nowMs,
@@ -83,6 +83,7 @@ function requested(...[state, [agentId = ""], request, nowMs]: Parameters<Previe
     jobTimeoutMs: Math.min(jobTimeoutSeconds * 1000, maxDurationMs),
     maxGracePeriodMs: maxGracePeriodSeconds === undefined ? undefined : Math.min(maxGracePeriodSeconds * 1000, maxDurationMs),
     keepResident,
+    whileDeactivated: whileDeactivated || undefined,
     unmovableApps: [],
   };
   const instanceIds = (known ?? activeEvacuations([record], state.instances).get(agentId))?.instanceIds ?? new Map();
@@ -110,7 +111,7 @@ export const putEvacuation: { readonly write: Write; readonly preview: Preview }
 export const deleteEvacuation: Write = (turn, [agentId = ""], request) => {
   const evacuation = turn.state.evacuations.get(agentId);
   if (!evacuation) return notFound(agentId);
-  const refusal = forbiddenToEvacuate(turn.state, request);
+  const refusal = request.isInternal ? undefined : forbiddenToEvacuate(turn.state, request);
   if (refusal) return refusalResponse(refusal);
   endEvacuation(turn, evacuation);
   return { status: 204 };

@@ -2,7 +2,7 @@
  * An evacuation moves all instances off an agent. Like a deployment, it is level-triggered: only the request is stored, and each
  * step compares the request with the instances. A new leader therefore continues where the previous one stopped.
  */
-import { requestKill } from "../instances/kill-service.ts";
+import { killWithoutDrain, requestKill } from "../instances/kill-service.ts";
 import { decline } from "../launch-queue/process-offers.ts";
 import { counts, type Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -86,6 +86,9 @@ export function advanceEvacuations(turn: Turn, touched: readonly string[]): void
     const phase = currentPhase(evacuation, occupants);
     for (const occupant of occupants) {
       const { appId, method, instances } = occupant;
+      // The agent may have started a kill itself, after failed health checks. Only a KILL call makes the limit apply to it.
+      if (evacuation.maxGracePeriodMs !== undefined)
+        for (const { id, condition } of instances) if (condition === "Killing") killWithoutDrain(turn, id);
       const status = statusOf(turn, evacuation, occupant, phase);
       if (status === "waitsForJob") {
         const atMs = evacuation.startedAtMs + evacuation.jobTimeoutMs;

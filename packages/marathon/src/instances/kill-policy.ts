@@ -7,12 +7,17 @@ import { definitionOf } from "../state/spec-of.ts";
 /** The grace period that executors give a task without a kill policy. */
 const defaultGraceSeconds = 3;
 
-/** Returns the policy that shortens an instance's grace period to the limit of its agent's evacuation, if there is one. */
+/**
+ * Returns the policy for an instance whose agent is being drained. A Mesolite agent uses only `drain`. An Apache Mesos agent uses
+ * only `grace_period`, which replaces the task's own grace period and is therefore set only if it is shorter.
+ */
 export function killPolicyOf(state: MarathonState, instance: Instance): KillPolicy | undefined {
-  const limitMs = evacuationOf(state.evacuations, instance)?.maxGracePeriodMs;
-  if (limitMs === undefined) return undefined;
+  const evacuation = evacuationOf(state.evacuations, instance);
+  const limitMs = evacuation?.maxGracePeriodMs;
+  if (limitMs === undefined) return evacuation?.whileDeactivated ? { drain: {} } : undefined;
   const app = definitionOf(state, instance);
   const own = app?.pod?.containers.map(({ lifecycle }) => lifecycle?.killGracePeriodSeconds) ?? [app?.taskKillGracePeriodSeconds];
   const isLonger = own.some((seconds = defaultGraceSeconds) => seconds * 1000 > limitMs);
-  return isLonger ? { grace_period: { nanoseconds: Math.round(limitMs * 1e6) } } : undefined;
+  const limit = { nanoseconds: Math.round(limitMs * 1e6) };
+  return { grace_period: isLonger ? limit : undefined, drain: { max_grace_period: limit } };
 }

@@ -9,6 +9,7 @@ export interface EvacuationRecord {
   readonly jobTimeoutMs: number;
   readonly maxGracePeriodMs?: number | undefined;
   readonly keepResident: boolean;
+  readonly whileDeactivated?: true | undefined;
   /** The IDs of the apps that no other agent could ever run. */
   readonly unmovableApps: readonly string[];
 }

@@ -709,9 +709,11 @@ export const HealthCheck_TCPCheckInfo: MessageCodec<HealthCheck_TCPCheckInfo> = 
 /** mesos.v1.KillPolicy */
 export interface KillPolicy {
   readonly grace_period?: DurationInfo | undefined;
+  readonly drain?: KillPolicy_Drain | undefined;
 }
 
 export function writeKillPolicy(w: Writer, m: KillPolicy): void {
+  if (m.drain !== undefined) { const at = w.open(); writeKillPolicy_Drain(w, m.drain); w.close(8002, at); }
   if (m.grace_period !== undefined) { const at = w.open(); writeDurationInfo(w, m.grace_period); w.close(10, at); }
 }
 
@@ -727,6 +729,12 @@ export function readKillPolicy(r: Reader, into?: KillPolicy): KillPolicy {
         r.close(outer);
         break;
       }
+      case 8002: {
+        const outer = r.open();
+        m.drain = readKillPolicy_Drain(r, m.drain);
+        r.close(outer);
+        break;
+      }
       default:
         r.skip(tag);
     }
@@ -736,12 +744,59 @@ export function readKillPolicy(r: Reader, into?: KillPolicy): KillPolicy {
 
 export function textKillPolicy(m: KillPolicy): string {
   let text = "";
+  let comma = "{";
   if (m.grace_period !== undefined) {
     text += '{"grace_period":' + textDurationInfo(m.grace_period);
+    comma = ",";
+  }
+  if (m.drain !== undefined) {
+    text += comma + '"drain":' + textKillPolicy_Drain(m.drain);
+    comma = ",";
   }
   return text === "" ? "{}" : `${text}}`;
 }
 
 export const KillPolicy: MessageCodec<KillPolicy> = /* @__PURE__ */ messageCodec<KillPolicy>("mesos.v1.KillPolicy", writeKillPolicy, readKillPolicy, textKillPolicy, [
   ["grace_period", 1, "optional", "message", () => DurationInfo],
+  ["drain", 1000, "optional", "message", () => KillPolicy_Drain],
+]);
+
+/** mesos.v1.KillPolicy.Drain */
+export interface KillPolicy_Drain {
+  readonly max_grace_period?: DurationInfo | undefined;
+}
+
+export function writeKillPolicy_Drain(w: Writer, m: KillPolicy_Drain): void {
+  if (m.max_grace_period !== undefined) { const at = w.open(); writeDurationInfo(w, m.max_grace_period); w.close(10, at); }
+}
+
+const ShapeKillPolicy_Drain = /* @__PURE__ */ shape();
+export function readKillPolicy_Drain(r: Reader, into?: KillPolicy_Drain): KillPolicy_Drain {
+  const m = (into ?? new ShapeKillPolicy_Drain()) as Mutable<KillPolicy_Drain>;
+  while (r.pos < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10: {
+        const outer = r.open();
+        m.max_grace_period = readDurationInfo(r, m.max_grace_period);
+        r.close(outer);
+        break;
+      }
+      default:
+        r.skip(tag);
+    }
+  }
+  return m;
+}
+
+export function textKillPolicy_Drain(m: KillPolicy_Drain): string {
+  let text = "";
+  if (m.max_grace_period !== undefined) {
+    text += '{"max_grace_period":' + textDurationInfo(m.max_grace_period);
+  }
+  return text === "" ? "{}" : `${text}}`;
+}
+
+export const KillPolicy_Drain: MessageCodec<KillPolicy_Drain> = /* @__PURE__ */ messageCodec<KillPolicy_Drain>("mesos.v1.KillPolicy.Drain", writeKillPolicy_Drain, readKillPolicy_Drain, textKillPolicy_Drain, [
+  ["max_grace_period", 1, "optional", "message", () => DurationInfo],
 ]);

@@ -81,7 +81,7 @@ function updateOf(
   const ours = containerStatus({ ...run, pid, network }, turn.state.hostNetworks);
   const status: TaskStatus = {
     ...reported,
-    ...drainStatusOverride(turn.state, run.frameworkId, reported.state),
+    ...drainStatusOverride(turn.state, run.frameworkId, reported.task_id.value, reported.state),
     agent_id,
     executor_id,
     timestamp,

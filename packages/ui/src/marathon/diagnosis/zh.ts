@@ -169,7 +169,8 @@ export const cause = renderer<Cause, "kind">("kind", {
     }[status];
     return `${instances} 个实例运行在正在排空的节点 ${host} 上：${progress}`;
   },
-  agentsEvacuated: ({ agentIds }) => `Marathon 不会在正在排空的节点上启动任务：${agentIds.join("、")}`,
+  agentsEvacuated: ({ agentIds }) =>
+    `Marathon 不会在正在排空的节点上启动任务：${agentIds.join("、")}。可用 mesolite undrain AGENT 取消排空`,
   outdated: ({ instances }) =>
     `由于部署被取消，有 ${instances} 个实例运行的不是当前版本。重启可部署当前定义，回滚可恢复上一个版本`,
   tasksFail: ({ runId, atMs, host, state, message }) => {
