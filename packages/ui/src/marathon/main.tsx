@@ -11,6 +11,7 @@ import {
 } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { StreamBanner } from "../shared/banner.tsx";
+import type { EvacuationSearch } from "../shared/drain-links.ts";
 import { Frame } from "../shared/frame.tsx";
 import { mountPage } from "../shared/page.tsx";
 import { apps, info, queue } from "./api.ts";
@@ -120,11 +121,18 @@ const volumes = createRoute({
   },
   component: lazyRouteComponent(() => import("./volumes/volumes-page.tsx"), "VolumesPage"),
 });
+const evacuation = createRoute({
+  getParentRoute: () => root,
+  path: "/evacuations/$agentId",
+  // Marathon validates the values in the dry run.
+  validateSearch: (search: Search): EvacuationSearch => ({ ...(search as EvacuationSearch), host: text(search, "host").host }),
+  component: lazyRouteComponent(() => import("./evacuations/evacuation-page.tsx"), "EvacuationPage"),
+});
 const jobRoutes = [jobs, createJob, job, jobTask];
 const router = createRouter({
   routeTree: root.addChildren([
     ...[home, legacyApps, group, create, plan, app, legacyView, instance],
-    ...[deploymentsRoute, events, ...jobRoutes, secrets, volumes],
+    ...[deploymentsRoute, events, ...jobRoutes, secrets, volumes, evacuation],
   ]),
   history: createHashHistory(),
   defaultNotFoundComponent: () => <p>{messages.noSuchPage}</p>,

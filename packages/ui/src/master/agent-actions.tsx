@@ -1,16 +1,31 @@
-import { NumberInput } from "@mantine/core";
+import { useNavigate, useSearch } from "@tanstack/react-router";
 import { type ReactNode, useState } from "react";
+import type { AgentSearch } from "../shared/drain-links.ts";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
 import type { Agent } from "./cluster/cluster.ts";
-import { type OperatorCall, useOperatorCalls } from "./operator-call.ts";
+import { DrainDialog } from "./drain-dialog.tsx";
+import { useOperatorCalls } from "./operator-call.ts";
 import { PermissionButton } from "./permissions.tsx";
 import { messages } from "./messages.ts";
 
 type AgentAction = "drain" | "deactivate" | "reactivate";
 
-/** The operator actions for an agent. Each opens a confirmation dialog that describes its effect. */
-export function AgentActions({ agent, tasks }: { agent: Agent; tasks: number }): ReactNode {
-  const [act, setAct] = useState<AgentAction>();
+/**
+ * The operator actions for an agent. Each opens a confirmation dialog that describes its effect.
+ * @param running the rows of the tasks that run on the agent
+ */
+export function AgentActions({ agent, running }: { agent: Agent; running: readonly number[] }): ReactNode {
+  const { confirm, graceSeconds } = useSearch({ strict: false }) as Partial<Record<keyof AgentSearch, unknown>>;
+  const navigate = useNavigate();
+  const [clicked, setAct] = useState<AgentAction>();
+  // Marathon's UI links to these dialogs when an evacuation has finished or was cancelled.
+  const linked = confirm === "drain" || confirm === "reactivate" ? confirm : undefined;
+  const linkedGraceSeconds = typeof graceSeconds === "number" ? graceSeconds : undefined;
+  const act = clicked ?? linked;
+  const close = (): void => {
+    setAct(undefined);
+    if (confirm !== undefined) void navigate({ to: ".", search: {}, replace: true });
+  };
   const isOffered = agent.state === "active" || agent.state === "disconnected";
   const drain = (
     <PermissionButton needs={["drain_agents"]} onClick={() => setAct("drain")}>
@@ -36,61 +51,49 @@ export function AgentActions({ agent, tasks }: { agent: Agent; tasks: number }):
           )}
         </>
       )}
-      {act && <ConfirmAction key={act} act={act} agent={agent} tasks={tasks} close={() => setAct(undefined)} />}
+      {act === "drain" ? (
+        <DrainDialog agent={agent} running={running} initialGraceSeconds={linkedGraceSeconds} close={close} />
+      ) : (
+        act && <ConfirmAction key={act} act={act} agent={agent} tasks={running.length} close={close} />
+      )}
     </>
   );
 }
 
 interface ConfirmActionProps {
-  readonly act: AgentAction;
+  readonly act: Exclude<AgentAction, "drain">;
   readonly agent: Agent;
   readonly tasks: number;
   readonly close: () => void;
 }
 
 function ConfirmAction({ act, agent, tasks, close }: ConfirmActionProps): ReactNode {
-  const [grace, setGrace] = useState<number | string>("");
   const { mutate, isPending, error } = useOperatorCalls(close);
-  const { title, what, confirm } = texts(act, agent.host, tasks);
+  const agent_id = { value: agent.id };
+  const { title, what, call } =
+    act === "deactivate"
+      ? {
+          title: messages.deactivateTitle(agent.host),
+          what: messages.deactivateWhat(tasks),
+          call: { type: "DEACTIVATE_AGENT", deactivate_agent: { agent_id } },
+        }
+      : {
+          title: messages.reactivateTitle(agent.host),
+          what: messages.reactivateWhat,
+          call: { type: "REACTIVATE_AGENT", reactivate_agent: { agent_id } },
+        };
   return (
     <PlanDialog
       title={title}
-      confirm={confirm}
-      isDanger={act === "drain" && tasks > 0}
+      confirm={messages[act]}
       isPending={isPending}
       error={error}
-      run={() => mutate([callOf(act, agent.id, grace)])}
+      run={() => mutate([call])}
       close={close}
     >
       <div className="form">
         <p>{what}</p>
-        {act === "drain" && tasks > 0 && (
-          <NumberInput label={messages.grace} placeholder={messages.graceDefault} min={0} value={grace} onChange={setGrace} />
-        )}
       </div>
     </PlanDialog>
   );
-}
-
-function texts(
-  act: AgentAction,
-  host: string,
-  tasks: number,
-): { readonly title: string; readonly what: string; readonly confirm: string } {
-  switch (act) {
-    case "drain":
-      return { title: messages.drainTitle(host), what: messages.drainWhat(tasks), confirm: messages.drain };
-    case "deactivate":
-      return { title: messages.deactivateTitle(host), what: messages.deactivateWhat(tasks), confirm: messages.deactivate };
-    case "reactivate":
-      return { title: messages.reactivateTitle(host), what: messages.reactivateWhat, confirm: messages.reactivate };
-  }
-}
-
-function callOf(act: AgentAction, id: string, grace: number | string): OperatorCall {
-  const agent_id = { value: id };
-  if (act === "deactivate") return { type: "DEACTIVATE_AGENT", deactivate_agent: { agent_id } };
-  if (act === "reactivate") return { type: "REACTIVATE_AGENT", reactivate_agent: { agent_id } };
-  const max_grace_period = typeof grace === "number" ? { max_grace_period: { seconds: grace } } : {};
-  return { type: "DRAIN_AGENT", drain_agent: { agent_id, ...max_grace_period } };
 }

@@ -50,7 +50,7 @@ export function AgentPage(): ReactNode {
         <h1>{agent ? `${agent.host}:${agent.port}` : hostOf(cluster, agentId)}</h1>
         {agent && <StateLabel tone={agentState(agent.state).tone}>{agentState(agent.state).text}</StateLabel>}
         <span className="push" />
-        {agent && <AgentActions agent={agent} tasks={running.length} />}
+        {agent && cluster.isComplete && <AgentActions agent={agent} running={running} />}
       </div>
       <Tabs label={messages.agent} tabs={tabs} value={tab} />
       <Loading>

@@ -16,6 +16,7 @@ import { Frame } from "../shared/frame.tsx";
 import { mountPage } from "../shared/page.tsx";
 import { messages as shared } from "../shared/messages.ts";
 import type { Cluster } from "./cluster/cluster.ts";
+import { marathonOf } from "./cluster/marathon-of.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { OverviewPage } from "./overview-page.tsx";
 import { messages } from "./messages.ts";
@@ -89,7 +90,7 @@ function Shell(): ReactNode {
   return (
     <Frame
       side="cluster"
-      otherUrl={marathonOf(cluster)}
+      otherUrl={marathonOf(cluster)?.webUi ?? (cluster.isComplete ? null : undefined)}
       counts={countsOf(cluster)}
       isLive={connection.kind === "live"}
       foot={
@@ -114,14 +115,6 @@ function Shell(): ReactNode {
       </div>
     </Frame>
   );
-}
-
-/**
- * Returns the web UI URL that Marathon registered with, null if there is no Marathon, or undefined while that is not yet known.
- */
-function marathonOf({ frameworks, isComplete }: Cluster): string | null | undefined {
-  for (const { name, state, webUi } of frameworks.values()) if (name === "marathon" && state === "active" && webUi) return webUi;
-  return isComplete ? null : undefined;
 }
 
 function countsOf({ agents, frameworks, tasks, offers, isComplete }: Cluster): Readonly<Record<string, number>> {

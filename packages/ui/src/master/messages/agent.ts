@@ -12,14 +12,19 @@ export const agentMessages = catalogue({
     drainWhat: (tasks: number) =>
       tasks === 0
         ? "No tasks are running on this agent. It accepts no new tasks until you reactivate it."
-        : `${tasks === 1 ? "Its task is" : `All ${tasks} tasks are`} stopped, and Marathon restarts the tasks that it manages on other agents. The agent accepts no new tasks until you reactivate it. A drain in progress cannot be cancelled.`,
+        : `${tasks === 1 ? "Its task is" : `All ${tasks} tasks are`} stopped before any replacement starts, so requests can fail. The agent accepts no new tasks until you reactivate it. A drain in progress cannot be cancelled.`,
+    evacuateWhat: (tasks: number) =>
+      `Marathon has ${plural(tasks, "task")} on this agent, and starts replacements first. The next step deactivates the agent and shows which instances cannot move. Nothing is stopped until you confirm that plan. Afterwards you return here to finish the drain.`,
+    continueInMarathon: "Deactivate and show the plan",
+    skipEvacuation: "Stop all tasks now, without waiting for replacements",
     grace: "Maximum grace period in seconds",
     graceDefault: "each task's own setting",
     deactivateTitle: (name: string) => `Deactivate ${name}`,
     deactivateWhat: (tasks: number) =>
       `The agent accepts no new tasks until you reactivate it. ${tasks === 0 ? "No tasks are running on it." : `Its ${plural(tasks, "task")} ${tasks === 1 ? "keeps" : "keep"} running.`}`,
     reactivateTitle: (name: string) => `Reactivate ${name}`,
-    reactivateWhat: "Its resources are offered again, and tasks may start on it immediately.",
+    reactivateWhat:
+      "Its resources are offered again, and tasks may start on it immediately. If Marathon is still moving instances off the agent, it stops doing so.",
     usage: "Resource usage",
     usageOf: (kind: string) => `${kind}, last 2 minutes`,
     noUsage: "There are no running containers to measure.",
@@ -44,14 +49,19 @@ export const agentMessages = catalogue({
     drainWhat: (tasks: number) =>
       tasks === 0
         ? "该节点上没有运行中的任务。重新启用之前，该节点不接受新任务。"
-        : `该节点上的 ${tasks} 个任务将被停止，Marathon 会在其他节点上重启由它管理的任务。重新启用之前，该节点不接受新任务。排空开始后无法取消。`,
+        : `该节点上的 ${tasks} 个任务将在替代实例启动之前被停止，请求可能因此失败。重新启用之前，该节点不接受新任务。排空开始后无法取消。`,
+    evacuateWhat: (tasks: number) =>
+      `Marathon 在该节点上有 ${tasks} 个任务，会先启动替代实例。下一步将停用该节点，并列出无法迁移的实例。确认该计划之前不会停止任何任务。迁移完成后将返回此处完成排空。`,
+    continueInMarathon: "停用并查看计划",
+    skipEvacuation: "立即停止所有任务，不等待替代实例",
     grace: "最长宽限期（秒）",
     graceDefault: "按各任务的设置",
     deactivateTitle: (name: string) => `停用 ${name}`,
     deactivateWhat: (tasks: number) =>
       `重新启用之前，该节点不接受新任务。${tasks === 0 ? "该节点上没有运行中的任务。" : `现有的 ${tasks} 个任务继续运行。`}`,
     reactivateTitle: (name: string) => `重新启用 ${name}`,
-    reactivateWhat: "该节点的资源将重新参与分配，任务可能会立即在该节点上启动。",
+    reactivateWhat:
+      "该节点的资源将重新参与分配，任务可能会立即在该节点上启动。如果 Marathon 仍在迁出该节点上的实例，迁移将会停止。",
     usage: "资源用量",
     usageOf: (kind: string) => `${kind}，最近 2 分钟`,
     noUsage: "没有运行中的容器，暂无用量数据。",

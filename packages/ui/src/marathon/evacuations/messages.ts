@@ -1,0 +1,96 @@
+import type { EvacuatedApp } from "@mesolite/api";
+import { catalogue, plural } from "../../shared/language.ts";
+
+type Methods = Record<EvacuatedApp["method"], string>;
+type Statuses = Record<EvacuatedApp["status"], string>;
+
+/** Texts about moving instances off an agent. */
+export const evacuationMessages = catalogue({
+  en: {
+    title: (host: string) => `Drain ${host}`,
+    planned: "Not started",
+    moving: "Moving instances",
+    finished: "Instances moved",
+    planNote: "Replacements start first, and an instance stops only after its requests have finished.",
+    cannotMove: (n: number) => `${plural(n, "instance")} cannot move, and will be unavailable.`,
+    progressNote: (n: number) =>
+      `Waiting for ${plural(n, "instance")}. Marathon continues if you close this page. To finish the drain later, click Drain on the agent's page again.`,
+    finishedNote: "Marathon has moved its instances. The last step stops the tasks of other frameworks.",
+    noMaster:
+      "The master's address is unknown. Open the agent's page on the master to finish the drain or to reactivate the agent.",
+    ended: "The evacuation has ended, because the agent is active or has been drained, or because another user cancelled it.",
+    notLoaded: "The plan could not be loaded",
+    notLoadedAdvice: "The agent stays deactivated. On its page, you can reactivate it, or drain it without replacements.",
+    start: (n: number) => (n === 0 ? "Continue" : `Evacuate ${plural(n, "instance")}`),
+    finish: "Finish the drain",
+    cancel: "Cancel the drain",
+    force: "Stop without waiting",
+    forceWhat: (n: number) =>
+      `Marathon stops ${plural(n, "instance")} now, without waiting for replacements, deployments or job runs. Requests can fail.`,
+    apps: "Apps on the agent",
+    app: "App",
+    instances: "Instances",
+    plan: "What happens",
+    state: "State",
+    methods: {
+      persistentVolume: "Cannot move because of persistent volumes. Stays down until the agent is reactivated.",
+      noOtherAgent: "Cannot move because no other agent could run it. Stays down until one can.",
+      stopFirst: "Stops before its replacement starts, which needs its instance number or external volume.",
+      replace: "Moves. The replacement starts first.",
+      job: "A job run. It is stopped if it does not finish within a minute.",
+      everyAgent: "Runs on every agent. Stops last.",
+    } satisfies Methods,
+    statuses: {
+      moving: "Waiting for a replacement to start and pass its checks",
+      waitsForCapacity: "No other agent has capacity for a replacement, and minimumHealthCapacity does not allow stopping first",
+      waitsForHealth: "Waiting for instances on other agents to become healthy, as minimumHealthCapacity requires",
+      waitsForDeployment: "Waiting for its deployment to finish. A paused deployment must be promoted or rolled back",
+      waitsForJob: "Waiting for the job run to finish",
+      waitsForOthers: "Stops after the other instances on the agent",
+      stopping: "Stopping",
+      kept: "Runs until the master drains the agent",
+    } satisfies Statuses,
+  },
+  zh: {
+    title: (host: string) => `排空 ${host}`,
+    planned: "尚未开始",
+    moving: "正在迁移实例",
+    finished: "实例已迁出",
+    planNote: "先启动替代实例；原实例处理完现有请求后才会停止。",
+    cannotMove: (n: number) => `有 ${n} 个实例无法迁移，将暂时不可用。`,
+    progressNote: (n: number) => `还剩 ${n} 个实例。关闭此页面后 Marathon 会继续迁移；之后在节点页面再次点击“排空”即可完成。`,
+    finishedNote: "Marathon 的实例已迁出。最后一步将停止其他框架的任务。",
+    noMaster: "主节点的地址未知。请在主节点上打开该节点的页面，完成排空或重新启用该节点。",
+    ended: "迁移已结束：该节点处于启用状态或已被排空，或者其他用户取消了迁移。",
+    notLoaded: "无法加载计划",
+    notLoadedAdvice: "该节点仍处于停用状态。可以在节点页面重新启用它，或不等待替代实例直接排空。",
+    start: (n: number) => (n === 0 ? "继续" : `迁出 ${n} 个实例`),
+    finish: "完成排空",
+    cancel: "取消排空",
+    force: "立即停止",
+    forceWhat: (n: number) => `Marathon 将立即停止 ${n} 个实例，不等待替代实例、部署或作业运行。请求可能因此失败。`,
+    apps: "该节点上的应用",
+    app: "应用",
+    instances: "实例",
+    plan: "处理方式",
+    state: "状态",
+    methods: {
+      persistentVolume: "使用持久卷，无法迁移。重新启用该节点之前保持停止。",
+      noOtherAgent: "没有其他节点能运行它，无法迁移。出现合适的节点之前保持停止。",
+      stopFirst: "替代实例需要它的实例编号或外部卷，因此先停止再启动。",
+      replace: "迁移，先启动替代实例。",
+      job: "作业运行。一分钟内未结束则被停止。",
+      everyAgent: "在每个节点上运行，最后停止。",
+    } satisfies Methods,
+    statuses: {
+      moving: "正在等待替代实例启动并通过检查",
+      waitsForCapacity: "其他节点都无法容纳替代实例，而 minimumHealthCapacity 不允许直接停止",
+      waitsForHealth: "按照 minimumHealthCapacity 的要求，正在等待其他节点上的实例恢复健康",
+      waitsForDeployment: "正在等待部署完成；已暂停的部署需要确认继续或回滚",
+      waitsForJob: "正在等待作业运行结束",
+      waitsForOthers: "将在该节点的其他实例之后停止",
+      stopping: "正在停止",
+      kept: "将持续运行，直到主节点排空该节点",
+    } satisfies Statuses,
+  },
+});
