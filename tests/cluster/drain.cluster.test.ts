@@ -50,9 +50,11 @@ describe("mesolite drain", () => {
     const { status, output } = await ask("drain", drained ?? "", "--grace", "2secs");
     expect(output).toMatch(/web .*: moves; the replacement starts first[^]*Draining .*within 2secs[^]*is drained/);
     expect(status).toBe(0);
-    const { frameworks } = await json(`${master}/frameworks`);
-    const reasons = frameworks[0].completed_tasks.map(({ statuses }) => statuses.at(-1).reason);
-    expect([...new Set(reasons)]).toEqual(["REASON_AGENT_DRAINING"]);
+    const reasons = async () => {
+      const { get_tasks } = await json(`${master}/api/v1`, { method: "POST", body: { type: "GET_TASKS" } });
+      return [...new Set(get_tasks.completed_tasks?.map(({ statuses }) => statuses.at(-1).reason))];
+    };
+    await expect.poll(reasons, { timeout: 30_000 }).toEqual(["REASON_AGENT_DRAINING"]);
     const others = slaves.filter(({ id }) => id !== drained).map(({ id }) => id);
     expect([...(await places())]).toEqual(others);
     expect(await json(`${master}/slaves?slave_id=${drained}`)).toMatchObject({
