@@ -6,7 +6,8 @@ import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { promisify } from "node:util";
 import { importImage } from "../docker/image.ts";
-import { type PrivateDockerd, startPrivateDockerd } from "../docker/private-dockerd.ts";
+import { startPrivateDockerd } from "../docker/private-dockerd.ts";
+import { type PrivatePodman, startPrivatePodman } from "../docker/private-podman.ts";
 import { type Program, repository, start } from "../support/program.ts";
 import type { Host } from "../tutorial/hosts.ts";
 
@@ -15,7 +16,7 @@ export const taskProgram = `${import.meta.dirname}/vip-task.mjs`;
 
 export interface Machine {
   readonly host: Host;
-  readonly engine: PrivateDockerd;
+  readonly engine: PrivatePodman;
   /** Starts a shell line. The programs in bin/ are on the PATH. */
   start(line: string): Program;
   /** Runs a shell line, and returns its output. @throws if it fails */
@@ -23,16 +24,22 @@ export interface Machine {
   stop(): Promise<void>;
 }
 
-export async function startMachine(host: Host, directory: string, resolvConf: string): Promise<Machine> {
+export async function startMachine(
+  host: Host,
+  directory: string,
+  resolvConf: string,
+  engineKind: "docker" | "podman" = "docker",
+): Promise<Machine> {
   for (const name of ["etc", "work"]) mkdirSync(`${directory}/${name}`, { recursive: true });
-  const engine = await startPrivateDockerd({ netns: host.netns });
+  const engine = await (engineKind === "docker" ? startPrivateDockerd : startPrivatePodman)({ netns: host.netns });
   const setup = [
     "mount -t tmpfs run /run",
     `mount -t overlay etc -o lowerdir=/etc,upperdir=${directory}/etc,workdir=${directory}/work /etc`,
     `printf '${resolvConf}' > /run/stub-resolv.conf`,
     "ln -sf ../run/stub-resolv.conf /etc/resolv.conf",
     `ln -s ${engine.socket} /run/docker.sock`,
-    "/usr/sbin/iptables -P FORWARD DROP", // Docker sets this policy only if IP forwarding was off.
+    // Docker sets this policy only if IP forwarding was off. Podman never sets it.
+    ...(engineKind === "docker" ? ["/usr/sbin/iptables -P FORWARD DROP"] : []),
     "echo ready",
     "exec sleep 3600",
   ];

@@ -1,13 +1,14 @@
 // @module-tag slow
 // The acceptance test of service discovery and load balancing, with the commands of docs/guides/{service-discovery,load-balancing}.md
 // and docs/operations/{dns,proxy,maintenance}.md. A web app and its database run on three machines, once as commands and once as
-// containers. The tests share one cluster and run in order.
+// containers. The second machine has Podman instead of Docker. The tests share one cluster and run in order.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { type Machine, startMachine, taskImage } from "../network/machines.ts";
 import { eventually } from "../support/eventually.ts";
 import { onMachineWith } from "../support/needs.ts";
 import { type Program, repository } from "../support/program.ts";
+import { testCa, testPem } from "../support/test-certificates.ts";
 import { addHosts, type Hosts } from "./hosts.ts";
 
 const ips = ["192.168.151.1", "192.168.151.2", "192.168.151.3"] as const;
@@ -45,7 +46,9 @@ async function run(line: string, index = 0): Promise<string> {
   return output;
 }
 
-const marathonLine = (): string => `marathon --master ${ips[0]}:5050 --hostname ${ips[0]} --data_dir ${directory}/marathon`;
+const marathonLine = (): string =>
+  `marathon --master ${ips[0]}:5050 --hostname ${ips[0]} --data_dir ${directory}/marathon ` +
+  `--acme_directory https://${ips[2]}:14000/dir --acme_ca_file ${directory}/ca.pem`;
 const agentLine = (index: number): string =>
   `mesos-agent --master=${ips[0]}:5050 --containerizers=mesos,docker --work_dir=${directory}/${index}/agent ` +
   "--ip=0.0.0.0 --no-hostname_lookup";
@@ -54,13 +57,15 @@ const agentLine = (index: number): string =>
 const privateTmp = `mkdir -m 1777 /run/tmp && case ${repository} in /tmp/*)
   mkdir -p /run${repository} && mount --bind ${repository} /run${repository};; esac && mount --rbind /run/tmp /tmp`;
 
-const { beforeAll, afterAll } = onMachineWith("root", "docker", "netns", "dig", "curlAndJq", "chromium");
+const { beforeAll, afterAll } = onMachineWith("root", "docker", "podman", "pebble", "netns", "dig", "curlAndJq", "chromium");
 beforeAll(async () => {
   // Not in /tmp, because a machine and its Docker Engine must see the same sandboxes.
   directory = mkdtempSync("/var/tmp/mlt-shop-");
+  writeFileSync(`${directory}/ca.pem`, testCa.certificate);
   hosts = addHosts(ips);
   for (const [index, host] of hosts.all.entries()) {
-    machines.push(await startMachine(host, `${directory}/${index}`, "nameserver 127.0.0.53\\n"));
+    const engine = index === 1 ? "podman" : "docker";
+    machines.push(await startMachine(host, `${directory}/${index}`, "nameserver 127.0.0.53\\n", engine));
     await machine(index).run(privateTmp);
   }
   startOn(0, `mesos-master --work_dir=${directory}/master --ip=0.0.0.0 --no-hostname_lookup`);
@@ -122,10 +127,35 @@ apps:
     env: { RELEASE: ${release}, DATABASE: "db.${kind}.mesolite.internal:5432" }
     healthChecks:
       - { protocol: HTTP, path: /health, intervalSeconds: 2, timeoutSeconds: 1 }
-    expose: { host: ${kind}.localhost }
+    expose:
+      - { host: ${kind}.localhost }
+      - { host: ${kind}.example.com, tls: ${kind === "commands" ? "{ secret: tls }" : "acme"} }
 `;
   writeFileSync(`${directory}/${kind}.yaml`, definition);
   return run(`mesolite apply ${kind}.yaml`);
+}
+
+async function setCertificate(name: string): Promise<void> {
+  writeFileSync(`${directory}/tls.pem`, testPem(["commands.example.com"], { name }));
+  await run(`mesolite secret set tls < ${directory}/tls.pem`);
+}
+
+/** Starts the ACME server on the third machine. It sends its challenges to the proxy that is not on Marathon's machine. */
+async function startCa(): Promise<void> {
+  const identity = `${directory}/pebble.pem`;
+  writeFileSync(identity, testPem([ips[2]]));
+  const addresses = { listenAddress: `${ips[2]}:14000`, managementListenAddress: `${ips[2]}:15000` };
+  const pebble = { ...addresses, certificate: identity, privateKey: identity, httpPort: 80, tlsPort: 443 };
+  writeFileSync(`${directory}/pebble.json`, JSON.stringify({ pebble }));
+  await machine(2).run(`echo ${ips[1]} containers.example.com >> /etc/hosts`);
+  startOn(2, `env PEBBLE_VA_NOSLEEP=1 pebble -config ${directory}/pebble.json`);
+  await poll(() => run(`curl -fsS --cacert ca.pem -o acme-root.pem https://${ips[2]}:15000/roots/0`)).toBeDefined();
+}
+
+/** Requests a web app from the third machine through a proxy, and follows the redirect to HTTPS. */
+function curlHttps(kind: Kind, proxy: string): Promise<string> {
+  const ca = kind === "commands" ? "ca.pem" : "acme-root.pem";
+  return run(`curl -fsSLv --cacert ${ca} --connect-to ::${proxy}: http://${kind}.example.com/`, 2);
 }
 
 interface Task {
@@ -171,6 +201,7 @@ async function underLoad(action: (loads: readonly Program[]) => Promise<void>): 
 
 describe("a web app and its database on three machines", { timeout: 300_000 }, () => {
   test("each file deploys both apps, and the web instances are spread over the machines", async () => {
+    await setCertificate("first");
     const outputs = await Promise.all(kinds.map((kind) => applyShop(kind, "one")));
     for (const [index, kind] of kinds.entries()) {
       expect(outputs[index]).toContain(`/${kind}/db is at db.${kind}.mesolite.internal:5432`);
@@ -188,6 +219,7 @@ describe("a web app and its database on three machines", { timeout: 300_000 }, (
   });
 
   test("proxies that start later load the routes", async () => {
+    await startCa();
     for (const index of [0, 1]) startOn(index, `mesolite proxy --marathon=${marathonUrl} --work_dir=${directory}/${index}/proxy`);
     for (const index of [0, 1]) await poll(() => run("curl -fsS http://127.0.0.1:9090/health", index)).toBeDefined();
   });
@@ -212,6 +244,11 @@ describe("a web app and its database on three machines", { timeout: 300_000 }, (
       expect(reached.toSorted()).toEqual((await tasksOf(`/${kind}/web`)).map((task) => task.id).toSorted());
     });
 
+    test("both proxies serve HTTPS to another machine", async () => {
+      for (const proxy of [ips[0], ips[1]])
+        await poll(() => curlHttps(kind, proxy)).toMatch(/SSL certificate verify ok.*Release one has 3 orders/s);
+    });
+
     test("Chromium shows the page", async () => {
       const chromium = "env HOME=/tmp chromium --headless --no-sandbox --disable-background-networking";
       expect(await run(`${chromium} --dump-dom http://${kind}.localhost/`)).toContain("<h1>Release one has 3 orders</h1>");
@@ -228,6 +265,11 @@ describe("a web app and its database on three machines", { timeout: 300_000 }, (
       for (const ip of ips) expect(lines(web).filter((line) => line.includes(ip) && line.includes("serving"))).toHaveLength(1);
       expect(web + explanation).not.toContain(noProxy);
     });
+  });
+
+  test("both proxies serve a renewed certificate", async () => {
+    await setCertificate("second");
+    for (const proxy of [ips[0], ips[1]]) await poll(() => curlHttps("commands", proxy)).toContain("subject: CN=second");
   });
 
   test("no request fails during a rolling update", async () => {
@@ -258,6 +300,7 @@ describe("a web app and its database on three machines", { timeout: 300_000 }, (
       await marathon.stop();
       await moreResponses(loads);
       for (const kind of kinds) expect(await dig(`tasks.db.${kind}.mesolite.internal`)).toHaveLength(1);
+      for (const kind of kinds) expect(await curlHttps(kind, ips[1])).toContain("Release two");
       marathon = startOn(0, marathonLine());
       for (const kind of kinds) {
         await poll(() => run(`mesolite services /${kind}/web`)).toContain(`/${kind}/web: 3 of 3 serving`);
@@ -265,6 +308,38 @@ describe("a web app and its database on three machines", { timeout: 300_000 }, (
       }
     });
     expect(await allTaskIds()).toEqual(before);
+  });
+
+  test("Podman containers on a bridge and on the host network reach a database on their own machine", async () => {
+    const common = `cpus: 0.1
+    mem: 128
+    constraints: [[hostname, IS, ${ips[1]}]]
+    healthChecks: [{ protocol: TCP, intervalSeconds: 2, timeoutSeconds: 1 }]`;
+    const env = `env: { RELEASE: one, DATABASE: "db.podman.mesolite.internal:5432" }`;
+    const definition = `id: /podman
+apps:
+  - id: db
+    ${common}
+    ${programFields("containers", "db", "name: sql, clusterPort: 5432")}
+  - id: bridge
+    ${common}
+    ${env}
+    ${programFields("containers", "web", "name: http")}
+    expose: { host: bridge.localhost }
+  - id: host
+    ${common}
+    ${env}
+    cmd: exec ${process.execPath} /shop.mjs web $PORT0
+    container:
+      type: DOCKER
+      docker: { image: ${taskImage} }
+      volumes: [{ hostPath: ${shopProgram}, containerPath: /shop.mjs, mode: RO }]
+    expose: { host: host.localhost }
+`;
+    writeFileSync(`${directory}/podman.yaml`, definition);
+    await run("mesolite apply podman.yaml");
+    for (const name of ["bridge", "host"])
+      await poll(() => run(`curl -sS -m 10 http://${name}.localhost/`)).toContain("Release one has 0 orders");
   });
 
   describe("mistakes", () => {
