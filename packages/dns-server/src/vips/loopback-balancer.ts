@@ -38,6 +38,7 @@ export class LoopbackBalancer implements Balancer {
     this.#range = range;
     this.#warnings = new ThrottledLog((line) => log.warn(line));
     this.#timer = setInterval(() => {
+      if (this.#serverCount >= maxListeners) return; // Thousands of ports may be waiting, and none can be opened.
       for (const [host, ports] of this.#listeners) for (const [port, listener] of ports) this.#listen(host, port, listener);
     }, retryIntervalMs).unref();
   }
