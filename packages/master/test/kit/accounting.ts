@@ -80,6 +80,13 @@ function same(what: string, actual: readonly Resource[], expected: readonly Reso
 }
 
 function sameQuantities(what: string, actual: Quantities, expected: Quantities): void {
+  if (agreesWith(actual, expected) && agreesWith(expected, actual)) return;
   const text = (q: Quantities): string => JSON.stringify([...q].filter(([, millis]) => millis !== 0).sort());
-  if (text(actual) !== text(expected)) throw new Error(`allocator's ${what}: ${text(actual)} instead of ${text(expected)}`);
+  throw new Error(`allocator's ${what}: ${text(actual)} instead of ${text(expected)}`);
+}
+
+/** Whether `other` has each amount of `one`. A missing amount counts as zero. */
+function agreesWith(one: Quantities, other: Quantities): boolean {
+  for (const [name, millis] of one) if (millis !== (other.get(name) ?? 0)) return false;
+  return true;
 }
