@@ -6,8 +6,8 @@ import type { Vite } from "vitest/node";
 
 /**
  * By default, imports resolve to the sources, so tests need no build after an edit. `npm test` builds first, and selects the
- * compiler's output instead. Node loads that output directly, which takes much less CPU time than Vitest's module runner, both to
- * load the code and to run it.
+ * compiler's output instead. Node loads that output directly, which takes less CPU time than transforming and loading
+ * the sources with Vitest's module runner.
  */
 const usesBuild = process.env["MESOLITE_TEST_BUILD"] === "1";
 const conditions = usesBuild ? [] : ["source"];
@@ -121,6 +121,7 @@ export default defineConfig({
           // Each file can use all cores, so files run one at a time, with one concurrent test per core.
           fileParallelism: false,
           maxConcurrency: availableParallelism(),
+          execArgv: ["--max-semi-space-size=32"], // Simulations allocate quickly, and spend less time in garbage collection this way.
           testTimeout: 2_400_000,
           setupFiles: ["tests/support/seed.ts"],
         },
