@@ -7,4 +7,4 @@ mkdir -p /etc/mesos
 echo localhost:5050 > /etc/mesos/zk
 systemctl enable --now "$units/mesos-master.service" "$units/marathon.service" "$units/mesos-slave.service"
 node --test --test-concurrency=1 --test-reporter=spec checks/*.mjs && exit
-journalctl --no-pager --lines=200 --output=cat --unit=mesos-master --unit=marathon --unit=mesos-slave
+journalctl --no-pager --lines=200 --output=cat --unit=mesos-master --unit=marathon --unit=mesos-slave --unit=mesolite-dns --unit=mesolite-proxy
