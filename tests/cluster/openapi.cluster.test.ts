@@ -19,7 +19,14 @@ let url = "";
 beforeAll(async () => {
   const master = await start.master();
   daemons.push(master, await start.agent(join(scratch.path, "agent"), master));
-  const flags = ["--http_credentials", "ann:right", "--artifact_store", `file://${join(scratch.path, "artifacts")}`];
+  const flags = [
+    "--http_credentials",
+    "ann:right",
+    "--proxy_principals",
+    "ann",
+    "--artifact_store",
+    `file://${join(scratch.path, "artifacts")}`,
+  ];
   const marathon = await start.marathon(join(scratch.path, "marathon"), master, ...flags);
   daemons.push(marathon);
   url = marathon.url;
