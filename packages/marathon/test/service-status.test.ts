@@ -131,7 +131,14 @@ describe("problems", () => {
     [{ expose: shop, instances: 0 }, [{ code: "noServingInstance", text: "no instance can receive traffic: none is running" }]],
     [
       { expose: shop, instances: 2, healthChecks: [{ protocol: "COMMAND", command: { value: "false" } }] },
-      [{ code: "noServingInstance", states: { starting: 2 } }],
+      [
+        {
+          code: "noServingInstance",
+          states: { starting: 2 },
+          awaitingHealthCheck: 2,
+          text: expect.stringContaining("2 instances are running but have not passed a health check yet"),
+        },
+      ],
     ],
     [{ expose: shop, ...overlay }, [{ code: "noHostPort", port: "http" }]],
     [
