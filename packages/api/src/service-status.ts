@@ -55,6 +55,9 @@ export const serviceProblemSchema = union(
       {
         code: literal("noServingInstance"),
         states: record(integer(), "The number of endpoints in each state. It is empty if no instance has a task."),
+        awaitingHealthCheck: integer(
+          "The number of `starting` endpoints that run but have not passed a health check.",
+        ).optional(),
         text,
       },
       "No instance may receive traffic.",

@@ -59,7 +59,7 @@ const options: readonly Option[] = [
   ...optionalServices.map(({ name }) =>
     new Option(`--no-${name}`, `do not run "mesolite ${name}"`).env(`MESOLITE_NO_${name.toUpperCase()}`),
   ),
-  new Option("--agents <count>", "number of agents on this machine")
+  new Option("--agents <count>", "number of agents on this machine, at 127.0.0.1, 127.0.0.2 and so on")
     .default(defaultUpOptions.agents)
     .env("MESOLITE_AGENTS")
     .argParser(wholeNumber(1, maxUpAgents)),
@@ -67,7 +67,7 @@ const options: readonly Option[] = [
 
 /** Agent flags that are common enough to be listed in the help. */
 const agentOptions: readonly Option[] = [
-  new Option("--resources <list>", "resources of each agent, such as cpus:4;mem:4096; default: those of the machine"),
+  new Option("--resources <list>", "resources of each agent, such as cpus:4;mem:4096; default: an equal share of the machine"),
   new Option("--attributes <list>", "attributes of the agents, such as rack:a;ssd:yes"),
   new Option("--cgroups_root <name>", "parent cgroup for the resource limits of tasks"),
 ];

@@ -18,7 +18,11 @@ function problemText(problem: WithoutText<ServiceProblem>): string {
       const states = Object.entries(problem.states).map(
         ([state, count]) => `${count} ${state === "notReady" ? "not ready" : state}`,
       );
-      return `no instance can receive traffic: ${states.length > 0 ? states.join(", ") : "none is running"}`;
+      const text = `no instance can receive traffic: ${states.length > 0 ? states.join(", ") : "none is running"}`;
+      const { awaitingHealthCheck: count } = problem;
+      if (count === undefined) return text;
+      const subject = count === 1 ? "1 instance is running but has" : `${count} instances are running but have`;
+      return `${text}. ${subject} not passed a health check yet; "mesolite explain" shows why`;
     }
     case "conflict": {
       const claim = problem.claim.startsWith(":") ? `the listen port ${problem.claim.slice(1)}` : problem.claim;

@@ -63,13 +63,15 @@ function targetPorts({ routes, listeners, ports }: ServiceDefinition): ReadonlyS
 function missingInstances(state: MarathonState, app: App, service: ServiceDefinition): Problem[] {
   if (targetPorts(service).size === 0) return [];
   const states: Record<string, number> = {};
+  let awaitingHealthCheck = 0;
   for (const instance of state.instances.ofApp(app.id)) {
     if (!hasLiveTask(instance)) continue;
     const name = endpointStateOf(state, app, instance);
     if (name === "serving") return [];
     states[name] = (states[name] ?? 0) + 1;
+    if (name === "starting" && instance.condition === "Running") awaitingHealthCheck++;
   }
-  return [{ code: "noServingInstance", states }];
+  return [{ code: "noServingInstance", states, ...(awaitingHealthCheck > 0 && { awaitingHealthCheck }) }];
 }
 
 function certificateProblems({ certificates }: MarathonState, { routes }: ServiceDefinition): Problem[] {

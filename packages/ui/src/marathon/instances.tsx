@@ -283,7 +283,7 @@ function healthText(row: Row): string {
 function Health({ row }: { row: Row }): ReactNode {
   const word = healthText(row);
   if (word === "")
-    return isNext(row) || row.healthCheckResults === undefined ? "" : <span className="muted">{messages.notChecked}</span>;
+    return isNext(row) || row.healthCheckResults === undefined ? "" : <span className="muted">{messages.notPassed}</span>;
   return <span className={word === messages.healthy ? "ok" : "bad"}>{word}</span>;
 }
 

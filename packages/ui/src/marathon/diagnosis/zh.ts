@@ -267,9 +267,11 @@ export const serviceProblem = renderer<ServiceProblem, "code">("code", {
     `代理组 ${groups.join(" 或 ")} 没有已连接的代理：请运行“mesolite proxy --marathon=URL --group=${groups[0]}”`,
   noHttpsPort: ({ host }) => `${host} 的路由需要 HTTPS，但其代理都没有 HTTPS 端口：请在启动代理时去掉 --no-https`,
   noDnsServer: () => "没有已连接的 DNS 服务器，因此无法访问该服务的名称和虚拟 IP：请在每个节点上运行“mesolite dns”",
-  noServingInstance: ({ states }) => {
+  noServingInstance: ({ states, awaitingHealthCheck }) => {
     const counts = Object.entries(states).map(([state, count]) => `${count} 个实例${endpointStates[state] ?? state}`);
-    return `没有可以接收流量的实例：${counts.length > 0 ? counts.join("，") : "没有正在运行的实例"}`;
+    const text = `没有可以接收流量的实例：${counts.length > 0 ? counts.join("，") : "没有正在运行的实例"}`;
+    if (awaitingHealthCheck === undefined) return text;
+    return `${text}。${awaitingHealthCheck} 个实例正在运行，但尚未通过健康检查；"mesolite explain" 会显示原因`;
   },
   conflict: ({ claim, holder }) =>
     `${holder === undefined ? "另一个应用或 Pod" : holder} 也声明了${claim.startsWith(":") ? `监听端口 ${claim.slice(1)}` : ` ${claim}`}，并接收其流量：请删除其中一方的声明`,

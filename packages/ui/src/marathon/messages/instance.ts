@@ -23,7 +23,7 @@ export const instanceMessages = catalogue({
     oldVersion: "old version",
     healthy: "healthy",
     unhealthy: "unhealthy",
-    notChecked: "not checked yet",
+    notPassed: "not passed yet",
     taskStates: {
       TASK_STAGING: "Staging",
       TASK_STARTING: "Starting",
@@ -76,7 +76,7 @@ export const instanceMessages = catalogue({
     oldVersion: "旧版本",
     healthy: "健康",
     unhealthy: "不健康",
-    notChecked: "尚未检查",
+    notPassed: "尚未通过",
     taskStates: {
       TASK_STAGING: "准备中",
       TASK_STARTING: "启动中",
