@@ -1,7 +1,7 @@
 // Measures the memory of an idle cluster, the overhead of a running task, and start-up times.
 //
-// `up idle`: PSS of all processes of `mesolite up` a few seconds after it starts. Floor: a Node process
-// that only listens on the same number of ports.
+// `up idle`: PSS of all processes of `mesolite up` a few seconds after it starts. Floor: a Node process that only listens on three
+// ports.
 // `per task supervisor`: PSS of the shell that supervises a command task. Floor: a shell that waits for a child.
 // `per task held`: growth of the heap and buffers of a master and an agent for each of 1,000 running tasks, after garbage
 // collection. RSS is not used, because its slack of several MB exceeds the figure. As a warm-up, the framework connects and runs

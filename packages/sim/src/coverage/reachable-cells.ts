@@ -171,7 +171,7 @@ export const machines: Readonly<Record<string, Machine>> = {
       rule("TASK_KILLING", "TASK_DROPPED", "the agent has the task"),
     ],
     seldom: [
-      rule("TASK_UNREACHABLE", "TASK_GONE", "agents send it after a reboot, and reregister first unless the update is delayed"),
+      rule("TASK_UNREACHABLE", "TASK_GONE", "agents send it after a reboot, and almost always reregister first"),
       rule("TASK_KILLING", "TASK_GONE", "the agent has usually recorded the kill, and sends TASK_KILLED"),
       rule("TASK_STARTING", "TASK_DROPPED", "a restored Marathon can reuse the id of a task whose updates are still in transit"),
     ],

@@ -271,7 +271,7 @@ export const serviceProblem = renderer<ServiceProblem, "code">("code", {
     const counts = Object.entries(states).map(([state, count]) => `${count} 个实例${endpointStates[state] ?? state}`);
     const text = `没有可以接收流量的实例：${counts.length > 0 ? counts.join("，") : "没有正在运行的实例"}`;
     if (awaitingHealthCheck === undefined) return text;
-    return `${text}。${awaitingHealthCheck} 个实例正在运行，但尚未通过健康检查；"mesolite explain" 会显示原因`;
+    return `${text}。${awaitingHealthCheck} 个实例正在运行，但尚未通过健康检查；“mesolite explain”会显示原因`;
   },
   conflict: ({ claim, holder }) =>
     `${holder === undefined ? "另一个应用或 Pod" : holder} 也声明了${claim.startsWith(":") ? `监听端口 ${claim.slice(1)}` : ` ${claim}`}，并接收其流量：请删除其中一方的声明`,
