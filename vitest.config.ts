@@ -1,51 +1,30 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { dirname, resolve as resolvePath } from "node:path";
 import { defineConfig } from "vitest/config";
 import type { Vite } from "vitest/node";
 
-/**
- * By default, imports resolve to the sources, so tests need no build after an edit. `npm test` builds first, and selects the
- * compiler's output instead. Node loads that output directly, which takes less CPU time than transforming and loading
- * the sources with Vitest's module runner.
- */
-const usesBuild = process.env["MESOLITE_TEST_BUILD"] === "1";
-const conditions = usesBuild ? [] : ["source"];
-const resolve = { conditions };
-const ssr = { resolve: { conditions, externalConditions: conditions } };
-const server = { deps: { external: [/\/packages\/[^/]+\/dist\//] } };
-
-/** Redirects a test's imports of source files to the compiler's output, so that each module is loaded only once. */
-const compiledSources: Vite.Plugin = {
-  name: "compiled-sources",
-  enforce: "pre",
-  resolveId(specifier, importer) {
-    if (importer === undefined || !/^[./].*\.ts$/.test(specifier)) return undefined;
-    const source = resolvePath(dirname(importer), specifier);
-    const compiled = source.replace(/(.*\/packages\/[^/]+)\/src\/(.*)\.ts$/, "$1/dist/$2.js");
-    return compiled !== source && existsSync(compiled) ? compiled : undefined;
-  },
-};
+// Package imports resolve to the sources, so tests need no build after an edit.
+const resolve = { conditions: ["source"] };
+const ssr = { resolve: { conditions: ["source"], externalConditions: ["source"] } };
 
 /** Simulated clusters and long random histories. They take minutes, so they are not part of the unit project. */
 const simulations = ["packages/sim/test/*.test.ts", "tests/scripts/sim.test.ts", "packages/master/test/conservation.test.ts"];
 
 /**
  * Transformed sources are cached between runs by content (`npx vitest --clearCache` clears the cache). They contain resolved
- * imports, so the package manifests and the choice of sources or build are part of the cache key.
+ * imports, so the package manifests are part of the cache key.
  */
 const manifests = readdirSync("packages")
   .map((name) => `packages/${name}/package.json`)
   .filter((path) => existsSync(path))
   .map((path) => readFileSync(path, "utf8"))
   .join();
-const keyOfManifests = () => `${usesBuild} ${manifests}`;
+const keyOfManifests = () => manifests;
 const plugins: Vite.Plugin[] = [
   {
     name: "key-of-manifests",
     configureVitest: ({ experimental_defineCacheKeyGenerator }) => experimental_defineCacheKeyGenerator(keyOfManifests),
   },
-  ...(usesBuild ? [compiledSources] : []),
 ];
 
 const suffixes = "{docker,zk,browser,cluster,cgroup,jvm}";
@@ -65,7 +44,6 @@ const tags = [{ name: "slow", description: "Run by `npm run test:slow` instead o
 
 const realServers = {
   tags,
-  server,
   globalSetup: ["tests/support/cgroup-cleanup.ts", "tests/support/network-cleanup.ts"],
   // The machine may be shared, so a failed test is retried once. The summary lists every test that needed the retry.
   retry: 1,
@@ -89,7 +67,6 @@ export default defineConfig({
         test: {
           name: "unit",
           tags,
-          server,
           include: [
             "packages/*/src/**/*.test.ts",
             "packages/*/test/**/*.test.ts",
@@ -116,7 +93,6 @@ export default defineConfig({
         test: {
           name: "sim",
           tags,
-          server,
           include: simulations,
           // Each file can use all cores, so files run one at a time, with one concurrent test per core.
           fileParallelism: false,

@@ -85,12 +85,7 @@ async function runProject(project, into, { isBeside = false } = {}) {
     {
       cwd: root,
       stdio: ["ignore", isBeside ? "pipe" : "inherit", isBeside ? "pipe" : "inherit"],
-      env: {
-        ...process.env,
-        MESOLITE_TEST_BUILD: "1",
-        MESOLITE_TEST_RESULTS: file,
-        MESOLITE_TEST_SUITE: isSlowSuite ? "slow" : "default",
-      },
+      env: { ...process.env, MESOLITE_TEST_RESULTS: file, MESOLITE_TEST_SUITE: isSlowSuite ? "slow" : "default" },
     },
   );
   const output = [];
