@@ -710,9 +710,11 @@ export const HealthCheck_TCPCheckInfo: MessageCodec<HealthCheck_TCPCheckInfo> = 
 export interface KillPolicy {
   readonly grace_period?: DurationInfo | undefined;
   readonly drain?: KillPolicy_Drain | undefined;
+  readonly preemption_message?: string | undefined;
 }
 
 export function writeKillPolicy(w: Writer, m: KillPolicy): void {
+  if (m.preemption_message !== undefined) w.string(8010, m.preemption_message);
   if (m.drain !== undefined) { const at = w.open(); writeKillPolicy_Drain(w, m.drain); w.close(8002, at); }
   if (m.grace_period !== undefined) { const at = w.open(); writeDurationInfo(w, m.grace_period); w.close(10, at); }
 }
@@ -735,6 +737,9 @@ export function readKillPolicy(r: Reader, into?: KillPolicy): KillPolicy {
         r.close(outer);
         break;
       }
+      case 8010:
+        m.preemption_message = r.string();
+        break;
       default:
         r.skip(tag);
     }
@@ -753,12 +758,17 @@ export function textKillPolicy(m: KillPolicy): string {
     text += comma + '"drain":' + textKillPolicy_Drain(m.drain);
     comma = ",";
   }
+  if (m.preemption_message !== undefined) {
+    text += comma + '"preemption_message":' + jsonString(m.preemption_message);
+    comma = ",";
+  }
   return text === "" ? "{}" : `${text}}`;
 }
 
 export const KillPolicy: MessageCodec<KillPolicy> = /* @__PURE__ */ messageCodec<KillPolicy>("mesos.v1.KillPolicy", writeKillPolicy, readKillPolicy, textKillPolicy, [
   ["grace_period", 1, "optional", "message", () => DurationInfo],
   ["drain", 1000, "optional", "message", () => KillPolicy_Drain],
+  ["preemption_message", 1001, "optional", "string"],
 ]);
 
 /** mesos.v1.KillPolicy.Drain */

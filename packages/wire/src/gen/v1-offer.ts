@@ -1,7 +1,7 @@
 // Generated from proto/v1/offer.proto by `npm run generate`: edit the schema, not this file.
 import { append } from "../codec/append.ts";
 import { enumNames } from "../codec/schema.ts";
-import { jsonArray, jsonDouble, jsonString } from "../codec/json-text.ts";
+import { jsonArray, jsonDouble, jsonPlain, jsonString } from "../codec/json-text.ts";
 import { type MessageCodec, messageCodec } from "../codec/message-codec.ts";
 import type { Mutable } from "../codec/mutable.ts";
 import type { Reader } from "../codec/reader.ts";
@@ -1007,9 +1007,22 @@ export const Filters: MessageCodec<Filters> = /* @__PURE__ */ messageCodec<Filte
 export interface Request {
   readonly agent_id?: AgentID | undefined;
   readonly resources?: readonly Resource[] | undefined;
+  readonly count?: number | undefined;
+  readonly gang?: boolean | undefined;
+  readonly name?: string | undefined;
+  readonly agent_ids?: readonly AgentID[] | undefined;
+  readonly max_per_agent?: number | undefined;
 }
 
 export function writeRequest(w: Writer, m: Request): void {
+  if (m.max_per_agent !== undefined) w.uint32(8032, m.max_per_agent);
+  if (m.agent_ids !== undefined) {
+    const list = m.agent_ids;
+    for (let i = list.length - 1; i >= 0; i--) { const at = w.open(); writeAgentID(w, list[i]!); w.close(8026, at); }
+  }
+  if (m.name !== undefined) w.string(8018, m.name);
+  if (m.gang !== undefined) w.bool(8008, m.gang);
+  if (m.count !== undefined) w.uint32(8000, m.count);
   if (m.resources !== undefined) {
     const list = m.resources;
     for (let i = list.length - 1; i >= 0; i--) { const at = w.open(); writeResource(w, list[i]!); w.close(18, at); }
@@ -1035,6 +1048,24 @@ export function readRequest(r: Reader, into?: Request): Request {
         r.close(outer);
         break;
       }
+      case 8000:
+        m.count = r.uint32();
+        break;
+      case 8008:
+        m.gang = r.bool();
+        break;
+      case 8018:
+        m.name = r.string();
+        break;
+      case 8026: {
+        const outer = r.open();
+        m.agent_ids = append(m.agent_ids, readAgentID(r));
+        r.close(outer);
+        break;
+      }
+      case 8032:
+        m.max_per_agent = r.uint32();
+        break;
       default:
         r.skip(tag);
     }
@@ -1053,10 +1084,35 @@ export function textRequest(m: Request): string {
     text += comma + '"resources":' + jsonArray(m.resources, textResource);
     comma = ",";
   }
+  if (m.count !== undefined) {
+    text += comma + '"count":' + jsonPlain(m.count);
+    comma = ",";
+  }
+  if (m.gang !== undefined) {
+    text += comma + '"gang":' + jsonPlain(m.gang);
+    comma = ",";
+  }
+  if (m.name !== undefined) {
+    text += comma + '"name":' + jsonString(m.name);
+    comma = ",";
+  }
+  if (m.agent_ids !== undefined && m.agent_ids.length > 0) {
+    text += comma + '"agent_ids":' + jsonArray(m.agent_ids, textAgentID);
+    comma = ",";
+  }
+  if (m.max_per_agent !== undefined) {
+    text += comma + '"max_per_agent":' + jsonPlain(m.max_per_agent);
+    comma = ",";
+  }
   return text === "" ? "{}" : `${text}}`;
 }
 
 export const Request: MessageCodec<Request> = /* @__PURE__ */ messageCodec<Request>("mesos.v1.Request", writeRequest, readRequest, textRequest, [
   ["agent_id", 1, "optional", "message", () => AgentID],
   ["resources", 2, "repeated", "message", () => Resource],
+  ["count", 1000, "optional", "uint32"],
+  ["gang", 1001, "optional", "bool"],
+  ["name", 1002, "optional", "string"],
+  ["agent_ids", 1003, "repeated", "message", () => AgentID],
+  ["max_per_agent", 1004, "optional", "uint32"],
 ]);
