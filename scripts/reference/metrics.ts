@@ -222,7 +222,7 @@ export const agentMetrics: MetricGroups = {
       "counter",
       "Messages from schedulers to executors that the agent delivered or dropped.",
     ],
-    ["slave/executors_preempted", "counter", alwaysZero],
+    ["slave/executors_preempted", "counter", "Tasks and task groups that were preempted or evicted."],
   ],
   "Sandboxes and fetcher": [
     [

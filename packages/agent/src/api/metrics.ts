@@ -25,7 +25,6 @@ const unmeasured: readonly (readonly [string, number])[] = [
   "resource_provider_manager/events/disconnect",
   "resource_provider_manager/events/subscribe",
   "resource_provider_manager/subscribed",
-  "slave/executors_preempted",
 ].map((name) => [name, 0]);
 
 function fetches({ fetches: now }: ApiContext): readonly (readonly [string, number])[] {
@@ -43,6 +42,7 @@ function counters({ state: { counters: c, gc } }: ApiContext): readonly (readonl
     ["gc/path_removals_pending", gc.size],
     ["gc/path_removals_succeeded", c.gcSucceeded],
     ["slave/container_launch_errors", c.containerLaunchErrors],
+    ["slave/executors_preempted", c.executorsPreempted],
     ["slave/executors_terminated", c.executorsTerminated],
     ["slave/invalid_framework_messages", c.invalidFrameworkMessages],
     ["slave/invalid_status_updates", c.invalidStatusUpdates],

@@ -1,5 +1,6 @@
 import type { DurationInfo, internal, KillPolicy } from "@mesolite/wire";
 import { agentIdOf } from "../state/agent-state.ts";
+import { executorOfTask, isOpen, openMembers } from "../state/executor-table.ts";
 import { hasCapability } from "../state/framework-record.ts";
 import type { SandboxOwner } from "../state/sandbox-path.ts";
 import { taskIdOf, type TaskRun } from "../state/task-run.ts";
@@ -21,6 +22,8 @@ export function onKillTask(turn: Turn, body: internal.KillTaskMessage): void {
   const run = runOfTask(turn.state, frameworkId, taskId);
   const drain = body.kill_policy?.drain;
   if (run && drain) return killForDrain(turn, markEvacuated(turn, run), drain.max_grace_period);
+  const preemption = body.kill_policy?.preemption_message;
+  if (run && preemption !== undefined) return preemptTask(turn, run, preemption);
   if (run) return killRun(turn, run, body.kill_policy);
   // An agent that has no ID yet ignores launches, so the task is not running here. Do not send a status update: masters reject
   // updates without an agent ID, and the agent would retry the update forever.
@@ -77,6 +80,27 @@ export function killForDrain(turn: Turn, run: TaskRun, maxGrace: DurationInfo | 
   const own = run.task.info.kill_policy?.grace_period;
   const isCapped = maxGrace && !preKillCommand(run) && (!own || maxGrace.nanoseconds < own.nanoseconds);
   killRun(turn, run, isCapped ? { grace_period: maxGrace } : undefined, maxGrace && maxGrace.nanoseconds / 1e6);
+}
+
+/**
+ * Kills a task and the rest of its group, each with its own pre-kill command and grace period, and reports them as preempted. A task
+ * that is already being killed keeps its original reason.
+ */
+export function preemptTask(turn: Turn, target: TaskRun, message: string): void {
+  const group = target.group === undefined ? [target] : groupOf(turn, target);
+  const victims = group.filter((run) => isOpen(run) && !run.kill);
+  // Mark all tasks first, because killing one task can terminate the others.
+  for (const run of victims) save(turn, { ...run, preemption: message });
+  if (victims.length > 0) turn.state.counters.executorsPreempted++;
+  for (const victim of victims) {
+    log(turn, "info", `Preempting task ${taskIdOf(victim)} of framework ${victim.frameworkId}: ${message}`);
+    const run = runOfTask(turn.state, victim.frameworkId, taskIdOf(victim));
+    if (run) killRun(turn, run, undefined);
+  }
+}
+
+function groupOf(turn: Turn, member: TaskRun): readonly TaskRun[] {
+  return openMembers(turn, executorOfTask(turn.state, member)).filter((run) => run.group === member.group);
 }
 
 /**

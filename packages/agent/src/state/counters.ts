@@ -6,6 +6,7 @@ export interface AgentCounters {
   tasksLost: number;
   tasksGone: number;
   executorsTerminated: number;
+  executorsPreempted: number;
   validStatusUpdates: number;
   invalidStatusUpdates: number;
   validFrameworkMessages: number;
@@ -24,6 +25,7 @@ export function newCounters(): AgentCounters {
     tasksLost: 0,
     tasksGone: 0,
     executorsTerminated: 0,
+    executorsPreempted: 0,
     validStatusUpdates: 0,
     invalidStatusUpdates: 0,
     validFrameworkMessages: 0,

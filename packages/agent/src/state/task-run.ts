@@ -103,6 +103,8 @@ export interface TaskRun {
   readonly kill?: KillIntent;
   /** Set if the framework kills the task as part of a drain. */
   readonly isEvacuated?: true;
+  /** Set if the task is killed to free its resources for another task. This is the message for its status updates. */
+  readonly preemption?: string;
   readonly health?: HealthCheckState;
   readonly check?: GeneralCheckState;
 }

@@ -29,6 +29,7 @@ interface RunHeader {
   readonly network?: ContainerNetwork;
   readonly kill?: KillIntent;
   readonly isEvacuated?: true;
+  readonly preemption?: string;
 }
 
 export function encodeTaskInfo(spec: InfoHeader["spec"], run: TaskRun): Uint8Array {
@@ -38,8 +39,8 @@ export function encodeTaskInfo(spec: InfoHeader["spec"], run: TaskRun): Uint8Arr
 }
 
 export function encodeTaskRun(run: TaskRun): Uint8Array {
-  const { phase, attempt, launchedAtMs, startedAtMs, pid, network, kill, isEvacuated } = run;
-  const header: RunHeader = { phase, attempt, launchedAtMs, startedAtMs, pid, network, kill, isEvacuated };
+  const { phase, attempt, launchedAtMs, startedAtMs, pid, network, kill, isEvacuated, preemption } = run;
+  const header: RunHeader = { phase, attempt, launchedAtMs, startedAtMs, pid, network, kill, isEvacuated, preemption };
   return encodeRecord(header, Task.encode(statusesOnly(run.task)));
 }
 

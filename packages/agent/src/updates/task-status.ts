@@ -65,7 +65,7 @@ function statusUpdate(
   const timestamp = turn.nowMs / 1000;
   const agentId = turn.state.info.id ?? { value: "" };
   const { executorId, containerStatus } = container;
-  const { state, reason } = drainStatusOverride(turn.state, frameworkId, taskId.value, fields.state) ?? fields;
+  const { state, reason, message } = { ...fields, ...statusOverride(turn.state, frameworkId, taskId.value, fields) };
   const status: { -readonly [Field in keyof TaskStatus]: TaskStatus[Field] } = {
     task_id: taskId,
     state,
@@ -78,7 +78,7 @@ function statusUpdate(
   };
   // Set optional fields only if they have a value, because undefined properties still use memory. Most tasks have two statuses,
   // and neither has any of these fields.
-  if (fields.message !== undefined) status.message = fields.message;
+  if (message !== undefined) status.message = message;
   if (reason !== undefined) status.reason = reason;
   if (fields.data !== undefined) status.data = fields.data;
   if (fields.healthy !== undefined) status.healthy = fields.healthy;
@@ -124,12 +124,37 @@ interface DrainContext {
   readonly frameworks: ReadonlyMap<string, FrameworkRecord>;
 }
 
+type StatusOverride = Pick<TaskStatus, "state" | "reason" | "message">;
+
+/** Returns the fields that replace those of a status because the task is being preempted or drained. */
+export function statusOverride(
+  context: DrainContext,
+  frameworkId: string,
+  taskId: string,
+  status: StatusOverride,
+): StatusOverride | undefined {
+  const run = context.frameworks.get(frameworkId)?.runs.get(taskId);
+  return (run && preemptionOverride(run, status)) ?? drainOverride(context, frameworkId, taskId, status.state);
+}
+
+/**
+ * Many custom executors respond to a kill by exiting, or report the signal as a failure. Such a task is reported as killed, so that
+ * its framework does not count the preemption as a failure. A failure with another cause, such as a memory limit, stays unchanged.
+ */
+function preemptionOverride({ preemption, kill }: TaskRun, { state, reason }: StatusOverride): StatusOverride | undefined {
+  if (preemption === undefined) return undefined;
+  const failedByKill = state === "TASK_FAILED" && (reason === undefined || reason === "REASON_EXECUTOR_TERMINATED");
+  if (state !== "TASK_KILLING" && state !== "TASK_KILLED" && !failedByKill) return undefined;
+  const message = kill?.commandProblem === undefined ? preemption : `${preemption}. ${kill.commandProblem}`;
+  return { state: failedByKill ? "TASK_KILLED" : state, reason: "REASON_CONTAINER_PREEMPTED", message };
+}
+
 /**
  * Returns the state and reason for a task that is being killed by a drain. If the agent will be marked gone, a partition-aware
  * framework gets TASK_GONE_BY_OPERATOR instead of TASK_KILLED. Apache Mesos replaces TASK_KILLING in the same way, but Mesolite
  * leaves that state unchanged.
  */
-export function drainStatusOverride(
+function drainOverride(
   { drain, frameworks }: DrainContext,
   frameworkId: string,
   taskId: string,

@@ -6,7 +6,7 @@ import { log, send, type Turn } from "../../state/turn.ts";
 import { completeRun } from "../../tasks/completion.ts";
 import { resizeExecutor } from "../../tasks/resize-executor.ts";
 import { save } from "../../updates/task-report.ts";
-import { drainStatusOverride, containerStatus } from "../../updates/task-status.ts";
+import { containerStatus, statusOverride } from "../../updates/task-status.ts";
 import { enqueueUpdate, streamKey, withStatus } from "../../updates/task-updates.ts";
 import { shutDownIfIdle, shutDownCustom } from "./shutdown.ts";
 import { sendToExecutor } from "./send-to-executor.ts";
@@ -81,7 +81,7 @@ function updateOf(
   const ours = containerStatus({ ...run, pid, network }, turn.state.hostNetworks);
   const status: TaskStatus = {
     ...reported,
-    ...drainStatusOverride(turn.state, run.frameworkId, reported.task_id.value, reported.state),
+    ...statusOverride(turn.state, run.frameworkId, reported.task_id.value, reported),
     agent_id,
     executor_id,
     timestamp,
