@@ -1,0 +1,164 @@
+import { randomBytes } from "node:crypto";
+import { existsSync, mkdirSync, readdirSync, rmdirSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { eventually } from "../support/eventually.ts";
+import type { Program } from "../support/program.ts";
+import { scratchDir } from "../support/scratch.ts";
+import { installPackage } from "./installation.ts";
+import { addMachines, type Machine, type Machines } from "./machines.ts";
+
+/** A cluster of three agent machines, and a fourth machine on which a user runs the commands of an example's README. */
+export interface ExampleCluster {
+  /** `agent1` to `agent3`. Each runs an agent with 4 CPUs and a DNS server. The first also runs the master and Marathon. */
+  readonly agents: readonly Machine[];
+  /**
+   * The user's machine. It runs no daemon and cannot resolve the cluster's DNS names. MESOLITE_MASTER and MESOLITE_MARATHON are
+   * set, and only this machine has the download cache ~/.cache/mesolite-examples.
+   */
+  readonly submitter: Machine;
+  /**
+   * Runs shell lines on the submitter's machine, in the directory that `mesolite example` wrote.
+   * @throws an error with the output if a command fails
+   */
+  type(lines: string, timeoutMs?: number): Promise<string>;
+  /** Like `type`, but returns the running shell. */
+  start(lines: string): Program;
+  /** Kills the master, the agents and Marathon together, and restarts them. Tasks keep running. */
+  crash(): Promise<void>;
+  /** Stops the cluster and its tasks. */
+  close(): Promise<void>;
+}
+
+export interface ExampleClusterOptions {
+  readonly masterFlags?: readonly string[];
+  readonly agentFlags?: readonly string[];
+  readonly marathonFlags?: readonly string[];
+}
+
+const agentIps = ["192.168.150.11", "192.168.150.12", "192.168.150.13"];
+const submitterIp = "192.168.150.20";
+const master = `${agentIps[0]}:5050`;
+const marathon = `http://${agentIps[0]}:8080`;
+/** Every machine has Node and the package below this prefix, in the layout of `npm install --global`. */
+const prefix = "/run/npm";
+const packageDirectory = `${prefix}/lib/node_modules/mesolite`;
+const cgroupMount = "/sys/fs/cgroup";
+
+/** Needs root and iproute2. The machines have no internet access, so fill the download cache first. */
+export async function openExampleCluster(example: string, options: ExampleClusterOptions = {}): Promise<ExampleCluster> {
+  const scratch = scratchDir(`example-${example}`);
+  const cgroup = `mesolite-test-${randomBytes(4).toString("hex")}`;
+  let machines: Machines | undefined;
+  const close = async (): Promise<void> => {
+    await machines?.remove();
+    machines = undefined;
+    await removeCgroups(cgroup);
+    scratch.remove();
+  };
+  try {
+    machines = await addExampleMachines(scratch.path);
+    const agents = machines.all.slice(0, -1);
+    const submitter = machines.all.at(-1) as Machine;
+    const directory = `${submitter.home}/${example}`;
+    for (const agent of agents) startDaemon(agent, "dns", [`--master=${master}`, `--marathon=${marathon}`, "--work_dir=dns"]);
+    let daemons = startDaemons(agents, cgroup, options);
+    await outputOf(submitter.start(`mesolite example ${example} ${directory}`), "mesolite example");
+    await waitUntilReady(agents);
+    return {
+      agents,
+      submitter,
+      type: (lines, timeoutMs) => outputOf(submitter.start(lines, directory), lines, timeoutMs),
+      start: (lines) => submitter.start(lines, directory),
+      crash: async () => {
+        await Promise.all(daemons.map((daemon) => daemon.stop("SIGKILL")));
+        daemons = startDaemons(agents, cgroup, options);
+        await waitUntilReady(agents);
+      },
+      close,
+    };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+async function addExampleMachines(directory: string): Promise<Machines> {
+  const cache = join(homedir(), ".cache/mesolite-examples");
+  mkdirSync(cache, { recursive: true });
+  const mounts = {
+    [`${prefix}/bin/node`]: process.execPath,
+    [packageDirectory]: await installPackage(join(directory, "package")),
+  };
+  const env = { PATH: `${packageDirectory}/bin:${prefix}/bin:${process.env["PATH"]}` };
+  return addMachines(directory, [
+    ...agentIps.map((ip, index) => ({ name: `agent${index + 1}`, ip, mounts, env })),
+    {
+      name: "submitter",
+      ip: submitterIp,
+      mounts: { ...mounts, "/home/submitter/.cache/mesolite-examples": cache },
+      env: { ...env, MESOLITE_MASTER: `http://${master}`, MESOLITE_MARATHON: marathon, npm_config_prefix: prefix },
+    },
+  ]);
+}
+
+function startDaemons(agents: readonly Machine[], cgroup: string, options: ExampleClusterOptions): readonly Program[] {
+  const first = agents[0] as Machine;
+  const { masterFlags = [], agentFlags = [], marathonFlags = [] } = options;
+  const hasCgroups = existsSync(`${cgroupMount}/memory`);
+  return [
+    startDaemon(first, "master", [`--ip=${first.ip}`, `--work_dir=${first.home}/master`, ...masterFlags]),
+    startDaemon(first, "marathon", [`--master=${master}`, `--artifact_store=file://${first.home}/artifacts`, ...marathonFlags]),
+    ...agents.map((agent) =>
+      startDaemon(agent, "agent", [
+        `--master=${master}`,
+        `--ip=${agent.ip}`,
+        `--work_dir=${agent.home}/agent`,
+        "--resources=cpus:4;mem:6144;disk:16384",
+        ...(hasCgroups ? ["--isolation=cgroups/cpu,cgroups/mem", `--cgroups_root=${cgroup}-${agent.name}`] : []),
+        ...agentFlags,
+      ]),
+    ),
+  ];
+}
+
+/** The daemon logs to NAME.log in the machine's home directory. */
+function startDaemon(machine: Machine, name: string, flags: readonly string[]): Program {
+  return machine.start(`exec mesolite ${name} ${flags.map((flag) => `'${flag}'`).join(" ")} >> ${name}.log 2>&1`);
+}
+
+async function waitUntilReady(agents: readonly Machine[]): Promise<void> {
+  const ready = [
+    "[ -e /run/mesolite/dns/resolv.conf ]",
+    `curl -sf ${master}/slaves | grep -o '"active":true' | grep -c . | grep -qx ${agents.length}`,
+    `curl -sf ${marathon}/v2/info | grep -q '"frameworkId":"'`,
+    "curl -sf 127.0.0.1:8123/health | grep -o connected | grep -c . | grep -qx 2",
+  ];
+  const wait = `for try in $(seq 240); do ${ready.join(" && ")} && exit; sleep 0.5; done; tail -n 10 *.log; exit 1`;
+  for (const agent of agents) await outputOf(agent.start(wait), `wait for the daemons on ${agent.name}`, 600_000);
+}
+
+async function outputOf(shell: Program, lines: string, timeoutMs = 60_000): Promise<string> {
+  const status = await shell.exited(timeoutMs).finally(() => shell.stop("SIGKILL"));
+  if (status !== 0) throw new Error(`A command exited with status ${status}:\n${lines}\n${shell.output().slice(-3000)}`);
+  return shell.output();
+}
+
+/** Removes the cgroups whose names start with `name` from every hierarchy. */
+async function removeCgroups(name: string): Promise<void> {
+  const remove = (path: string): void => {
+    for (const child of subdirectories(path)) remove(child);
+    rmdirSync(path);
+  };
+  // A cgroup stays busy for a moment after its last process was killed.
+  await eventually("the cluster's cgroups are removed", () => {
+    const roots = subdirectories(cgroupMount).flatMap(subdirectories);
+    for (const root of roots) if (root.includes(`/${name}-`)) remove(root);
+    return true;
+  });
+}
+
+function subdirectories(path: string): readonly string[] {
+  const entries = readdirSync(path, { withFileTypes: true });
+  return entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(path, name));
+}
