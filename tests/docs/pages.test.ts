@@ -49,7 +49,7 @@ test("every page that source files and scripts mention exists", () => {
 function packedFiles(): ReadonlySet<string> {
   const copy = mkdtempSync(join(tmpdir(), "mesolite-pack-"));
   try {
-    for (const path of [...pages, "docs", "bin", "systemd"])
+    for (const path of [...pages, "docs", "bin", "examples", "systemd"])
       cpSync(join(repository, path), join(copy, path), { recursive: true });
     const { name, version, files } = JSON.parse(readFileSync(join(repository, "package.json"), "utf8"));
     writeFileSync(join(copy, "package.json"), JSON.stringify({ name, version, files }));
@@ -64,8 +64,8 @@ describe("the npm package", () => {
   const files = packedFiles();
   const shipped = pages.filter((page) => files.has(page));
 
-  test("contains the whole manual except the internals", () => {
-    const manual = pages.filter((page) => /^(README|docs\/(?!internals\/))/.test(page));
+  test("contains the examples, and the whole manual except the internals", () => {
+    const manual = pages.filter((page) => /^(README|examples\/|docs\/(?!internals\/))/.test(page));
     expect(shipped).toEqual(manual);
   });
 

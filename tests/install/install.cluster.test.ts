@@ -74,6 +74,12 @@ function testInstallation(way: keyof typeof sources): void {
     await npm(["install", "-g", "--prefix", prefix, source()], directory);
     const result = await runProgram(join(prefix, "bin/mesolite"), ["--version"], { env, cwd: directory });
     expect(result).toMatchObject({ status: 0, output: expect.stringMatching(/^mesolite \d/) });
+
+    // No parent of this directory has a node_modules, so the example finds the SDK only through its own link.
+    const example = join(home, `mpi-${way}`);
+    await runProgram(join(prefix, "bin/mesolite"), ["example", "mpi", example], { env, cwd: directory });
+    const help = await runProgram(join(example, "mpirun.mjs"), ["--help"], { env, cwd: example });
+    expect(help).toMatchObject({ status: 0, output: expect.stringContaining("Usage: mpirun.mjs") });
   });
 
   test("every program starts", async () => {

@@ -64,6 +64,7 @@ Migration
   import marathon     import apps and running tasks from Apache Marathon's ZooKeeper state; try --dry-run first
 
 Mesos frameworks
+  example NAME [DIR]  write an example, such as spark, mpi or cassandra, to a directory; without NAME, list them
   spark-driver        print the path of the driver JAR that replaces libmesos for Spark and other JVM frameworks
 
 Mesolite development
@@ -78,8 +79,8 @@ Examples
 
 Commands connect to the master at --master (or MESOLITE_MASTER; default http://127.0.0.1:5050) and to Marathon at --marathon
 (or MESOLITE_MARATHON; default http://127.0.0.1:8080). If only Marathon is specified, they use the master that Marathon uses.
-This does not apply to the daemons, up, down, can, token, certs, import, spark-driver and replay. For https:// addresses, set
-MESOLITE_CA_FILE to trust a certificate authority in addition to those of the system.
+This does not apply to the daemons, up, down, can, token, certs, import, example, spark-driver and replay. For https:// addresses,
+set MESOLITE_CA_FILE to trust a certificate authority in addition to those of the system.
 
 Run "mesolite COMMAND --help" for the options of a command, and "mesolite --version" for the version.
 `;
