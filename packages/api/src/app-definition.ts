@@ -279,7 +279,7 @@ export const appFields = object(
     cpus: number("CPUs per instance. Fractions are allowed.").min(0.001).lateDefault(1),
     mem: number("Memory per instance, in MiB.").min(0).lateDefault(128),
     disk: number("Sandbox disk space per instance, in MiB.").min(0).lateDefault(0),
-    gpus: natural("GPUs per instance. Requires `--enable_features gpu_resources` and the Mesos containerizer.").lateDefault(0),
+    gpus: natural("GPUs per instance. Requires `--enable_features gpu_resources`.").lateDefault(0),
     networkBandwidth: number(
       "Network bandwidth per instance, in Mbit/s. It is allocated from the agent's `network_bandwidth` resource. Mesolite only.",
     )

@@ -89,6 +89,12 @@ export const placement: readonly Definition[] = [
     hosts: ["host-3"],
   },
   {
+    about: "a GPU in a Docker container",
+    json: { ...app, id: "/a", gpus: 1, container: { type: "DOCKER", docker: { image: "cuda" } } },
+    flags: { enableFeatures: ["gpu_resources"] },
+    hosts: ["host-3"],
+  },
+  {
     about: "a GPU agent for an app without GPUs",
     json: { ...app, id: "/a", constraints: [["hostname", "IS", "host-3"]], labels: { GPU_SCHEDULING_BEHAVIOR: "unrestricted" } },
     hosts: ["host-3"],

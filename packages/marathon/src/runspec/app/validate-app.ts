@@ -103,12 +103,8 @@ export function validateRoles(app: App, rules: ValidationRules): Violation[] {
 
 export function validateLimits(app: App, rules: ValidationRules): Violation[] {
   const found: Violation[] = [];
-  if (app.gpus > 0) {
-    if (!rules.enableFeatures.includes("gpu_resources")) {
-      found.push(violation("/gpus", "Feature gpu_resources is not enabled. Enable with --enable_features gpu_resources"));
-    }
-    if (app.container?.type === "DOCKER") found.push(violation("/", "GPU resources only work with the Mesos containerizer"));
-  }
+  if (app.gpus > 0 && !rules.enableFeatures.includes("gpu_resources"))
+    found.push(violation("/gpus", "Feature gpu_resources is not enabled. Enable with --enable_features gpu_resources"));
   if (isSingleInstance(app.labels)) found.push(...validateSingleInstance(app));
   const unreachable = app.unreachableStrategy;
   if (unreachable !== "disabled" && unreachable.inactiveAfterSeconds > unreachable.expungeAfterSeconds) {
