@@ -13,6 +13,7 @@ import { onRunStartDue, setStartDeadline } from "./jobs/start-run.ts";
 import { onBackoffEnded } from "./launch-queue/delay-launches.ts";
 import { refreshLaunchTokens } from "./launch-queue/launch-tokens.ts";
 import { onReviveTimer } from "./launch-queue/revive.ts";
+import { onRequestTimer } from "./launch-queue/send-requests.ts";
 import type { MarathonEffect, MarathonEvent, MarathonTimer, ProbeResult } from "./messages.ts";
 import { hasLiveTask, isScheduled } from "./model/instance.ts";
 import { canDecrypt } from "./model/stored-secret.ts";
@@ -189,6 +190,8 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
       return continueKillingReleased(turn); // Changes are published after every event.
     case "revive":
       return onReviveTimer(turn);
+    case "sendRequests":
+      return onRequestTimer(turn);
     case "backoffEnded":
       return onBackoffEnded(turn, timer.appId);
     case "unsettledApps":

@@ -1,4 +1,4 @@
-import type { Certificate } from "@mesolite/api";
+import type { Amounts, Certificate } from "@mesolite/api";
 import type { ServiceWatcher, ServiceWatchEvent, WatchReport } from "@mesolite/api";
 import type { CommonEffect } from "@mesolite/base";
 import type { FrameworkInfo, Resource, scheduler } from "@mesolite/wire";
@@ -50,6 +50,8 @@ export interface AgentReservations {
   /** Whether the agent is connected and not deactivated, so that its resources are offered. */
   readonly isActive: boolean;
   readonly resources: readonly Resource[];
+  /** The agent's scalar resources, used or not. Absent if the master does not report them, or its list is still incomplete. */
+  readonly total?: Amounts | undefined;
 }
 
 /**
@@ -101,6 +103,8 @@ export type MarathonTimer =
   /** Continues unfinished work on services: indexing claims, ending drains, or publishing a large change. */
   | { readonly kind: "publishServices" }
   | { readonly kind: "revive" }
+  /** Reports the waiting instances to the master, if they have changed. */
+  | { readonly kind: "sendRequests" }
   | { readonly kind: "backoffEnded"; readonly appId: string }
   | { readonly kind: "matchOffers" }
   /** Processes the apps that were deferred because an earlier event affected too many apps. */

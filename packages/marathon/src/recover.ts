@@ -21,9 +21,11 @@ import { newHealthState } from "./state/health-state.ts";
 import { InstanceIndex } from "./state/instance-index.ts";
 import { recoverJobs } from "./state/job-state.ts";
 import { newKillState } from "./state/kill-state.ts";
+import { newKnownAgents } from "./state/known-agents.ts";
 import type { HealthyVersions, MarathonState, RootVersion, TaskFailure, UnknownFields } from "./state/marathon-state.ts";
 import { MatchProgress } from "./state/match-progress.ts";
 import { newCounters } from "./state/metrics.ts";
+import { newRequestState } from "./state/request-state.ts";
 import { newReviveState } from "./state/revive-state.ts";
 import { newServiceState } from "./state/service-state.ts";
 import { newSpreadState } from "./state/spread-state.ts";
@@ -82,6 +84,8 @@ export function recoverState(
     kills: newKillState(),
     services: newServiceState(all(storeKeys.watcher("")), all(storeKeys.endpoint(""))),
     revive: newReviveState(),
+    requests: newRequestState(),
+    agents: newKnownAgents(),
     spread: newSpreadState(),
     counters: newCounters(),
     offers: new Map(),

@@ -437,10 +437,11 @@ export class FakeCluster {
   #listReservations(): AgentReservations[] {
     return this.agents
       .filter(({ id }) => !this.away.has(id))
-      .map(({ id: agentId, hostname: host, attributes = [] }) => ({
+      .map(({ id: agentId, hostname: host, attributes = [], cpus, mem, gpus = 0 }) => ({
         agent: { agentId, host, attributes },
         isActive: true,
         resources: this.reservations.of(agentId),
+        total: { cpus, mem, disk: 10_000, gpus },
       }));
   }
 

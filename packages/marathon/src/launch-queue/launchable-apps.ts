@@ -1,25 +1,40 @@
 import { isScheduled } from "../model/instance.ts";
-import { retryDeadlineMs } from "../model/job-run.ts";
+import { type ActiveRun, inQueueOrder, retryDeadlineMs } from "../model/job-run.ts";
 import { unavailableSecrets } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 import { delayLeftMs } from "../scaling/launch-backoff.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { QueueEntry } from "../state/queue-entry.ts";
-import { specOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
 import { heldUpdateOf, launchedFrom } from "../versions/canaries.ts";
 
 /**
- * Returns the apps that may launch now, in queue order. Apps with `onEveryAgent` are excluded, because they are matched against
- * every offer anyway.
+ * Returns the apps and job runs that may launch now, in queue order: first apps and pods, then job runs. Apps with `onEveryAgent`
+ * are excluded, because they are matched against every offer anyway.
+ */
+export function queuedApps(turn: Turn): string[] {
+  const { queue, root, jobs } = turn.state;
+  const apps: string[] = [];
+  const runs: ActiveRun[] = [];
+  for (const entry of queue.values()) {
+    const app = root.apps.get(entry.appId);
+    const active = app ? undefined : jobs.runs.get(entry.appId);
+    if (app && !app.onEveryAgent && mayLaunch(turn, entry, app)) apps.push(app.id);
+    else if (active && mayLaunch(turn, entry, active.spec)) runs.push(active);
+  }
+  return runs.length === 0 ? apps : apps.concat(runs.sort(inQueueOrder).map(({ spec }) => spec.id));
+}
+
+/**
+ * Returns `queuedApps` in the order in which they are matched against an offer. The apps for which the master saves up come
+ * first, and the largest of them leads. Otherwise smaller tasks would use up the offer that the master has collected for it.
  */
 export function launchableApps(turn: Turn): string[] {
-  return [...turn.state.queue.values()]
-    .filter((entry) => {
-      const app = specOf(turn.state, entry.appId);
-      return app !== undefined && !app.onEveryAgent && mayLaunch(turn, entry, app);
-    })
-    .map((entry) => entry.appId);
+  const queued = queuedApps(turn);
+  const savedFor = new Set(turn.state.requests.savedFor);
+  if (savedFor.size === 0) return queued;
+  const waiting = new Set(queued.filter((id) => savedFor.has(id)));
+  return [...savedFor].filter((id) => waiting.has(id)).concat(queued.filter((id) => !waiting.has(id)));
 }
 
 /** Whether an instance of the app may be launched now, from any of its definitions. */
@@ -27,7 +42,8 @@ export function mayLaunch(turn: Turn, entry: QueueEntry, app: App): boolean {
   return entry.launchable > 0 && (entry.specs ? entry.specs.some((spec) => isUnblocked(turn, spec)) : isUnblocked(turn, app));
 }
 
-function isUnblocked({ state, nowMs }: Turn, spec: App): boolean {
+/** Whether nothing but the lack of an offer prevents a launch from this definition. */
+export function isUnblocked({ state, nowMs }: Turn, spec: App): boolean {
   // Check the retry deadline of a job run here too, because the timer that fails the run may not have fired yet.
   const run = state.jobs.runs.get(spec.id)?.run;
   if (run && nowMs >= retryDeadlineMs(run)) return false;

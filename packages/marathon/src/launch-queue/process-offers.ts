@@ -1,11 +1,13 @@
 import type { Offer } from "@mesolite/wire";
 import { extendDiscovery } from "../every-agent/update-coverage.ts";
+import { agentOfOffer } from "../instances/provision.ts";
 import { freeShareOf, spreadsByDefault } from "../matching/even-choice.ts";
 import { matchOffer } from "../matching/match-offer.ts";
 import type { Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { queueEntry } from "../scaling/launch-backoff.ts";
+import { addKnownAgent } from "../state/known-agents.ts";
 import { recordUnused, recordUsed } from "../state/offer-stats.ts";
 import { specOf } from "../state/spec-of.ts";
 import { recordOffer } from "../state/spread-state.ts";
@@ -55,6 +57,7 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
   const evacuated: Offer[] = [];
   for (const offer of offers) {
     discoverInOffer(turn, offer);
+    if (!state.agents.byId.has(offer.agent_id.value)) addKnownAgent(state.agents, agentOfOffer(offer));
     recordOffer(state.spread, offer, offer.allocation_info?.role ?? state.config.mesosRole);
     if (state.evacuations.has(offer.agent_id.value)) evacuated.push(offer);
     else if (state.offers.size < maxQueuedOffers) {
@@ -220,6 +223,11 @@ function respond(turn: Turn, round: MatchRound, use: OfferUse): void {
 function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse, skippedBy: Set<string>): void {
   const { state, nowMs } = turn;
   const { offer } = use;
+  // An app that has skipped this offer may still need it, if the emptier agents turn out not to fit. Job runs wait for that.
+  if (skippedBy.size > 0 && state.jobs.runs.get(app.id)) {
+    skippedBy.add(keyOf(app));
+    return void (round.attempts += attemptsPerSkip);
+  }
   const stats = queueEntry(turn, app.id).stats;
   const before = launchCount(use);
   let unused: readonly Mismatch[] | undefined;

@@ -16,6 +16,8 @@ import { waitingSpecs } from "./launchable-apps.ts";
 export function refreshQueue(turn: Turn, appId: string): void {
   const { state, nowMs } = turn;
   const app = specOf(state, appId);
+  if (!app || state.queue.has(appId) || state.coverage.has(appId) || state.instances.tallyOf(appId).scheduled > 0)
+    state.requests.isStale = true;
   if (!app) {
     state.queue.delete(appId);
     return;

@@ -8,6 +8,7 @@ import { roleOffers } from "../state/spread-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { cleanupRoles, frameworkInfo, rolesOnEveryAgent, wantedRoles } from "./framework-info.ts";
 import { mayLaunch } from "./launchable-apps.ts";
+import { settleRequests } from "./send-requests.ts";
 
 /** Called after every event that may have changed the launch queue. */
 export function settleOfferDemand(turn: Turn): void {
@@ -16,6 +17,7 @@ export function settleOfferDemand(turn: Turn): void {
   const { cleanups } = state.volumes;
   for (const [instanceId, { untilMs }] of cleanups) if (untilMs <= turn.nowMs) cleanups.delete(instanceId);
   updateRoles(turn);
+  settleRequests(turn);
   const { revive } = state;
   const wanting = wantingRoles(turn, state.subscribedRoles);
   const covered = rolesOnEveryAgent(state.root, state.coverage.keys());

@@ -20,7 +20,7 @@ import { launchableCount } from "./launch-limit.ts";
 
 /** The state that is shared while one batch of offers is matched. */
 export interface MatchRound {
-  /** The apps with instances to launch. After an app launches an instance, it moves to the end of the list. */
+  /** The apps with instances to launch. After an app launches an instance, it moves behind the other apps. */
   readonly candidates: string[];
   /** `scheduled` and `placed` are keyed by app ID and configuration version. */
   readonly scheduled: Map<string, Instance[]>;
@@ -126,13 +126,17 @@ export function appIdOfKey(key: string): string {
 }
 
 /**
- * Moves an app behind the other candidates after a launch, or removes it if it has nothing left to launch.
+ * Moves an app behind the other apps after a launch, or removes it if it has nothing left to launch. A job run keeps its position.
  * @param specs the definitions that the app is launched from
  */
 export function moveToEnd({ state }: Turn, round: MatchRound, app: App, specs: readonly App[]): void {
-  round.candidates.splice(round.candidates.indexOf(app.id), 1);
+  const { candidates } = round;
+  const { runs } = state.jobs;
   const hasUnbound = specs.some((spec) => (round.scheduled.get(keyOf(spec))?.length ?? 0) > 0);
-  if (hasUnbound || (isResident(app) && state.instances.tallyOf(app.id).scheduled > 0)) round.candidates.push(app.id);
+  if (hasUnbound && runs.get(app.id)) return;
+  candidates.splice(candidates.indexOf(app.id), 1);
+  if (!hasUnbound && !(isResident(app) && state.instances.tallyOf(app.id).scheduled > 0)) return;
+  candidates.splice(candidates.findLastIndex((id) => !runs.get(id)) + 1, 0, app.id);
 }
 
 /**

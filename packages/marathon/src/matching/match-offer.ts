@@ -199,11 +199,13 @@ function shortfalls(app: App, pool: OfferPool, roles: ReadonlySet<string>, volum
  * Agents with GPUs are kept for apps that request GPUs, unless the app's `GPU_SCHEDULING_BEHAVIOR` label or
  * `--gpu_scheduling_behavior` lifts this restriction.
  */
+export function avoidsGpuAgents(app: App, config: MarathonConfig): boolean {
+  return app.gpus === 0 && (app.labels["GPU_SCHEDULING_BEHAVIOR"] ?? config.gpuSchedulingBehavior) === "restricted";
+}
+
 function isScarce(app: App, offer: Offer, config: MarathonConfig): boolean {
-  if (app.gpus > 0) return false;
-  const behaviour = app.labels["GPU_SCHEDULING_BEHAVIOR"] ?? config.gpuSchedulingBehavior;
   return (
-    behaviour === "restricted" &&
+    avoidsGpuAgents(app, config) &&
     (offer.resources ?? []).some((r) => r.name === "gpus" && (r.scalar?.value ?? 0) > 0 && usable(r, app))
   );
 }

@@ -55,6 +55,11 @@ export interface ActiveRun {
   readonly spec: App;
 }
 
+/** Sorts runs into the order in which they are launched. */
+export function inQueueOrder({ run: a }: ActiveRun, { run: b }: ActiveRun): number {
+  return a.createdAtMs - b.createdAtMs;
+}
+
 /** Active runs, indexed by spec ID and by job ID. */
 export class RunIndex {
   readonly #bySpec = new Map<string, ActiveRun>();

@@ -6,12 +6,14 @@ import { expungeInstance, putInstance } from "../instances/update-instance.ts";
 import { frameworkInfo, wantedRoles } from "../launch-queue/framework-info.ts";
 import { addOffers } from "../launch-queue/process-offers.ts";
 import { suppressedAtStart } from "../launch-queue/revive.ts";
+import { resendRequests } from "../launch-queue/send-requests.ts";
 import type { SchedulerCallFailedEvent } from "../messages.ts";
 import { withOnly } from "../model/containers.ts";
 import { hasLiveTask, type Instance } from "../model/instance.ts";
 import { instanceIdOfTask } from "../model/task-id.ts";
 import { publishStep } from "../outbox/deployment-events.ts";
 import { forgetAgent } from "../state/coverage.ts";
+import { removeKnownAgent } from "../state/known-agents.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
 import { pollReservations } from "../volumes/poll-reservations.ts";
@@ -52,6 +54,7 @@ function onFailure(turn: Turn, failure: scheduler.Event_Failure | undefined): vo
   if (!failure?.agent_id || failure.executor_id) return;
   for (const appId of forgetAgent(turn.state, failure.agent_id.value)) turn.touchedApps.add(appId);
   turn.state.spread.agents.delete(failure.agent_id.value);
+  removeKnownAgent(turn.state.agents, failure.agent_id.value);
   reconcileAgent(turn, failure.agent_id.value);
 }
 
@@ -66,6 +69,7 @@ function onSubscribed(turn: Turn, subscribed: scheduler.Event_Subscribed): void 
   const isNew = state.frameworkId === undefined;
   state.frameworkId = frameworkId;
   state.isSubscribed = true;
+  state.requests.sent = undefined; // The master forgets a framework's requests when it subscribes.
   log(turn, "info", `Connected to master ${state.masterUrl ?? "at an unknown address"} as framework ${frameworkId}`);
   if (isNew) turn.publish("scheduler_registered_event", { frameworkId, master: state.masterUrl });
   else turn.publish("scheduler_reregistered_event", { master: state.masterUrl });
@@ -142,6 +146,7 @@ export function onCallFailed(turn: Turn, { call, outcome, message }: SchedulerCa
   // Not logged: agents retry unacknowledged updates, and thousands of acknowledgements may fail together.
   if (call.type === "ACKNOWLEDGE" && !isRefused) return;
   log(turn, "warn", `${call.type ?? "call"} ${isRefused ? "was rejected by" : "may not have reached"} the master: ${message}`);
+  if (call.type === "REQUEST" && !isRefused) resendRequests(turn);
   const unconfirmed = unconfirmedOf(turn, call);
   if (!isRefused) {
     if (turn.state.isSubscribed) reconcileInstances(turn, unconfirmed);

@@ -12,9 +12,11 @@ import type { HealthState } from "./health-state.ts";
 import type { InstanceIndex } from "./instance-index.ts";
 import type { JobState } from "./job-state.ts";
 import type { KillState } from "./kill-state.ts";
+import type { KnownAgents } from "./known-agents.ts";
 import type { MatchProgress } from "./match-progress.ts";
 import type { Counters } from "./metrics.ts";
 import type { QueueEntry } from "./queue-entry.ts";
+import type { RequestState } from "./request-state.ts";
 import type { ReviveState } from "./revive-state.ts";
 import type { ServiceState } from "./service-state.ts";
 import type { SpreadState } from "./spread-state.ts";
@@ -65,6 +67,8 @@ export interface MarathonState {
   readonly kills: KillState;
   readonly services: ServiceState;
   readonly revive: ReviveState;
+  readonly requests: RequestState;
+  readonly agents: KnownAgents;
   readonly spread: SpreadState;
   readonly counters: Counters;
   /** Offers that are waiting to be matched. They are matched in batches of limited size. */

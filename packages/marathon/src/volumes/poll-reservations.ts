@@ -9,6 +9,7 @@ import { minPollIntervalMs, putDeletion, removeDeletion, requestCleanup, schedul
 import type { AgentReservations } from "../messages.ts";
 import { type AgentInfo, hasLiveTask } from "../model/instance.ts";
 import { confirmedVolumes, hasVolume, volumeOf } from "../model/reservation.ts";
+import { replaceKnownAgents } from "../state/known-agents.ts";
 import { recordActiveAgents } from "../state/spread-state.ts";
 import { type InstanceVolumes, volumesOfInstance } from "../state/volume-state.ts";
 import type { Turn } from "../turn.ts";
@@ -42,6 +43,7 @@ export function pollReservations(turn: Turn): void {
 export function onReservationsListed(turn: Turn, agents: readonly AgentReservations[] | undefined): void {
   if (!agents) return requestPendingCleanups(turn);
   const { spread, subscribedRoles } = turn.state;
+  replaceKnownAgents(turn.state.agents, agents, turn.nowMs);
   const activeIds = agents.flatMap(({ agent, isActive }) => (isActive ? agent.agentId : []));
   recordActiveAgents(spread, activeIds, subscribedRoles);
   const { cleanups, releasedSincePoll } = turn.state.volumes;

@@ -59,7 +59,7 @@ const masterRows: Rows = {
     leading,
   ),
   "/slaves": read(
-    "Lists agents; ?slave_id= selects one, and ?view=reservations returns only reservations.",
+    "Lists agents; ?slave_id= selects one, and ?view=reservations returns only total and reserved resources.",
     slavesParts,
     leading,
   ),

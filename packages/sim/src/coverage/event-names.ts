@@ -166,6 +166,7 @@ export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "
   reconcile: true,
   reservationsListed: true,
   revive: true,
+  sendRequests: true,
   runStartDue: true,
   scaleCheck: true,
   schedulerCallFailed: true,

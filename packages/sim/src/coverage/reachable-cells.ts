@@ -138,7 +138,6 @@ export const machines: Readonly<Record<string, Machine>> = {
     states: ["leading"],
     events: masterEvents,
     never: [
-      rule("leading", "REQUEST", "no simulated framework makes this call, which the master ignores"),
       rule("leading", "UnregisterSlave", "no simulated agent unregisters"),
       rule("leading", "throttleDue", "no simulated framework has a rate limit"),
       rule("leading", "authenticationEnded authenticationTimedOut", "randomly drawn clusters do not require authentication"),

@@ -9,6 +9,7 @@ import {
   type MarathonState,
 } from "@mesolite/marathon";
 import type { MasterState } from "@mesolite/master";
+import { scalarTotal } from "@mesolite/resources";
 import { Violation } from "../violation.ts";
 
 /** The part of Marathon's state that the checks read. */
@@ -66,12 +67,18 @@ function instanceOf(taskId: string): string {
 }
 
 /** Returns the reservations that the Marathon server would read from the master's GET /slaves. */
-export function reservationsAt(master: Pick<MasterState, "agents"> | undefined): readonly AgentReservations[] | undefined {
+export function reservationsAt(
+  master: Pick<MasterState, "agents" | "recoveredAgents"> | undefined,
+): readonly AgentReservations[] | undefined {
   if (!master) return undefined;
   return [...master.agents.values()].map(({ id, info, connected, deactivated, total }) => ({
     agent: agentOfOffer({ ...info, agent_id: { value: id } }),
     isActive: connected && !deactivated,
     resources: total.filter(holderOf),
+    total:
+      master.recoveredAgents.size > 0
+        ? undefined
+        : Object.fromEntries(total.map(({ name }) => [name, scalarTotal(total, name) ?? 0])),
   }));
 }
 

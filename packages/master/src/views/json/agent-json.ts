@@ -66,7 +66,7 @@ function attributeJson(attribute: Attribute): string {
 
 /** Returns the fields of `/slaves?view=reservations`. */
 export function agentReservationMembers(agent: AgentRecord, viewer: Viewer): string {
-  return `${agentInfoMembers(advertisedInfo(agent), agent.id)},"active":${isActive(agent)},${reservedInFull(agent, viewer)}`;
+  return `${agentInfoMembers(advertisedInfo(agent), agent.id)},"active":${isActive(agent)},"resources":${resourcesJson(agent.total)},${reservedInFull(agent, viewer)}`;
 }
 
 function reservedInFull(agent: AgentRecord, viewer: Viewer): string {

@@ -1,0 +1,37 @@
+/** Compares a task with whole agents, regardless of what runs on them now. */
+import type { Amounts } from "@mesolite/api";
+import { toMillis } from "@mesolite/resources";
+import type { App } from "../runspec/app/app.ts";
+import { localVolumesOf } from "../runspec/app/resident.ts";
+import type { KnownAgent } from "../state/known-agents.ts";
+import { scalarNames, wantedAmount } from "./match-offer.ts";
+
+/** Returns the scalar resources of one new instance, including its executor and its volumes on the root disk. */
+export function instanceAmounts(app: App): Amounts {
+  const volumesMiB = localVolumesOf(app).reduce(
+    (sum, { persistent }) => sum + (persistent.type === "root" ? persistent.size : 0),
+    0,
+  );
+  const amounts = scalarNames.map((name) => [name, wantedAmount(app, name) + (name === "disk" ? volumesMiB : 0)] as const);
+  return Object.fromEntries(amounts.filter(([, amount]) => amount > 0));
+}
+
+/** Returns how many tasks fit on an empty agent, or Infinity if the agent's size is unknown. */
+export function tasksThatFit({ total }: KnownAgent, amounts: Amounts): number {
+  let count = Infinity;
+  if (total)
+    for (const name in amounts)
+      count = Math.min(count, Math.floor(toMillis(total[name] ?? 0) / Math.max(1, toMillis(amounts[name] ?? 0))));
+  return count;
+}
+
+/** Returns the limit that `UNIQUE` or `MAX_PER` sets for each value of the constraint's field, or Infinity for other operators. */
+export function limitOf([, operator, value]: readonly string[]): number {
+  if (operator === "UNIQUE") return 1;
+  return operator === "MAX_PER" ? Number(value) : Infinity;
+}
+
+/** Returns the number of instances that the constraints allow on one agent. Each agent has only one value for any field. */
+export function maxPerAgent({ constraints, onEveryAgent }: App): number {
+  return Math.min(onEveryAgent ? 1 : Infinity, ...constraints.map(limitOf));
+}

@@ -1,0 +1,44 @@
+/**
+ * The agents of the cluster. Offers alone do not reveal them, because a full agent sends none, so Marathon also polls the master's
+ * agent list. The state is not stored.
+ */
+import type { Amounts } from "@mesolite/api";
+import type { AgentInfo } from "../model/instance.ts";
+
+export interface KnownAgent {
+  readonly agent: AgentInfo;
+  /** The agent's scalar resources, used or not. Absent if the master has not reported them. */
+  readonly total?: Amounts | undefined;
+}
+
+export interface KnownAgents {
+  readonly byId: Map<string, KnownAgent>;
+  /** Changes whenever `byId` changes. */
+  revision: number;
+  /** When the master last returned its agent list. */
+  listedAtMs: number;
+}
+
+/** Limits the agents that offers add if the master's list is unavailable. It is five times the largest tested cluster. */
+const maxKnownAgents = 50_000;
+
+export function newKnownAgents(): KnownAgents {
+  return { byId: new Map(), revision: 0, listedAtMs: -Infinity };
+}
+
+export function addKnownAgent(agents: KnownAgents, agent: AgentInfo): void {
+  if (agents.byId.size >= maxKnownAgents) return;
+  agents.byId.set(agent.agentId, { agent });
+  agents.revision++;
+}
+
+export function removeKnownAgent(agents: KnownAgents, agentId: string): void {
+  if (agents.byId.delete(agentId)) agents.revision++;
+}
+
+export function replaceKnownAgents(agents: KnownAgents, listed: readonly KnownAgent[], nowMs: number): void {
+  agents.byId.clear();
+  for (const { agent, total } of listed) agents.byId.set(agent.agentId, { agent, total });
+  agents.revision++;
+  agents.listedAtMs = nowMs;
+}
