@@ -28,6 +28,7 @@ export const directoryOrder = {
     "frameworks/",
     "agents/",
     "tasks/",
+    "sharing/",
     "operations/",
     "registration/",
     "accept/operations/",

@@ -127,7 +127,7 @@ export const masterMetrics: MetricGroups = {
     ["master/messages_launch_tasks", "counter", "`ACCEPT` calls that launch tasks."],
     ["master/messages_kill_task", "counter", "`KILL` calls."],
     ["master/messages_reconcile_{tasks,operations}", "counter", "Reconciliation requests."],
-    ["master/messages_resource_request", "counter", "`REQUEST` calls, which the allocator ignores."],
+    ["master/messages_resource_request", "counter", "`REQUEST` calls."],
     ["master/messages_exited_executor", "counter", "Reports from agents that an executor exited."],
     ["master/messages_{status_update,operation_status_update}", "counter", "Status updates of tasks and of offer operations."],
     ["master/messages_{status_update,operation_status_update}_acknowledgement", "counter", "Acknowledgements of status updates."],

@@ -3,6 +3,7 @@ import { allocationsByRole, reserved, reservationsByRole, unallocate, type Resou
 import { freeSplit, releaseResources, hold, recomputeFree } from "./accounts.ts";
 import type { AgentTraits } from "./agent-table.ts";
 import { clientOf, dropUnneededClient, resolveNames } from "./framework-entries.ts";
+import { dropHold } from "./holds.ts";
 import { noteGrowth, noteQuotaChange, type Pool } from "./pool.ts";
 import { accumulate } from "./resource-index.ts";
 import { EMPTY_SPLIT, extraScalars, nonRevocableScalars, type Split, splitOf } from "./split.ts";
@@ -121,6 +122,7 @@ export function removeAgent(pool: Pool, id: string): void {
   pool.totals.version++;
   pool.filters.clearAgent(agent);
   pool.overcommitted.delete(agent);
+  dropHold(pool, agent);
   pool.agents.remove(agent);
   noteQuotaChange(pool);
 }

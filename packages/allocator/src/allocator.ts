@@ -5,11 +5,13 @@ import type { Selection } from "./candidates.ts";
 import { explain, type ExplainRequest, type RoleExplanation } from "./explain.ts";
 import * as frameworks from "./framework-entries.ts";
 import type { FrameworkSpec } from "./framework.ts";
+import { type HoldSpec, mayUseAgent, offerHeld, setHold } from "./holds.ts";
 import { type AllocatorOptions, DEFAULT_ALLOCATOR_OPTIONS } from "./options.ts";
 import { makePool, noteGrowth, noteQuotaChange, type Pool } from "./pool.ts";
 import { availableCapacity, type CapacityRequest, type AvailableCapacity } from "./available-capacity.ts";
 import { recover, type Recovery } from "./recovery.ts";
 import { accumulate } from "./resource-index.ts";
+import { allocatedTo, type RoleAccount, roleAccount, sharedTotals } from "./role-account.ts";
 import type { Quota } from "./role-tree.ts";
 import { type Allocation, type RoundRequest, runRound } from "./round.ts";
 
@@ -141,6 +143,41 @@ export class Allocator {
     if (this.paused) return [];
     for (const filter of this.pool.filters.expire(request.nowMs)) noteGrowth(this.pool, filter.agent, false);
     return runRound(this.pool, request);
+  }
+
+  /** Sets or removes the hold on an agent. An agent has at most one hold. Unknown agents are ignored. */
+  setHold(agentId: string, hold: HoldSpec | undefined): void {
+    setHold(this.pool, agentId, hold);
+  }
+
+  /** See {@link offerHeld}. The returned resources now count as held by the framework. */
+  offerHeld(frameworkId: string, role: string, needs: ReadonlyMap<string, Quantities>, nowMs: number): Allocation[] | undefined {
+    return this.paused ? undefined : offerHeld(this.pool, frameworkId, role, needs, nowMs);
+  }
+
+  /** See {@link mayUseAgent}. */
+  mayUseAgent(frameworkId: string, role: string, agentId: string): boolean {
+    return mayUseAgent(this.pool, frameworkId, role, agentId);
+  }
+
+  /** Returns the free unreserved amount of a scalar on an agent, in thousandths. Held resources count as free. */
+  freeAmount(agentId: string, name: string): number {
+    const { agents: table, names } = this.pool;
+    return Math.max(0, table.free.columns[names.find(name)]?.[table.rowOf(agentId) ?? -1] ?? 0);
+  }
+
+  roleAccount(role: string): RoleAccount {
+    return roleAccount(this.pool, role);
+  }
+
+  /** Returns the scalars that are offered or allocated to a framework in a role. */
+  allocatedTo(frameworkId: string, role: string): Quantities {
+    return allocatedTo(this.pool, frameworkId, role);
+  }
+
+  /** The denominators of shares: the totals of all scalars that count in fair sharing. */
+  get sharedTotals(): Quantities {
+    return sharedTotals(this.pool);
   }
 
   /** Whether any change should be evaluated immediately instead of waiting for the next periodic (batch) round. */

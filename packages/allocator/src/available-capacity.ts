@@ -1,4 +1,4 @@
-import { fromMillis, type Resources } from "@mesolite/resources";
+import { fromMillis, isWithinRoles, type Resources } from "@mesolite/resources";
 import { consider, makeEvaluation, type QuotaHolder, type QuotaState, surplus, type Verdict, type PoolView } from "./consider.ts";
 import { missingOf, requiredHeadroom } from "./guarantees.ts";
 import type { Pool } from "./pool.ts";
@@ -39,7 +39,7 @@ export interface AvailableCapacity {
 }
 
 /**
- * Evaluates agents as an allocation round would, but ignores filters and quota. Quota is ignored because it limits a role's total
+ * Evaluates agents as an allocation round would, but ignores filters, holds and quota. Quota is ignored because it limits a role's total
  * across the cluster, not its use of a single agent. This function does not change state.
  */
 export function availableCapacity(
@@ -48,9 +48,10 @@ export function availableCapacity(
 ): AvailableCapacity | undefined {
   const framework = pool.frameworks.get(frameworkId);
   if (framework === undefined) return undefined;
-  const node: QuotaHolder = pool.roles.get(role) ?? { path: role, reserved: [], spent: [], limit: [], guarantee: [] };
+  const node: QuotaHolder = quotaHolderOf(pool, role);
   const world: PoolView = {
     ...pool,
+    holds: undefined,
     clients: { node: [{ ...node, limit: [] }], framework: [framework], minAllocatable: [[]] },
     filters: { blocking: () => undefined },
   };
@@ -71,6 +72,12 @@ export function availableCapacity(
   return { agents, excluded, ...quotaLeft(pool, node), ...(end < pool.agents.rows ? { next: end } : {}) };
 }
 
+/** Returns the role's node, or an empty one if the role is not in use. */
+export function quotaHolderOf({ roles, options }: Pool, role: string): QuotaHolder {
+  const isPreemptible = isWithinRoles(role, options.preemptibleRoles ?? []);
+  return roles.get(role) ?? { path: role, reserved: [], spent: [], limit: [], guarantee: [], isPreemptible };
+}
+
 /** The reasons for not offering an agent that do not depend on its free resources. */
 const exclusions = ["agentInactive", "constraint", "gpus", "region", "multiRole", "hierarchicalRole"] as const;
 
@@ -87,7 +94,7 @@ function quotaLeft(pool: Pool, node: QuotaHolder): Pick<AvailableCapacity, "limi
   for (const [r, name] of pool.names.names.entries()) {
     const limit = (node.limit[r] ?? Infinity) - (node.reserved[r] ?? 0) - (node.spent[r] ?? 0);
     if (limit < Infinity) limitLeft[name] = fromMillis(Math.max(0, limit));
-    const beside = missingOf(node, r) + surplus(pool, quota, r);
+    const beside = missingOf(node, r) + surplus(pool, quota, node, r);
     if (beside < Infinity) headroomLeft[name] = fromMillis(beside);
   }
   return { limitLeft, headroomLeft };

@@ -60,5 +60,5 @@ export class Closing {
 
 function remainingQuota(pool: Pool, quota: QuotaState, node: RoleNode, r: number): number {
   const consumed = (node.reserved[r] ?? 0) + (node.spent[r] ?? 0);
-  return Math.min((node.limit[r] ?? Number.POSITIVE_INFINITY) - consumed, surplus(pool, quota, r));
+  return Math.min((node.limit[r] ?? Number.POSITIVE_INFINITY) - consumed, surplus(pool, quota, node, r));
 }

@@ -17,6 +17,7 @@ import type { MinAllocatable } from "./client-table.ts";
 import type { FrameworkSpec, FrameworkTraits } from "./framework.ts";
 import type { OfferFilter } from "./offer-filters.ts";
 import type { AllocatorOptions } from "./options.ts";
+import type { Hold } from "./pool.ts";
 import type { RoleNode } from "./role-tree.ts";
 import { isQuotaScalar } from "./split.ts";
 
@@ -68,13 +69,14 @@ export interface PoolView {
     readonly framework: readonly { readonly spec: FrameworkSpec }[];
     readonly minAllocatable: readonly MinAllocatable[];
   };
+  readonly holds?: ReadonlyMap<number, Hold> | undefined;
   readonly filters: {
     blocking(client: number, agent: number, want: Float64Array, extras: Resources): OfferFilter | undefined;
   };
 }
 
 /** The fields of a role that an evaluation reads. */
-export type QuotaHolder = Readonly<Pick<RoleNode, "path" | "reserved" | "spent" | "limit" | "guarantee">>;
+export type QuotaHolder = Readonly<Pick<RoleNode, "path" | "reserved" | "spent" | "limit" | "guarantee" | "isPreemptible">>;
 
 /**
  * The current stage of an allocation round, and the resources that must stay free for unsatisfied quota guarantees (in
@@ -101,6 +103,7 @@ export function consider(pool: PoolView, quota: QuotaState, agent: number, clien
   evaluation.filter = undefined;
   if (spec.exclusion !== undefined && spec.exclusion.excludes(node.path, agents.ids[agent] as string)) return "constraint";
   const free = loadFree(pool, agent, evaluation);
+  if (pool.holds !== undefined) withhold(pool.holds.get(agent), quota, node, evaluation);
   const simple = isSimple(evaluation.extras);
   if (!simple) evaluation.extras = eligible(pool, agent, evaluation.extras, node.path);
   if (!free && evaluation.extras.length === 0) return "nothingFree";
@@ -117,7 +120,7 @@ export function consider(pool: PoolView, quota: QuotaState, agent: number, clien
   return evaluation.filter === undefined ? "offer" : "filtered";
 }
 
-function isRemote(pool: PoolView, traits: AgentTraits): boolean {
+export function isRemote(pool: PoolView, traits: AgentTraits): boolean {
   return traits.region !== undefined && traits.region !== pool.options.region;
 }
 
@@ -133,6 +136,12 @@ function loadFree(pool: PoolView, agent: number, evaluation: Evaluation): boolea
   }
   evaluation.extras = pool.agents.extras[agent] as Resources;
   return any;
+}
+
+/** Removes the held resources from `evaluation`. */
+function withhold(hold: Hold | undefined, quota: QuotaState, node: QuotaHolder, { want }: Evaluation): void {
+  if (hold === undefined || (quota.stage === "guarantees" && !hold.isGuaranteed && hold.role !== node.path)) return;
+  for (let r = 0; r < want.length; r++) want[r] = Math.max(0, (want[r] as number) - (hold.amounts[r] ?? 0));
 }
 
 /** Whether `extras` contains only unreserved ranges and sets, such as ports. These may be offered to any client. */
@@ -198,7 +207,7 @@ function clip(pool: PoolView, quota: QuotaState, node: QuotaHolder, evaluation: 
     const given = Math.min(available, missing);
     if (given > 0) useful = true;
     const byLimit = Math.max(0, (node.limit[r] ?? Number.POSITIVE_INFINITY) - consumed - given);
-    const byHeadroom = surplus(pool, quota, r);
+    const byHeadroom = surplus(pool, quota, node, r);
     const allowed = given + Math.min(available - given, byLimit, byHeadroom);
     if (allowed >= available) continue;
     evaluation.clippedBy = byLimit <= byHeadroom ? "quotaLimit" : "headroom";
@@ -209,9 +218,10 @@ function clip(pool: PoolView, quota: QuotaState, node: QuotaHolder, evaluation: 
 
 /**
  * Returns how much of a resource can be allocated beyond a role's own guarantee while leaving enough for other roles' guarantees.
+ * A preemptible role may borrow those guarantees.
  */
-export function surplus(pool: PoolView, quota: QuotaState, r: number): number {
-  if (quota.required.length === 0) return Number.POSITIVE_INFINITY;
+export function surplus(pool: PoolView, quota: QuotaState, node: QuotaHolder, r: number): number {
+  if (quota.required.length === 0 || node.isPreemptible === true) return Number.POSITIVE_INFINITY;
   return Math.max(0, (pool.headroom[r] ?? 0) - (quota.required[r] ?? 0));
 }
 

@@ -16,6 +16,8 @@ export type { Selection } from "./candidates.ts";
 export type { AgentExclusion, FrameworkSpec, FrameworkTraits } from "./framework.ts";
 export * from "./options.ts";
 export type { CapacityRequest, AvailableCapacity } from "./available-capacity.ts";
+export type { HoldSpec } from "./holds.ts";
+export type { RoleAccount } from "./role-account.ts";
 export type { Recovery } from "./recovery.ts";
 export type { Quota } from "./role-tree.ts";
 export { stateClasses as allocatorStateClasses } from "./state-classes.ts";

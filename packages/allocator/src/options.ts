@@ -16,6 +16,8 @@ export interface AllocatorOptions {
    * absent, both are ordered by share.
    */
   readonly drawn?: { readonly roles: boolean; readonly frameworks: boolean };
+  /** `--preemptible_roles`: these roles and their sub-roles may borrow the idle guarantees of other roles. */
+  readonly preemptibleRoles?: readonly string[];
 }
 
 /** The Apache Mesos defaults. */

@@ -3,7 +3,7 @@ import { ClientTable } from "./client-table.ts";
 import type { Framework } from "./framework.ts";
 import { OfferFilters } from "./offer-filters.ts";
 import type { AllocatorOptions } from "./options.ts";
-import { ResourceIndex } from "./resource-index.ts";
+import { type Amounts, ResourceIndex } from "./resource-index.ts";
 import { RoleTree } from "./role-tree.ts";
 import type { Totals } from "./share-table.ts";
 
@@ -11,6 +11,21 @@ import type { Totals } from "./share-table.ts";
 export interface RestOfRound {
   readonly rows: readonly number[];
   next: number;
+}
+
+/**
+ * Withholds an agent's free resources from allocation rounds, so that they accumulate for a waiting task. A hold is not an
+ * allocation: the resources stay free, and count toward no share or quota.
+ */
+export interface Hold {
+  /** The role of the waiting task. */
+  readonly role: string;
+  /** Only free resources beyond these plain scalars are offered. */
+  readonly amounts: Amounts;
+  /** Whether the task is within its role's guarantee. Other holds yield to the unsatisfied guarantees of other roles. */
+  readonly isGuaranteed: boolean;
+  /** Whether all of the agent's resources are withheld, because they are about to be offered for the task. */
+  readonly isClosed: boolean;
 }
 
 /** Everything that a round reads and changes. Mutable, owned by one {@link Allocator}. */
@@ -47,6 +62,8 @@ export interface Pool {
   rest: RestOfRound | undefined;
   /** Counts passes over the sort orders; see `ShareTable.visited`. */
   pass: number;
+  /** The holds by agent row. Undefined while there are none, so that a round does not have to look them up. */
+  holds: Map<number, Hold> | undefined;
 }
 
 export function makePool(options: AllocatorOptions): Pool {
@@ -61,7 +78,7 @@ export function makePool(options: AllocatorOptions): Pool {
     names,
     agents: new AgentTable(),
     clients,
-    roles: new RoleTree(totals, clients, names),
+    roles: new RoleTree(totals, clients, names, options.preemptibleRoles),
     filters: new OfferFilters(),
     frameworks: new Map(),
     totals,
@@ -77,6 +94,7 @@ export function makePool(options: AllocatorOptions): Pool {
     urgent: false,
     rest: undefined,
     pass: 0,
+    holds: undefined,
   };
 }
 

@@ -38,6 +38,8 @@ export interface RoleNode {
   readonly spent: number[];
   /** The `allocation_info` object that all resources allocated to the role share. */
   readonly allocation: { readonly role: string };
+  /** Whether the role or one of its ancestors is listed in `preemptibleRoles`. Absent in snapshots of earlier releases. */
+  readonly isPreemptible?: boolean | undefined;
 }
 
 /** The tree of roles that have frameworks, reservations or quota, together with their ancestors. */
@@ -51,8 +53,10 @@ export class RoleTree {
   private readonly weights = new Map<string, number>();
   private readonly names: ResourceIndex;
   private readonly clients: ShareTable;
+  private readonly preemptible: readonly string[] | undefined;
 
-  constructor(totals: Totals, clients: ShareTable, names: ResourceIndex) {
+  constructor(totals: Totals, clients: ShareTable, names: ResourceIndex, preemptible?: readonly string[]) {
+    this.preemptible = preemptible;
     this.table = new ShareTable(totals);
     this.clients = clients;
     this.names = names;
@@ -96,6 +100,7 @@ export class RoleTree {
       reserved: [],
       spent: [],
       allocation: { role: path },
+      isPreemptible: parent?.isPreemptible === true || this.preemptible?.includes(path) === true,
     };
     this.nodeOfRow[row] = node;
     this.nodeOfRow[ownRow] = node;

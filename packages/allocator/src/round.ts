@@ -5,7 +5,7 @@ import { evaluationsPerAgent, candidatesOf, hasGrown, isExhausted, requeueAgents
 import { Closing } from "./closing.ts";
 import { consider, type Evaluation, makeEvaluation, type QuotaState } from "./consider.ts";
 import { noteGrowth, noteQuotaChange, type Pool } from "./pool.ts";
-import { isUnsatisfied, missingOf, requiredHeadroom } from "./guarantees.ts";
+import { isUnsatisfied, missingOf, requiredBesideHolds } from "./guarantees.ts";
 import { hasBit } from "./refusals.ts";
 import type { RoleNode } from "./role-tree.ts";
 import { ShareOrder } from "./share-order.ts";
@@ -73,7 +73,7 @@ export function runRound(pool: Pool, request: RoundRequest): Allocation[] {
   for (const agent of candidates) settle(round, agent);
   // This round may have satisfied some guarantees, in which case fewer resources must stay free for them. Agents whose resources
   // were withheld for that purpose may then have more to offer in the next round.
-  const required = round.allocations.length > 0 ? requiredHeadroom(pool) : round.quota.required;
+  const required = round.allocations.length > 0 ? requiredBesideHolds(pool) : round.quota.required;
   if (round.quota.required.some((millis, r) => (required[r] ?? 0) < millis)) noteQuotaChange(pool);
   return round.allocations;
 }
@@ -93,7 +93,7 @@ function visitAgents(round: Round, agents: number[]): void {
 }
 
 function startRound(pool: Pool, nowMs: number, maxEvaluations = Number.POSITIVE_INFINITY): Round {
-  const required = requiredHeadroom(pool);
+  const required = requiredBesideHolds(pool);
   const unsatisfied = new Set([...pool.roles.withGuarantee].filter(isUnsatisfied));
   return {
     pool,
@@ -146,7 +146,7 @@ function visitAgent(round: Round, agent: number): void {
   round.agent = agent;
   round.knownUpTo = round.pool.agents.lookedAt[agent] as number;
   const { pool } = round;
-  if (isExhausted(pool, agent)) return;
+  if (isExhausted(pool, agent) || pool.holds?.get(agent)?.isClosed === true) return;
   round.closing.reopenFor(agent);
   if (round.closing.any) pool.agents.heldBack[agent] = true;
   pool.pass++;

@@ -104,7 +104,7 @@ function decide(scenario: Scenario): Verdict {
 function makeScenario(pool: Pool, nowMs: number, quota: QuotaState, row: number, client: number): Scenario {
   const { agents, clients, filters, names, options } = pool;
   const node = clients.node[client] as QuotaHolder;
-  const { path, reserved, spent, guarantee } = node;
+  const { path, reserved, spent, guarantee, isPreemptible } = node;
   // The hypothetical pool also needs columns for resources that the client requires but that no agent has yet.
   const scenarioNames = new ResourceIndex(names.names);
   const minAllocatable = clients.minAllocatable[client]!.map((least) =>
@@ -131,7 +131,7 @@ function makeScenario(pool: Pool, nowMs: number, quota: QuotaState, row: number,
         offeredShared: [agents.offeredShared[row]],
       },
       clients: {
-        node: [{ path, reserved, spent, guarantee, limit: [...node.limit] }],
+        node: [{ path, reserved, spent, guarantee, isPreemptible, limit: [...node.limit] }],
         framework: [{ spec: clients.framework[client]!.spec }],
         minAllocatable: [minAllocatable],
       },

@@ -1,4 +1,4 @@
-import { fromMillis, isReserved, isRevocable, toMillis, type Resource, type Resources } from "@mesolite/resources";
+import { fromMillis, isPlainScalar, isReserved, isRevocable, toMillis, type Resource, type Resources } from "@mesolite/resources";
 import { accumulate, type Amounts, type ResourceIndex, setAmount } from "./resource-index.ts";
 
 /**
@@ -23,7 +23,7 @@ export function splitOf(resources: Resources, names: ResourceIndex): Split {
   const plain: number[] = [];
   const extras: Resource[] = [];
   for (const resource of resources) {
-    if (!isPlain(resource)) extras.push(resource);
+    if (!isPlainScalar(resource)) extras.push(resource);
     else {
       const r = names.numberOf(resource.name);
       setAmount(plain, r, (plain[r] ?? 0) + toMillis(resource.scalar?.value ?? 0));
@@ -84,12 +84,6 @@ export function hasScalars(extras: Resources): boolean {
 /** Whether the resource is an unreserved, non-revocable scalar, which counts against quota and can be reduced by limits. */
 export function isQuotaScalar(resource: Resource): boolean {
   return resource.type === "SCALAR" && !isReserved(resource) && !isRevocable(resource);
-}
-
-function isPlain(resource: Resource): boolean {
-  return (
-    isQuotaScalar(resource) && resource.disk === undefined && resource.provider_id === undefined && resource.shared === undefined
-  );
 }
 
 /** Converts plain amounts and extras back to resource objects with the given allocation role. */

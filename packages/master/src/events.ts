@@ -76,6 +76,8 @@ export interface WhitelistRead {
 
 export type MasterTimerEvent =
   | { readonly kind: "allocationDue"; readonly batch: boolean }
+  /** The requests of frameworks, and the holds for them, are due for a review. */
+  | { readonly kind: "sharingDue" }
   | { readonly kind: "pingDue"; readonly agentId: string; readonly observer: number }
   | { readonly kind: "agentReregisterTimedOut"; readonly agentId: string }
   | { readonly kind: "recoveredAgentsTimedOut" }

@@ -36,6 +36,8 @@ import { collectRegistryGarbage } from "./registry/registry.ts";
 import { handleSchedulerCall } from "./schedulers/call-queue.ts";
 import { receiveFromDriver } from "./schedulers/driver-receive.ts";
 import { takeThrottled, throttle } from "./schedulers/rate-limits.ts";
+import { offerCompleteHolds } from "./sharing/holds.ts";
+import { reviewRequests } from "./sharing/review.ts";
 import { start } from "./start.ts";
 import { type MasterState, newMasterState } from "./state/master-state.ts";
 import { executorExited, messageFromExecutor } from "./tasks/executors.ts";
@@ -108,7 +110,10 @@ function handle(turn: Turn, event: MasterEvent): void {
     case "whitelistRead":
       return applyWhitelist(turn, event.hosts);
     case "allocationDue":
+      offerCompleteHolds(turn);
       return runAllocation(turn, event.batch);
+    case "sharingDue":
+      return reviewRequests(turn);
     case "pingDue":
       return pingDue(turn, event.agentId, event.observer);
     case "agentReregisterTimedOut":

@@ -11,6 +11,7 @@ import type { MasterFlags } from "./state/flags.ts";
 import { CompletedTasks } from "./state/framework-tasks.ts";
 import type { MasterState } from "./state/master-state.ts";
 import type { ReturningOffer } from "./state/offer.ts";
+import { newSharingState } from "./state/sharing.ts";
 
 export const recordedMaster: Recordable<Master> = {
   kind: "master",
@@ -73,6 +74,7 @@ type LaterField =
   | "messagesByPrincipal"
   | "throttles"
   | "removals"
+  | "sharing"
   | "nextRemovalAtMs";
 
 /**
@@ -94,6 +96,7 @@ function upgradeState({ state }: Master): void {
   former.messagesByPrincipal ??= new Map();
   former.throttles ??= new Map();
   former.removals ??= new Map();
+  former.sharing ??= newSharingState();
   former.nextRemovalAtMs ??= 0;
   former.frameworksByPid ??= new Map();
   former.machines ??= new Map();

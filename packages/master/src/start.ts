@@ -4,6 +4,7 @@ import { allocatorQuota } from "./operator-calls/update-quota.ts";
 import { openMigrationWindow } from "./registry/migration-window.ts";
 import { recoverRegistry } from "./registry/recover.ts";
 import { putMaster, putWeight } from "./registry/registry.ts";
+import { reviewIntervalMs, scheduleReview } from "./sharing/requests.ts";
 import { log, persist, setTimer, type Turn } from "./turn.ts";
 
 /** Handles the first event: this master becomes the leader and recovers its state from the registry. */
@@ -23,6 +24,7 @@ export function start(turn: Turn, event: Started): void {
   persist(turn, putMaster(event.masterInfo));
   setTimer(turn, event.flags.allocationIntervalMs, { kind: "allocationDue", batch: true });
   setTimer(turn, event.flags.registryGcIntervalMs, { kind: "registryGcDue" });
+  if (event.flags.preemptibleRoles.length > 0) scheduleReview(turn, reviewIntervalMs);
   const expected = state.recoveredAgents.size;
   if (expected > 0) setTimer(turn, event.flags.agentReregisterTimeoutMs, { kind: "recoveredAgentsTimedOut" });
   log(

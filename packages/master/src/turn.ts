@@ -46,6 +46,7 @@ export function timerId(event: MasterTimerEvent): string {
     case "recoveredAgentsTimedOut":
     case "migrationWindowEnded":
     case "removalDue":
+    case "sharingDue":
     case "allocatorRecoveryTimedOut":
     case "registryGcDue":
       return event.kind;

@@ -46,6 +46,13 @@ export function isRevocable(resource: Resource): boolean {
   return resource.revocable !== undefined;
 }
 
+/** Whether the resource is an unreserved, non-revocable scalar that is not a special disk. Any task can use such a resource. */
+export function isPlainScalar(resource: Resource): boolean {
+  const { type, disk, provider_id, shared } = resource;
+  const isSpecial = disk !== undefined || provider_id !== undefined || shared !== undefined;
+  return type === "SCALAR" && !isSpecial && !isReserved(resource) && !isRevocable(resource);
+}
+
 export function isShared(resource: Resource): boolean {
   return resource.shared !== undefined;
 }

@@ -5,6 +5,11 @@ export function isStrictSubrole(role: string, ancestor: string): boolean {
   return role.length > ancestor.length && role[ancestor.length] === "/" && role.startsWith(ancestor);
 }
 
+/** Returns whether `role` is one of `roles` or a descendant of one. */
+export function isWithinRoles(role: string, roles: readonly string[]): boolean {
+  return roles.some((listed) => listed === role || isStrictSubrole(role, listed));
+}
+
 /** Returns a role's ancestors, nearest first: "a/b/c" gives ["a/b", "a"]. */
 export function roleAncestors(role: string): readonly string[] {
   const result: string[] = [];

@@ -290,7 +290,7 @@ describe("Marathon-style flags", () => {
 });
 
 test.each([
-  ["master", masterFlags, 78 + 9],
+  ["master", masterFlags, 78 + 13],
   ["agent", agentFlags, 170 + 8],
   ["execute", executeFlags, 31 + 1],
   ["marathon", marathonFlags, 156 + 15],

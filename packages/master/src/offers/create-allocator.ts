@@ -13,6 +13,7 @@ export function makeAllocator(flags: MasterFlags, info: MasterInfo): Allocator {
     filterGpuResources: flags.filterGpuResources,
     allocationIntervalMs: flags.allocationIntervalMs,
     ...(flags.drawnOrder && { drawn: flags.drawnOrder }),
+    ...(flags.preemptibleRoles.length > 0 && { preemptibleRoles: flags.preemptibleRoles }),
     region: info.domain?.fault_domain?.region.name,
   });
 }

@@ -11,8 +11,11 @@ import type { FrameworkRecord } from "../state/framework.ts";
 import type { OfferRecord } from "../state/offer.ts";
 import { setTimer, type Turn } from "../turn.ts";
 
-/** Turns a run's allocations into offers and sends each framework its offers in one event. */
-export function makeOffers(turn: Turn, allocations: readonly Allocation[]): void {
+/**
+ * Turns a run's allocations into offers and sends each framework its offers in one event.
+ * @returns the offers by framework ID
+ */
+export function makeOffers(turn: Turn, allocations: readonly Allocation[]): ReadonlyMap<string, readonly Offer[]> {
   const byFramework = new Map<string, Offer[]>();
   for (const allocation of allocations) {
     const offer = makeOffer(turn, allocation);
@@ -22,6 +25,7 @@ export function makeOffers(turn: Turn, allocations: readonly Allocation[]): void
     else byFramework.set(allocation.frameworkId, [offer]);
   }
   for (const [frameworkId, offers] of byFramework) sendOffers(turn, frameworkId, offers);
+  return byFramework;
 }
 
 function sendOffers(turn: Turn, frameworkId: string, offers: readonly Offer[]): void {

@@ -13,6 +13,8 @@ import { sendEvent } from "../outbox/scheduler-events.ts";
 import { frameworkPermissions } from "../permissions/calls.ts";
 import { permissionProblem } from "../permissions/permission.ts";
 import type { DriverCalled, SchedulerCalled } from "../protocol/inbound.ts";
+import { noteDeclined, noteRevived } from "../sharing/assumed-demand.ts";
+import { setRequests } from "../sharing/requests.ts";
 import { driverPid, type FrameworkRecord, isConnected } from "../state/framework.ts";
 import { messageToExecutor, shutDownExecutor } from "../tasks/executors.ts";
 import { killTask } from "../tasks/kill.ts";
@@ -109,10 +111,13 @@ function accepted(turn: Turn, framework: FrameworkRecord, call: scheduler.Call, 
       count(turn, "messages_unregister_framework");
       return removeFramework(turn, framework, "its scheduler requested a teardown");
     case "ACCEPT":
+      if ((call.accept?.operations ?? []).length === 0) noteDeclined(turn, framework, call.accept?.offer_ids ?? []);
       return acceptOffers(turn, framework, field(call.accept));
     case "DECLINE":
+      noteDeclined(turn, framework, call.decline?.offer_ids ?? []);
       return declineOffers(turn, framework, call.decline?.offer_ids ?? [], call.decline?.filters);
     case "REVIVE":
+      noteRevived(turn, framework.id);
       return revive(turn, framework, call.revive?.roles);
     case "SUPPRESS":
       return suppress(turn, framework, call.suppress?.roles);
@@ -127,7 +132,7 @@ function accepted(turn: Turn, framework: FrameworkRecord, call: scheduler.Call, 
     case "MESSAGE":
       return messageToExecutor(turn, framework, field(call.message));
     case "REQUEST":
-      return count(turn, "messages_resource_request"); // The allocator ignores resource requests, as in Mesos.
+      return setRequests(turn, framework, field(call.request).requests ?? []);
     case "ACKNOWLEDGE_OPERATION_STATUS":
       return acknowledgeOperation(turn, framework, field(call.acknowledge_operation_status));
     case "RECONCILE_OPERATIONS":

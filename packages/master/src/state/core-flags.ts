@@ -1,8 +1,51 @@
 // Flags of `mesos-master` that set one field of `MasterFlags` each. `mesos-master --help` loads this module, so it must import no other
 // code of the core.
-import { flag, notNegative } from "@mesolite/base/flags";
+import { flag, type FlagMeaning, notNegative, parseFlagValue } from "@mesolite/base/flags";
+
+const roleNames: FlagMeaning<readonly string[], readonly string[]> = {
+  expected: "role names, such as batch,spark",
+  convert: (roles) => (roles.every((role) => /^(\*|[^\s*/-][^\s*]*(?<!\/))$/.test(role)) ? roles : undefined),
+};
+
+const taskRate: FlagMeaning<string, { readonly tasks: number; readonly periodMs: number }> = {
+  expected: "a number of tasks per duration, such as 100/1mins",
+  convert: (text) => {
+    const [, tasks, period = ""] = /^\s*(\d+)\s*\/\s*(\S*)\s*$/.exec(text) ?? [];
+    const parsed = parseFlagValue("duration", period);
+    const periodMs = parsed.ok ? Number(parsed.value) : 0;
+    return Number(tasks) > 0 && periodMs > 0 ? { tasks: Number(tasks), periodMs } : undefined;
+  },
+};
 
 export const masterCoreFlags = {
+  preemptibleRoles: flag(
+    "preemptible_roles",
+    "list",
+    undefined,
+    "Comma-separated list of the roles that may borrow idle quota guarantees, and whose tasks are preempted for another role's guarantee or fair share. Includes their sub-roles",
+    { meaning: roleNames },
+  ),
+  preemptionDelayMs: flag(
+    "preemption_delay",
+    "duration",
+    "10secs",
+    "Time that a role below its fair share waits before tasks are preempted for it. A guarantee does not wait",
+    { meaning: notNegative },
+  ),
+  preemptionRateLimit: flag(
+    "preemption_rate_limit",
+    "string",
+    "1000/1mins",
+    "Maximum number of tasks that are preempted in a period",
+    { meaning: taskRate },
+  ),
+  requestHoldTimeoutMs: flag(
+    "request_hold_timeout",
+    "duration",
+    "10mins",
+    "Maximum time for which freed resources are held for a waiting task or gang. 0secs disables saving up",
+    { meaning: notNegative },
+  ),
   maxCompletedFrameworks: flag(
     "max_completed_frameworks",
     "int",

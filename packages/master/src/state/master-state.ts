@@ -10,6 +10,7 @@ import type { Job } from "./job.ts";
 import type { InverseOfferState, MachineRecord } from "./machine.ts";
 import type { OfferRecord, ReturningOffer } from "./offer.ts";
 import type { DriverMessages, OpenAuthentication, Throttle } from "./peers.ts";
+import { newSharingState, type SharingState } from "./sharing.ts";
 
 /**
  * The tasks that a scheduler asked to reconcile, oldest first. `next` is the index of the first task whose status has not been
@@ -132,6 +133,8 @@ export interface MasterState {
   /** Role -> weight; 1 without an entry. */
   readonly weights: Map<string, number>;
 
+  readonly sharing: SharingState;
+
   readonly counters: MasterCounters;
   /** Whether an urgent allocation run is scheduled. That run covers all changes that happen before it starts. */
   allocationScheduled: boolean;
@@ -188,6 +191,7 @@ export function newMasterState(): MasterState {
     subscribers: new Set(),
     quotas: new Map(),
     weights: new Map(),
+    sharing: newSharingState(),
     counters: newCounters(),
     allocationScheduled: false,
     batchWaits: false,

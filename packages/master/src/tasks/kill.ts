@@ -1,4 +1,4 @@
-import { type internal, isTerminal, type scheduler } from "@mesolite/wire";
+import { type internal, isTerminal, type KillPolicy, type scheduler } from "@mesolite/wire";
 import { findTask, replaceTask } from "../accounting/tasks.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import { stepTask } from "../state/task-machine.ts";
@@ -18,12 +18,23 @@ export function killTask(turn: Turn, framework: FrameworkRecord, kill: scheduler
     const message = `Ignoring KILL of task ${task.id} of framework ${framework.id}: the call specifies agent ${kill.agent_id.value}`;
     return log(turn, "warn", `${message}, but the task is on ${task.agentId}`);
   }
-  replaceTask(turn, task, stepTask(task, { kind: "killRequested", policy: kill.kill_policy }));
+  sendKill(turn, task, policyOf(task, kill.kill_policy));
+}
+
+/** Only the master may declare a preemption, and a task stays preempted if its framework kills it too. */
+function policyOf(task: TaskRecord, requested: KillPolicy | undefined): KillPolicy | undefined {
+  const preemption_message = task.kill?.policy?.preemption_message;
+  return requested?.preemption_message === preemption_message ? requested : { ...requested, preemption_message };
+}
+
+/** Records the kill and sends it to the agent, or leaves that to the agent's reregistration. */
+export function sendKill(turn: Turn, task: TaskRecord, policy: KillPolicy | undefined): void {
+  replaceTask(turn, task, stepTask(task, { kind: "killRequested", policy }));
   const agent = turn.state.agents.get(task.agentId);
   if (!agent?.connected) return log(turn, "info", `Task ${task.id} will be killed when agent ${task.agentId} reconnects`);
   send(turn, agent.pid, {
     name: "mesos.internal.KillTaskMessage",
-    body: { framework_id: { value: framework.id }, task_id: kill.task_id, kill_policy: kill.kill_policy },
+    body: { framework_id: { value: task.frameworkId }, task_id: { value: task.id }, kill_policy: policy },
   });
 }
 

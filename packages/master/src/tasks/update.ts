@@ -2,11 +2,13 @@ import { isValidUuid, sameBytes } from "@mesolite/base";
 import { type internal, isTerminal, type scheduler, type TaskStatus } from "@mesolite/wire";
 import { countTerminalTask } from "../accounting/task-counters.ts";
 import { findTask, removeTask, replaceTask } from "../accounting/tasks.ts";
+import { noteFinished } from "../accounting/turnover.ts";
 import { shutDownFramework } from "../frameworks/agent-messages.ts";
 import { isNewStatus, publishTaskUpdated } from "../outbox/operator-events.ts";
 import { sendStatus } from "../outbox/scheduler-events.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import { stepTask } from "../state/task-machine.ts";
+import type { TaskRecord } from "../state/task.ts";
 import { count, log, send, type Turn } from "../turn.ts";
 
 /**
@@ -23,9 +25,9 @@ export function statusUpdated(turn: Turn, { update }: internal.StatusUpdateMessa
     (!framework && `framework ${update.framework_id.value} is unknown`);
   if (!framework) shutDownRemovedFramework(turn, agentId, update.framework_id.value);
   if (!framework || ignored) return ignore(turn, update, `${ignored}`);
-  const status = completeStatus(update, agentId);
-  sendStatus(turn, framework, status);
   const task = findTask(state, framework.id, update.status.task_id.value);
+  const status = withPreemption(completeStatus(update, agentId), task);
+  sendStatus(turn, framework, status);
   if (!task || task.agentId !== agentId) return ignore(turn, update, "the task is unknown");
   count(turn, "valid_status_updates");
   const uuid = uuidOf(update);
@@ -33,6 +35,7 @@ export function statusUpdated(turn: Turn, { update }: internal.StatusUpdateMessa
   replaceTask(turn, task, next);
   if (isNewStatus(task, next, status)) publishTaskUpdated(turn, task, status, next.state);
   if (!isTerminal(task.state) && isTerminal(next.state)) countTerminalTask(turn, framework.id, next.state, status);
+  if (!isTerminal(task.state) && next.state === "TASK_FINISHED") noteFinished(turn, task);
   // An update without a UUID is never acknowledged, so a terminal task with such an update is removed now.
   if (isTerminal(next.state) && uuid === undefined) removeTask(turn, next, "completed");
 }
@@ -65,6 +68,13 @@ function completeStatus(update: internal.StatusUpdate, agentId: string): TaskSta
   if (uuid) status.uuid = uuid;
   else delete status.uuid;
   return status;
+}
+
+/** Adds the reason of a preemption, which an Apache Mesos agent does not know. */
+function withPreemption(status: TaskStatus, task: TaskRecord | undefined): TaskStatus {
+  const message = task?.kill?.policy?.preemption_message;
+  if (message === undefined || status.state !== "TASK_KILLED" || status.reason === "REASON_CONTAINER_PREEMPTED") return status;
+  return { ...status, reason: "REASON_CONTAINER_PREEMPTED", message };
 }
 
 function uuidOf(update: internal.StatusUpdate): Uint8Array | undefined {

@@ -126,6 +126,7 @@ export const masterEvents = all<
   removalDue: true,
   removeFramework: true,
   schedulerStreamClosed: true,
+  sharingDue: true,
   schedulerSubscribed: true,
   throttleDue: true,
   whitelistRead: true,

@@ -1,5 +1,6 @@
 import { taskForAgent } from "../../outbox/downgrade.ts";
 import { launchProblem } from "../../permissions/calls.ts";
+import { noteLaunch } from "../../sharing/requests.ts";
 import type { AcceptedOffers, OperationPortion } from "../../state/accept.ts";
 import { send, type Turn } from "../../turn.ts";
 import { completeExecutor, completeTask, dropTask, recordExecutor, recordTask, versionsOf } from "./launch.ts";
@@ -39,6 +40,7 @@ export function launchGroup(turn: Turn, accepted: AcceptedOffers, { operation, t
   const isNew = recordExecutor(turn, accepted, agent, executor);
   const members = tasks.map((task) => ({ ...task, executor }));
   for (const task of members) recordTask(turn, accepted, agent, task);
+  noteLaunch(turn, accepted, tasks, executor);
   send(turn, agent.pid, {
     name: "mesos.internal.RunTaskGroupMessage",
     body: {

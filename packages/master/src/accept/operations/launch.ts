@@ -13,6 +13,7 @@ import { addExecutor, findExecutor } from "../../accounting/executors.ts";
 import { addTask } from "../../accounting/tasks.ts";
 import { taskForAgent } from "../../outbox/downgrade.ts";
 import { launchProblem } from "../../permissions/calls.ts";
+import { noteLaunch } from "../../sharing/requests.ts";
 import type { AcceptedOffers, OperationPortion } from "../../state/accept.ts";
 import type { AgentRecord } from "../../state/agent.ts";
 import { driverPid, type FrameworkRecord } from "../../state/framework.ts";
@@ -103,6 +104,7 @@ function launchTask(turn: Turn, accepted: AcceptedOffers, agent: AgentRecord, ta
   const { framework } = accepted;
   const isNew = recordExecutor(turn, accepted, agent, task.executor);
   recordTask(turn, accepted, agent, task);
+  noteLaunch(turn, accepted, [task], task.executor);
   send(turn, agent.pid, {
     name: "mesos.internal.RunTaskMessage",
     body: {

@@ -1,0 +1,178 @@
+import type { Quantities } from "@mesolite/resources";
+import { isOutstanding, offersOnAgent } from "../accounting/offers.ts";
+import { makeOffers } from "../offers/create-offers.ts";
+import { rescindOffer } from "../offers/recover-offers.ts";
+import type { OfferRecord } from "../state/offer.ts";
+import { heldTasks, type HoldRecord, trimOldest, type WaitingRequest } from "../state/sharing.ts";
+import type { TaskRecord } from "../state/task.ts";
+import { log, type Turn } from "../turn.ts";
+import type { AgentPlan } from "./plan-holds.ts";
+import { preempt } from "./preempt.ts";
+import { isOverdue, surveyAgent } from "./survey.ts";
+
+// The life of a hold: it collects resources, closes its agents until their offers have returned, is offered, and ends when that
+// offer has been used or declined.
+
+/** The least time for which a hold waits for its victims after their grace period, and a framework may keep its offers. */
+const minWaitMs = 60_000;
+const checkIntervalMs = 2_000;
+const firstBackoffMs = 10_000;
+const maxBackoffMs = 1_800_000;
+const maxBackoffs = 200;
+const maxAvoidedAgents = 100;
+
+/** Starts one hold on the given agents, and preempts the victims there. It displaces the other holds on those agents. */
+export function startHold(turn: Turn, request: WaitingRequest, agents: readonly AgentPlan[], isPreempting: boolean): void {
+  const { state, nowMs } = turn;
+  const entitlement = agents[0]?.entitlement ?? "fairShare";
+  const victims = agents.flatMap((agent) => agent.victims.flatMap((victim) => victim.tasks));
+  const graceMs = victims.reduce((longest, task) => Math.max(longest, gracePeriodMs(task)), 0);
+  const hold: HoldRecord = {
+    request,
+    tasks: new Map(agents.map(({ agentId, tasks }) => [agentId, tasks])),
+    entitlement,
+    isPreempting,
+    victims: victims.map((task) => preempt(turn, task, request, entitlement)),
+    sinceMs: nowMs,
+    untilMs: nowMs + graceMs + Math.max(state.flags.requestHoldTimeoutMs, isPreempting ? minWaitMs : 0),
+    checkAtMs: nowMs + checkIntervalMs,
+    isClosed: false,
+    offerIds: undefined,
+    launched: 0,
+  };
+  for (const { agentId } of agents) {
+    const displaced = state.sharing.holdsByAgent.get(agentId);
+    if (displaced) endHold(turn, displaced);
+    state.sharing.holdsByAgent.set(agentId, hold);
+  }
+  state.sharing.holds.add(hold);
+  withhold(turn, hold);
+}
+
+/** A hold waits for at most an hour of a victim's grace period, which its framework chose. */
+function gracePeriodMs({ definition }: TaskRecord): number {
+  return Math.min(3_600_000, Math.max(0, Number(definition.kill_policy?.grace_period?.nanoseconds ?? 0) / 1e6));
+}
+
+export function endHold({ state, allocator }: Turn, hold: HoldRecord): void {
+  state.sharing.holds.delete(hold);
+  for (const agentId of hold.tasks.keys()) {
+    state.sharing.holdsByAgent.delete(agentId);
+    allocator.setHold(agentId, undefined);
+  }
+}
+
+function withhold({ allocator }: Turn, hold: HoldRecord): void {
+  const { request, entitlement, isClosed } = hold;
+  for (const [agentId, amounts] of neededBy(hold))
+    allocator.setHold(agentId, { role: request.role, amounts, isGuaranteed: entitlement === "guarantee", isClosed });
+}
+
+/** Returns the scalars that the hold collects, by agent ID. */
+export function neededBy({ request, tasks }: HoldRecord): ReadonlyMap<string, Quantities> {
+  const times = (count: number): Quantities => new Map([...request.amounts].map(([name, millis]) => [name, count * millis]));
+  return new Map([...tasks].map(([agentId, count]) => [agentId, count === 1 ? request.amounts : times(count)]));
+}
+
+/** Offers the resources of every hold that has collected enough. Runs before each allocation round. */
+export function offerCompleteHolds(turn: Turn): void {
+  for (const hold of turn.state.sharing.holds) {
+    if (hold.offerIds) continue;
+    const isComplete = hasCollected(turn, hold);
+    if (isComplete && !awaitsPorts(turn, hold)) offerHold(turn, hold);
+    else if (hold.isClosed !== isComplete) {
+      hold.isClosed = isComplete;
+      withhold(turn, hold);
+    }
+  }
+}
+
+function hasCollected({ allocator }: Turn, { request, tasks }: HoldRecord): boolean {
+  for (const [agentId, count] of tasks)
+    for (const [name, millis] of request.amounts) if (allocator.freeAmount(agentId, name) < count * millis) return false;
+  return true;
+}
+
+/** Most tasks also need ports, which are offered with whatever the hold leaves. Overdue offers of ports are rescinded. */
+function awaitsPorts(turn: Turn, hold: HoldRecord): boolean {
+  const hasPorts = ({ resources }: OfferRecord): boolean => resources.some(({ name }) => name === "ports");
+  rescindOverdue(turn, hold, hasPorts);
+  return [...hold.tasks.keys()].some((agentId) => offersOnAgent(turn, agentId).some(hasPorts));
+}
+
+function rescindOverdue(turn: Turn, hold: HoldRecord, isWanted: (offer: OfferRecord) => boolean): void {
+  for (const agentId of hold.tasks.keys())
+    for (const offer of offersOnAgent(turn, agentId))
+      if (isOutstanding(turn.state, offer) && isOverdue(offer, turn.nowMs) && isWanted(offer)) rescindOffer(turn, offer);
+}
+
+function offerHold(turn: Turn, hold: HoldRecord): void {
+  const { frameworkId, role } = hold.request;
+  const allocations = turn.allocator.offerHeld(frameworkId, role, neededBy(hold), turn.nowMs);
+  if (!allocations) return failHold(turn, hold, "its resources can no longer be offered to the framework");
+  for (const agentId of hold.tasks.keys()) turn.allocator.setHold(agentId, undefined);
+  hold.offerIds = (makeOffers(turn, allocations).get(frameworkId) ?? []).map(({ id }) => id.value);
+  hold.untilMs = turn.nowMs + minWaitMs;
+}
+
+/**
+ * Ends the hold if it has been used, has expired or can no longer complete.
+ * @returns the number of tasks that were examined
+ */
+export function checkHold(turn: Turn, hold: HoldRecord): number {
+  const { state, allocator, nowMs } = turn;
+  const { request, offerIds } = hold;
+  if (offerIds) {
+    const isPending = offerIds.some((id) => state.offers.has(id)) && nowMs < hold.untilMs && heldTasks(hold) > 0;
+    if (isPending) return 0;
+    if (hold.launched > 0) endHold(turn, hold);
+    else failHold(turn, hold, "the framework did not launch the tasks on the offered resources");
+    return 0;
+  }
+  if (nowMs >= hold.untilMs) failHold(turn, hold, "the resources were not freed in time");
+  if (nowMs >= hold.untilMs || nowMs < hold.checkAtMs) return 0;
+  hold.checkAtMs = nowMs + checkIntervalMs;
+  const names = [...request.amounts.keys()];
+  let work = 0;
+  for (const [agentId, count] of hold.tasks) {
+    const { free, returning, finishing, tasks } = surveyAgent(turn, agentId, names);
+    work += 1 + tasks;
+    const isEnough = names.every(
+      (name, i) => free[i]! + returning[i]! + (hold.isPreempting ? 0 : finishing[i]!) >= count * request.amounts.get(name)!,
+    );
+    if (isEnough && allocator.mayUseAgent(request.frameworkId, request.role, agentId)) continue;
+    endHold(turn, hold);
+    return work;
+  }
+  withhold(turn, hold); // The allocator forgets a hold when the agent is added to it again.
+  return work;
+}
+
+/** With preemption, a hold takes the resources that frameworks keep in offers before any task has to give way. */
+export function rescindOverdueOffers(turn: Turn, hold: HoldRecord): void {
+  if (hold.offerIds || turn.state.flags.preemptibleRoles.length === 0) return;
+  const { amounts } = hold.request;
+  const isShort = (agentId: string, name: string): boolean =>
+    turn.allocator.freeAmount(agentId, name) < (hold.tasks.get(agentId) ?? 0) * (amounts.get(name) ?? 0);
+  rescindOverdue(turn, hold, ({ agentId, resources }) => resources.some(({ name }) => isShort(agentId, name)));
+}
+
+/** Ends a hold that led to no launch, and delays the next one for its request. */
+function failHold(turn: Turn, hold: HoldRecord, because: string): void {
+  const { request } = hold;
+  endHold(turn, hold);
+  const backoffs = turn.state.sharing.demands.get(request.frameworkId)?.backoffs;
+  if (!backoffs) return;
+  const before = backoffs.get(request.key);
+  // Holds that fail together count as one failure.
+  const isCounted = before !== undefined && before.untilMs > turn.nowMs;
+  const failures = (before?.failures ?? 0) + (isCounted ? 0 : 1);
+  const delayMs = Math.min(maxBackoffMs, firstBackoffMs * 2 ** (failures - 1));
+  const agentIds = new Set([...(before?.agentIds ?? []), ...hold.tasks.keys()]);
+  trimOldest(agentIds, maxAvoidedAgents);
+  backoffs.delete(request.key);
+  backoffs.set(request.key, { failures, untilMs: turn.nowMs + delayMs, agentIds });
+  trimOldest(backoffs, maxBackoffs);
+  if (!isCounted)
+    log(turn, "info", `Released the hold for framework ${request.frameworkId} in role '${request.role}': ${because}`);
+}

@@ -1,0 +1,189 @@
+import type { Limits } from "@mesolite/resources";
+import type { Entitlement, HoldRecord, Obstacle, WaitingRequest } from "../state/sharing.ts";
+import type { ClusterView, Shares } from "./shares.ts";
+import { type AgentSurvey, type Candidate, surveyAgent, type Vector } from "./survey.ts";
+import { heldBy, pickVictims } from "./victims.ts";
+
+/** What to hold on one agent, and whom to preempt there. */
+export interface AgentPlan {
+  readonly agentId: string;
+  readonly tasks: number;
+  readonly entitlement: Entitlement;
+  readonly victims: readonly Candidate[];
+}
+
+export interface HoldSearch {
+  readonly view: ClusterView;
+  /** The shares without the tasks to plan for. They are not changed. */
+  readonly shares: Shares;
+  readonly request: Pick<WaitingRequest, "frameworkId" | "role" | "amounts" | "isGang" | "maxPerAgent">;
+  /** The number of tasks to plan for. A gang gets a plan for all of them or for none. */
+  readonly tasks: number;
+  /** The agents to search, in order. */
+  readonly agentIds: Iterable<string>;
+  /** Agents that are used only if there are no others. */
+  readonly avoided?: ReadonlySet<string> | undefined;
+  /** The entitlements for which tasks may be preempted. If there are none, the plan waits for tasks to finish instead. */
+  readonly preemptsFor: readonly Entitlement[];
+  /** Holds that the plan replaces. */
+  readonly replaced?: readonly HoldRecord[];
+  /** The search stops after it has examined about this many agents and tasks. */
+  readonly maxWork: number;
+}
+
+export interface HoldPlan {
+  readonly agents: readonly AgentPlan[];
+  /** Why there is no plan for the first or a further task. */
+  readonly obstacle: Obstacle | undefined;
+  /** The number of agents that were searched. */
+  readonly searched: number;
+  readonly work: number;
+}
+
+/** A way to make room for one more task on an agent. */
+interface Option {
+  readonly survey: AgentSurvey;
+  /** The plan for the agent so far. */
+  readonly planned: AgentPlan | undefined;
+  readonly victims: readonly Candidate[];
+  /** Lower is better, compared from left to right. */
+  readonly cost: readonly number[];
+}
+
+interface Planning extends HoldSearch {
+  readonly names: readonly string[];
+  readonly size: Vector;
+  readonly headroom: Limits;
+  /** Whether the free resources are needed for other roles' guarantees, so that only resources that are freed later count. */
+  readonly ignoresFree: boolean;
+  entitlement: Entitlement;
+  work: number;
+}
+
+/** Like Kubernetes, the search takes the best of a sample of the agents if the cluster is large. */
+const minOptions = 100;
+
+/** Finds the agents on which to hold resources for a request. This function changes no state. */
+export function planHolds(search: HoldSearch): HoldPlan {
+  const { request, preemptsFor } = search;
+  const { role, amounts, isGang } = request;
+  const names = [...amounts.keys()];
+  const shares = search.shares.fork();
+  shares.add(role, amounts, isGang ? search.tasks : 1);
+  const headroom = shares.account(role).headroom();
+  const ignoresFree = preemptsFor.length === 0 && !shares.isWithinHeadroom(role, names, headroom);
+  const size = [...amounts.values()];
+  const planning: Planning = { ...search, shares, names, size, headroom, ignoresFree, entitlement: "fairShare", work: 1 };
+  const obstacle = admit(planning);
+  if (obstacle) return { agents: [], obstacle, searched: 0, work: 1 };
+  const options: Option[] = [];
+  let searched = 0;
+  for (const agentId of search.agentIds) {
+    if (planning.work >= search.maxWork || options.length >= Math.max(minOptions, 2 * search.tasks)) break;
+    searched++;
+    planning.work++;
+    if (!isAvailable(planning, agentId)) continue;
+    const survey = surveyAgent(search.view, agentId, names);
+    planning.work += survey.tasks;
+    const option = nextOption(planning, survey, undefined);
+    if (option) options.push(option);
+  }
+  const chosen = choose(planning, options.sort(byCost));
+  return { ...chosen, searched, work: planning.work };
+}
+
+/** Sets the entitlement of the task that was last added to the shares, or returns what prevents holding resources for it. */
+function admit(planning: Planning): Obstacle | undefined {
+  const { shares, request, names, preemptsFor } = planning;
+  if (!shares.isWithinLimit(request.role, names)) return "quotaLimit";
+  if (!planning.ignoresFree && !shares.isWithinHeadroom(request.role, names, planning.headroom)) return "headroom";
+  planning.entitlement = shares.entitlement(request.role, names);
+  return preemptsFor.length === 0 || preemptsFor.includes(planning.entitlement) ? undefined : "preemptionDelay";
+}
+
+/** An agent has at most one hold. A hold that only waits for tasks to finish yields to a preemption and to a guarantee. */
+function isAvailable({ view, request, replaced, preemptsFor, entitlement }: Planning, agentId: string): boolean {
+  const hold = view.state.sharing.holdsByAgent.get(agentId);
+  if (hold && replaced?.includes(hold) !== true) {
+    if (hold.isPreempting || hold.isClosed || hold.offerIds || hold.request === request) return false;
+    if (preemptsFor.length === 0 && (entitlement !== "guarantee" || hold.entitlement === "guarantee")) return false;
+    if (hold.entitlement === "guarantee" && entitlement !== "guarantee") return false;
+  }
+  return view.allocator.mayUseAgent(request.frameworkId, request.role, agentId);
+}
+
+/** @param options cheapest first */
+function choose(planning: Planning, options: Option[]): Pick<HoldPlan, "agents" | "obstacle"> {
+  const { request, shares } = planning;
+  const plans = new Map<string, AgentPlan>();
+  let obstacle: Obstacle | undefined;
+  for (let placed = 0; placed < planning.tasks && !obstacle;) {
+    const next = options.shift();
+    if (!next || planning.work >= 2 * planning.maxWork) {
+      obstacle = planning.ignoresFree ? "headroom" : "nothingToFree";
+      break;
+    }
+    // Earlier choices have changed the shares, so the option's victims may no longer have to give way.
+    const option = next.victims.length === 0 ? next : nextOption(planning, next.survey, next.planned);
+    if (!option) continue;
+    const { survey, planned, victims } = option;
+    for (const victim of victims) shares.add(victim.role, heldBy(victim), -1);
+    const plan: AgentPlan = {
+      agentId: survey.agentId,
+      tasks: (planned?.tasks ?? 0) + 1,
+      entitlement: planned?.entitlement ?? planning.entitlement,
+      victims: [...(planned?.victims ?? []), ...victims],
+    };
+    plans.set(plan.agentId, plan);
+    if (++placed < planning.tasks && !request.isGang) {
+      const before = planning.entitlement;
+      shares.add(request.role, request.amounts, 1);
+      // A plan has one entitlement. Tasks beyond the guarantee get their own plan later.
+      obstacle = admit(planning) ?? (planning.entitlement === before ? undefined : "nothingToFree");
+    }
+    // Separate tasks save up on separate agents, so that each can start as soon as it fits.
+    const further = request.isGang || planning.preemptsFor.length > 0 ? nextOption(planning, survey, plan) : undefined;
+    if (further) options.splice(insertionPoint(options, further), 0, further);
+  }
+  return { agents: obstacle && request.isGang ? [] : [...plans.values()], obstacle };
+}
+
+function nextOption(planning: Planning, survey: AgentSurvey, planned: AgentPlan | undefined): Option | undefined {
+  const { request, size, view, shares, names, entitlement } = planning;
+  const tasks = (planned?.tasks ?? 0) + 1;
+  if (tasks > request.maxPerAgent) return undefined;
+  const taken = planned?.victims ?? [];
+  const shortfall = size.map((millis, i) => {
+    const available = (planning.ignoresFree ? 0 : survey.free[i]!) + survey.returning[i]!;
+    return tasks * millis - available - taken.reduce((sum, { amounts }) => sum + amounts[i]!, 0);
+  });
+  const avoided = planning.avoided?.has(survey.agentId) === true ? 1 : 0;
+  if (planning.preemptsFor.length === 0) {
+    if (shortfall.some((millis, i) => millis > survey.finishing[i]!)) return undefined;
+    // The smaller the part of its batch tasks that must finish, the sooner the agent has room.
+    const part = Math.max(0, ...shortfall.map((millis, i) => (millis > 0 ? millis / survey.finishing[i]! : 0)));
+    return { survey, planned, victims: [], cost: [avoided, part] };
+  }
+  const candidates = taken.length === 0 ? survey.candidates : survey.candidates.filter((one) => !taken.includes(one));
+  const victims = pickVictims({ view, shares, role: request.role, entitlement, names }, candidates, shortfall);
+  planning.work += 1 + 2 * (victims?.length ?? 1) + candidates.length / 4;
+  if (!victims) return undefined;
+  const count = victims.reduce((sum, victim) => sum + victim.tasks.length, 0);
+  return { survey, planned, victims, cost: [avoided, count, victims.reduce((sum, victim) => sum + victim.runTimeMs, 0)] };
+}
+
+function byCost(a: Option, b: Option): number {
+  const i = a.cost.findIndex((value, at) => value !== b.cost[at]);
+  return i < 0 ? 0 : a.cost[i]! - b.cost[i]!;
+}
+
+/** Among equal options, a further task on the same agent goes first, which keeps the number of held agents small. */
+function insertionPoint(options: readonly Option[], option: Option): number {
+  let [low, high] = [0, options.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (byCost(options[middle]!, option) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

@@ -1,0 +1,60 @@
+import { quantitiesOf } from "@mesolite/resources";
+import type { MasterFlags } from "../state/flags.ts";
+import type { MasterState } from "../state/master-state.ts";
+import { type Entitlement, type Preemption, trimOldest, type WaitingRequest } from "../state/sharing.ts";
+import type { TaskRecord } from "../state/task.ts";
+import { sendKill } from "../tasks/kill.ts";
+import { log, type Turn } from "../turn.ts";
+import type { ClusterView } from "./shares.ts";
+
+const maxRecorded = 1_000;
+
+/** How long a new leader waits for the agents in its registry. The shares are incomplete until they have reregistered. */
+const recoveryWaitMs = 60_000;
+
+/** Returns the entitlements for which tasks may now be preempted on behalf of the request. */
+export function preemptsFor({ state, nowMs }: ClusterView, request: WaitingRequest): readonly Entitlement[] {
+  const { flags, recoveredAgents, electedAtMs } = state;
+  if (flags.preemptibleRoles.length === 0 || (recoveredAgents.size > 0 && nowMs < electedAtMs + recoveryWaitMs)) return [];
+  return nowMs - request.progressAtMs >= flags.preemptionDelayMs ? ["guarantee", "fairShare"] : ["guarantee"];
+}
+
+/**
+ * Whether --preemption_rate_limit allows preempting this many tasks now. A number above the limit is allowed when no earlier
+ * preemption counts any more, so that a large task or gang is not refused forever.
+ */
+export function isWithinRate({ state, nowMs }: ClusterView, tasks: number): boolean {
+  const usedMs = Math.max(0, state.sharing.rateRecoversAtMs - nowMs);
+  return tasks === 0 || usedMs === 0 || usedMs + costMs(state.flags, tasks) <= state.flags.preemptionRateLimit.periodMs;
+}
+
+function costMs({ preemptionRateLimit }: MasterFlags, tasks: number): number {
+  return (tasks * preemptionRateLimit.periodMs) / preemptionRateLimit.tasks;
+}
+
+/** Kills a task with its own grace period, and records for whom it gave way. */
+export function preempt(turn: Turn, task: TaskRecord, request: WaitingRequest, entitlement: Entitlement): Preemption {
+  const { state, nowMs } = turn;
+  const { sharing } = state;
+  const { id: taskId, frameworkId, role, agentId } = task;
+  const beneficiary = { frameworkId: request.frameworkId, role: request.role, name: request.name };
+  const amounts = quantitiesOf(task.resources);
+  const preemption: Preemption = { atMs: nowMs, taskId, frameworkId, role, agentId, amounts, beneficiary, entitlement };
+  const message = preemptionMessage(state, preemption);
+  log(turn, "info", `Killing task ${taskId} of framework ${frameworkId} on agent ${agentId}. ${message}`);
+  sendKill(turn, task, { preemption_message: message });
+  if (sharing.preemptions.push(preemption) > maxRecorded) sharing.preemptions.shift();
+  const pair = `${request.role} ${role}`;
+  sharing.preemptedAtMs.delete(pair);
+  sharing.preemptedAtMs.set(pair, nowMs);
+  trimOldest(sharing.preemptedAtMs, 10 * maxRecorded);
+  sharing.rateRecoversAtMs = Math.max(sharing.rateRecoversAtMs, nowMs) + costMs(state.flags, 1);
+  return preemption;
+}
+
+function preemptionMessage({ frameworks }: MasterState, { beneficiary, entitlement }: Preemption): string {
+  const framework = `framework '${frameworks.get(beneficiary.frameworkId)?.info.name.slice(0, 200)}'`;
+  const subject = beneficiary.name === "" ? framework : `${beneficiary.name} of ${framework}`;
+  const claim = entitlement === "guarantee" ? "quota guarantee" : "fair share";
+  return `Preempted for ${subject}, because role '${beneficiary.role}' was below its ${claim}`;
+}

@@ -1,0 +1,111 @@
+import { recentTurnover } from "../accounting/turnover.ts";
+import type { Obstacle, Turnover, WaitingRequest } from "../state/sharing.ts";
+import { neededBy } from "./holds.ts";
+import { type ClusterView, type Shares, usedBy } from "./shares.ts";
+
+// Decides whether resources may be held for a request until tasks finish. Such holds keep resources idle, so they are rationed.
+
+/** No new request gets a hold while holds keep this fraction of the cluster idle. */
+const maxIdleShare = 0.1;
+
+/** The state of the cluster that the decisions of one review share. */
+export interface SavingBudget {
+  /** The roles that have finished tasks recently. */
+  readonly turnover: ReadonlyMap<string, Turnover>;
+  /** The dominant fraction of the cluster that holds have collected. */
+  readonly idle: number;
+  /** The dominant fraction of the cluster that they wait for. It grows with each new hold. */
+  wanted: number;
+}
+
+export function savingBudget({ state, allocator, nowMs }: ClusterView, shares: Shares): SavingBudget {
+  const turnover = new Map([...state.sharing.turnover].filter(([role]) => recentTurnover(state, role, nowMs)));
+  const [idle, wanted] = [new Map<string, number>(), new Map<string, number>()];
+  for (const hold of state.sharing.holds) {
+    if (hold.isPreempting || hold.offerIds) continue;
+    for (const [agentId, amounts] of neededBy(hold))
+      for (const [name, millis] of amounts) {
+        wanted.set(name, (wanted.get(name) ?? 0) + millis);
+        // Free memory beside busy CPUs would be idle without the hold too, so only CPUs and GPUs count.
+        if (name === "cpus" || name === "gpus")
+          idle.set(name, (idle.get(name) ?? 0) + Math.min(millis, allocator.freeAmount(agentId, name)));
+      }
+  }
+  return {
+    turnover,
+    idle: shares.dominant((name) => idle.get(name) ?? 0),
+    wanted: shares.dominant((name) => wanted.get(name) ?? 0),
+  };
+}
+
+/**
+ * Returns for how many more tasks of the request resources may be held.
+ * @param uncovered the number of its tasks without a hold
+ * @returns a positive number, or what prevents a hold. Undefined means that the request needs no hold.
+ */
+export function savingAllowance(
+  view: ClusterView,
+  shares: Shares,
+  budget: SavingBudget,
+  request: WaitingRequest,
+  uncovered: number,
+): number | Obstacle | undefined {
+  if (request.isAssumed || view.state.flags.requestHoldTimeoutMs === 0) return undefined;
+  if (!request.isGang && budget.turnover.size === 0) return "nothingToFree";
+  if (!request.isGang && !needsSeveralToFinish(request, budget)) return undefined;
+  const size = shares.dominant((name) => request.amounts.get(name) ?? 0);
+  const isFirst = uncovered === request.count;
+  const affordable = Math.max(isFirst ? 1 : 0, Math.floor((maxIdleShare - budget.wanted) / Math.max(size, 1e-9)));
+  if (budget.idle >= maxIdleShare || affordable === 0) return "tooManyHolds";
+  for (
+    let tasks = request.isGang ? uncovered : Math.min(uncovered, affordable);
+    tasks > 0;
+    tasks = request.isGang ? 0 : tasks >> 1
+  )
+    if (isItsTurn(view, shares, budget, request, tasks)) return tasks;
+  return "notItsTurn";
+}
+
+/** A task that fits wherever any batch task finishes is served by ordinary allocation. */
+function needsSeveralToFinish({ amounts }: WaitingRequest, { turnover }: SavingBudget): boolean {
+  if ([...amounts.keys()].some((name) => name !== "cpus" && name !== "mem")) return true;
+  for (const { sizes } of turnover.values())
+    for (const [cpus, mem] of sizes.values())
+      if (cpus < (amounts.get("cpus") ?? 0) || mem < (amounts.get("mem") ?? 0)) return true;
+  return false;
+}
+
+/**
+ * A request may save up if it is within its role's guarantee, if no competitor has a lower share, or if a competitor has at least
+ * the share that the request would lead to. The competitors are the other roles and frameworks that run batch tasks.
+ */
+function isItsTurn(view: ClusterView, shares: Shares, budget: SavingBudget, request: WaitingRequest, tasks: number): boolean {
+  const { role, amounts } = request;
+  const after = shares.fork();
+  after.add(role, amounts, tasks);
+  const others = [...budget.turnover].flatMap(([other, record]) =>
+    other !== role && competitors(view, other, record).length > 0 ? [other] : [],
+  );
+  const isRolesTurn =
+    after.entitlement(role, [...amounts.keys()]) === "guarantee" ||
+    others.every((other) => shares.compare(role, other) <= 0) ||
+    [...budget.turnover.keys()].some((other) => other !== role && after.compare(other, role) >= 0);
+  if (!isRolesTurn) return false;
+  const shareOf = (frameworkId: string, more: number): number => {
+    const used = usedBy(view, frameworkId, role);
+    return shares.dominant((name) => (used.get(name) ?? 0) + more * (amounts.get(name) ?? 0));
+  };
+  const peers = competitors(view, role, budget.turnover.get(role)).filter((id) => id !== request.frameworkId);
+  if (peers.length === 0) return true;
+  const [now, then] = [shareOf(request.frameworkId, 0), shareOf(request.frameworkId, tasks)];
+  const theirs = peers.map((id) => shareOf(id, 0));
+  return theirs.every((share) => share >= now) || theirs.some((share) => share >= then);
+}
+
+/** Returns the frameworks that have finished tasks in the role and still want offers. */
+function competitors({ state }: ClusterView, role: string, record: Turnover | undefined): readonly string[] {
+  return [...(record?.frameworkIds ?? [])].filter((id) => {
+    const framework = state.frameworks.get(id);
+    return framework?.phase === "active" && !framework.suppressedRoles.has(role);
+  });
+}

@@ -1,0 +1,173 @@
+import type { Quantities } from "@mesolite/resources";
+
+/** Tasks of one size that a framework is waiting to launch. Owned by the master and mutated in place. */
+export interface WaitingRequest {
+  /** Identifies the request across the framework's REQUEST calls. */
+  readonly key: string;
+  readonly frameworkId: string;
+  readonly role: string;
+  /** The name that the framework gave, or an empty string. */
+  readonly name: string;
+  /** The scalars of one task. */
+  readonly amounts: Quantities;
+  readonly isGang: boolean;
+  /** Whether the master assumes this demand, because the framework does not send REQUEST. */
+  readonly isAssumed: boolean;
+  readonly sinceMs: number;
+  count: number;
+  /** The agents on which the tasks can run. Undefined means any agent. */
+  agentIds: ReadonlySet<string> | undefined;
+  maxPerAgent: number;
+  /** The time of the last launch that needed no preemption, or else `sinceMs`. The preemption delay starts then. */
+  progressAtMs: number;
+  /** The earliest time of the next attempt to find agents. */
+  planAtMs: number;
+  /** The position in the list of agents at which the next search starts, and how many agents have been searched in vain. */
+  cursor: number;
+  searched: number;
+  /** Why the last attempt found no agents. */
+  obstacle: Obstacle | undefined;
+}
+
+/**
+ * Why the master holds nothing for a request.
+ * - quotaLimit: the tasks would exceed the role's limit.
+ * - headroom: they would take resources that must stay free for the guarantees of other roles.
+ * - notItsTurn: others with a lower share go first.
+ * - tooManyHolds: holds already keep too much of the cluster idle.
+ * - preemptionDelay: --preemption_delay has not elapsed yet.
+ * - rateLimit: --preemption_rate_limit delays the preemption.
+ * - nothingToFree: not enough tasks are likely to finish or may be preempted.
+ */
+export type Obstacle =
+  | "quotaLimit"
+  | "headroom"
+  | "notItsTurn"
+  | "tooManyHolds"
+  | "preemptionDelay"
+  | "rateLimit"
+  | "nothingToFree";
+
+/** The delay after holds that led to no launch. It is kept when the request is canceled, so that resending it does not help. */
+export interface RequestBackoff {
+  readonly failures: number;
+  readonly untilMs: number;
+  /** The agents of the failed holds. Other agents are preferred. */
+  readonly agentIds: ReadonlySet<string>;
+}
+
+/** What the master knows about the demand of one framework. It is discarded when the framework disconnects. */
+export interface FrameworkDemand {
+  /** The stream ID or driver pid of the subscription. */
+  readonly address: string;
+  /** Whether the framework has sent REQUEST. If not, the master assumes its demand. */
+  isExplicit: boolean;
+  requests: readonly WaitingRequest[];
+  /** By request key, oldest first. */
+  readonly backoffs: Map<string, RequestBackoff>;
+  /** By role, the evidence from which demand is assumed. */
+  readonly signs: Map<string, DemandSigns>;
+}
+
+export interface DemandSigns {
+  /** The size of the last task that the framework launched in the role. */
+  lastTask?: Quantities | undefined;
+  /** The largest offer that the framework has declined since it last launched a task or revived offers. */
+  declined?: { readonly amounts: Quantities; readonly atMs: number } | undefined;
+  /** How many tasks to ask for next. It grows with each task that the framework launches on held resources. */
+  count: number;
+  /** How often the guessed task size has been halved because no agent could be freed for it. */
+  halvings: number;
+}
+
+/** Why a role may take resources from others. */
+export type Entitlement = "guarantee" | "fairShare";
+
+/** Agents whose freed resources are collected for a request. A gang has one hold; other requests have one for each agent. */
+export interface HoldRecord {
+  readonly request: WaitingRequest;
+  /** The number of tasks by agent ID. */
+  readonly tasks: ReadonlyMap<string, number>;
+  readonly entitlement: Entitlement;
+  /** Whether the hold waits for preempted tasks only. Otherwise it also waits for tasks to finish. */
+  readonly isPreempting: boolean;
+  readonly victims: readonly Preemption[];
+  readonly sinceMs: number;
+  untilMs: number;
+  /** When to check again that the hold can still complete. */
+  checkAtMs: number;
+  /** Whether the agents have everything that is needed, and the hold only waits for their outstanding offers to return. */
+  isClosed: boolean;
+  /** Set once the resources have been offered. The allocator no longer withholds anything then. */
+  offerIds: readonly string[] | undefined;
+  /** The number of tasks that have been launched on those offers. */
+  launched: number;
+}
+
+export interface Preemption {
+  readonly atMs: number;
+  readonly taskId: string;
+  readonly frameworkId: string;
+  readonly role: string;
+  readonly agentId: string;
+  readonly amounts: Quantities;
+  readonly beneficiary: { readonly frameworkId: string; readonly role: string; readonly name: string };
+  readonly entitlement: Entitlement;
+}
+
+/** The tasks of a role that finished recently. They tell batch work, which is worth waiting for, from services. */
+export interface Turnover {
+  atMs: number;
+  /** The longest run time, which decays as shorter tasks finish. */
+  longestMs: number;
+  /** The CPUs and memory of finished tasks in thousandths, by `<cpus>/<mem>`, oldest first. */
+  readonly sizes: Map<string, readonly [cpus: number, mem: number]>;
+  /** The frameworks of those tasks, oldest first. */
+  readonly frameworkIds: Set<string>;
+}
+
+/** The state of saving up and preemption. None of it is stored: frameworks resend their requests to a new leader. */
+export interface SharingState {
+  /** By framework ID. */
+  readonly demands: Map<string, FrameworkDemand>;
+  readonly holds: Set<HoldRecord>;
+  readonly holdsByAgent: Map<string, HoldRecord>;
+  /** By role, least recently updated first. */
+  readonly turnover: Map<string, Turnover>;
+  /** The latest preemptions, oldest first. */
+  readonly preemptions: Preemption[];
+  /** When one role last preempted another, by `<beneficiary role> <victim role>`, oldest first. */
+  readonly preemptedAtMs: Map<string, number>;
+  /** The time at which the rate limit has recovered from all earlier preemptions. */
+  rateRecoversAtMs: number;
+  /** The time of the next review, if one is scheduled. */
+  reviewAtMs: number | undefined;
+}
+
+export function newSharingState(): SharingState {
+  return {
+    demands: new Map(),
+    holds: new Set(),
+    holdsByAgent: new Map(),
+    turnover: new Map(),
+    preemptions: [],
+    preemptedAtMs: new Map(),
+    rateRecoversAtMs: 0,
+    reviewAtMs: undefined,
+  };
+}
+
+/** Returns the number of tasks for which the hold still keeps resources. */
+export function heldTasks({ tasks, launched }: HoldRecord): number {
+  let sum = 0;
+  for (const count of tasks.values()) sum += count;
+  return Math.max(0, sum - launched);
+}
+
+/** Deletes the oldest entries of a map or set until it has at most `limit`. */
+export function trimOldest(entries: Map<string, unknown> | Set<string>, limit: number): void {
+  for (const key of entries.keys()) {
+    if (entries.size <= limit) return;
+    entries.delete(key);
+  }
+}
