@@ -37,7 +37,8 @@ export function checkAccounting({ state, allocator }: Master): void {
     same(`used on ${agent.id}`, agent.used, sumResources(used.get(agent.id) ?? []));
     same(`offered on ${agent.id}`, agent.offered, sumResources(offered.get(agent.id) ?? []));
     const taken = unallocate(addResources(agent.used, agent.offered)).filter(isFirstCopy);
-    if (!containsResources(agent.total, taken))
+    // An estimate of revocable resources may fall below what tasks use. None of them may be offered then.
+    if (!containsResources(agent.total, agent.offered.some(({ revocable }) => revocable) ? taken : nonRevocable(taken)))
       throw new Error(`${agent.id}: ${formatResources(taken)} taken of ${formatResources(agent.total)}`);
     const free = quantitiesOf(subtractResources(agent.total, taken).filter(isPlain));
     sameQuantities(`free scalars of ${agent.id}`, allocator.freeOn(agent.id) ?? new Map(), free);
