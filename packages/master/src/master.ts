@@ -173,7 +173,7 @@ function receive(turn: Turn, event: MessageReceived): void {
     case "mesos.internal.UnregisterSlaveMessage":
       return unregisterAgent(turn, from, message.body);
     case "mesos.internal.UpdateSlaveMessage":
-      return updateAgent(turn, message.body);
+      return updateAgent(turn, from, message.body);
     case "mesos.internal.UpdateOperationStatusMessage":
       return operationUpdated(turn, from, message.body);
     case "mesos.internal.StatusUpdateMessage":

@@ -2,6 +2,7 @@ import { idProblem, sameBytes } from "@mesolite/base";
 import {
   containsResources,
   formatResources,
+  isRevocable,
   limitsProblem,
   scalarTotal,
   sumResources,
@@ -45,7 +46,7 @@ export function groupProblem(
     const wrong = memberProblem(state, accepted, agent, executor, task);
     if (wrong !== undefined) return `Task '${task.task_id.value}' is invalid: ${wrong}`;
   }
-  return fitProblem(state, accepted, executor, tasks);
+  return mixedContainerProblem(state, executor, tasks) ?? fitProblem(state, accepted, executor, tasks);
 }
 
 function memberProblem(
@@ -86,6 +87,7 @@ export function taskProblem(
     taskResourcesProblem(accepted, task.resources ?? []) ??
     volumeSupportProblem(agent, task.resources) ??
     (task.executor && executorProblem(state, accepted, agent, task.executor, "task")) ??
+    (task.executor && mixedContainerProblem(state, task.executor, [task])) ??
     taskLimitsProblem(agent, task) ??
     fitProblem(state, accepted, task.executor, [task])
   );
@@ -138,8 +140,22 @@ function amountsProblem(role: string, subject: string, resources: readonly Resou
     const wrongPath = containerPathProblem(resource);
     if (wrongPath !== undefined) return `${subject} uses invalid resources: ${wrongPath}`;
   }
-  const mixed = resources.find((r) => r.revocable && resources.some((other) => other.name === r.name && !other.revocable));
+  const mixed = mixedResource(resources);
   return mixed && `${subject} mixes revocable and non-revocable '${mixed.name}'`;
+}
+
+function mixedResource(resources: readonly Resource[]): Resource | undefined {
+  return resources.find((r) => r.revocable && resources.some((other) => other.name === r.name && !other.revocable));
+}
+
+/** An executor and its tasks share a container, whose CPUs have one priority and are evicted together. */
+function mixedContainerProblem(state: MasterState, executor: ExecutorInfo, tasks: readonly TaskInfo[]): string | undefined {
+  const parts = [executor, ...tasks].map(({ resources = [] }) => resources);
+  if (state.flags.revision === undefined || !parts.some((part) => part.some(isRevocable))) return undefined;
+  const mixed = mixedResource(sumResources(parts));
+  return (
+    mixed && `${tasks.length === 1 ? "Task" : "Task group"} and its executor mix revocable and non-revocable '${mixed.name}'`
+  );
 }
 
 function executorProblem(

@@ -3,6 +3,7 @@ import { type ApiRequest, badRequest, forbidden, jsonReply, textReply } from "@m
 import {
   allocate,
   isAllocatableTo,
+  nonRevocable,
   quantitiesOf,
   quantitiesToNumbers,
   type Resources,
@@ -84,6 +85,6 @@ function agentCapacityJson(
     unavailability: agent.unavailability,
     allocation_info: { role },
   });
-  const total = JSON.stringify(quantitiesToNumbers(quantitiesOf(agent.total)));
+  const total = JSON.stringify(quantitiesToNumbers(quantitiesOf(nonRevocable(agent.total))));
   return `{"offer":${Offer.toJsonText(offer)},"total":${total}}`;
 }

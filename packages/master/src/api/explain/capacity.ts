@@ -1,5 +1,5 @@
 import type { AgentSize, ClusterCapacity } from "@mesolite/api";
-import { type Quantities, quantitiesContain, quantitiesOf, quantitiesToNumbers } from "@mesolite/resources";
+import { nonRevocable, type Quantities, quantitiesContain, quantitiesOf, quantitiesToNumbers } from "@mesolite/resources";
 import type { AgentRecord } from "../../state/index.ts";
 
 /** Whether a task would fit on any agent if that agent were empty. */
@@ -12,7 +12,7 @@ export function capacityFor(
   let nearest: AgentRecord | undefined;
   let smallest = Number.POSITIVE_INFINITY;
   for (const agent of agents.values()) {
-    const total = quantitiesOf(agent.total);
+    const total = quantitiesOf(nonRevocable(agent.total));
     if (quantitiesContain(total, wanted)) largeEnough += 1;
     const part = missingFraction(wanted, total);
     if (part >= smallest) continue;
@@ -31,5 +31,5 @@ function missingFraction(wanted: Quantities, total: Quantities): number {
 }
 
 function agentSize({ id, info, total }: AgentRecord): AgentSize {
-  return { agentId: id, hostname: info.hostname, total: quantitiesToNumbers(quantitiesOf(total)) };
+  return { agentId: id, hostname: info.hostname, total: quantitiesToNumbers(quantitiesOf(nonRevocable(total))) };
 }
