@@ -61,6 +61,7 @@ export const directoryOrder = {
     "operations/",
     "checks/",
     "executors/",
+    "oversubscription/",
     "lifecycle/",
     // HTTP, and entry points.
     "api/",

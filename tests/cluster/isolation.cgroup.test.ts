@@ -1,6 +1,8 @@
-// Tests that resource requests are enforced: a task that exceeds its memory is killed, and busy tasks share a core in proportion
-// to their cpus.
+// Tests that resource requests are enforced: a task that exceeds its memory is killed, busy tasks share a core in proportion to
+// their cpus, and revocable tasks give way to the owners of their CPUs.
+import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { defaultCapabilities } from "@mesolite/sdk";
 import { afterAll, expect, test } from "vitest";
 import { startCluster, type TestCluster } from "../support/cluster.ts";
 import { TestFramework } from "../support/framework.ts";
@@ -16,8 +18,10 @@ afterAll(async () => {
 });
 
 async function running(): Promise<{ cluster: TestCluster; framework: TestFramework }> {
-  cluster ??= await startCluster("isolation");
-  framework ??= await TestFramework.start(cluster.masterAddress, "isolation");
+  cluster ??= await startCluster("isolation", ["--resource_estimator=usage", "--oversubscribed_resources_interval=1secs"]);
+  framework ??= await TestFramework.start(cluster.masterAddress, "isolation", {
+    capabilities: [...defaultCapabilities, "REVOCABLE_RESOURCES"],
+  });
   return { cluster, framework };
 }
 
@@ -78,4 +82,37 @@ test("the agent reports its isolators, its master and the sandboxes that it serv
   expect(Object.keys(shown).filter((path) => path.includes(`/executors/${id}/`))).toHaveLength(3);
   await framework.kill(id);
   await framework.reaches(id, "TASK_KILLED");
+});
+
+test("an idle task's CPUs run a revocable task at low priority, which is evicted when the owner gets busy", async (context) => {
+  need(context, "root", "cgroupV1");
+  const { cluster, framework } = await running();
+  const trigger = `${cluster.directory}/busy`;
+  const spin = "for i in $(seq 8); do (while :; do :; done) & done; wait";
+  const owner = await framework.launch({
+    name: "owner",
+    command: `until [ -e ${trigger} ]; do sleep 0.2; done; ${spin}`,
+    cpus: 8,
+  });
+  const borrower = await framework.launch({ name: "borrower", command: "exec sleep 1000", cpus: 5, revocable: true });
+  const { container_status } = await framework.reaches(borrower, "TASK_RUNNING");
+  const cgroup = `/sys/fs/cgroup/cpu/mesos/${container_status?.container_id?.value}`;
+  expect(["cpu.shares", "cpu.cfs_quota_us"].map((file) => Number(readFileSync(`${cgroup}/${file}`, "utf8")))).toEqual([
+    50, 500_000,
+  ]);
+  for (const [address, prefix] of [
+    [cluster.masterAddress, "master"],
+    [cluster.agentAddress, "slave"],
+  ]) {
+    const metrics = await json<Record<string, number>>(`http://${address}/metrics/snapshot`);
+    expect(metrics).toMatchObject({ [`${prefix}/cpus_total`]: 8, [`${prefix}/cpus_revocable_used`]: 5 });
+    expect(metrics[`${prefix}/cpus_revocable_total`]).toBeGreaterThan(0);
+  }
+  writeFileSync(trigger, "");
+  const status = await framework.reaches(borrower, "TASK_KILLED");
+  expect(status.reason).toBe("REASON_CONTAINER_PREEMPTED");
+  expect(status.message).toContain(`task ${owner} of framework isolation now uses`);
+  expect(framework.states(owner).at(-1)).toBe("TASK_RUNNING");
+  await framework.kill(owner, 0);
+  await framework.reaches(owner, "TASK_KILLED");
 });

@@ -1,4 +1,4 @@
-import { placeTasks, Scheduler, task, type TaskOptions, type UnplacedTask } from "@mesolite/sdk";
+import { type FrameworkOptions, placeTasks, Scheduler, task, type TaskOptions, type UnplacedTask } from "@mesolite/sdk";
 import type { AgentID, ExecutorInfo, Offer, Offer_Operation, TaskStatus } from "@mesolite/wire";
 import { eventually } from "./eventually.ts";
 
@@ -10,10 +10,10 @@ export class TestFramework {
   readonly #scheduler: Scheduler;
   #offers: Offer[] = [];
 
-  private constructor(master: string, name: string) {
+  private constructor(master: string, name: string, more: Partial<FrameworkOptions>) {
     this.#scheduler = new Scheduler({
       master,
-      framework: { name, user: "root", failoverTimeoutMs: 600_000, checkpoint: true },
+      framework: { name, user: "root", failoverTimeoutMs: 600_000, checkpoint: true, ...more },
       onOffers: (offers) => void this.#offers.push(...offers),
       onRescind: (offerId) => {
         this.#offers = this.#offers.filter((offer) => offer.id.value !== offerId.value);
@@ -25,8 +25,8 @@ export class TestFramework {
     });
   }
 
-  static async start(master: string, name: string): Promise<TestFramework> {
-    const framework = new TestFramework(master, name);
+  static async start(master: string, name: string, more: Partial<FrameworkOptions> = {}): Promise<TestFramework> {
+    const framework = new TestFramework(master, name, more);
     await framework.#scheduler.start();
     return framework;
   }

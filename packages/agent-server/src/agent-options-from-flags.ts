@@ -33,6 +33,8 @@ import { containerDnsFlag } from "./container-dns-flag.ts";
 import { containerLoggerFlag } from "./container-logger-flag.ts";
 import { executorTokens, withExecutorAuthentication } from "./executors/executor-tokens.ts";
 import { detectMachine } from "./machine.ts";
+import { modulesFlag } from "./modules-flag.ts";
+import { oversubscriptionFlags } from "./oversubscription-flags.ts";
 import { runtimeDirectory } from "./runtime-directory.ts";
 import type { AgentServerFlags } from "./flags.ts";
 
@@ -66,6 +68,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
   const httpCredentials = credentialsFlag("agent", "http_credentials", flags, log);
   const tokens = executorTokens(flags, log);
   const operatorAuth = authConfigFromFlags("agent", flags, httpCredentials, operatorTokens("agent", flags, log), log);
+  const modules = modulesFlag(flags, log);
   const options: AgentOptions = {
     ...address,
     master,
@@ -80,6 +83,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
     core: {
       ...configOf(flags, workDir),
       domainSocket: domainSocketOf(flags, runtimeDir),
+      oversubscription: oversubscriptionFlags(flags, modules, log),
       wantsTls: requiresTls("agent"),
       ...(credential && { authentication: authenticationOf(flags, log) }),
     },
@@ -123,7 +127,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
       stallTimeoutMs: flags.fetcher_stall_timeout,
       hadoopHome: flags.hadoop_home,
     },
-    containerLogger: containerLoggerFlag(flags, log),
+    containerLogger: containerLoggerFlag(flags, modules, log),
     flagTexts: new Map([...flagTexts(flags), ["runtime_dir", runtimeDir]]),
     log,
   };

@@ -206,7 +206,7 @@ export const agentFlags = [
     "modules",
     "content",
     undefined,
-    "Parameters of the logrotate container logger, as JSON or the path of a JSON file. Other modules are ignored",
+    "Parameters of the logrotate container logger, the fixed resource estimator and the load QoS controller, as JSON or the path of a JSON file. Other modules are ignored",
   ),
   flag("modules_dir", "path", undefined, "Directory of JSON files in the format of --modules"),
   flag("fetcher_cache_dir", "path", "/tmp/mesos/fetch", "Directory of the fetcher cache"),
@@ -214,6 +214,30 @@ export const agentFlags = [
   flag("fetcher_stall_timeout", "duration", "1mins", "Time without progress after which a download fails"),
   flag("frameworks_home", "path", "", "Base directory for relative paths in a task's URIs"),
   flag("hadoop_home", "path", undefined, "Hadoop installation directory, used to fetch HDFS URIs"),
+
+  // Oversubscription
+  flag(
+    "resource_estimator",
+    "string",
+    undefined,
+    "Source of revocable resources. usage offers the CPUs that tasks have been allocated but do not use, and evicts revocable tasks when those CPUs are needed. org_apache_mesos_FixedResourceEstimator offers the amount set in --modules",
+  ),
+  flag("revocable_cpu_margin", "double", "0.2", "Fraction of the unused CPUs that --resource_estimator=usage does not offer", {
+    meaning: inRange(0.05, 0.95, "a fraction from 0.05 to 0.95"),
+  }),
+  flag(
+    "oversubscribed_resources_interval",
+    "duration",
+    "15secs",
+    "Interval at which revocable resources are reported to the master. Usage is measured five times per interval",
+  ),
+  flag(
+    "qos_controller",
+    "string",
+    undefined,
+    "org_apache_mesos_LoadQoSController evicts all revocable tasks while the load average exceeds a threshold set in --modules",
+  ),
+  flag("qos_correction_interval_min", "duration", "0ns", "Minimum interval between two evictions of revocable tasks"),
 
   // Containers and isolation
   flag(

@@ -23,20 +23,6 @@ export const ignoredFlags = [
   ignoredFlag("authorizer", "string", "local", "Authorizer module. The built-in authorizer (--acls) is always used"),
   ignoredFlag("hooks", "list", undefined, "Native hook modules"),
   ignoredFlag("secret_resolver", "string", undefined, "Native module that resolves secrets"),
-  ignoredFlag("resource_estimator", "string", undefined, "Native module that estimates resources for oversubscription"),
-  ignoredFlag(
-    "qos_controller",
-    "string",
-    undefined,
-    "Native module for the QoS controller, which evicts revocable tasks on an oversubscribed agent",
-  ),
-  ignoredFlag("qos_correction_interval_min", "duration", "0ns", "Minimum interval between QoS corrections"),
-  ignoredFlag(
-    "oversubscribed_resources_interval",
-    "duration",
-    "15secs",
-    "Interval at which oversubscribed resources are reported to the master",
-  ),
   ignoredFlag("http_command_executor", "bool", "false", "Make the command executor use the v1 HTTP API"),
   ignoredFlag("ip6", "string", undefined, "IPv6 address to advertise"),
   ignoredFlag("master_detector", "string", undefined, "Native module for leader detection"),
@@ -98,7 +84,6 @@ export const ignoredFlags = [
   ignoredFlag("perf_events", "list", undefined, "Comma-separated list of perf events to sample"),
   ignoredFlag("perf_interval", "duration", "1mins", "Interval between perf samples"),
   ignoredFlag("perf_duration", "duration", "10secs", "Duration of a perf sample"),
-  ignoredFlag("revocable_cpu_low_priority", "bool", "true", "Run containers that use revocable CPUs at low priority"),
   ignoredFlag("effective_capabilities", "content", undefined, "Linux capabilities granted to containers, as JSON", {
     alias: ["allowed_capabilities"],
   }),

@@ -148,6 +148,8 @@ function everyEvent(world: World): readonly AgentEvent[] {
     { kind: "updateRetryDue", frameworkId: "f-1", taskId: "ended" },
     { kind: "operationRetryDue", key: "00" },
     { kind: "diskWatchDue" },
+    { kind: "usageDue" },
+    { kind: "usageMeasured", samples: [], load: { fiveMinutes: 0, fifteenMinutes: 0 } },
     { kind: "agentDirectoriesFound", directories: [{ path: "/var/lib/agent/slaves/former", modifiedAtMs: 0 }] },
     { kind: "unregisterRequested" },
     { kind: "shutdownGraceExpired" },

@@ -24,6 +24,7 @@ import { onKillGraceExpired } from "./tasks/kill-timer.ts";
 import type { AgentInbound, DriverInbound } from "./state/message.ts";
 import { onApplyOperation } from "./operations/apply-operation.ts";
 import { onOperationAcknowledged, onOperationRetryDue } from "./updates/operation-updates.ts";
+import { onUsageDue, onUsageMeasured } from "./oversubscription/control-loop.ts";
 import { onReconcileOperations } from "./operations/reconcile-operations.ts";
 import { onAuthenticationEnded, onRegistrationRefused } from "./registration/authentication.ts";
 import {
@@ -150,6 +151,10 @@ function handle(turn: Turn, event: Exclude<AgentEvent, AgentStarted>): void {
       return withContainer(turn, event.containerId, (run) => onCheckDue(turn, run, event.check));
     case "diskWatchDue":
       return onDiskWatchDue(turn);
+    case "usageDue":
+      return onUsageDue(turn);
+    case "usageMeasured":
+      return onUsageMeasured(turn, event);
     case "unregisterRequested":
       return onUnregisterRequested(turn);
     case "shutdownGraceExpired":

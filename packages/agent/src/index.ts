@@ -7,6 +7,7 @@ export type { ExecutorRecord } from "./state/executor-record.ts";
 export { countTasks } from "./state/executor-table.ts";
 export * from "./state/framework-record.ts";
 export * from "./state/message.ts";
+export type { LoadAverages, OversubscriptionConfig, ResourceEstimator } from "./state/oversubscription.ts";
 export { volumesOnDisk } from "./resources/volumes-on-disk.ts";
 export * from "./sandboxes/sandbox-gc.ts";
 export * from "./state/agent-state.ts";

@@ -142,6 +142,8 @@ export interface ContainerResources {
   /** Guaranteed share: CPUs (may be fractional) and memory. */
   readonly cpus: number;
   readonly memMiB: number;
+  /** The part of `cpus` that is revocable and gets CPU time only when other containers do not need it. */
+  readonly lowPriorityCpus?: number;
   /**
    * Hard limits, if the task sets them; `Infinity` means unlimited. By default, memory is limited to `memMiB`, and CPU is limited
    * only if CFS is enabled.

@@ -67,3 +67,9 @@ test("does not use volumes or revocable resources for plain amounts", () => {
     value: { taken: revocable, rest: volume },
   });
 });
+
+test("takes revocable CPUs only from revocable offers, and reports how many were offered", () => {
+  const cpus = (value: number): Resources => [{ name: "cpus", type: "SCALAR", scalar: { value }, revocable: {} }];
+  const offered: Resources = [...cpus(0.5), { name: "cpus", type: "SCALAR", scalar: { value: 8 } }];
+  expect(takeResources(offered, cpus(1))).toMatchObject({ error: [{ name: "cpus", wanted: "1", offered: "0.5" }] });
+});

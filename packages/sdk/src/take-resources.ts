@@ -4,6 +4,7 @@ import {
   formatAmount,
   isEmptyResource,
   isReserved,
+  isRevocable,
   normalize,
   type Resources,
   subtractResources,
@@ -85,7 +86,8 @@ function takeExact(offered: Resources, want: Resource): readonly Resource[] | un
 }
 
 function shortfallOf(offered: Resources, want: Resource): Shortfall {
-  const sources = isPlain(want) ? sourcesOf(offered, want) : [];
+  const isSameRevocable = (entry: Resource): boolean => isRevocable(want) && isRevocable(entry) && entry.name === want.name;
+  const sources = isPlain(want) ? sourcesOf(offered, want) : offered.filter(isSameRevocable);
   const total = normalize(sources.map((entry) => ({ ...entry, reservations: undefined, allocation_info: undefined })))[0];
   return { name: want.name, wanted: formatAmount(want), offered: total === undefined ? "none" : formatAmount(total) };
 }

@@ -33,6 +33,11 @@ export interface TaskOptions {
   readonly uris?: readonly string[];
   /** The number of CPUs. Mesos requires at least 0.01. Default 0.1. */
   readonly cpus?: number;
+  /**
+   * Whether the CPUs are revocable, so that the task can be evicted. The framework needs the REVOCABLE_RESOURCES capability. The
+   * setting also applies to the task's executor.
+   */
+  readonly revocable?: boolean;
   /** The task's memory. Default 32. */
   readonly memMiB?: number;
   /** The task's disk space. Default: none. */
@@ -85,7 +90,9 @@ export function task(options: TaskOptions): UnplacedTask {
     name: options.name,
     task_id: { value: options.id ?? `${options.name}.${crypto.randomUUID()}` },
     resources: resourcesOf(options),
-    ...(executor ? { executor: executorOf(executor) } : { command: commandOf(options), container: containerOf(options) }),
+    ...(executor
+      ? { executor: executorOf(executor, options.revocable) }
+      : { command: commandOf(options), container: containerOf(options) }),
     data: data === undefined ? undefined : bytesOf(data),
     health_check: options.healthCheck,
     kill_policy: killGraceMs === undefined ? undefined : { grace_period: { nanoseconds: Math.round(killGraceMs * 1e6) } },
@@ -112,12 +119,15 @@ function checkValues(whose: string, options: Omit<TaskOptions, "name">): void {
         throw new TypeError(`${whose}: ${list}.${name}: ${String(value)}: expected a string`);
 }
 
-function executorOf({ id = "default", memMiB = 128, labels, data, ...options }: ExecutorOptions): ExecutorInfo {
+function executorOf(
+  { id = "default", memMiB = 128, labels, data, ...options }: ExecutorOptions,
+  revocable: boolean | undefined,
+): ExecutorInfo {
   return {
     type: "CUSTOM",
     executor_id: { value: id },
     name: id,
-    resources: resourcesOf({ ...options, memMiB }),
+    resources: resourcesOf({ ...options, memMiB, revocable }),
     command: commandOf(options),
     container: containerOf(options),
     labels: labels && labelsOf(labels),
@@ -136,11 +146,17 @@ function resourcesOf({
   gpus = 0,
   ports = [],
   resources = [],
+  revocable = false,
 }: Omit<TaskOptions, "name">): readonly Resource[] {
   const amounts = Object.entries({ cpus, mem: memMiB, disk: diskMiB, gpus }).filter(([, value]) => value > 0);
   const range = coalesce(ports.map((port) => ({ begin: port, end: port })));
   return [
-    ...amounts.map(([name, value]): Resource => ({ name, type: "SCALAR", scalar: { value } })),
+    ...amounts.map(([name, value]): Resource => ({
+      name,
+      type: "SCALAR",
+      scalar: { value },
+      ...(revocable && name === "cpus" && { revocable: {} }),
+    })),
     ...(range.length === 0 ? [] : [{ name: "ports", type: "RANGES", ranges: { range } } satisfies Resource]),
     ...resources,
   ];

@@ -16,6 +16,7 @@ import { checkOverCapacity, liveTaskIds, taskIds } from "./invariants/over-capac
 import { OverbookedAgents } from "./invariants/overbooked-agents.ts";
 import { OverdueDeployments } from "./invariants/overdue-deployments.ts";
 import { RegistryWrites } from "./invariants/registry-writes.ts";
+import { checkRevocableOffers } from "./invariants/revocable-resources.ts";
 import { checkRoleLimits } from "./invariants/role-limits.ts";
 import { AutomaticRollbacks, PausedCanaries } from "./invariants/rollout-invariants.ts";
 import { StoredUpdates } from "./invariants/stored-updates.ts";
@@ -94,6 +95,7 @@ export class InvariantWatch {
     const isSpared = (agentId: string): boolean =>
       before?.has(agentId) === true || overbooked.has(agentId) || isHeldTwice(agentId);
     this.#exempt.set(master.state, checkResources(master.state, freeOn, isSpared));
+    checkRevocableOffers(master.state.agents.values());
     checkReservations(master.state);
     checkDrains(master.state);
     checkUncheckpointed(master.state);

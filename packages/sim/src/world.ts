@@ -12,6 +12,7 @@ import { amounts } from "./invariants/amounts.ts";
 import { DrainedEndpoints } from "./invariants/drained-endpoints.ts";
 import { KeptVolumes } from "./invariants/kept-volumes.ts";
 import { reservationsAt, ResidentData } from "./invariants/resident-data.ts";
+import { Evictions } from "./invariants/revocable-resources.ts";
 import { type AgentNode, AgentNode as Machine } from "./nodes/agent-node.ts";
 import { ElectedMasters } from "./nodes/elected-masters.ts";
 import { KnownLeaders } from "./nodes/known-leaders.ts";
@@ -26,6 +27,7 @@ import type { SchedulerClient } from "./platform/scheduler-streams.ts";
 import { SimulatedNetwork } from "./platform/simulated-network.ts";
 import { Slowness } from "./platform/slowness.ts";
 import { type MessageBody, subjectOf, Trace } from "./platform/trace.ts";
+import { ChangingUsage, drawOversubscription } from "./workloads/changing-usage.ts";
 import { guestRules } from "./workloads/guest.ts";
 import { drawClients, type Clients } from "./workloads/operators.ts";
 import { drawFrameworkBehavior, ScriptedFramework } from "./workloads/scripted-framework.ts";
@@ -85,12 +87,15 @@ export class World {
   readonly coverage = new CoverageRecorder();
   readonly trace: Trace;
   steps = 0;
+  /** Undefined unless the agents oversubscribe their CPUs. */
+  readonly #usageRandom: Random | undefined;
   readonly #leaders: KnownLeaders;
   readonly #masterFlags: { -readonly [Flag in keyof MasterFlags]?: MasterFlags[Flag] };
   readonly #marathonConfig: Partial<MarathonConfig>;
 
   constructor(seed: number, shape: Shape) {
     this.random = new Random(seed);
+    this.#usageRandom = drawOversubscription(seed);
     this.slowness = new Slowness(this.random);
     const rulesRandom = new Random(seed ^ 0x0b1acc1e);
     this.#masterFlags = { ...drawMasterFlags(this.random), ...drawRareFlags(rulesRandom) };
@@ -122,7 +127,7 @@ export class World {
           streams: shape.onDrivers ? this.#newDriver(i) : this.schedulers,
           name: `batch-${i}`,
           wanted: 2 + random.int(4),
-          behavior: drawFrameworkBehavior(random),
+          behavior: { ...drawFrameworkBehavior(random), borrows: this.#usageRandom !== undefined && i === 0 },
         }),
     );
     const podsRandom = new Random(seed ^ 0x00009112);
@@ -249,6 +254,7 @@ export class World {
     const parsed = parseResources(resources);
     if (!parsed.ok) throw new InvariantError(parsed.error);
     const total = amounts(parsed.value);
+    const evictions = new Evictions();
     const agent: AgentNode = new Machine({
       queue: this.queue,
       random: this.random,
@@ -256,12 +262,14 @@ export class World {
       index,
       resources,
       authenticates,
+      usage: this.#usageRandom && new ChangingUsage(this.queue, this.#usageRandom),
       leader: () => this.#leaders.knownTo(agent)?.pid,
       note: (text) => this.trace.note(text),
       clockRate: drawClockRate(this.random),
       extraMs: (kind) => this.slowness.extraMs(kind),
       before: (event, { agent }) => {
         this.coverage.agent(agent, event);
+        evictions.before(event, () => agent?.state);
         if (event.kind === "messageReceived" && event.message.name === "mesos.internal.ShutdownMessage")
           this.watch.history.agentShutDown(agent?.state.info.id?.value ?? "");
       },
@@ -272,6 +280,7 @@ export class World {
       ),
       observe: (node) => {
         this.watch.agentStepped(node, total, this.agents);
+        if (node.agent) evictions.stepped(node.hostname, node.agent.state);
         this.clients.secrets?.check(node.host.tasks());
       },
       acknowledged: (frameworkId, status) =>

@@ -4,6 +4,7 @@ import type { Containerizer } from "@mesolite/containers";
 import type { Log } from "@mesolite/runtime";
 import { trackWork } from "@mesolite/service";
 import type { ExecutorTokens } from "../executors/executor-tokens.ts";
+import { measureCpuUsage } from "./container-usage.ts";
 
 type Effect<K extends AgentEffect["kind"]> = Extract<AgentEffect, { kind: K }>;
 type ContainerEffectKind =
@@ -12,6 +13,7 @@ type ContainerEffectKind =
   | "resizeContainer"
   | "destroyContainer"
   | "recoverContainers"
+  | "measureUsage"
   | "runCheck"
   | "noteInSandbox";
 
@@ -71,8 +73,9 @@ export function containerEffects(
     },
     killContainer: ({ containerId, signal }) => watch(`killing ${containerId}`, containerizer.kill(containerId, signal)),
     destroyContainer: ({ containerId }) => watch(`destroying ${containerId}`, containerizer.destroy(containerId)),
-    resizeContainer: ({ containerId, cpus, memMiB, diskMiB, networkMbits }) =>
-      watch(`resizing ${containerId}`, containerizer.updateResources(containerId, { cpus, memMiB, diskMiB, networkMbits })),
+    resizeContainer: ({ kind: _kind, containerId, ...size }) =>
+      watch(`resizing ${containerId}`, containerizer.updateResources(containerId, size)),
+    measureUsage: ({ containerIds }) => watch("measuring CPU usage", measureCpuUsage(containerizer, containerIds).then(feed)),
     recoverContainers: ({ containers }) => {
       const recover = containerizer.recover(containers).then((found) => {
         feed({ kind: "containersRecovered", containers: [...found].map(([containerId, state]) => ({ containerId, state })) });

@@ -1,4 +1,6 @@
+import { loadavg } from "node:os";
 import { setImmediate } from "node:timers/promises";
+import type { UsageMeasured } from "@mesolite/agent";
 import type { ContainerUsage } from "@mesolite/base";
 import type { Containerizer } from "@mesolite/containers";
 
@@ -24,6 +26,19 @@ export async function measure(
     for (const [id, usage] of measured) if (usage !== undefined) usages.set(id, usage);
   }
   return usages;
+}
+
+/** Performs the core's `measureUsage` effect. Never rejects. */
+export async function measureCpuUsage(
+  containerizer: Pick<Containerizer, "usage">,
+  containerIds: readonly string[],
+): Promise<UsageMeasured> {
+  const usages = await measure(containerizer, containerIds);
+  const samples = [...usages].flatMap(([containerId, { cpusUserSecs, cpusSystemSecs = 0, timestampMs }]) =>
+    cpusUserSecs === undefined ? [] : { containerId, cpuSecs: cpusUserSecs + cpusSystemSecs, atMs: timestampMs },
+  );
+  const [, fiveMinutes = 0, fifteenMinutes = 0] = loadavg();
+  return { kind: "usageMeasured", samples, load: { fiveMinutes, fifteenMinutes } };
 }
 
 /** Returns undefined if the measurement fails, so that one container cannot fail the whole request. */

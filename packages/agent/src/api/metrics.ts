@@ -78,7 +78,7 @@ function gauges({ state, nowMs }: ApiContext): readonly (readonly [string, numbe
 }
 
 function* resourceMetrics({ state }: ApiContext): Generator<readonly [string, number], void, undefined> {
-  const total = state.info.resources ?? [];
+  const total = [...(state.info.resources ?? []), ...state.oversubscription.estimate];
   const used = allocated(state);
   for (const name of ["cpus", "gpus", "mem", "disk"]) {
     for (const kind of ["", "_revocable"]) {

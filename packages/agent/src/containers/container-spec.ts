@@ -17,6 +17,7 @@ import { asDockerContainer } from "./engine-container.ts";
 import { type ContainerContext, containerEnvironment } from "./environment.ts";
 import { linuxSettings } from "./linux-settings.ts";
 import type { Launchable } from "../state/task-run.ts";
+import { lowPrioritySettings, revocableCpus } from "./revocable-cpus.ts";
 import { secretProblem } from "./secrets.ts";
 import { taskVolumes } from "./task-volumes.ts";
 import { unsupportedSettings } from "./unsupported-settings.ts";
@@ -64,6 +65,7 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
   if (!volumes.ok) return volumes;
   const persistent = taskVolumes(task.resources ?? none, context.kept, context.config.workDir);
   if (!persistent.ok) return persistent;
+  const size = containerResources(task, context.kind === "command" ? executorOverheadMemMiB : 0);
   return ok({
     containerId: context.containerId,
     parent: context.parentId,
@@ -81,7 +83,8 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
     },
     linux: linux.value,
     volumes: persistent.value.length > 0 ? [...volumes.value, ...persistent.value] : volumes.value,
-    ...containerResources(task, context.kind === "command" ? executorOverheadMemMiB : 0),
+    ...size,
+    ...lowPrioritySettings(context.config, size, revocableCpus(task.resources)),
     environment: containerEnvironment(task, context, containerizer.value),
     user: context.config.switchUser ? (nonEmpty(task.command?.user) ?? nonEmpty(context.framework.user)) : undefined,
     uris: fetchUris(task.command, context.config.frameworksHome),

@@ -3,6 +3,7 @@ import { firstResourceVersion, withCheckpointed } from "@mesolite/resources";
 import { AgentInfo, encodeUtf8 } from "@mesolite/wire";
 import { terminateCustom } from "../executors/custom/shutdown.ts";
 import { onContainerFound } from "../executors/table.ts";
+import { armUsageTimer } from "../oversubscription/control-loop.ts";
 import { forbiddenChange } from "../registration/reconfiguration.ts";
 import { beginRegistration, defaultPingTimeoutMs } from "../registration/registration.ts";
 import { resumeVolumes } from "../resources/checkpoint.ts";
@@ -13,6 +14,7 @@ import type { AgentEffect } from "../state/effect.ts";
 import type { AgentStarted, ContainersRecovered } from "../state/event.ts";
 import { executorsOf, isIdle } from "../state/framework-record.ts";
 import { noCheckpointedResources } from "../state/checkpointed-resources.ts";
+import { newOversubscriptionState } from "../state/oversubscription.ts";
 import { finishTurn, log, put, type Turn } from "../state/turn.ts";
 import { agentInfoKey, bootIdKey, isCompletedKey, checkpointedResourcesKey } from "../store/store-keys.ts";
 import { retireFramework } from "../tasks/completion.ts";
@@ -135,6 +137,7 @@ function newState(event: AgentStarted, nowMs: number, random: Random, recovered:
     acknowledgedOperations: new Set(),
     gc: new Map(recovered.gc.map((entry) => [entry.path, entry])),
     gcMaxAgeMs: maxAgeMs(event.config.gcDelayMs, event.config.gcDiskHeadroom, 0),
+    oversubscription: newOversubscriptionState(event.config.oversubscription),
     startedAtMs: nowMs,
     recoveredAtMs: undefined,
     counters: newCounters(),
@@ -181,6 +184,7 @@ export function onContainersRecovered(turn: Turn, event: ContainersRecovered): v
   armDiskWatch(turn);
   if (state.config.recover !== "reconnect") return cleanUp(turn);
   continueDrain(turn);
+  armUsageTimer(turn);
   beginRegistration(turn);
 }
 

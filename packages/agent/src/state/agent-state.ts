@@ -4,6 +4,7 @@ import type { AgentCounters } from "./counters.ts";
 import type { ExecutorRecord } from "./executor-record.ts";
 import type { FrameworkRecord } from "./framework-record.ts";
 import type { CheckpointedResources } from "./checkpointed-resources.ts";
+import type { OversubscriptionState } from "./oversubscription.ts";
 import type { TaskRun } from "./task-run.ts";
 
 /**
@@ -77,6 +78,7 @@ export interface AgentState {
   gcMaxAgeMs: number;
   /** Why the disk of the work directory counts as full. Launches are rejected while this is set. */
   diskShortage?: string | undefined;
+  readonly oversubscription: OversubscriptionState;
   readonly startedAtMs: number;
   recoveredAtMs: number | undefined;
   readonly counters: AgentCounters;

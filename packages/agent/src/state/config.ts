@@ -1,6 +1,7 @@
 import { coreFlagDefaults, type CoreFlagValues } from "@mesolite/base/flags";
 import type { ExecutorInfo } from "@mesolite/wire";
 import { agentCoreFlags } from "./core-flags.ts";
+import type { OversubscriptionConfig } from "./oversubscription.ts";
 
 /**
  * The flags that affect the agent core. The field names follow the flag names and include units. The agent server validates all
@@ -56,6 +57,8 @@ export interface AgentConfig extends CoreFlagValues<typeof agentCoreFlags> {
   readonly domainSocket?: string | undefined;
   /** Whether the agent's port requires TLS from all clients, including executors. */
   readonly wantsTls?: boolean;
+  /** Absent if the agent has neither a resource estimator nor a QoS controller. */
+  readonly oversubscription?: OversubscriptionConfig | undefined;
 }
 
 /** The defaults of the Apache Mesos agent flags. */

@@ -10,4 +10,10 @@ export const agentCoreFlags = {
     "Maximum number of completed executors kept per framework for the web UI and the API",
     { meaning: notNegative },
   ),
+  revocableCpuLowPriority: flag(
+    "revocable_cpu_low_priority",
+    "bool",
+    "true",
+    "Give containers with revocable CPUs about 1% of the usual CPU weight, and limit them to the CPUs that they requested",
+  ),
 };

@@ -5,7 +5,10 @@ import type { VolumeStep } from "./checkpointed-resources.ts";
 import type { AgentOutbound } from "./message.ts";
 
 /** The combined resources of an executor and the tasks in its container. */
-export type ContainerSize = Pick<ContainerResources, "cpus" | "memMiB" | "diskMiB" | "networkMbits">;
+export type ContainerSize = Pick<
+  ContainerResources,
+  "cpus" | "lowPriorityCpus" | "cpuLimit" | "memMiB" | "diskMiB" | "networkMbits"
+>;
 
 /**
  * The side effects that the agent core requests. The `persist` effects of a batch are committed before any of its other effects
@@ -66,6 +69,8 @@ export type AgentEffect =
   | { readonly kind: "removePath"; readonly path: string }
   /** Results in `diskUsage`. */
   | { readonly kind: "measureDisk" }
+  /** Measure the CPU time of these containers and the load of the host. Results in one `usageMeasured` event. */
+  | { readonly kind: "measureUsage"; readonly containerIds: readonly string[] }
   /** Publish the agent ID as a symlink that an operator can remove to reset the identity. See `AgentStarted.isForgotten`. */
   | { readonly kind: "showIdentity"; readonly agentId: string }
   /** Exit the process with this code. The message is written to stderr and the log. */

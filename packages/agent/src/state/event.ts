@@ -3,6 +3,7 @@ import type { AgentInfo, TaskStatus, TaskStatus_Reason } from "@mesolite/wire";
 import type { AgentConfig } from "./config.ts";
 import type { ExecutorConnection } from "./executor-record.ts";
 import type { AgentInbound } from "./message.ts";
+import type { CpuSample, LoadAverages } from "./oversubscription.ts";
 
 /**
  * The first event, which occurs exactly once. The core responds with `recoverContainers`, possibly with an empty list, or with
@@ -70,6 +71,13 @@ export interface ContainerHeldBack {
   readonly message: string;
 }
 
+/** The result of `measureUsage`. A container that could not be measured has no sample. */
+export interface UsageMeasured {
+  readonly kind: "usageMeasured";
+  readonly samples: readonly CpuSample[];
+  readonly load: LoadAverages;
+}
+
 /** The result of `authenticate`. If the master stops responding, this event never occurs, and the core times out the attempt. */
 export interface AuthenticationEnded {
   readonly kind: "authenticationEnded";
@@ -105,6 +113,7 @@ export type AgentTimer =
   | { readonly kind: "checkDue"; readonly containerId: string; readonly check: "health" | "general" }
   | { readonly kind: "executorSilent"; readonly containerId: string }
   | { readonly kind: "diskWatchDue" }
+  | { readonly kind: "usageDue" }
   | { readonly kind: "shutdownGraceExpired" };
 
 /** A directory that the agent server found in `<work_dir>/slaves` at startup. */
@@ -120,6 +129,7 @@ export type AgentEvent =
   | ContainerLaunchFailed
   | ContainerExited
   | ContainerHeldBack
+  | UsageMeasured
   /**
    * Carries the leading master's PID, if one is known. Sent when the leader changes, when the leader responds again after an
    * outage (`isBack`), and as the result of `detectMaster`.

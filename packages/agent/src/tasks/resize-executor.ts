@@ -1,6 +1,7 @@
 import { scalarTotal } from "@mesolite/resources";
 import type { Resource } from "@mesolite/wire";
 import { sandboxDiskMiB } from "../containers/container-spec.ts";
+import { lowPrioritySettings, revocableCpus } from "../containers/revocable-cpus.ts";
 import type { ContainerSize } from "../state/effect.ts";
 import type { ExecutorRecord } from "../state/executor-record.ts";
 import { isHostedBy, isOpen } from "../state/executor-table.ts";
@@ -22,17 +23,18 @@ export function fitExecutor(turn: Turn, executor: ExecutorRecord): void {
   if (parts.some((part) => spec?.[part] !== size[part])) resizeExecutor(turn, executor);
 }
 
-const parts = ["cpus", "memMiB", "diskMiB", "networkMbits"] as const;
+const parts = ["cpus", "lowPriorityCpus", "memMiB", "diskMiB", "networkMbits"] as const;
 
 /**
  * Returns the combined resources of an executor and its tasks. This runs whenever one of up to a thousand tasks starts or stops,
  * so it avoids copying.
  */
-export function containerSizeOf({ state }: Turn, { frameworkId, executorId, info }: ExecutorRecord): ContainerSize {
-  let [cpusMillis, memMillis, diskMiB] = [0, 0, 0];
+export function containerSizeOf({ state }: Turn, { kind, frameworkId, executorId, info }: ExecutorRecord): ContainerSize {
+  let [cpusMillis, revocableMillis, memMillis, diskMiB] = [0, 0, 0, 0];
   let networkMbits: number | undefined; // Stays undefined if there is no bandwidth resource. The container's share of the bandwidth is then based on its CPUs.
   const add = (resources: readonly Resource[] = []): void => {
     cpusMillis += Math.round((scalarTotal(resources, "cpus") ?? 0) * 1000);
+    revocableMillis += Math.round(revocableCpus(resources) * 1000);
     memMillis += Math.round((scalarTotal(resources, "mem") ?? 0) * 1000);
     diskMiB += sandboxDiskMiB(resources) ?? 0;
     const mbits = scalarTotal(resources, "network_bandwidth");
@@ -41,5 +43,8 @@ export function containerSizeOf({ state }: Turn, { frameworkId, executorId, info
   add(info.resources);
   for (const run of state.frameworks.get(frameworkId)?.runs.values() ?? [])
     if (isOpen(run) && isHostedBy(run, executorId)) add(run.task.info.resources);
-  return { cpus: cpusMillis / 1000, memMiB: memMillis / 1000, diskMiB, networkMbits };
+  const size = { cpus: cpusMillis / 1000, memMiB: memMillis / 1000, diskMiB, networkMbits };
+  const priority = lowPrioritySettings(state.config, size, revocableMillis / 1000);
+  // The tasks of a default executor have their own CPU limits.
+  return { ...size, lowPriorityCpus: priority?.lowPriorityCpus, cpuLimit: kind === "custom" ? priority?.cpuLimit : undefined };
 }

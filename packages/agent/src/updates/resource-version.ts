@@ -1,4 +1,5 @@
 import { nextResourceVersion } from "@mesolite/resources";
+import type { internal } from "@mesolite/wire";
 import { agentIdOf, type AgentState } from "../state/agent-state.ts";
 import { send, type Turn } from "../state/turn.ts";
 import { uuidBytes } from "./task-status.ts";
@@ -21,10 +22,22 @@ export function sendResourceVersion(turn: Turn): void {
   if (state.phase === "running" && state.masterPid !== undefined) send(turn, state.masterPid, updateMessage(state));
 }
 
+/** Sends the estimate of revocable resources. The message for the resource version, which follows a registration, also has it. */
+export function sendEstimate(turn: Turn): void {
+  const { state } = turn;
+  if (state.phase === "running" && state.masterPid !== undefined)
+    send(turn, state.masterPid, { name: "mesos.internal.UpdateSlaveMessage", body: estimateFields(state) });
+}
+
+function estimateFields(state: AgentState): internal.UpdateSlaveMessage {
+  const agent_id = { value: agentIdOf(state) ?? "" };
+  if (!state.config.oversubscription?.estimator) return { agent_id, update_oversubscribed_resources: false };
+  return { agent_id, update_oversubscribed_resources: true, oversubscribed_resources: state.oversubscription.estimate };
+}
+
 function updateMessage(state: AgentState) {
   const body = {
-    agent_id: { value: agentIdOf(state) ?? "" },
-    update_oversubscribed_resources: false,
+    ...estimateFields(state),
     operations: listOperations(state),
     resource_version_uuid: versionMessage(state),
     resource_providers: {},

@@ -143,3 +143,10 @@ test.each(["--task=/task.json", "--task=file:///task.json", `--task=${files["/ta
     });
   },
 );
+
+test("--revocable requests revocable CPUs, regular memory and the capability", () => {
+  const { task, framework } = parse(["--name=t", "--command=true", "--revocable"]) as ExecuteOptions;
+  expect(task.resources?.filter(({ revocable }) => revocable).map(({ name }) => name)).toEqual(["cpus"]);
+  expect(framework.capabilities).toContain("REVOCABLE_RESOURCES");
+  expect(parse(["--name=t", "--command=true", "--revocable", "--resources=mem:32"])).toContain("requires cpus");
+});

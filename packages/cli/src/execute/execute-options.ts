@@ -1,7 +1,7 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { principalOfToken } from "@mesolite/http-api";
 import { type LeaderWatch, masterLocator, displayUrl } from "@mesolite/net";
-import { validateRole } from "@mesolite/resources";
+import { isRevocable, validateRole } from "@mesolite/resources";
 import type { ContentKind, FrameworkOptions, MasterLocator, UnplacedTask } from "@mesolite/sdk";
 import type { FrameworkInfo_Capability_Type } from "@mesolite/wire";
 import { type Login, splitLogin } from "../cluster/credentials.ts";
@@ -45,7 +45,7 @@ export function executeOptions(flags: ExecuteFlags, sources: OptionSources): Res
   if (token !== undefined && principal === undefined)
     return err("--token: the token contains no principal; see mesolite token --help");
   if (secret !== undefined && principal === undefined) return err("--secret requires --principal");
-  const framework = frameworkOf(flags, sources.user, principal);
+  const framework = frameworkOf(flags, sources.user, principal, task.value);
   if (!framework.ok) return framework;
   const killAfterMs = flags.kill_after;
   if (killAfterMs !== undefined && killAfterMs < 0)
@@ -66,7 +66,7 @@ export function executeOptions(flags: ExecuteFlags, sources: OptionSources): Res
 }
 
 /** Flags that describe parts of a task, and therefore conflict with `--task`. */
-const taskParts = ["name", "command", "env", "docker_image"] as const;
+const taskParts = ["name", "command", "env", "docker_image", "revocable"] as const;
 
 function taskOf(flags: ExecuteFlags): Result<UnplacedTask> {
   if (flags.isSet("task_group"))
@@ -84,12 +84,18 @@ function contentKindOf(text: string): Result<ContentKind> {
   return err(`--content_type: expected protobuf or json, got "${text}"`);
 }
 
-function frameworkOf(flags: ExecuteFlags, user: string, principal: string | undefined): Result<FrameworkOptions> {
+function frameworkOf(
+  flags: ExecuteFlags,
+  user: string,
+  principal: string | undefined,
+  task: UnplacedTask,
+): Result<FrameworkOptions> {
   const role = flags.role;
   const wrongRole = validateRole(role);
   if (wrongRole !== undefined) return err(`--role: ${wrongRole}`);
   const capabilities: FrameworkInfo_Capability_Type[] = ["RESERVATION_REFINEMENT", "TASK_KILLING_STATE"];
   if (flags.partition_aware) capabilities.push("PARTITION_AWARE");
+  if (task.resources?.some(isRevocable)) capabilities.push("REVOCABLE_RESOURCES");
   for (const capability of new Set(flags.framework_capabilities)) {
     // Other capabilities would enable offers and updates that mesos-execute does not handle.
     if (capability !== "GPU_RESOURCES")

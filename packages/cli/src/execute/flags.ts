@@ -1,6 +1,6 @@
 import { flag, type Flags, ignoredFlag } from "@mesolite/runtime";
 
-/** The flags of `mesos-execute`. Names and defaults are those of Mesos 1.12, and `--token` is specific to Mesolite. */
+/** The flags of `mesos-execute`. Names and defaults are those of Mesos 1.12, and `--token` and `--revocable` are specific to Mesolite. */
 export const executeFlags = [
   flag("help", "bool", "false", "Print this help and exit"),
   flag("version", "bool", "false", "Print the version and exit"),
@@ -27,6 +27,12 @@ export const executeFlags = [
   ),
   flag("env", "content", undefined, "Environment variables of the task, as a JSON object or the path of a JSON file"),
   flag("resources", "string", "cpus:1;mem:128", "Resources that the task requires"),
+  flag(
+    "revocable",
+    "bool",
+    "false",
+    "Run the task on revocable CPUs, from which it can be evicted. Requires an agent with --resource_estimator",
+  ),
   flag("checkpoint", "bool", "false", "Enable checkpointing, so that the task survives a restart of its agent"),
   flag("docker_image", "string", undefined, "Docker image to run the task in"),
   flag(

@@ -1,4 +1,4 @@
-import { formatResources, type Resources } from "@mesolite/resources";
+import { formatResources, isRevocable, type Resources } from "@mesolite/resources";
 import { describeShortfalls, type Shortfall } from "@mesolite/sdk";
 import type { Offer } from "@mesolite/wire";
 
@@ -22,6 +22,11 @@ export class OfferReport {
 
   /** Returns the explanation as a one-line message. */
   message(): string {
+    const hint = " Revocable CPUs are offered only by agents with --resource_estimator, while their tasks leave CPUs unused.";
+    return this.#mismatch() + (this.#wanted.some(isRevocable) ? hint : "");
+  }
+
+  #mismatch(): string {
     const wanted = `required: ${formatResources(this.#wanted)}`;
     const closest = [...this.#misses.values()].reduce<Miss | undefined>(
       (best, miss) => (best && missing(best) <= missing(miss) ? best : miss),

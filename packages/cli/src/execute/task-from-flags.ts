@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "@mesolite/base";
-import { parseResources } from "@mesolite/resources";
+import { parseResources, type Resources } from "@mesolite/resources";
 import { environmentOf, type UnplacedTask } from "@mesolite/sdk";
 import type { CommandInfo, ContainerInfo, Environment } from "@mesolite/wire";
 import type { ExecuteFlags } from "./flags.ts";
@@ -12,10 +12,18 @@ export function taskFromFlags(flags: ExecuteFlags): Result<UnplacedTask> {
   if (!command.ok) return command;
   const container = containerFrom(flags);
   if (!container.ok) return container;
-  const resources = parseResources(flags.resources);
-  if (!resources.ok) return err(`--resources: ${resources.error}`);
+  const resources = resourcesFrom(flags);
+  if (!resources.ok) return resources;
   const onTerminal: ContainerInfo | undefined = flags.tty ? { type: "MESOS", ...container.value, tty_info: {} } : container.value;
   return ok({ name, task_id: { value: name }, command: command.value, container: onTerminal, resources: resources.value });
+}
+
+function resourcesFrom(flags: ExecuteFlags): Result<Resources> {
+  const resources = parseResources(flags.resources);
+  if (!resources.ok) return err(`--resources: ${resources.error}`);
+  if (!flags.revocable) return resources;
+  if (!resources.value.some(({ name }) => name === "cpus")) return err("--revocable requires cpus in --resources");
+  return ok(resources.value.map((resource) => (resource.name === "cpus" ? { ...resource, revocable: {} } : resource)));
 }
 
 function commandFrom(flags: ExecuteFlags): Result<CommandInfo> {

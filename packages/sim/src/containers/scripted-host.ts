@@ -148,11 +148,11 @@ export class ScriptedHost {
     this.containers.delete(containerId);
   }
 
-  resize(containerId: string, size: Pick<ContainerSpec, "cpus" | "memMiB">): void {
+  resize(containerId: string, size: Pick<ContainerSpec, "cpus" | "lowPriorityCpus" | "memMiB">): void {
     const container = this.containers.get(containerId);
     if (container?.phase !== "running") return;
     container.isResized = true;
-    container.spec = { ...container.spec, cpus: size.cpus, memMiB: size.memMiB };
+    container.spec = { ...container.spec, cpus: size.cpus, lowPriorityCpus: size.lowPriorityCpus, memMiB: size.memMiB };
   }
 
   /** Cancels all launches in progress, because the agent process has exited. */

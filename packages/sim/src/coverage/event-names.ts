@@ -61,6 +61,8 @@ export const agentEvents = all<Exclude<AgentEvent["kind"], "started" | "messageR
   shutdownGraceExpired: true,
   unregisterRequested: true,
   updateRetryDue: true,
+  usageDue: true,
+  usageMeasured: true,
 });
 
 type MasterJob = Extract<MasterEvent, { kind: "jobDue" }>["job"];

@@ -42,7 +42,7 @@ export const machines: Readonly<Record<string, Machine>> = {
     never: [
       rule(
         "recovering",
-        "checkDue checkFinished containerLaunchFailed containerStarted diskWatchDue executorSilent operationRetryDue pingTimedOut registrationDue updateRetryDue",
+        "checkDue checkFinished containerLaunchFailed containerStarted diskWatchDue executorSilent operationRetryDue pingTimedOut registrationDue updateRetryDue usageDue usageMeasured",
         "timers, checks and launches begin after recovery",
       ),
       rule("recovering", "executorSpoke executorUpdated", "executor calls are rejected until the agent has recovered"),

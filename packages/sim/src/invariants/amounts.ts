@@ -5,9 +5,11 @@ type Scalar = (typeof scalars)[number];
 /** Scalar amounts in thousandths. */
 export type Amounts = Readonly<Record<Scalar, number>>;
 
+/** Revocable resources are not counted; see `checkRevocableOffers`. */
 export function amounts(resources: Resources): Amounts {
   const sums = { cpus: 0, mem: 0, disk: 0, gpus: 0 };
-  for (const { name, scalar } of resources) if (scalar && isScalar(name)) sums[name] += thousandths(scalar.value);
+  for (const { name, scalar, revocable } of resources)
+    if (scalar && !revocable && isScalar(name)) sums[name] += thousandths(scalar.value);
   return sums;
 }
 

@@ -133,7 +133,7 @@ function tasksOn(state: ResourcesView, agentId: string): Resources[] {
  */
 export function checkMachine(name: string, total: Amounts, alive: readonly ContainerSpec[]): void {
   const outer = alive.filter(({ parent }) => parent === undefined); // Nested containers use their parent's resources.
-  const cpus = outer.reduce((sum, spec) => sum + thousandths(spec.cpus), 0);
+  const cpus = outer.reduce((sum, spec) => sum + thousandths(spec.cpus - (spec.lowPriorityCpus ?? 0)), 0);
   // As in Apache Mesos, the agent adds 32 MiB for the command executor, and the master does not account for that memory.
   const mem = outer.reduce((sum, spec) => sum + thousandths(spec.memMiB - (isExecutor(spec) ? 0 : executorMemMiB)), 0);
   if (cpus <= total.cpus && mem <= total.mem) return;

@@ -1,5 +1,5 @@
 import { Agent, type AgentEffect, type AgentEvent, type AgentInbound, defaultAgentConfig } from "@mesolite/agent";
-import { type CheckProbe, InvariantError, type Random, unreachable } from "@mesolite/base";
+import { type CheckProbe, InvariantError, must, type Random, unreachable } from "@mesolite/base";
 import { AuthenticationClient, type AuthenticatorMessage, isAuthenticationClient } from "@mesolite/http-api";
 import { parseResources } from "@mesolite/resources";
 import type { TaskStatus } from "@mesolite/wire";
@@ -13,6 +13,7 @@ import type { EventQueue } from "../platform/event-queue.ts";
 import type { SimulatedNetwork } from "../platform/simulated-network.ts";
 import { SimulatedProcess } from "../platform/simulated-process.ts";
 import type { SlowKind } from "../platform/slowness.ts";
+import type { ChangingUsage } from "../workloads/changing-usage.ts";
 import { plainDigest, secret } from "./secrets.ts";
 
 export interface AgentNodeParts {
@@ -38,6 +39,8 @@ export interface AgentNodeParts {
   readonly extraMs?: ((kind: SlowKind) => number) | undefined;
   /** The persistent volumes on the agent's disk. */
   readonly volumes?: KeptVolumes;
+  /** If this is set, the agent oversubscribes its CPUs. */
+  readonly usage?: ChangingUsage | undefined;
   /** Called when this agent acknowledges an executor's status update for one of the executor's own tasks. */
   readonly acknowledged?: ((frameworkId: string, status: TaskStatus) => void) | undefined;
 }
@@ -193,7 +196,13 @@ export class AgentNode {
       seed: random.uint32(),
       recovered,
       agentInfo: { hostname: this.hostname, port: 5051 + index, resources: parsed.value },
-      config: { ...defaultAgentConfig, workDir: "/sim", recoveryTimeoutMs, ...(this.#parts.authenticates && { authentication }) },
+      config: {
+        ...defaultAgentConfig,
+        workDir: "/sim",
+        recoveryTimeoutMs,
+        oversubscription: this.#parts.usage?.config,
+        ...(this.#parts.authenticates && { authentication }),
+      },
       pid: this.pid,
       bootId: `boot-${this.#boots}`,
     };
@@ -288,6 +297,10 @@ export class AgentNode {
         return process.deliverAfter(5, { kind: "pathRemoved", path: effect.path });
       case "measureDisk":
         return process.deliverAfter(5, { kind: "diskUsage", fraction: 0.1, shortage: this.diskShortage });
+      case "measureUsage": {
+        const running = effect.containerIds.filter((id) => host.containers.get(id)?.phase === "running");
+        return process.deliverAfter(5, must(this.#parts.usage, "the usage of an oversubscribed agent").measure(running));
+      }
       case "exit":
         if (!this.#parts.exited) throw new InvariantError(`${process.name} tried to exit: ${effect.message} (at ${queue.nowMs})`);
         this.#parts.note(`${process.name} exits: ${effect.message}`);

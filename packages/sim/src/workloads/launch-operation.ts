@@ -26,6 +26,24 @@ export function launchOperation(kind: LaunchKind, tasks: readonly TaskInfo[], ro
   }
 }
 
+/** Makes all CPUs of a launch revocable. The executor gets another ID, because its resources differ. */
+export function onRevocableCpus({ launch, launch_group }: Offer_Operation): Offer_Operation {
+  const marked = <Holder extends Pick<TaskInfo, "resources">>(holder: Holder): Holder => ({
+    ...holder,
+    resources: holder.resources?.map((one) => (one.name === "cpus" ? { ...one, revocable: {} } : one)),
+  });
+  const executorOf = (info: ExecutorInfo): ExecutorInfo => ({
+    ...marked(info),
+    executor_id: { value: `${info.executor_id.value}-revocable` },
+  });
+  if (launch_group) return group(executorOf(launch_group.executor), (launch_group.task_group.tasks ?? []).map(marked));
+  const task_infos = launch?.task_infos?.map((task) => ({
+    ...marked(task),
+    executor: task.executor && executorOf(task.executor),
+  }));
+  return { type: "LAUNCH", launch: { task_infos } };
+}
+
 function group(executor: ExecutorInfo, tasks: readonly TaskInfo[]): Offer_Operation {
   return { type: "LAUNCH_GROUP", launch_group: { executor, task_group: { tasks } } };
 }

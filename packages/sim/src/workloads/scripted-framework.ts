@@ -5,10 +5,11 @@ import { isOver, type TaskHistory } from "../invariants/liveness.ts";
 import type { EventQueue } from "../platform/event-queue.ts";
 import type { SchedulerClient, SchedulerService } from "../platform/scheduler-streams.ts";
 import { guest } from "./guest.ts";
-import { executorSize, type LaunchKind, launchKinds, launchOperation } from "./launch-operation.ts";
+import { executorSize, type LaunchKind, launchKinds, launchOperation, onRevocableCpus } from "./launch-operation.ts";
 
 const cpus = 0.5;
 const memMiB = 64;
+const maxBorrowingTasks = 6;
 
 /** The behavior of a simulated scheduler. */
 export interface FrameworkBehavior {
@@ -29,6 +30,8 @@ export interface FrameworkBehavior {
   readonly launches: readonly LaunchKind[];
   /** Whether idle executors keep running at the end of the simulation. If false, the scheduler shuts them down. */
   readonly keepsExecutors: boolean;
+  /** The scheduler launches additional tasks on revocable CPUs whenever they are offered. */
+  readonly borrows?: boolean;
 }
 
 /**
@@ -175,6 +178,7 @@ export class ScriptedFramework implements SchedulerClient {
         { type: "MULTI_ROLE" },
         { type: "RESERVATION_REFINEMENT" },
         ...(this.#behavior.isPartitionAware ? [{ type: "PARTITION_AWARE" } as const] : []),
+        ...(this.#behavior.borrows ? [{ type: "REVOCABLE_RESOURCES" } as const] : []),
       ],
       ...(this.frameworkId === undefined ? {} : { id: { value: this.frameworkId } }),
     };
@@ -254,9 +258,10 @@ export class ScriptedFramework implements SchedulerClient {
   #respondTo(offer: Offer): void {
     const kind = this.#random.pick(this.#behavior.launches);
     const own = kind === "commands" ? { cpus: 0, memMiB: 0 } : executorSize;
+    const isRevocable = scalar(offer, "cpus", true) >= own.cpus + cpus;
     const launchable = Math.min(
-      this.#wanted - this.#live(),
-      Math.floor((scalar(offer, "cpus") - own.cpus) / cpus),
+      this.#wanted + (isRevocable ? maxBorrowingTasks : 0) - this.#live(),
+      Math.floor((scalar(offer, "cpus", isRevocable) - own.cpus) / cpus),
       Math.floor((scalar(offer, "mem") - own.memMiB) / memMiB),
     );
     if (this.#stopped || launchable <= 0) {
@@ -276,7 +281,8 @@ export class ScriptedFramework implements SchedulerClient {
         },
       };
     });
-    const operation = launchOperation(kind, taskInfos, role, this.#random);
+    const regular = launchOperation(kind, taskInfos, role, this.#random);
+    const operation = isRevocable ? onRevocableCpus(regular) : regular;
     for (const { task_id } of taskInfos) {
       const executorId = (operation.launch_group?.executor ?? operation.launch?.task_infos?.[0]?.executor)?.executor_id.value;
       const { frameworkId } = this;
@@ -385,8 +391,10 @@ export class ScriptedFramework implements SchedulerClient {
   }
 }
 
-function scalar(offer: Offer, name: string): number {
-  return (offer.resources ?? []).filter((r) => r.name === name).reduce((sum, r) => sum + (r.scalar?.value ?? 0), 0);
+function scalar(offer: Offer, name: string, isRevocable = false): number {
+  return (offer.resources ?? [])
+    .filter((r) => r.name === name && (r.revocable !== undefined) === isRevocable)
+    .reduce((sum, r) => sum + (r.scalar?.value ?? 0), 0);
 }
 
 function amount(name: string, value: number, role: string): Resource {

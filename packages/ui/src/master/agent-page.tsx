@@ -4,6 +4,7 @@ import { lazy, type ReactNode, Suspense, useMemo } from "react";
 import { DataTable } from "../shared/data-table.tsx";
 import type { CellColumn } from "../shared/table-layout.tsx";
 import { master } from "./client.ts";
+import { trim } from "../shared/format.ts";
 import { LogView } from "../shared/log-view.tsx";
 import { Problem } from "../shared/problem.tsx";
 import { sandboxFiles } from "../shared/sandbox.ts";
@@ -75,7 +76,11 @@ export function AgentPage(): ReactNode {
 }
 
 function Overview({ agent, cluster }: { agent: Agent; cluster: Cluster }): ReactNode {
+  const { revocableCpus } = agent;
   const facts = [
+    ...(revocableCpus
+      ? [[messages.revocableCpus, messages.revocableUse(trim(revocableCpus.used), trim(revocableCpus.total))]]
+      : []),
     ...Object.entries(agent.attributes),
     [messages.id, agent.id],
     [messages.registered, new Date(agent.sinceMs).toLocaleString()],

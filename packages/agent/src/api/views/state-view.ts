@@ -51,7 +51,7 @@ function stateHead(context: ApiContext): string {
     json += `,"drain_config":${DrainConfig.toJsonText(state.drain.config)}`;
     json += `,"estimated_drain_start_time_seconds":${jsonDouble(state.drain.startedAtMs / 1000)}`;
   }
-  json += resourceMembers(totalOf(state), allocated(state), viewer);
+  json += resourceMembers([...totalOf(state), ...state.oversubscription.estimate], allocated(state), viewer);
   json += `,"resource_providers":[],"attributes":{${(state.info.attributes ?? []).map(attributeMember).join(",")}}`;
   const master = context.masterHostname ?? hostOf(state);
   if (master !== undefined) json += `,"master_hostname":${quote(master)}`;

@@ -71,5 +71,6 @@ function parentSpec(turn: Turn, context: LaunchContext, info: ExecutorInfo, task
   // The parent's sandbox holds the files of all tasks. It is therefore owned by the agent's user, unless all tasks run as the
   // framework's user.
   const hasOtherUsers = hasImages || tasks.some(({ command }) => command?.user && command.user !== spec.value.user);
-  return ok({ ...spec.value, command: { kind: "none" }, user: hasOtherUsers ? undefined : spec.value.user });
+  // The parent has no CPU limit, because cgroup v1 rejects a task's limit that exceeds its parent's.
+  return ok({ ...spec.value, command: { kind: "none" }, cpuLimit: undefined, user: hasOtherUsers ? undefined : spec.value.user });
 }

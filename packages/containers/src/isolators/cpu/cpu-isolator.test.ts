@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { cpuQuotaUs, cpuShares, cpuWeight } from "../../cgroup/cgroup-limits.ts";
-import { hardCpuLimit } from "./cpu-isolator.ts";
+import { cpuIsolator, hardCpuLimit } from "./cpu-isolator.ts";
 
 test.each([
   [{ cpus: 1 }, false, {}],
@@ -19,4 +19,13 @@ test("keeps limits within the ranges that the kernel accepts", () => {
     1000,
     50_000,
   ]);
+});
+
+test.each([
+  [4, undefined, 4096, 400],
+  [4, 4, 40, 4],
+  [4, 3, 1054, 103],
+])("%d CPUs, of which %s have a low priority, get %d shares or the weight %d", (cpus, lowPriorityCpus, shares, weight) => {
+  const weighted = cpuIsolator(undefined, false).update?.("c", { cpus, lowPriorityCpus, memMiB: 32 })?.cpu?.cpus ?? 0;
+  expect([cpuShares(weighted), cpuWeight(weighted)]).toEqual([shares, weight]);
 });

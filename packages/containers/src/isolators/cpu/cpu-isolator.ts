@@ -7,7 +7,7 @@ import type { Isolator } from "../isolator.ts";
 /** @param cgroups undefined for Docker containers, because the Docker Engine reports their CPU time */
 export function cpuIsolator(cgroups: Cgroups | undefined, enableCfs: boolean): Isolator {
   const limitsOf = (resources: ContainerResources): Limits => ({
-    cpu: { cpus: resources.cpus, maxCpus: hardCpuLimit(resources, enableCfs).cpusLimit },
+    cpu: { cpus: weightedCpus(resources), maxCpus: hardCpuLimit(resources, enableCfs).cpusLimit },
   });
   return {
     prepare: ({ spec }) => ok({ limits: limitsOf(spec) }),
@@ -22,6 +22,13 @@ export function cpuIsolator(cgroups: Cgroups | undefined, enableCfs: boolean): I
       return { ...limits, ...timesOf(cgroups, containerId), ...cgroups.count(containerId) };
     },
   };
+}
+
+/** A revocable CPU gets 10 shares instead of 1024, as in Mesos. */
+const lowPriorityWeight = 10 / 1024;
+
+function weightedCpus({ cpus, lowPriorityCpus = 0 }: ContainerResources): number {
+  return cpus - lowPriorityCpus + lowPriorityCpus * lowPriorityWeight;
 }
 
 /** Linux's USER_HZ, the unit of cpuacct.stat. It is 100 on every architecture that Node supports. */

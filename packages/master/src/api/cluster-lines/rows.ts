@@ -1,12 +1,15 @@
 import type { Viewer } from "@mesolite/http-api";
-import { type Resource, toMillis } from "@mesolite/resources";
+import { nonRevocable, type Resource, revocable, toMillis } from "@mesolite/resources";
 import type { Task, TaskStatus } from "@mesolite/wire";
 import { type AgentRecord, type FrameworkRecord, isActive, type MachineRecord, type OfferRecord } from "../../state/index.ts";
 
 /** `[cpus, gpus, mem, disk]`, summed over all roles. Memory and disk are in MiB. */
 export type Amounts = readonly [number, number, number, number];
 
-/** `[id, host, port, state, sinceMs, total, used, attributes]`. `sinceMs` is the time of the first registration. */
+/**
+ * `[id, host, port, state, sinceMs, total, used, attributes, revocable]`. `sinceMs` is the time of the first registration. `total`
+ * and `used` exclude revocable resources. `revocable` is `[total, used]` in CPUs, and is absent if both are 0.
+ */
 export type AgentRow = readonly [
   string,
   string,
@@ -16,6 +19,7 @@ export type AgentRow = readonly [
   Amounts,
   Amounts,
   Readonly<Record<string, string>>,
+  (readonly [number, number])?,
 ];
 export type AgentRowState = "active" | "deactivated" | "disconnected" | "draining" | "drained";
 
@@ -46,7 +50,7 @@ export type TaskRow = readonly [string, string, string, string, string, string, 
 /** `[framework, task, state, sinceMs, health, message]` */
 export type TaskStateRow = readonly [string, string, string, number, number, string];
 
-/** `[id, framework, agent, role, sinceMs, amounts]` */
+/** `[id, framework, agent, role, sinceMs, amounts]`. The amounts exclude revocable resources. */
 export type OfferRow = readonly [string, string, string, string, number, Amounts];
 
 /**
@@ -68,7 +72,10 @@ export function amounts(resources: readonly Resource[]): Amounts {
 export function agentRow(agent: AgentRecord): AgentRow {
   const { id, info, registeredAtMs, total, used } = agent;
   const attributes = Object.fromEntries((info.attributes ?? []).map((attribute) => [attribute.name, attributeText(attribute)]));
-  return [id, info.hostname, info.port ?? 5051, agentRowState(agent), registeredAtMs, amounts(total), amounts(used), attributes];
+  const regular = [amounts(nonRevocable(total)), amounts(nonRevocable(used))] as const;
+  const row = [id, info.hostname, info.port ?? 5051, agentRowState(agent), registeredAtMs, ...regular, attributes] as const;
+  const [[estimated], [borrowed]] = [amounts(revocable(total)), amounts(revocable(used))];
+  return estimated + borrowed > 0 ? [...row, [estimated, borrowed]] : row;
 }
 
 type Attribute = NonNullable<AgentRecord["info"]["attributes"]>[number];
@@ -160,7 +167,7 @@ function message(status: TaskStatus | undefined): string {
 }
 
 export function offerRow({ id, frameworkId, agentId, role, madeAtMs, resources }: OfferRecord): OfferRow {
-  return [id, frameworkId, agentId, role, madeAtMs, amounts(resources)];
+  return [id, frameworkId, agentId, role, madeAtMs, amounts(nonRevocable(resources))];
 }
 
 export function machineRow({ id, mode, unavailability: { start, duration } }: MachineRecord): MachineRow {

@@ -16,6 +16,8 @@ export interface Agent {
   readonly total: Amounts;
   readonly used: Amounts;
   readonly attributes: Readonly<Record<string, string>>;
+  /** Absent if the agent has no revocable CPUs and none are in use. They are not included in `total` and `used`. */
+  readonly revocableCpus?: { readonly total: number; readonly used: number } | undefined;
 }
 
 export interface Framework {
@@ -127,9 +129,20 @@ export function applyLine(cluster: Cluster, line: ClusterLine): void {
 }
 
 function applyAgents(cluster: Cluster, { agents = [], agentsGone = [], unreachable }: ClusterLine): void {
-  for (const [id, host, port, state, sinceMs, total, used, attributes] of agents) {
+  for (const [id, host, port, state, sinceMs, total, used, attributes, revocable] of agents) {
+    const revocableCpus = revocable && { total: revocable[0], used: revocable[1] };
     const before = cluster.agents.get(id);
-    cluster.agents.set(id, { id, host, port, state, sinceMs, total: amountsOf(total), used: amountsOf(used), attributes });
+    cluster.agents.set(id, {
+      id,
+      host,
+      port,
+      state,
+      sinceMs,
+      total: amountsOf(total),
+      used: amountsOf(used),
+      attributes,
+      revocableCpus,
+    });
     if (before?.state !== state) addEvent(cluster, { subject: "agent", id, name: host, state });
   }
   for (const id of agentsGone) {

@@ -25,6 +25,8 @@ export const agentMessages = catalogue({
     reactivateTitle: (name: string) => `Reactivate ${name}`,
     reactivateWhat:
       "Its resources are offered again, and tasks may start on it immediately. If Marathon is still moving instances off the agent, it stops doing so.",
+    revocableCpus: "Revocable CPUs",
+    revocableUse: (used: string, total: string) => `${used} allocated, ${total} estimated`,
     usage: "Resource usage",
     usageOf: (kind: string) => `${kind}, last 2 minutes`,
     noUsage: "There are no running containers to measure.",
@@ -62,6 +64,8 @@ export const agentMessages = catalogue({
     reactivateTitle: (name: string) => `重新启用 ${name}`,
     reactivateWhat:
       "该节点的资源将重新参与分配，任务可能会立即在该节点上启动。如果 Marathon 仍在迁出该节点上的实例，迁移将会停止。",
+    revocableCpus: "可回收 CPU",
+    revocableUse: (used: string, total: string) => `已分配 ${used}，估算总量 ${total}`,
     usage: "资源用量",
     usageOf: (kind: string) => `${kind}，最近 2 分钟`,
     noUsage: "没有运行中的容器，暂无用量数据。",
