@@ -4,6 +4,13 @@ import { blocks, code, table } from "./markdown.ts";
 /** The name is a pattern: see name-patterns.ts. */
 type Variable = readonly [name: string, description: string];
 
+/** Set by Marathon for jobs with `parallelism` or `gang`. */
+export const rankVariables: readonly Variable[] = [
+  ["MARATHON_JOB_RANK", "Rank of the task, from 0 to the size minus 1. A retry keeps its rank."],
+  ["MARATHON_JOB_SIZE", "Number of ranks of the run."],
+  ["MARATHON_JOB_HOSTS", "Comma-separated host names of all ranks, in rank order. Set only for a gang."],
+];
+
 /** Set by Marathon for apps and pods. */
 export const marathonVariables: readonly Variable[] = [
   ["MESOS_TASK_ID", "ID of the task."],
@@ -107,6 +114,9 @@ export function taskEnvironmentPage(): string {
     tableOf(appVariables),
     "### Pods only",
     tableOf(podVariables),
+    "### Parallel jobs",
+    "The task of a job gets the variables of an app. A job with `parallelism` or `gang` also gets these.",
+    tableOf(rankVariables),
     "## Variables set by the agent",
     "These are set for the tasks of every framework. A task does not inherit the agent's own environment.",
     "### Processes",

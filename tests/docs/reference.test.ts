@@ -8,6 +8,7 @@ import { type ContainerContext, containerEnvironment } from "../../packages/agen
 import * as start from "../../packages/cluster/test/start.ts";
 import { environmentOf } from "../../packages/marathon/src/matching/environment.ts";
 import { podEnvironment } from "../../packages/marathon/src/matching/pod-environment.ts";
+import { rankVariables } from "../../packages/marathon/src/matching/rank-info.ts";
 import type { Daemon } from "../../packages/service/src/index.ts";
 import { agentMetrics, marathonMetrics, masterMetrics, timerStatistics } from "../../scripts/reference/metrics.ts";
 import { expandPattern } from "../../scripts/reference/name-patterns.ts";
@@ -154,6 +155,11 @@ test("a pod container gets the documented variables", async () => {
     ...Object.keys(podEnvironment({ ...pod, containers: [container] }, container, "t", place)),
   ];
   expect(differences(names, namesOf(marathonVariables, podVariables, processVariables))).toEqual([]);
+});
+
+test("a member of a gang gets the documented variables", () => {
+  const names = Object.keys(rankVariables({ rank: 0, size: 1, hosts: ["h"] }));
+  expect(differences(names, namesOf(documented.rankVariables))).toEqual([]);
 });
 
 test("a custom executor gets the documented variables", async () => {

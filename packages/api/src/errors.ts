@@ -32,6 +32,7 @@ export const errorCodes = {
   lockedByDeployment:
     "A deployment in progress is already changing the same apps. `deployments` lists the conflicting deployments.",
   conflict: "The request conflicts with the current state, and no more specific code applies.",
+  runTooLarge: "The job run could not start even if the cluster were empty.",
   tooManyDeployments: "The limit of --max_running_deployments is reached.",
   tooManyRequests: "Too many requests are in progress. Retry later.",
   payloadTooLarge: "The body is too large.",

@@ -458,6 +458,58 @@ export const causeSchema = union(
     ),
     object({ kind: literal("stopped"), runId, agoMs, text }, "The last job run was stopped on request."),
     object({ kind: literal("startedTooLate"), runId, agoMs, text }, "The last job run missed its starting deadline."),
+    object(
+      {
+        kind: literal("preempted"),
+        taskId,
+        host,
+        message: statusMessage,
+        atMs: number("The time of the preemption, in milliseconds since the epoch."),
+        text,
+      },
+      "A task was preempted and was queued again. This does not count as a failure.",
+    ),
+    object(
+      {
+        kind: literal("queuedBehind"),
+        position: integer("The position among the waiting runs of the role, starting at 1."),
+        priority: integer("The priority of the run."),
+        runs: array(
+          object({ jobId: appId, runId, priority: integer("The priority of the run.") }),
+          "The first few runs of the queue that the caller may view.",
+        ),
+        text,
+      },
+      "Other job runs get free resources first.",
+    ),
+    object(
+      {
+        kind: literal("gangWaiting"),
+        size: integer("The number of tasks of the gang."),
+        fitting: integer("How many of them fit in the most recent offers. Absent if there were no offers.").optional(),
+        text,
+      },
+      "A gang waits until all its tasks fit at the same time.",
+    ),
+    object(
+      {
+        kind: literal("ranksStopping"),
+        instances,
+        restarts: boolean("Whether the run restarts afterwards, instead of failing."),
+        text,
+      },
+      "One task of a run has terminated early, so its other tasks are being killed.",
+    ),
+    object(
+      {
+        kind: literal("runTooLarge"),
+        needs: amountsSchema.describe("The resources that one task needs."),
+        size: integer("The number of tasks that must run at the same time."),
+        capacity: integer("How many of these tasks the cluster could run if it were empty."),
+        text,
+      },
+      "The run cannot start until the cluster grows.",
+    ),
     object({ kind: literal("missed"), agoMs, text }, "A job run was skipped because Marathon had no leader."),
     object({ kind: literal("forbidden"), agoMs, text }, "A job run was skipped because of the concurrency policy."),
     object(

@@ -58,10 +58,16 @@ export const scheduleFields = object(
 
 const constraint = object({
   attribute: string(`The field: ${constraintFieldDescription}.`),
-  operator: enumOf(["IS", "LIKE", "UNLIKE"], "The constraint operator. `EQ` is an older name of `IS`.", {
-    aliases: { EQ: "IS" },
-  }),
-  value: string("The value to compare the field with. A constraint without a value is ignored.").optional(),
+  operator: enumOf(
+    ["IS", "LIKE", "UNLIKE", "UNIQUE", "MAX_PER"],
+    "The constraint operator. `EQ` is an older name of `IS`. `UNIQUE` and `MAX_PER` limit the tasks of one run, and are Mesolite extensions.",
+    {
+      aliases: { EQ: "IS" },
+    },
+  ),
+  value: string(
+    "The value to compare the field with. An `IS`, `LIKE` or `UNLIKE` constraint without a value is ignored.",
+  ).optional(),
 });
 
 const artifact = object({
@@ -118,10 +124,10 @@ const run = object(
       string(),
       "The program and its arguments. If the job has an image, these are the arguments of the image's entrypoint.",
     ).optional(),
-    cpus: number("CPUs per run. Fractions are allowed.").min(0.01).default(1),
-    mem: number("Memory per run, in MiB.").min(32).default(128),
-    disk: number("Sandbox disk space per run, in MiB.").min(0).default(0),
-    gpus: natural("GPUs per run. Requires `--enable_features gpu_resources`.").default(0),
+    cpus: number("CPUs per task. Fractions are allowed.").min(0.01).default(1),
+    mem: number("Memory per task, in MiB.").min(32).default(128),
+    disk: number("Sandbox disk space per task, in MiB.").min(0).default(0),
+    gpus: natural("GPUs per task. Requires `--enable_features gpu_resources`.").default(0),
     user: string("The user that runs the task.").optional("`--mesos_user`"),
     env: record(envValue, "Environment variables.").default({}),
     secrets: secrets.default({}),
@@ -154,6 +160,9 @@ const run = object(
 /** The maximum number of schedules per job. A crontab usually has fewer than ten entries for one program. */
 const maxSchedules = 10;
 
+/** The maximum number of tasks of a run. Marathon examines all of them whenever one changes, which then takes a millisecond. */
+const maxParallelism = 1_000;
+
 export const jobFields = object(
   {
     id: id("The unique ID, such as `shop.export`: lowercase letters, digits and hyphens. Dots separate groups."),
@@ -169,6 +178,22 @@ export const jobFields = object(
     )
       .max(maxSchedules)
       .default([]),
+    priority: integer("Waiting runs start in order of priority, highest first, and then in order of age. Mesolite only.")
+      .min(-1_000)
+      .max(1_000)
+      .optional("0"),
+    parallelism: integer(
+      "The number of tasks of each run. Each task has a rank, and the run succeeds when all ranks have. Mesolite only.",
+    )
+      .min(1)
+      .max(maxParallelism)
+      .optional("1"),
+    gang: boolean(
+      "Whether all tasks of a run start together or not at all. If one of them fails, the others are killed. Mesolite only.",
+    ).optional("`false`"),
+    revocable: boolean(
+      "Whether the tasks may use revocable CPUs, which an agent can take back at any time. Mesolite only.",
+    ).optional("`false`"),
     run,
   },
   "The definition of a job. A job is a task that runs to completion. It starts on demand, on a schedule, or after other jobs have succeeded.",

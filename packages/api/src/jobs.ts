@@ -30,6 +30,11 @@ const runTask = object(
     message: string("The message of the terminal status update.").optional(),
     agentId: string("The ID of the agent.").optional(),
     host: string("The host name of the agent.").optional(),
+    rank: integer("The rank of the task, if the job sets `parallelism` or `gang`.").optional(),
+    isPreempted: literal(
+      true,
+      "Present if the task was preempted. This is not a failure, and `message` has the reason.",
+    ).optional(),
   },
   "One attempt of a run.",
 ).named("JobRunTask");
@@ -41,8 +46,16 @@ export const jobRunSchema = object(
     status: enumOf(["STARTING", "ACTIVE"], "The status of the run. It is `STARTING` until Mesos reports the run's first task."),
     createdAt: time("The time at which the run was created."),
     completedAt: literal(null, "Always null: finished runs are in the job's `history`."),
-    tasks: array(runTask, "The most recent failed tasks, followed by the current task."),
+    tasks: array(runTask, "The most recently terminated tasks, followed by the current tasks."),
     dueAt,
+    ranks: object(
+      {
+        total: integer("The number of ranks."),
+        running: integer("The number of ranks whose task has been launched."),
+        succeeded: integer("The number of ranks that have succeeded."),
+      },
+      "The progress of the run, if the job sets `parallelism` or `gang`.",
+    ).optional(),
     isStopping: literal(true, "Present while the run is being stopped.").optional(),
   },
   "An active run of a job.",
@@ -55,7 +68,10 @@ const finishedRun = object(
     finishedAt: time("The time at which the run finished."),
     tasks: array(string(), "The IDs of the most recent tasks."),
     taskCount: integer("The total number of tasks."),
-    lastTask: runTask.describe("The last task.").optional(),
+    lastTask: runTask
+      .describe("The last task or, if a run with several ranks failed, the task that caused the failure.")
+      .optional(),
+    rankTasks: array(runTask, "The most recent tasks, if the job sets `parallelism` or `gang`.").optional(),
     dueAt,
     reason: enumOf(["stopped", "startedTooLate"], "Why the run was canceled, if it was.").optional(),
   },

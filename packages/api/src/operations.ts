@@ -862,7 +862,7 @@ const core = {
     path: "/v1/jobs/{jobId}/runs",
     summary: "Start a run of a job",
     responses: { 201: returns(jobRunSchema, "The new run.") },
-    errors: { 404: ["jobNotFound"], 409: ["conflict"] },
+    errors: { 404: ["jobNotFound"], 409: ["conflict"], 422: ["runTooLarge"] },
   },
   getRun: {
     method: "GET",

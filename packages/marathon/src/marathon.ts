@@ -1,6 +1,6 @@
 import { must, unreachable, type Core } from "@mesolite/base";
 import { type ChangeState, newChangeState } from "./api/change-state.ts";
-import { continueChange, performWrite, rollBackOverdue } from "./api/perform-change.ts";
+import { continueChange, performWrite, resumeAfterAgentList, rollBackOverdue } from "./api/perform-change.ts";
 import { onPauseEnded } from "./deployments/promote.ts";
 import { resumeDeployments } from "./deployments/run-deployments.ts";
 import { onHealthCheckDue, onHealthProbed } from "./health/health-checks.ts";
@@ -82,7 +82,8 @@ function handle(turn: Turn, event: MarathonEvent, changes: ChangeState): void {
     case "probeFinished":
       return onProbeFinished(turn, event.probeId, event.result);
     case "reservationsListed":
-      return onReservationsListed(turn, event.agents);
+      onReservationsListed(turn, event.agents);
+      return resumeAfterAgentList(changes, turn);
     case "clockSet":
       return onClockSet(turn, event.aheadMs);
     case "acmeRecordChanged":
@@ -204,6 +205,8 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
       return onPauseEnded(turn, timer.deploymentId, timer.appId);
     case "changeContinued":
       return continueChange(changes, turn);
+    case "agentListOverdue":
+      return resumeAfterAgentList(changes, turn);
     case "matchOffers":
       return; // Nothing to do here, because queued offers are matched after every event.
     case "launchTokens":

@@ -117,6 +117,8 @@ export type MarathonTimer =
   | { readonly kind: "pauseEnded"; readonly deploymentId: string; readonly appId: string }
   /** Runs the next slice of a long REST change, or starts the next queued change. */
   | { readonly kind: "changeContinued" }
+  /** The master has not returned its agent list to the requests that wait for it. */
+  | { readonly kind: "agentListOverdue" }
   | { readonly kind: "launchTokens" }
   /** Job schedules may be due. */
   | { readonly kind: "cronTick" }

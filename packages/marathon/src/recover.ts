@@ -79,6 +79,7 @@ export function recoverState(
     failures: new Map(all<TaskFailure>("failures/").map((failure) => [failure.appId, failure])),
     callbackUrls: new Set(read(storeKeys.callbackUrls) as readonly string[] | undefined),
     failureReasons: new Map(),
+    preemptions: new Map(),
     unknownFields: new Map(all<UnknownFields>("unknown-fields/").map((fields) => [fields.appId, fields])),
     health: newHealthState(),
     kills: newKillState(),
@@ -99,6 +100,7 @@ export function recoverState(
     masterUrl: undefined,
     homeRegion: undefined,
     subscribedRoles: [],
+    acceptsRevocable: false,
     startedAtMs: nowMs,
     steps: 0,
   };

@@ -3,6 +3,7 @@ import * as base from "@mesolite/base";
 import { encodeAllUtf8, type scheduler } from "@mesolite/wire";
 import type { MarathonEventType } from "./events/event-types.ts";
 import type { MarathonEffect, MarathonTimer } from "./messages.ts";
+import type { Instance } from "./model/instance.ts";
 import { jobPath } from "./runspec/job/run-spec.ts";
 import { timestampOf } from "./runspec/timestamp.ts";
 import { appsPerSlice } from "./slices.ts";
@@ -49,6 +50,8 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
   readonly puts: base.Put[] = [];
   /** Apps whose desired and actual state must be compared before the step ends. */
   readonly touchedApps = new Set<string>();
+  /** The instances of job runs that were expunged as unreachable, by spec ID, until their runs have recorded the loss. */
+  readonly lostInstances = new Map<string, Instance[]>();
   /** Apps that were already compared in this step. */
   readonly #settledApps = new Set<string>();
   /**

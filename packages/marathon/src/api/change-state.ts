@@ -27,8 +27,12 @@ export interface ChangeState {
   /** The change in progress. It has no `requestId` if no client waits for a response. */
   inProgress: { readonly requestId?: string; readonly work: Sliced<PreparedChange> } | undefined;
   readonly waiting: (ApiRequestEvent | OverdueDeployment)[];
+  /** The requests that wait for the master's agent list. */
+  readonly awaitingAgents: ApiRequestEvent[];
+  /** The requests that have waited for that list. They do not wait a second time. */
+  readonly resumed: WeakSet<ApiRequestEvent>;
 }
 
 export function newChangeState(): ChangeState {
-  return { inProgress: undefined, waiting: [] };
+  return { inProgress: undefined, waiting: [], awaitingAgents: [], resumed: new WeakSet() };
 }

@@ -11,10 +11,11 @@ import type {
   ScheduleDefinition as Schedule,
 } from "@mesolite/api";
 import { taskStateOf, type Condition } from "../model/condition.ts";
-import { hasLiveTask } from "../model/instance.ts";
+import { hasLiveTask, type Instance } from "../model/instance.ts";
 import type { FinishedRun, JobHistory } from "../model/job-history.ts";
-import type { ActiveRun, EndedTask } from "../model/job-run.ts";
+import { type ActiveRun, decisiveTask, type EndedTask } from "../model/job-run.ts";
 import { nextAfter } from "../runspec/job/cron-schedule.ts";
+import { hasRanks } from "../runspec/job/run-spec.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { historyOf, marksOf, wallClockMs } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -46,31 +47,32 @@ function timeJson(ms: number): string {
 
 /** Renders an active run. `tasks` also includes earlier failed attempts. */
 export function runJson(state: MarathonState, { run, spec }: ActiveRun): JobRun {
-  const [instance] = state.instances.ofApp(spec.id);
-  const task = instance && hasLiveTask(instance) && instance.condition !== "Provisioned" ? instance.task : undefined;
-  const live: JobRunTask | undefined = instance &&
-    task && {
-      id: task.id,
-      status: stateJson(instance.condition),
-      startedAt: timeJson(task.startedAtMs ?? task.stagedAtMs),
-      completedAt: null,
-      agentId: instance.agent?.agentId,
-      host: instance.agent?.host,
-    };
+  const launched = state.instances.ofApp(spec.id).filter(hasLiveTask);
+  const live = launched.toSorted((a, b) => (a.number ?? 0) - (b.number ?? 0)).flatMap(liveTaskJson);
+  const ranks = { total: run.job.parallelism ?? 1, running: launched.length, succeeded: run.finishedRanks?.length ?? 0 };
   return {
     id: run.id,
     jobId: run.job.id,
-    status: run.taskCount > 0 || live ? "ACTIVE" : "STARTING",
+    status: run.taskCount > 0 || live.length > 0 ? "ACTIVE" : "STARTING",
     createdAt: timeJson(run.createdAtMs),
     completedAt: null,
-    tasks: [...run.tasks.map((ended) => endedTaskJson(ended, run.createdAtMs)), ...(live ? [live] : [])],
+    tasks: [...run.tasks.map((ended) => endedTaskJson(ended, run.createdAtMs)), ...live],
     dueAt: run.due && timeJson(run.due.atMs),
+    ranks: hasRanks(run.job) ? ranks : undefined,
     isStopping: run.ends === undefined ? undefined : true,
   };
 }
 
+/** A task is listed once Mesos has reported it. */
+function liveTaskJson({ task, condition, agent, number }: Instance): JobRunTask[] {
+  if (!task || condition === "Provisioned") return [];
+  const startedAt = timeJson(task.startedAtMs ?? task.stagedAtMs);
+  const { agentId, host } = agent ?? {};
+  return [{ id: task.id, status: stateJson(condition), startedAt, completedAt: null, agentId, host, rank: number }];
+}
+
 function endedTaskJson(task: EndedTask, runStartMs: number): JobRunTask {
-  const { id, condition, startedAtMs = runStartMs, endedAtMs, message, agentId, host } = task;
+  const { id, condition, startedAtMs = runStartMs, endedAtMs, message, agentId, host, rank, isPreempted } = task;
   return {
     id,
     status: stateJson(condition),
@@ -79,6 +81,8 @@ function endedTaskJson(task: EndedTask, runStartMs: number): JobRunTask {
     message,
     agentId,
     host,
+    rank,
+    isPreempted,
   };
 }
 
@@ -103,8 +107,8 @@ function summaryJson({ successCount, failureCount, lastSuccessAtMs, lastFailureA
 function historyJson(history: JobHistory): HistoryJson {
   return {
     ...summaryJson(history),
-    successfulFinishedRuns: history.successful.map(finishedJson),
-    failedFinishedRuns: history.failed.map(finishedJson),
+    successfulFinishedRuns: history.successful.map((run) => finishedJson(run, true)),
+    failedFinishedRuns: history.failed.map((run) => finishedJson(run, false)),
   };
 }
 
@@ -112,8 +116,11 @@ function historyJson(history: JobHistory): HistoryJson {
  * Renders a finished run. `tasks` contains only task IDs, `lastTask` has the details of the last task, and `taskCount` is the
  * total number of tasks.
  */
-function finishedJson({ id, createdAtMs, finishedAtMs, due, ends, tasks, taskCount }: FinishedRun): FinishedJobRun {
-  const last = tasks.at(-1);
+function finishedJson(
+  { id, createdAtMs, finishedAtMs, due, ends, tasks, taskCount }: FinishedRun,
+  isSuccess: boolean,
+): FinishedJobRun {
+  const last = decisiveTask(tasks, isSuccess);
   return {
     id,
     createdAt: timeJson(createdAtMs),
@@ -121,6 +128,7 @@ function finishedJson({ id, createdAtMs, finishedAtMs, due, ends, tasks, taskCou
     tasks: tasks.map((task) => task.id),
     taskCount,
     lastTask: last && endedTaskJson(last, createdAtMs),
+    rankTasks: last?.rank === undefined ? undefined : tasks.map((task) => endedTaskJson(task, createdAtMs)),
     dueAt: due && timeJson(due.atMs),
     reason: ends,
   };

@@ -4,6 +4,7 @@ import { err, ok, type Result } from "@mesolite/base";
 import { differencesBetween } from "../dry-run/differences.ts";
 import { renderCause } from "../explain/messages.ts";
 import { scheduleJob } from "../jobs/cron-scheduler.ts";
+import { checkRunSize } from "../jobs/run-size.ts";
 import { forgetJob, forgetRun, saveJob } from "../jobs/save-jobs.ts";
 import { stopRunEarly, startRun } from "../jobs/start-run.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
@@ -231,8 +232,17 @@ export const createRun: Write = (turn, [id = ""]) =>
   withJob(turn, id, (job) => {
     if (turn.state.jobs.runs.countOf(id) >= maxConcurrentRuns)
       return conflict("conflict", `Job '${id}' has reached the limit of ${maxConcurrentRuns} active runs`);
-    return json(runJson(turn.state, startRun(turn, job)), 201);
+    const size = checkRunSize(turn.state, job);
+    if (typeof size !== "object") return json(runJson(turn.state, startRun(turn, job)), 201);
+    const message = `Job '${id}' cannot start: ${renderCause(size, turn.nowMs).text}`;
+    return refusalResponse({ kind: "unprocessable", code: "runTooLarge", message });
   });
+
+/** Whether a new run of the job is too large for the agents that Marathon knows, or Marathon does not know their sizes. */
+export function mayBeTooLarge(state: MarathonState, [id = ""]: Params): boolean {
+  const job = state.jobs.jobs.get(id);
+  return job !== undefined && checkRunSize(state, job) !== undefined;
+}
 
 export const stopRun: Write = (turn, [id = "", runId = ""]) =>
   withJob(turn, id, () => {

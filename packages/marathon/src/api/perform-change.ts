@@ -2,11 +2,13 @@
  * Applies changes one at a time. A long change is split into slices, so that other events can be handled in between. Later
  * changes wait in a queue.
  */
+import { extendAfterPreemption } from "../deployments/deployment-timers.ts";
 import { prepareOverdueRollback } from "../deployments/roll-back.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
 import { viewOf } from "../permissions/permissions.ts";
 import { runSlice, type Sliced } from "../slices.ts";
-import { type ReadContext, setTimer, type Turn } from "../turn.ts";
+import { clearTimer, type ReadContext, setTimer, type Turn } from "../turn.ts";
+import { pollReservations } from "../volumes/poll-reservations.ts";
 import { errorResponse } from "./responses.ts";
 import type { ChangeState, PreparedChange, OverdueDeployment } from "./change-state.ts";
 import { findRoute, normalizePath, withCommonHeaders } from "./find-route.ts";
@@ -32,6 +34,7 @@ export function performWrite(changes: ChangeState, turn: Turn, event: ApiRequest
 
 /** Queues the rollback of an overdue deployment. Marathon initiates this change itself, so the queue limit does not apply. */
 export function rollBackOverdue(changes: ChangeState, turn: Turn, deploymentId: string): void {
+  if (extendAfterPreemption(turn, deploymentId)) return;
   changes.waiting.push({ kind: "deploymentOverdue", deploymentId });
   scheduleNextStep(changes, turn);
 }
@@ -55,7 +58,9 @@ function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | Overdu
     return scheduleNextStep(changes, turn);
   }
   if ("write" in route) {
-    reply(turn, event.requestId, route.write(turn, found.params, event));
+    if (mayAwaitAgents(changes, turn, event) && route.needsAgentList?.(turn.state, found.params))
+      awaitAgents(changes, turn, event);
+    else reply(turn, event.requestId, route.write(turn, found.params, event));
     return scheduleNextStep(changes, turn);
   }
   changes.inProgress = {
@@ -63,6 +68,34 @@ function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | Overdu
     work: withLabelWarnings(turn, event, route.change(turn, found.params, event)),
   };
   advance(changes, turn);
+}
+
+/** An agent list of this age is fresh enough to reject a request. */
+const maxAgentListAgeMs = 1_000;
+/** How long a request waits for the master's agent list. After that, it is decided with the agents that Marathon knows. */
+const agentListTimeoutMs = 3_000;
+
+function mayAwaitAgents(changes: ChangeState, { state, nowMs }: Turn, event: ApiRequestEvent): boolean {
+  const isStale = nowMs - state.agents.listedAtMs > maxAgentListAgeMs;
+  return isStale && state.isSubscribed && !changes.resumed.has(event) && changes.awaitingAgents.length < maxWaiting;
+}
+
+/** Defers a request until the master has listed its agents. Other requests do not wait for it. */
+function awaitAgents(changes: ChangeState, turn: Turn, event: ApiRequestEvent): void {
+  if (changes.awaitingAgents.push(event) > 1) return;
+  pollReservations(turn);
+  setTimer(turn, "agent-list", turn.nowMs + agentListTimeoutMs, { kind: "agentListOverdue" });
+}
+
+/** Queues the requests that were waiting for the master's agent list. */
+export function resumeAfterAgentList(changes: ChangeState, turn: Turn): void {
+  if (changes.awaitingAgents.length === 0) return;
+  clearTimer(turn, "agent-list");
+  for (const event of changes.awaitingAgents.splice(0)) {
+    changes.resumed.add(event);
+    changes.waiting.push(event);
+  }
+  scheduleNextStep(changes, turn);
 }
 
 /** Adds warnings about ignored labels to the response of a successful change. */

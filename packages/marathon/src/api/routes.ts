@@ -3,6 +3,7 @@ import { appFields, type CoreOperationId, coreOperations, openApiDocument, pathP
 import { forbidden, type MarathonAction } from "../permissions/permissions.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
 import { absoluteId } from "../runspec/path-id.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { json, refusalResponse } from "./responses.ts";
 import { applyDefinitions } from "./apply.ts";
 import { getApp, getAppVersion, listApps, listAppTasks, listAppVersions } from "./apps-read.ts";
@@ -19,6 +20,7 @@ import { getJob, getRun, getSchedule, listJobs, listRuns, listSchedules, listWai
 import {
   createJob,
   createRun,
+  mayBeTooLarge,
   createSchedule,
   deleteJob,
   deleteSchedule,
@@ -31,7 +33,7 @@ import { getMetrics, getPrometheusMetrics } from "./metrics.ts";
 import { getPod, getPodStatus, getPodVersion, listPods, listPodStatuses, listPodVersions } from "./pods-read.ts";
 import { createPod, deletePod, deletePodInstance, deletePodInstances, putPod } from "./pods-write.ts";
 import { listQueue, resetQueueDelay } from "./queue.ts";
-import type { Change, Explain, Preview, Read, Write } from "./request.ts";
+import type { Change, Explain, Params, Preview, Read, Write } from "./request.ts";
 import { deleteSecret, listSecrets, putSecret, sealBody } from "./secrets.ts";
 import { getService, listServices, listServiceWatchers } from "./services.ts";
 import { deleteAppTask, deleteAppTasks, deleteTasks, listTasks } from "./tasks.ts";
@@ -40,7 +42,13 @@ import { deleteVolume, listVolumes } from "./volumes.ts";
 
 type Handler =
   | { readonly read: Read | Explain }
-  | { readonly write: Write; readonly preview?: Preview; readonly sealBody?: typeof sealBody }
+  | {
+      /** Whether the result depends on the cluster's agents, so that the write should wait for a fresh list of them. */
+      readonly needsAgentList?: (state: MarathonState, params: Params) => boolean;
+      readonly write: Write;
+      readonly preview?: Preview;
+      readonly sealBody?: typeof sealBody;
+    }
   | { readonly change: Change };
 
 export type Route = Handler & { readonly method: string; readonly pattern: RegExp };
@@ -189,7 +197,7 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   putSchedule: writeJob(updateSchedule),
   deleteSchedule: writeJob(deleteSchedule),
   listRuns: readJob(listRuns),
-  startRun: writeJob(createRun),
+  startRun: { ...writeJob(createRun), needsAgentList: mayBeTooLarge },
   getRun: readJob(getRun),
   stopRun: writeJob(stopRun),
   explainJob: readJob(explainJob),

@@ -3,6 +3,7 @@
  * because the cluster may have been without a leader for a long time.
  */
 import { type Deployment, type DeploymentPlan, isPaused } from "../model/deployment.ts";
+import { isScheduled } from "../model/instance.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { clearTimer, setTimer, type Turn } from "../turn.ts";
 
@@ -22,6 +23,24 @@ export function updateDeadline(turn: Turn, before: Deployment, after: Deployment
   if (isSame) return;
   clearTimer(turn, deadlineTimer(before.plan));
   if (!isPaused(after)) watchDeadline(turn, after.plan);
+}
+
+/**
+ * Restarts the deadline of an overdue deployment if one of its instances was preempted during the last period, or is still waiting
+ * after a preemption. The delay then says nothing about the new version.
+ * @returns whether the deadline was restarted
+ */
+export function extendAfterPreemption(turn: Turn, deploymentId: string): boolean {
+  const { deployments, preemptions, instances } = turn.state;
+  const plan = deployments.get(deploymentId)?.plan;
+  if (!plan) return false;
+  const sinceMs = Math.max(Date.parse(plan.version), turn.nowMs - (deadlineSeconds(plan) ?? 0) * 1000);
+  const isDelayed = [...preemptions].some(([appId, { instanceId, taskId, atMs }]) => {
+    const instance = instances.get(instanceId);
+    return appId in plan.change.apps && (atMs > sinceMs || (instance?.task?.id === taskId && isScheduled(instance)));
+  });
+  if (isDelayed) watchDeadline(turn, plan);
+  return isDelayed;
 }
 
 export function deadlineSeconds({ change, isReturn }: DeploymentPlan): number | undefined {

@@ -147,6 +147,13 @@ function instanceCauses(state: MarathonState, app: App, nowMs: number): CauseDat
   const mayRun = new Set(instances.filter(isUnreachable).map(({ task }) => task?.id));
   const isReported = ({ atMs, taskId }: TasksFail): boolean => !mayRun.has(taskId) && (isShort || nowMs - atMs < recentFailureMs);
   causes.push(...failureOf(state, app, nowMs).filter(isReported));
+  // A job run reports its preemptions itself, from its stored tasks.
+  const preemption = state.root.apps.has(app.id) ? state.preemptions.get(app.id) : undefined;
+  if (preemption) {
+    const { instanceId, taskId, host, message, atMs } = preemption;
+    const isWaiting = state.instances.get(instanceId)?.task?.id === taskId;
+    if (isWaiting || nowMs - atMs < recentFailureMs) causes.push({ kind: "preempted", taskId, host, message, atMs });
+  }
   const running = instances.filter(({ condition }) => condition === "Running");
   const unhealthy = running.filter(({ healthy }) => healthy === false);
   if (unhealthy.length > 0)

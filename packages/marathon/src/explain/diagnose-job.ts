@@ -1,6 +1,7 @@
 import type { JobDefinition as Job } from "@mesolite/api";
+import { checkRunSize } from "../jobs/run-size.ts";
 import { hasLiveTask } from "../model/instance.ts";
-import { type ActiveRun, maxConcurrentRuns } from "../model/job-run.ts";
+import { type ActiveRun, decisiveTask, maxConcurrentRuns } from "../model/job-run.ts";
 import { enforcedJobRole } from "../runspec/job/run-spec.ts";
 import { nextAfter } from "../runspec/job/cron-schedule.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
@@ -9,6 +10,7 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import type { CauseData } from "./causes.ts";
 import { diagnoseApp, type Diagnosis } from "./diagnose.ts";
 import { jobHeadline } from "./messages.ts";
+import { runCauses } from "./run-causes.ts";
 
 /**
  * Diagnoses a job. An active run is diagnosed in the same way as an app. If no run is active, the diagnosis reports how the last
@@ -34,6 +36,7 @@ export function diagnoseJob(state: MarathonState, job: Job, nowMs: number, mayVi
       causes: [
         ...skipped,
         ...lastFailure(state, job, nowMs),
+        ...[checkRunSize(state, job)].filter((size) => typeof size === "object"),
         ...missingDependencies(state, job),
         ...nextRun(job, wallClockMs(state, nowMs)),
       ],
@@ -47,7 +50,7 @@ export function diagnoseJob(state: MarathonState, job: Job, nowMs: number, mayVi
     jobId: id,
     runId: run.id,
     headline: jobHeadline(id, { id: run.id, isWaiting: isWaiting(state, shown), ageMs, activeRuns: active.length }),
-    causes: [...diagnosis.causes, ...skipped],
+    causes: [...runCauses(state, shown, diagnosis.causes, nowMs, mayView), ...skipped],
   };
 }
 
@@ -61,7 +64,7 @@ function lastFailure({ jobs }: MarathonState, { id }: Job, nowMs: number): Cause
   if (!run || run.finishedAtMs < lastSuccessAtMs) return [];
   const { id: runId, ends, finishedAtMs: atMs } = run;
   if (ends === "stopped" || ends === "startedTooLate") return [{ kind: ends, runId, agoMs: nowMs - atMs }];
-  const task = run.tasks.at(-1);
+  const task = decisiveTask(run.tasks, false);
   const { host = "", message = "", agentId } = task ?? {};
   return [{ kind: "tasksFail", runId, atMs, host, message, taskId: task?.id, agentId }];
 }

@@ -104,6 +104,16 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return `the last run, ${cause.runId}, was stopped on request ${spanText(cause.agoMs)} ago`;
     case "startedTooLate":
       return `the last run, ${cause.runId}, failed ${spanText(cause.agoMs)} ago: it could not be placed within startingDeadlineSeconds`;
+    case "preempted":
+      return `a task on ${cause.host} was preempted ${spanText(nowMs - cause.atMs)} ago and queued again, which does not count as a failure${detail(cause.message)}`;
+    case "queuedBehind":
+      return queueText(cause);
+    case "gangWaiting":
+      return `the gang starts when all its ${count(cause.size, "task")} fit at the same time${cause.fitting === undefined ? "" : `; the last offers had room for ${cause.fitting}`}`;
+    case "ranksStopping":
+      return `a task of the run has terminated early, so Marathon is killing the remaining ${count(cause.instances, "task")}. ${cause.restarts ? "The gang then restarts as a whole" : "The run then fails"}`;
+    case "runTooLarge":
+      return runTooLargeText(cause);
     case "missed":
       return skippedText(cause.agoMs, "Marathon had no leader until startingDeadlineSeconds had passed");
     case "forbidden":
@@ -208,6 +218,19 @@ function tooLargeText({ hostname, total }: AgentSize, needs: Amounts = {}): stri
   const short = Object.entries(needs).filter(([name, amount]) => amount > (total[name] ?? 0));
   const available = Object.fromEntries(short.map(([name]) => [name, total[name] ?? 0]));
   return `no agent is large enough: a task needs ${amountsText(Object.fromEntries(short))}, and the closest match, ${hostname}, has ${amountsText(available)} in total`;
+}
+
+function queueText({ position, priority, runs }: CauseOf<"queuedBehind">): string {
+  const named = runs.map((run) => `${run.jobId} (run ${run.runId}, priority ${run.priority})`);
+  const more = position - 1 - runs.length;
+  const ahead = [...named, ...(more > 0 ? [count(more, "other run")] : [])].join(", ");
+  return `the run has priority ${priority} and is number ${position} in the queue, behind ${ahead}`;
+}
+
+function runTooLargeText({ needs, size, capacity }: CauseOf<"runTooLarge">): string {
+  if (capacity === 0)
+    return `a task needs ${amountsText(needs)}, and no agent that the constraints allow is that large. Request less, change the constraints, or add an agent`;
+  return `the gang needs ${size} tasks with ${amountsText(needs)} each, but the empty cluster would have room for only ${capacity}. Lower parallelism, request less, or add agents`;
 }
 
 function skippedText(agoMs: number, reason: string): string {

@@ -8,9 +8,11 @@ import type { App } from "../runspec/app/app.ts";
 /**
  * Yields the unused instance numbers in ascending order. If an instance is unreachable and marked inactive, its number counts as
  * unused, so that the replacement can take it.
+ * @param finished the ranks of a job run that need no further task
  */
-export function* freeNumbers(instances: readonly Instance[]): Generator<number, never> {
+export function* freeNumbers(instances: readonly Instance[], finished: readonly number[] = []): Generator<number, never> {
   const taken = new Set(instances.filter(({ condition }) => condition !== "UnreachableInactive").map(({ number }) => number));
+  for (const rank of finished) taken.add(rank);
   for (let number = 0; ; number++) if (!taken.has(number)) yield number;
 }
 

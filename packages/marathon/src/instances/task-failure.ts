@@ -2,6 +2,7 @@ import type { Instance } from "../model/instance.ts";
 import { isRunSpecId } from "../runspec/job/run-spec.ts";
 import { podAt } from "../runspec/kinds.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
+import { specOf } from "../state/spec-of.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
 
@@ -33,6 +34,12 @@ export function recordTaskFailure(
   turn.state.failures.set(instance.appId, failure);
   turn.state.failureReasons.set(instance.appId, reason);
   turn.persist(storeKeys.failure(instance.appId), failure);
+}
+
+export function recordPreemption(turn: Turn, { id, appId, task, agent }: Instance, message: string): void {
+  const [taskId, host] = [task?.id ?? "", agent?.host ?? ""];
+  log(turn, "info", `Task ${taskId} on ${host} was preempted: ${message || "no message"}`);
+  if (specOf(turn.state, appId)) turn.state.preemptions.set(appId, { instanceId: id, taskId, host, message, atMs: turn.nowMs });
 }
 
 function startedAt({ task, createdAtMs }: Instance): string {

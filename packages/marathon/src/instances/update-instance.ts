@@ -61,6 +61,8 @@ export function expungeInstance(turn: Turn, instance: Instance): void {
   forgetEndpoint(turn, instance);
   releaseReservation(turn, instance);
   recordVacancy(turn, instance);
+  if (isUnreachable(instance) && turn.state.jobs.runs.get(instance.appId))
+    turn.lostInstances.set(instance.appId, [...(turn.lostInstances.get(instance.appId) ?? []), instance]);
   turn.touchedApps.add(instance.appId);
   turn.persist(storeKeys.instance(instance.id), undefined);
   forgetHealth(turn, instance.id);

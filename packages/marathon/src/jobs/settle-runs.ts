@@ -1,10 +1,25 @@
+import { must } from "@mesolite/base";
 import { requestKill } from "../instances/kill-service.ts";
 import { expungeInstance } from "../instances/update-instance.ts";
+import { resetDelay } from "../launch-queue/delay-launches.ts";
 import { isTerminal } from "../model/condition.ts";
-import { hasLiveTask, type Instance } from "../model/instance.ts";
+import { hasLiveTask, type Instance, isUnreachable } from "../model/instance.ts";
 import { withFinished } from "../model/job-history.ts";
-import { type ActiveRun, type EndedTask, maxStoredTasks, retryDeadlineMs } from "../model/job-run.ts";
+import {
+  type ActiveRun,
+  decisiveTask,
+  type EndedTask,
+  failedRanksOf,
+  isBrokenGang,
+  isFailing,
+  type JobRun,
+  lastInterrupted,
+  maxStoredRankTasks,
+  maxStoredTasks,
+  recentTasks,
+} from "../model/job-run.ts";
 import { publishRun } from "../outbox/job-events.ts";
+import { hasRanks } from "../runspec/job/run-spec.ts";
 import { historyOf } from "../state/job-state.ts";
 import { log, type Turn } from "../turn.ts";
 import { startDependants } from "./dependants.ts";
@@ -24,55 +39,90 @@ export function settleRuns(turn: Turn): void {
   }
 }
 
-function settleRun(turn: Turn, active: ActiveRun): void {
+function settleRun(turn: Turn, before: ActiveRun): void {
+  const active = recordEndedTasks(turn, before);
   const { run, spec } = active;
-  const [instance] = turn.state.instances.ofApp(spec.id);
-  const task = instance ? endedTask(turn, instance) : lostTask(turn, spec.id);
-  const isNewlyEnded = task !== undefined && task.id !== run.tasks.at(-1)?.id;
-  const next = isNewlyEnded
-    ? { spec, run: { ...run, tasks: [...run.tasks, task].slice(-maxStoredTasks), taskCount: run.taskCount + 1 } }
-    : active;
-  if (run.ends) {
-    if (instance && hasLiveTask(instance)) requestKill(turn, instance.id);
-    else endRun(turn, next, instance, false);
-  } else if (isNewlyEnded && task.condition === "Finished") endRun(turn, next, instance, true);
-  else if (turn.nowMs >= retryDeadlineMs(next.run) && (isNewlyEnded || !instance || !hasLiveTask(instance)))
-    endRun(turn, next, instance, false);
-  else if (isNewlyEnded) {
-    saveRun(turn, next); // The instance gets a new task after the backoff.
-    setStartDeadline(turn, next);
-  }
+  const live = turn.state.instances.ofApp(spec.id).filter(hasLiveTask);
+  if (!run.ends && spec.instances === 0) return endRun(turn, active, true);
+  const isOver = run.ends !== undefined || isFailing(run, live, turn.nowMs);
+  if (isOver && live.length === 0) return endRun(turn, active, false);
+  const isBroken = isBrokenGang(run, live.length);
+  if (isOver || isBroken) for (const instance of live) requestKill(turn, instance.id);
+  // The last member of a broken gang has terminated. The ranks that had already succeeded run again too.
+  const next = isBroken && live.length === 0 ? withChanges(active, { finishedRanks: [] }) : active;
+  if (next === before) return;
+  saveRun(turn, next); // The ranks without a task get a new one after the backoff.
+  setStartDeadline(turn, next);
+}
+
+/** Returns the run with the tasks that have terminated since it was last settled, or the same object if there are none. */
+function recordEndedTasks(turn: Turn, active: ActiveRun): ActiveRun {
+  const { run, spec } = active;
+  const instances = turn.state.instances.ofApp(spec.id);
+  const lost = turn.lostInstances.get(spec.id) ?? [];
+  turn.lostInstances.delete(spec.id);
+  const ended = instances.filter((instance) => hasEnded(instance) && instance.task?.id !== run.tasks.at(-1)?.id);
+  if (ended.length + lost.length === 0) return active;
+  const wereLive = [...instances.filter(hasLiveTask), ...ended, ...lost];
+  const wasAborting = isBrokenGang(run, wereLive.length) || isFailing(run, wereLive, turn.nowMs);
+  const tasks = [...ended, ...lost].map((instance) => endedTask(turn, instance, wasAborting));
+  // A rank gets a new instance for each task, so that the run does not have to remember which of its tasks it has recorded.
+  if (hasRanks(run.job)) for (const instance of ended) expungeInstance(turn, instance);
+  const next = tasks.reduce(withTask, active);
+  // The other members of a gang may have crashed when they lost the preempted one.
+  if (run.job.gang && lastInterrupted(next.run.tasks)?.isPreempted && tasks.some(isInterruption)) resetDelay(turn, spec.id);
+  return next;
+}
+
+function isInterruption({ isPreempted, isAborted }: EndedTask): boolean {
+  return isPreempted === true || isAborted === true;
+}
+
+function withTask(active: ActiveRun, task: EndedTask): ActiveRun {
+  const { run } = active;
+  const { rank = 0, condition, isPreempted, isAborted } = task;
+  const tasks = recentTasks([...run.tasks, task], hasRanks(run.job) ? maxStoredRankTasks : maxStoredTasks);
+  const changes = { tasks, taskCount: run.taskCount + 1, failedRanks: failedRanksOf(run) };
+  const others = changes.failedRanks.filter((other) => other !== rank);
+  if (isAborted) return withChanges(active, changes);
+  // Members of a gang often crash while a preempted member is still exiting. Those failures do not count.
+  if (isPreempted) return withChanges(active, { ...changes, failedRanks: run.job.gang ? [] : others });
+  if (condition !== "Finished") return withChanges(active, { ...changes, failedRanks: [...others, rank] });
+  return withChanges(active, { ...changes, failedRanks: others, finishedRanks: [...(run.finishedRanks ?? []), rank] });
+}
+
+/** Changes a run, and scales its app to the ranks that have not succeeded. */
+function withChanges({ run, spec }: ActiveRun, changes: Partial<JobRun>): ActiveRun {
+  const next = { ...run, ...changes };
+  const instances = (run.job.parallelism ?? 1) - (next.finishedRanks?.length ?? 0);
+  return { run: next, spec: instances === spec.instances ? spec : { ...spec, instances } };
 }
 
 /**
- * Returns the instance's task if it has terminated. A task that never started does not count: it is relaunched regardless of the
- * job's restart policy.
+ * Whether the instance's task has terminated. A task that never started does not count: it is relaunched regardless of the job's
+ * restart policy.
  */
-function endedTask({ nowMs }: Turn, { condition, task, agent }: Instance): EndedTask | undefined {
-  if (!task || !isTerminal(condition) || condition === "Dropped") return undefined;
-  const hasVanished = condition === "Gone" || condition === "Unknown";
-  if (hasVanished && task.startedAtMs === undefined) return undefined;
-  const { id, message, startedAtMs = task.stagedAtMs } = task;
+function hasEnded({ condition, task }: Instance): boolean {
+  if (!task || !isTerminal(condition) || condition === "Dropped") return false;
+  return task.startedAtMs !== undefined || (condition !== "Gone" && condition !== "Unknown");
+}
+
+function endedTask({ state, nowMs }: Turn, instance: Instance, wasAborting: boolean): EndedTask {
+  const { appId, condition, agent, number } = instance;
+  const { id, message, startedAtMs, stagedAtMs } = must(instance.task, "the task of a job run");
+  const isPreempted = state.preemptions.get(appId)?.taskId === id;
   return {
     id,
     condition,
     message: truncated(message),
     agentId: agent?.agentId,
     host: agent?.host,
-    startedAtMs,
+    startedAtMs: isUnreachable(instance) ? undefined : (startedAtMs ?? stagedAtMs),
     endedAtMs: nowMs,
+    rank: number,
+    isPreempted: isPreempted || undefined,
+    isAborted: (wasAborting && !isPreempted) || undefined,
   };
-}
-
-/**
- * Returns the task of a run whose agent became unreachable. The instance has already been expunged, so the task is reconstructed
- * from the last recorded failure.
- */
-function lostTask({ state, nowMs }: Turn, specId: string): EndedTask | undefined {
-  const failure = state.failures.get(specId);
-  if (failure?.state !== "TASK_UNREACHABLE") return undefined;
-  const { taskId: id, message, slaveId: agentId, host } = failure;
-  return { id, condition: "Unreachable", message: truncated(message), agentId, host, endedAtMs: nowMs };
 }
 
 /** Truncates a status message, which may contain a program's entire output. */
@@ -80,13 +130,13 @@ function truncated(message: string | undefined): string | undefined {
   return message === undefined || message.length <= 300 ? message : `${message.slice(0, 300)}…`;
 }
 
-function endRun(turn: Turn, active: ActiveRun, instance: Instance | undefined, isSuccess: boolean): void {
+function endRun(turn: Turn, active: ActiveRun, isSuccess: boolean): void {
   const { run } = active;
   const { job } = run;
   forgetRun(turn, active);
-  if (instance) expungeInstance(turn, instance);
+  for (const instance of turn.state.instances.ofApp(active.spec.id)) expungeInstance(turn, instance);
   publishRun(turn, isSuccess ? "job_run_finished" : "job_run_failed", run);
-  const why = isSuccess ? "succeeded" : `failed: ${run.ends ?? run.tasks.at(-1)?.message ?? "no message"}`;
+  const why = isSuccess ? "succeeded" : `failed: ${run.ends ?? decisiveTask(run.tasks, false)?.message ?? "no message"}`;
   log(turn, isSuccess ? "info" : "warn", `Run ${run.id} of job ${job.id} ${why}`);
   if (!turn.state.jobs.jobs.has(job.id)) return;
   saveHistory(turn, withFinished(historyOf(turn.state.jobs, job.id), run, isSuccess, turn.nowMs));

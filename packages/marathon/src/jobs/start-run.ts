@@ -7,7 +7,7 @@ import { marksOf, specOfRun } from "../state/job-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 import { saveMarks, saveRun } from "./save-jobs.ts";
 
-/** Starts a run. From now on it is managed like an app with one instance. */
+/** Starts a run. From now on it is managed like an app with one instance for each rank. */
 export function startRun(turn: Turn, job: Job, due?: JobRun["due"]): ActiveRun {
   const role = enforcedJobRole(job.id, turn.state.root.groups, turn.state.config);
   const run: JobRun = { id: newRunId(turn, job.id), job, createdAtMs: turn.nowMs, role, due, tasks: [], taskCount: 0 };

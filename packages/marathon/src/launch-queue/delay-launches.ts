@@ -1,5 +1,5 @@
 import { type Instance, isNew } from "../model/instance.ts";
-import { nextDelayMs, queueEntry, validBackoff } from "../scaling/launch-backoff.ts";
+import { delayLeftMs, nextDelayMs, queueEntry, validBackoff } from "../scaling/launch-backoff.ts";
 import type { Backoff } from "../state/queue-entry.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { specOf } from "../state/spec-of.ts";
@@ -12,6 +12,9 @@ export function addDelay(turn: Turn, instance: Instance): void {
   const app = current && (isNew(current, instance) ? current : heldUpdateOf(turn.state, current.id)?.stable);
   if (!app || !isNew(app, instance)) return;
   const entry = queueEntry(turn, app.id);
+  // The ranks of a run share one backoff. Ranks that fail together count as one failure, and a rank that succeeds as none.
+  const isRank = instance.number !== undefined && turn.state.jobs.runs.get(app.id);
+  if (isRank && (instance.condition === "Finished" || delayLeftMs(entry, app, turn.nowMs) > 0)) return;
   const before = validBackoff(entry, app, turn.nowMs);
   const delayMs = nextDelayMs(app, before?.delayMs);
   const failures = (before?.failures ?? 0) + 1;

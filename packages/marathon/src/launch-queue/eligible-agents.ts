@@ -1,4 +1,4 @@
-import { instanceAmounts, limitOf, tasksThatFit } from "../matching/agent-capacity.ts";
+import { capacityOn, instanceAmounts, limitOf, tasksThatFit } from "../matching/agent-capacity.ts";
 import { constraintValue, constraintValueOfInstance } from "../matching/constraint-value.ts";
 import { meetsConstraint } from "../matching/constraints.ts";
 import { avoidsGpuAgents, constraintMismatches } from "../matching/match-offer.ts";
@@ -70,6 +70,17 @@ export class AgentSearch {
       if (ids.push(agent.agentId) === maxAgentIds) break;
     }
     return ids;
+  }
+
+  /** Whether the cluster could run this many tasks if it were empty. An agent of unknown size has room for any number. */
+  hasRoomFor(app: App, count: number): boolean {
+    const { agents } = this.#eligibleOf(app);
+    // The first agents are nearly always enough, because each of them has room for at least one task.
+    if (this.#state.agents.byId.size === 0 || capacityOn(agents.slice(0, count), app) >= count) return true;
+    this.#checks += agents.length;
+    const hasRoom = capacityOn(agents, app) >= count;
+    this.usesAgentList ||= !hasRoom;
+    return hasRoom;
   }
 
   #eligibleOf(app: App): EligibleAgents {

@@ -50,6 +50,7 @@ export function frameworkInfo(state: MarathonState, roles: readonly string[]): F
       { type: "REGION_AWARE" },
       { type: "RESERVATION_REFINEMENT" },
       ...gpus,
+      ...(state.acceptsRevocable ? [{ type: "REVOCABLE_RESOURCES" as const }] : []),
     ],
   };
 }

@@ -1,11 +1,11 @@
-import { isScheduled } from "../model/instance.ts";
-import { type ActiveRun, inQueueOrder, retryDeadlineMs } from "../model/job-run.ts";
+import { hasLiveTask, isScheduled } from "../model/instance.ts";
+import { type ActiveRun, inQueueOrder, isFailing, retryDeadlineMs } from "../model/job-run.ts";
 import { unavailableSecrets } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 import { delayLeftMs } from "../scaling/launch-backoff.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { QueueEntry } from "../state/queue-entry.ts";
-import type { Turn } from "../turn.ts";
+import type { ReadContext, Turn } from "../turn.ts";
 import { heldUpdateOf, launchedFrom } from "../versions/canaries.ts";
 
 /**
@@ -38,15 +38,18 @@ export function launchableApps(turn: Turn): string[] {
 }
 
 /** Whether an instance of the app may be launched now, from any of its definitions. */
-export function mayLaunch(turn: Turn, entry: QueueEntry, app: App): boolean {
+export function mayLaunch(turn: ReadContext, entry: QueueEntry, app: App): boolean {
   return entry.launchable > 0 && (entry.specs ? entry.specs.some((spec) => isUnblocked(turn, spec)) : isUnblocked(turn, app));
 }
 
 /** Whether nothing but the lack of an offer prevents a launch from this definition. */
-export function isUnblocked({ state, nowMs }: Turn, spec: App): boolean {
-  // Check the retry deadline of a job run here too, because the timer that fails the run may not have fired yet.
+export function isUnblocked({ state, nowMs }: ReadContext, spec: App): boolean {
   const run = state.jobs.runs.get(spec.id)?.run;
-  if (run && nowMs >= retryDeadlineMs(run)) return false;
+  if (run?.ends) return false;
+  // Check the retry deadline of a job run here too, because the timer that fails the run may not have fired yet.
+  if (run && nowMs >= retryDeadlineMs(run) && isFailing(run, state.instances.ofApp(spec.id).filter(hasLiveTask), nowMs))
+    return false;
+  if (run?.job.gang && state.instances.tallyOf(spec.id).scheduled < (run.job.parallelism ?? 1)) return false;
   return delayLeftMs(state.queue.get(spec.id), spec, nowMs) === 0 && !unavailableSecrets(state, spec);
 }
 

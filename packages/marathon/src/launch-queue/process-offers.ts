@@ -17,6 +17,7 @@ import { discoverInOffer } from "../volumes/unowned-reservations.ts";
 import { type LaunchCandidate, candidatesWithVolumes } from "../volumes/reserved-launch.ts";
 import { coverAgent } from "./cover-agent.ts";
 import { endExpiredHolds, shareOf } from "./default-spread.ts";
+import { launchGangs } from "./launch-gangs.ts";
 import { launchSpread } from "./launch-spread.ts";
 import { launchableApps, launchSpecs } from "./launchable-apps.ts";
 import {
@@ -95,6 +96,7 @@ export function processOffers(turn: Turn): void {
     }
   }
   launchSpread(turn, round, maxAttemptsPerStep);
+  launchGangs(turn, round, maxAttemptsPerStep, (use, gangId) => matchEarlier(turn, round, use, gangId));
   matchOffers(turn, round);
   for (const [id, use] of round.uses) {
     // An offer that is already partly used must be accepted in this batch, even if other apps have not been matched against it.
@@ -196,6 +198,20 @@ function matchAgain(turn: Turn, round: MatchRound, use: OfferUse, keys: Set<stri
   return launchCount(use) > launches || keys.size < before;
 }
 
+/** The number of candidates that may use an offer before a gang does. It limits the work of one step. */
+const maxEarlier = 20;
+
+function matchEarlier(turn: Turn, round: MatchRound, use: OfferUse, gangId: string): boolean {
+  const skippedBy = new Set<string>();
+  const launches = launchCount(use);
+  for (const id of round.candidates.slice(0, Math.min(maxEarlier, round.candidates.indexOf(gangId)))) {
+    const app = specOf(turn.state, id);
+    if (app && canLaunchMore(turn, use)) launchFrom(turn, round, app, use, skippedBy);
+  }
+  const isCutShort = launchCount(use) > launches && !canLaunchMore(turn, use) && round.candidates[0] !== gangId;
+  return isCutShort || skippedBy.size > 0;
+}
+
 function isUsed(use: OfferUse): boolean {
   return use.operations.length + launchCount(use) > 0;
 }
@@ -223,8 +239,11 @@ function respond(turn: Turn, round: MatchRound, use: OfferUse): void {
 function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse, skippedBy: Set<string>): void {
   const { state, nowMs } = turn;
   const { offer } = use;
+  const run = state.jobs.runs.get(app.id)?.run;
+  // `launchGangs` has already matched a gang against all offers.
+  if (run?.job.gang) return void (round.attempts += attemptsPerSkip);
   // An app that has skipped this offer may still need it, if the emptier agents turn out not to fit. Job runs wait for that.
-  if (skippedBy.size > 0 && state.jobs.runs.get(app.id)) {
+  if (skippedBy.size > 0 && run) {
     skippedBy.add(keyOf(app));
     return void (round.attempts += attemptsPerSkip);
   }

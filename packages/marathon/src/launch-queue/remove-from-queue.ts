@@ -6,5 +6,6 @@ export function removeLaunchRecords(turn: Turn, id: string): void {
   turn.state.queue.delete(id);
   clearTimer(turn, `backoff/${id}`);
   turn.state.failureReasons.delete(id);
+  turn.state.preemptions.delete(id);
   if (turn.state.failures.delete(id)) turn.persist(storeKeys.failure(id), undefined);
 }

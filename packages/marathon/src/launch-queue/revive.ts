@@ -16,7 +16,7 @@ export function settleOfferDemand(turn: Turn): void {
   if (!state.isSubscribed) return;
   const { cleanups } = state.volumes;
   for (const [instanceId, { untilMs }] of cleanups) if (untilMs <= turn.nowMs) cleanups.delete(instanceId);
-  updateRoles(turn);
+  updateFramework(turn);
   settleRequests(turn);
   const { revive } = state;
   const wanting = wantingRoles(turn, state.subscribedRoles);
@@ -53,10 +53,12 @@ export function suppressedAtStart(turn: Turn, roles: readonly string[]): readonl
   return idle;
 }
 
-function updateRoles(turn: Turn): void {
+function updateFramework(turn: Turn): void {
   const { state } = turn;
   const roles = wantedRoles(state);
-  if (roles.join() === state.subscribedRoles.join()) return;
+  const { hasRevocable } = state.jobs.runs;
+  if (roles.join() === state.subscribedRoles.join() && hasRevocable === state.acceptsRevocable) return;
+  state.acceptsRevocable = hasRevocable;
   state.subscribedRoles = roles;
   const suppressed_roles = roles.filter((role) => state.revive.suppressed.has(role));
   turn.call({ type: "UPDATE_FRAMEWORK", update_framework: { framework_info: frameworkInfo(state, roles), suppressed_roles } });

@@ -5,6 +5,7 @@ import { provision } from "../instances/provision.ts";
 import type { Match } from "../matching/match-offer.ts";
 import { OfferPool } from "../matching/offer-pool.ts";
 import { placedInstances } from "../matching/placed-instances.ts";
+import { rankVariables, withRankLabel } from "../matching/rank-info.ts";
 import { launchGroup } from "../matching/task-group.ts";
 import { taskInfo } from "../matching/task-info.ts";
 import type { Instance } from "../model/instance.ts";
@@ -82,7 +83,16 @@ export function canLaunchMore({ state: { config, launchTokens } }: Turn, use: Of
   return launchCount(use) < config.maxInstancesPerOffer && launchTokens > 0;
 }
 
-export function launch(turn: Turn, round: MatchRound, app: App, use: OfferUse, start: LaunchCandidate, match: Match): Instance {
+/** @param hosts for a member of a gang, the host of each rank */
+export function launch(
+  turn: Turn,
+  round: MatchRound,
+  app: App,
+  use: OfferUse,
+  start: LaunchCandidate,
+  match: Match,
+  hosts?: readonly string[],
+): Instance {
   const { state } = turn;
   const { offer, operations, tasks, groups } = use;
   const reserved = isResident(app) ? reservedLaunchOf(state, app, start, match) : undefined;
@@ -92,7 +102,12 @@ export function launch(turn: Turn, round: MatchRound, app: App, use: OfferUse, s
   const fitted = reserved?.match ?? match;
   const { config, random } = state;
   const pod = podOf(app);
-  if (pod)
+  const job = instance.number === undefined ? undefined : state.jobs.runs.get(app.id)?.run.job;
+  if (job) {
+    const rank = { rank: instance.number ?? 0, size: job.parallelism ?? 1, hosts };
+    const ranked = { ...app, env: { ...rankVariables(rank), ...app.env } };
+    tasks.push(withRankLabel(taskInfo(ranked, instance.task.id, offer, fitted, config, random, enforceRole), rank));
+  } else if (pod)
     groups.push(launchGroup(pod, instance.task, offer, fitted, config, must(state.frameworkId, "framework id"), enforceRole));
   else tasks.push(taskInfo(numbered(app, instance), instance.task.id, offer, fitted, config, random, enforceRole));
   state.launchTokens--;
@@ -112,7 +127,10 @@ export function scheduledOf({ state }: Turn, round: MatchRound, app: App): Insta
   if (known) return known;
   const scheduled = state.instances.unboundOf(app.id);
   const limit = launchableCount(state, state.root.apps.get(app.id) ?? app, scheduled.length);
-  const launchable = scheduled.filter(launchedFrom(state, app)).slice(0, limit);
+  const own = scheduled.filter(launchedFrom(state, app));
+  // The lowest rank goes first, so that a retry does not wait behind the ranks that have never started.
+  if (state.jobs.runs.get(app.id)) own.sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
+  const launchable = own.slice(0, limit);
   round.scheduled.set(keyOf(app), launchable);
   return launchable;
 }

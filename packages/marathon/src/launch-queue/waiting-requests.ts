@@ -18,6 +18,7 @@ export interface Demand {
   readonly name: string;
   readonly spec: App;
   count: number;
+  readonly isGang?: boolean;
   readonly agentIds: readonly string[] | undefined;
 }
 
@@ -29,18 +30,20 @@ export function demandsOf(turn: Turn, search: AgentSearch): readonly Demand[] {
   for (const id of queuedApps(turn)) {
     if (demands.size >= maxRequests || search.isExhausted) break;
     const app = specOf(state, id);
-    const name = state.jobs.runs.get(id)?.run.job.id ?? id;
+    const job = state.jobs.runs.get(id)?.run.job;
+    const [name, isGang] = [job?.id ?? id, job?.gang === true];
     for (const spec of app ? launchSpecs(turn, app) : []) {
       const count = canUseUnreserved(spec) ? waitingCount(turn, spec) : 0;
       if (count === 0) continue;
-      // The master identifies a request by its name. Tasks of another size are requested after the earlier ones have started.
+      // The master identifies a request by its name. Another gang, or tasks of another size, wait for the earlier ones to start.
       const earlier = demands.get(name);
       if (earlier) {
-        if (search.shapeOf(earlier.spec) === search.shapeOf(spec)) earlier.count += count;
+        if (!isGang && !earlier.isGang && search.shapeOf(earlier.spec) === search.shapeOf(spec)) earlier.count += count;
         continue;
       }
       const agentIds = search.agentIdsOf(spec);
-      if (agentIds?.length !== 0) demands.set(name, { name, spec, count, agentIds });
+      if (agentIds?.length === 0 || (isGang && !search.hasRoomFor(spec, count))) continue;
+      demands.set(name, { name, spec, count, isGang, agentIds });
     }
   }
   return [...demands.values()];
@@ -71,7 +74,7 @@ function* vacancyDemands(turn: Turn): Generator<Demand> {
 }
 
 /** Returns undefined for a task that needs no scalar resources. */
-export function requestOf({ name, spec, count, agentIds }: Demand): Request | undefined {
+export function requestOf({ name, spec, count, isGang, agentIds }: Demand): Request | undefined {
   const allocation_info = { role: spec.role };
   const amounts = Object.entries(instanceAmounts(spec));
   if (amounts.length === 0) return undefined;
@@ -79,6 +82,7 @@ export function requestOf({ name, spec, count, agentIds }: Demand): Request | un
   return {
     name,
     count,
+    gang: isGang || undefined,
     resources: amounts.map(([name, value]) => ({ name, type: "SCALAR", scalar: { value }, allocation_info })),
     agent_ids: agentIds?.map((value) => ({ value })),
     max_per_agent: limit < 2 ** 32 ? limit : undefined,

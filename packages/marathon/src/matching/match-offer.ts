@@ -53,7 +53,10 @@ export function matchOffer(
   if (offered !== app.role) return refuse([{ reason: "UnfulfilledRole", wanted: app.role, offered }]);
   const roles = usableRoles(app, pool);
   const volumes = pool.lackingVolumes(app).map(({ persistent }) => persistent);
-  const found: Mismatch[] = [...agentMismatches(app, offer, placed, context), ...shortfalls(app, pool, roles, volumes)];
+  // Mesos does not let a task mix revocable and regular CPUs.
+  const isRevocable = app.revocable === true && pool.hasRevocableCpus(app.cpus);
+  const regular = isRevocable ? { ...app, cpus: 0 } : app;
+  const found: Mismatch[] = [...agentMismatches(app, offer, placed, context), ...shortfalls(regular, pool, roles, volumes)];
   const disks = matchDisks(volumes.filter(isOnOwnDisk), pool.disks());
   if (!disks.ok) found.push({ reason: "InsufficientDisk", wanted: disks.wanted, available: disks.available });
   const ports = matchPorts(portsOf(app), pool.portRanges(roles), context.random);
@@ -61,7 +64,11 @@ export function matchOffer(
   if (pool.instanceId === undefined && isScarce(app, offer, context.config))
     found.push({ reason: "DeclinedScarceResources", resource: "gpus" });
   if (found.length > 0 || !ports.ok || !disks.ok) return refuse([...foreignRoles(pool, roles, found), ...found]);
-  const resources = [...takeScalars(app, pool, roles, amountOf), ...pool.takePorts(hostPortsOf(ports), roles)];
+  const resources = [
+    ...(isRevocable ? pool.takeRevocableCpus(app.cpus) : []),
+    ...takeScalars(regular, pool, roles, amountOf),
+    ...pool.takePorts(hostPortsOf(ports), roles),
+  ];
   const executorResources = takeScalars(app, pool, roles, executorAmountOf);
   return {
     ok: true,

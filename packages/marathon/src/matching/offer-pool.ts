@@ -49,6 +49,7 @@ export class OfferPool {
   readonly #entries: Entry[];
   /** PATH and MOUNT disks, which are used only for volumes. */
   readonly #disks: readonly Entry[];
+  readonly #revocableCpus: readonly Entry[];
 
   /** @param owner set if the pool is for the reservation of one instance. `owner.others` is the general pool of the same offer. */
   constructor(
@@ -60,6 +61,7 @@ export class OfferPool {
     const mine = (offer.resources ?? []).filter((resource) => holderOf(resource)?.instanceId === instanceId);
     this.volumes = owner ? mine.filter((resource) => hasVolume(volumes, volumeOf(resource))) : [];
     const usable = mine.filter((r) => !isRevocable(r) && !isShared(r) && !isPersistentVolume(r));
+    this.#revocableCpus = mine.filter((r) => isRevocable(r) && r.name === "cpus").map(entryOf);
     const isUnreserved = ({ resource }: Entry): number => (reservedRole(resource) === unreserved ? 1 : 0);
     const entries = usable.filter((r) => !r.disk?.source).map(entryOf);
     const shared = others ? others.#entries.filter((e) => isUnreserved(e) && e.resource.name !== "ports") : [];
@@ -101,16 +103,24 @@ export class OfferPool {
 
   /** Takes an amount of a scalar resource. The caller must first check with {@link available} that enough is left. */
   take(name: string, amount: number, roles: ReadonlySet<string>): Resource[] {
-    let wanted = toMillis(amount);
-    const taken: Resource[] = [];
-    for (const entry of this.#of(name, roles)) {
-      const part = Math.min(wanted, entry.leftMilli);
-      if (part <= 0) continue;
-      entry.leftMilli -= part;
-      wanted -= part;
-      taken.push({ ...entry.resource, scalar: { value: fromMillis(part) } });
-    }
-    return taken;
+    return takeFrom(this.#of(name, roles), amount);
+  }
+
+  hasRevocableCpus(amount: number): boolean {
+    return this.#revocableCpus.reduce((sum, entry) => sum + entry.leftMilli, 0) >= toMillis(amount);
+  }
+
+  /** The caller must first check with {@link hasRevocableCpus} that enough is left. */
+  takeRevocableCpus(amount: number): Resource[] {
+    return takeFrom(this.#revocableCpus, amount);
+  }
+
+  /** Returns a function that gives back everything that is taken from now on. */
+  checkpoint(): () => void {
+    const saved = [...this.#entries, ...this.#disks, ...this.#revocableCpus].map((entry) => ({ entry, before: { ...entry } }));
+    return () => {
+      for (const { entry, before } of saved) Object.assign(entry, before);
+    };
   }
 
   /** Returns the resources that are reserved for the instance but were not taken. */
@@ -142,6 +152,19 @@ export class OfferPool {
   #of(name: string, roles: ReadonlySet<string>): readonly Entry[] {
     return this.#entries.filter((entry) => entry.resource.name === name && roles.has(reservedRole(entry.resource)));
   }
+}
+
+function takeFrom(entries: readonly Entry[], amount: number): Resource[] {
+  let wanted = toMillis(amount);
+  const taken: Resource[] = [];
+  for (const entry of entries) {
+    const part = Math.min(wanted, entry.leftMilli);
+    if (part <= 0) continue;
+    entry.leftMilli -= part;
+    wanted -= part;
+    taken.push({ ...entry.resource, scalar: { value: fromMillis(part) } });
+  }
+  return taken;
 }
 
 function entryOf(resource: Resource): Entry {

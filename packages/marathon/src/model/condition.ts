@@ -47,8 +47,14 @@ const droppedReasons = new Set([
   "REASON_AGENT_RESTARTED",
 ]);
 
+/** Whether the task was terminated to make room for other work. In any terminal state, this counts as a kill and not as a failure. */
+export function isPreemption({ state, reason }: TaskStatus): boolean {
+  return reason === "REASON_CONTAINER_PREEMPTED" && (state === "TASK_LOST" || isTerminal(conditions[state]));
+}
+
 /** Returns the condition that corresponds to a status update. */
 export function conditionOf(status: TaskStatus): Condition {
+  if (isPreemption(status)) return "Killed";
   if (status.state !== "TASK_LOST") return conditions[status.state];
   if (status.reason === "REASON_RECONCILIATION") return "Unknown";
   if (goneReasons.has(status.reason ?? "")) return "Gone";

@@ -1,6 +1,7 @@
 import type { JobDefinition as Job } from "@mesolite/api";
 import type { App } from "../runspec/app/app.ts";
 import type { Condition } from "./condition.ts";
+import type { Instance } from "./instance.ts";
 
 /** An active run of a job. */
 export interface JobRun {
@@ -14,9 +15,13 @@ export interface JobRun {
   readonly due?: { readonly scheduleId: string; readonly atMs: number; readonly startByMs: number };
   /** Why the run is being terminated before its task exits. */
   readonly ends?: "stopped" | "startedTooLate";
-  /** The last {@link maxStoredTasks} terminated tasks, oldest first. */
+  /** The last terminated tasks, oldest first. See {@link recentTasks}. */
   readonly tasks: readonly EndedTask[];
   readonly taskCount: number;
+  /** The ranks that have succeeded. For a gang, only the current attempt counts. */
+  readonly finishedRanks?: readonly number[];
+  /** See {@link failedRanksOf}. Absent until a task has terminated, and in records from older releases. */
+  readonly failedRanks?: readonly number[];
 }
 
 export interface EndedTask {
@@ -28,13 +33,54 @@ export interface EndedTask {
   /** Absent if the task's agent was lost. */
   readonly startedAtMs?: number;
   readonly endedAtMs: number;
+  /** Set only if the job has ranks. */
+  readonly rank?: number;
+  readonly isPreempted?: true;
+  /** Set if the task terminated while it was being killed because of another rank. */
+  readonly isAborted?: true;
 }
 
-/** Returns the time after which a run no longer retries failed tasks. The first task is not a retry and has no such deadline. */
-export function retryDeadlineMs({ job, createdAtMs, taskCount }: JobRun): number {
-  const { policy, activeDeadlineSeconds = Infinity } = job.run.restart;
-  if (taskCount === 0) return Infinity;
-  return policy === "ON_FAILURE" ? createdAtMs + activeDeadlineSeconds * 1000 : -Infinity;
+/** Returns the ranks whose last terminated task has failed. The only task of a job without ranks has rank 0. */
+export function failedRanksOf({ failedRanks, taskCount }: JobRun): readonly number[] {
+  return failedRanks ?? (taskCount > 0 ? [0] : []);
+}
+
+/** Returns the time after which a run no longer retries failed tasks. A run without a failed rank has no such deadline. */
+export function retryDeadlineMs(run: JobRun): number {
+  const { policy, activeDeadlineSeconds = Infinity } = run.job.run.restart;
+  if (failedRanksOf(run).length === 0) return Infinity;
+  return policy === "ON_FAILURE" ? run.createdAtMs + activeDeadlineSeconds * 1000 : -Infinity;
+}
+
+/**
+ * Whether a rank needs a retry that the restart policy does not allow. The run fails once its other tasks have terminated.
+ * @param live the run's instances that have a live task
+ */
+export function isFailing(run: JobRun, live: readonly Instance[], nowMs: number): boolean {
+  if (nowMs < retryDeadlineMs(run)) return false;
+  const ranks = new Set(live.map(({ number = 0 }) => number));
+  return failedRanksOf(run).some((rank) => !ranks.has(rank));
+}
+
+/**
+ * Whether a gang has started and has lost a member. A gang is always launched as a whole, so this follows from the stored
+ * instances, and a new leader reaches the same conclusion.
+ */
+export function isBrokenGang({ job, finishedRanks = [] }: JobRun, liveCount: number): boolean {
+  const members = liveCount + finishedRanks.length;
+  return job.gang === true && members > 0 && members < (job.parallelism ?? 1);
+}
+
+/** Returns the last task that failed or was preempted, ignoring the tasks that were killed as a consequence. */
+export function lastInterrupted(tasks: readonly EndedTask[]): EndedTask | undefined {
+  return tasks.findLast(({ condition, isAborted }) => condition !== "Finished" && !isAborted);
+}
+
+/** Returns the last `count` tasks. If necessary, the oldest of them is replaced by the task that explains the last interruption. */
+export function recentTasks(tasks: readonly EndedTask[], count: number): readonly EndedTask[] {
+  const recent = tasks.slice(-count);
+  const cause = lastInterrupted(tasks);
+  return cause && !recent.includes(cause) ? [cause, ...recent.slice(1)] : recent;
 }
 
 /**
@@ -42,6 +88,8 @@ export function retryDeadlineMs({ job, createdAtMs, taskCount }: JobRun): number
  * few are enough to show why.
  */
 export const maxStoredTasks = 10;
+/** The same limit for a run with ranks, in the history too. It keeps the largest history at about 500 KB. */
+export const maxStoredRankTasks = 16;
 
 /**
  * The maximum number of concurrent runs of one job. For comparison, a job that starts every minute and takes an hour has 60
@@ -57,7 +105,7 @@ export interface ActiveRun {
 
 /** Sorts runs into the order in which they are launched. */
 export function inQueueOrder({ run: a }: ActiveRun, { run: b }: ActiveRun): number {
-  return a.createdAtMs - b.createdAtMs;
+  return (b.job.priority ?? 0) - (a.job.priority ?? 0) || a.createdAtMs - b.createdAtMs;
 }
 
 /** Active runs, indexed by spec ID and by job ID. */
@@ -65,6 +113,12 @@ export class RunIndex {
   readonly #bySpec = new Map<string, ActiveRun>();
   readonly #byJob = new Map<string, Set<string>>();
   readonly #countByRole = new Map<string, number>();
+  #revocableCount = 0;
+
+  /** Whether any run may use revocable resources. */
+  get hasRevocable(): boolean {
+    return this.#revocableCount > 0;
+  }
 
   get size(): number {
     return this.#bySpec.size;
@@ -93,7 +147,7 @@ export class RunIndex {
 
   set(active: ActiveRun): void {
     const { run, spec } = active;
-    if (!this.#bySpec.has(spec.id)) this.#count(spec.role, 1);
+    if (!this.#bySpec.has(spec.id)) this.#count(spec, 1);
     this.#bySpec.set(spec.id, active);
     const siblings = this.#byJob.get(run.job.id);
     if (siblings) siblings.add(spec.id);
@@ -101,15 +155,22 @@ export class RunIndex {
   }
 
   delete({ run, spec }: ActiveRun): void {
-    if (this.#bySpec.delete(spec.id)) this.#count(spec.role, -1);
+    if (this.#bySpec.delete(spec.id)) this.#count(spec, -1);
     const siblings = this.#byJob.get(run.job.id);
     siblings?.delete(spec.id);
     if (siblings?.size === 0) this.#byJob.delete(run.job.id);
   }
 
-  #count(role: string, change: number): void {
+  #count({ role, revocable }: App, change: number): void {
+    if (revocable) this.#revocableCount += change;
     const count = (this.#countByRole.get(role) ?? 0) + change;
     if (count > 0) this.#countByRole.set(role, count);
     else this.#countByRole.delete(role);
   }
+}
+
+/** Returns the task that explains how a run has ended. */
+export function decisiveTask(tasks: readonly EndedTask[], isSuccess: boolean): EndedTask | undefined {
+  const last = tasks.at(-1);
+  return isSuccess || last?.rank === undefined ? last : (lastInterrupted(tasks) ?? last);
 }

@@ -1,6 +1,6 @@
 import type { JobDefinition as Job } from "@mesolite/api";
 import type { Instance } from "../model/instance.ts";
-import type { JobRun } from "../model/job-run.ts";
+import { decisiveTask, type JobRun } from "../model/job-run.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { Turn } from "../turn.ts";
 
@@ -11,7 +11,13 @@ export function publishJob(turn: Turn, eventType: "job_created" | "job_updated" 
 export function publishRun(turn: Turn, eventType: "job_run_started" | "job_run_finished" | "job_run_failed", run: JobRun): void {
   const { id, job, due, ends, tasks } = run;
   const dueAt = due && timestampOf(due.atMs);
-  turn.publish(eventType, { jobId: job.id, runId: id, dueAt, reason: ends, message: tasks.at(-1)?.message });
+  turn.publish(eventType, {
+    jobId: job.id,
+    runId: id,
+    dueAt,
+    reason: ends,
+    message: decisiveTask(tasks, eventType !== "job_run_failed")?.message,
+  });
 }
 
 /** Publishes a state change of a job run's task. */

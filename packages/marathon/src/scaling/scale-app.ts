@@ -9,6 +9,7 @@ import { volumesExcept } from "../model/reservation.ts";
 import { instanceIdOf } from "../model/task-id.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
+import { hasRanks } from "../runspec/job/run-spec.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { isKillRequested, isBeingKilled } from "../state/kill-state.ts";
 import type { ReadContext, Turn } from "../turn.ts";
@@ -125,7 +126,9 @@ export function scheduleInstances(turn: Turn, app: App, count: number): void {
   turn.scheduleBudget -= now;
   const dormant = dormantOf(turn, app).slice(0, now);
   for (const instance of dormant) resume(turn, app, instance);
-  const numbers = app.instanceNumbers ? freeNumbers([...turn.state.instances.ofApp(app.id)]) : undefined;
+  const run = turn.state.jobs.runs.get(app.id)?.run;
+  const isNumbered = app.instanceNumbers || (run && hasRanks(run.job));
+  const numbers = isNumbered ? freeNumbers(turn.state.instances.ofApp(app.id), run?.finishedRanks) : undefined;
   for (let i = dormant.length; i < now; i++) {
     const instance = newInstance(turn, app);
     putInstance(turn, numbers ? { ...instance, number: numbers.next().value } : instance);

@@ -92,6 +92,7 @@ export function subscribe(turn: Turn): void {
   const { state } = turn;
   const roles = wantedRoles(state);
   state.subscribedRoles = roles;
+  state.acceptsRevocable = state.jobs.runs.hasRevocable;
   turn.effects.push({
     kind: "subscribe",
     frameworkInfo: frameworkInfo(state, roles),

@@ -4,12 +4,12 @@ import { reportUnhealthyKill } from "../health/apply-health.ts";
 import { failureCause, publishAlive } from "../health/check-result.ts";
 import { withMesosHealth } from "../health/mesos-health.ts";
 import { requestKill } from "../instances/kill-service.ts";
-import { recordTaskFailure } from "../instances/task-failure.ts";
+import { recordPreemption, recordTaskFailure } from "../instances/task-failure.ts";
 import { expungeInstance, putInstance } from "../instances/update-instance.ts";
 import { requestCleanup } from "../instances/volume-records.ts";
 import { addDelay, resetDelay } from "../launch-queue/delay-launches.ts";
 import { returnLaunchToken } from "../launch-queue/launch-tokens.ts";
-import { conditionOf, isTerminal, taskStateOf, type Condition } from "../model/condition.ts";
+import { conditionOf, isPreemption, isTerminal, taskStateOf, type Condition } from "../model/condition.ts";
 import { withOnly, withTask } from "../model/containers.ts";
 import { hasLiveTask, type Instance, isUnreachable, type Task } from "../model/instance.ts";
 import { appIdOfTask, incarnationOf, instanceIdOfTask } from "../model/task-id.ts";
@@ -90,7 +90,8 @@ function updateKnown(turn: Turn, instance: Instance, own: Instance, status: Task
   if (next === instance) return;
   if (moved.condition !== own.condition) {
     publishStatusUpdate(turn, moved, status);
-    recordFailure(turn, own, moved, status);
+    if (isPreemption(status)) recordPreemption(turn, instance, status.message ?? "");
+    else recordFailure(turn, own, moved, status);
   }
   if (next.condition !== instance.condition && next.condition === "Running") returnLaunchToken(turn);
   settle(turn, instance, next, status);

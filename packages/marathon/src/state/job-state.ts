@@ -79,9 +79,10 @@ export function recoverJobs(all: <T>(prefix: string) => T[], config: MarathonCon
   return state;
 }
 
-export function specOfRun({ id, job, createdAtMs, role }: JobRun, config: MarathonConfig): App {
+export function specOfRun({ id, job, createdAtMs, role, finishedRanks = [] }: JobRun, config: MarathonConfig): App {
   // Use the role that was chosen when the run began. The default for `acceptedResourceRoles` must also be based on that role,
   // even if the job's group enforces a different role now.
   const withRole: MarathonConfig = { ...config, mesosRole: role ?? config.mesosRole, newGroupEnforceRole: "off" };
-  return runSpecOf(job, runSpecId(job.id, id), withRole, timestampOf(createdAtMs));
+  const spec = runSpecOf(job, runSpecId(job.id, id), withRole, timestampOf(createdAtMs));
+  return { ...spec, instances: spec.instances - finishedRanks.length };
 }

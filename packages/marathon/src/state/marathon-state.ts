@@ -59,6 +59,8 @@ export interface MarathonState {
    * unknown fields in `lastTaskFailure`.
    */
   readonly failureReasons: Map<string, string | undefined>;
+  /** The last preemption of each app or job run. Not stored. */
+  readonly preemptions: Map<string, Preemption>;
   /** The callback URLs that clients have registered. URLs from the command line are not included. */
   readonly callbackUrls: Set<string>;
   /** For each app, the unknown fields in the last change to its definition. */
@@ -88,6 +90,8 @@ export interface MarathonState {
   homeRegion: string | undefined;
   /** The roles sent in the last SUBSCRIBE or UPDATE_FRAMEWORK. */
   subscribedRoles: readonly string[];
+  /** Whether that call declared the REVOCABLE_RESOURCES capability. */
+  acceptsRevocable: boolean;
   startedAtMs: number;
   /** The number of events handled so far. If this number has not changed, the state has not changed either. */
   steps: number;
@@ -111,6 +115,15 @@ export interface HealthyVersions {
    * configuration are removed from `versions`.
    */
   readonly probation?: { readonly configVersion: string; readonly untilMs: number } | undefined;
+}
+
+export interface Preemption {
+  readonly instanceId: string;
+  readonly taskId: string;
+  readonly host: string;
+  /** The message of the status update, which says for whom the task gave way. */
+  readonly message: string;
+  readonly atMs: number;
 }
 
 export interface UnknownFields {

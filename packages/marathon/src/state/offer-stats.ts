@@ -14,6 +14,8 @@ export interface OfferStats {
   unused: number;
   lastUnusedAtMs?: number;
   lastUsedAtMs?: number;
+  /** For a gang, how many of its tasks fit in the last batch of offers. */
+  gangFit?: number;
   /** The number of unused offers, by their first mismatch reason. */
   readonly declined: Map<MismatchReason, number>;
   /** The last unused offer of each agent, newest last. Limited to `maxUnusedOffers` agents. */
@@ -38,6 +40,12 @@ export function recordUnused(stats: OfferStats, offer: Offer, mismatches: readon
   stats.lastOffers.set(agentId, { offer, mismatches, atMs: nowMs });
   const oldest = stats.lastOffers.keys().next();
   if (stats.lastOffers.size > maxUnusedOffers && !oldest.done) stats.lastOffers.delete(oldest.value);
+}
+
+/** Records an offer that has room for only some tasks of a gang. It has no mismatch that a change to one task would fix. */
+export function recordPartlyFitting(stats: OfferStats, offer: Offer): void {
+  stats.processed++;
+  stats.lastOffers.delete(offer.agent_id.value);
 }
 
 export function recordUsed(stats: OfferStats, agentId: string, nowMs: number): void {

@@ -170,6 +170,7 @@ export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "
   reservationsListed: true,
   revive: true,
   sendRequests: true,
+  agentListOverdue: true,
   runStartDue: true,
   scaleCheck: true,
   schedulerCallFailed: true,

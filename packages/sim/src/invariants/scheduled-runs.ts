@@ -56,8 +56,8 @@ export class ScheduledRuns {
   checkStepped({ jobs, instances }: Pick<MarathonState, "jobs" | "instances">): void {
     for (const { run, spec } of jobs.runs.all()) {
       const { activeDeadlineSeconds = Infinity } = run.job.run.restart;
-      const stagedAtMs = instances.ofApp(spec.id)[0]?.task?.stagedAtMs ?? -Infinity;
-      if (run.taskCount > 0 && stagedAtMs >= run.createdAtMs + activeDeadlineSeconds * 1000)
+      const retries = instances.ofApp(spec.id).filter(({ number = 0 }) => run.failedRanks?.includes(number) ?? run.taskCount > 0);
+      if (retries.some(({ task }) => (task?.stagedAtMs ?? -Infinity) >= run.createdAtMs + activeDeadlineSeconds * 1000))
         throw new Violation("jobs", `run ${run.id} of ${run.job.id} launched a retry after its deadline`);
     }
   }

@@ -29,6 +29,8 @@ export type {
 export interface App extends Infer<typeof appFields> {
   /** Present if this app represents a pod: see `podAsApp`. */
   readonly pod?: Pod;
+  /** Set if this app represents a run of a job that may use revocable CPUs. */
+  readonly revocable?: true;
 }
 
 /** An app or an update as a client sent it: every field is optional, and deprecated fields are included. */

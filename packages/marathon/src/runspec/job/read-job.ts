@@ -20,6 +20,7 @@ export function readJob(value: unknown, config: MarathonConfig, nowMs: number): 
   return checked(jobFields, value, (job) => [
     ...scheduleViolations(job, nowMs),
     ...dependencyViolations(job),
+    ...gangViolations(job),
     ...runViolations(job, config, nowMs),
   ]);
 }
@@ -56,6 +57,13 @@ function dependencyViolations({ id, dependencies }: Job): Violation[] {
   const ids = dependencies.map((dependency) => dependency.id);
   const found = new Set(ids).size < ids.length ? [violation("/dependencies", "must not list a job more than once")] : [];
   return ids.includes(id) ? [...found, violation("/dependencies", "a job cannot depend on itself")] : found;
+}
+
+/** A gang is launched in one step, which must not block other events for long. This size takes about 20 ms. */
+const maxGangSize = 128;
+
+function gangViolations({ gang, parallelism = 1 }: Job): Violation[] {
+  return gang && parallelism > maxGangSize ? [violation("/parallelism", `must be at most ${maxGangSize} for a gang`)] : [];
 }
 
 function runViolations(job: Job, config: MarathonConfig, nowMs: number): Violation[] {

@@ -5,7 +5,7 @@ import type { RawApp, App } from "../app/app.ts";
 import { enforcedRole, type Groups, newApp } from "../app/read-app.ts";
 
 /**
- * Represents a run as an app with one instance, so that it is matched against offers, launched, killed and explained like any
+ * Represents a run as an app with one instance for each rank, so that it is matched against offers, launched, killed and explained like any
  * app.
  * @param id see `runSpecId`
  */
@@ -15,7 +15,9 @@ export function runSpecOf(job: Job, id: string, config: MarathonConfig, version:
     id,
     labels,
     role: config.mesosRole,
-    instances: 1,
+    instances: job.parallelism ?? 1,
+    // The tasks of a run gain nothing from being spread, and packing them leaves room for large tasks.
+    spread: hasRanks(job) ? [] : undefined,
     cmd: run.cmd,
     args: run.args,
     cpus: run.cpus,
@@ -25,9 +27,13 @@ export function runSpecOf(job: Job, id: string, config: MarathonConfig, version:
     user: run.user,
     env: run.env,
     secrets: run.secrets,
-    // Metronome has always accepted and ignored a constraint without a value.
+    // Metronome has always accepted and ignored a constraint without a value, for the operators that it has.
     constraints: run.placement.constraints.flatMap(({ attribute, operator, value }) =>
-      value === undefined ? [] : [[attribute, operator, value]],
+      value === undefined
+        ? operator === "UNIQUE" || operator === "MAX_PER"
+          ? [[attribute, operator]]
+          : []
+        : [[attribute, operator, value]],
     ),
     fetch: run.artifacts,
     container: containerOf(job),
@@ -39,7 +45,13 @@ export function runSpecOf(job: Job, id: string, config: MarathonConfig, version:
     maxLaunchDelaySeconds: run.maxLaunchDelay,
   };
   const app = newApp(raw, "/", config, version, new Map());
-  return must(app.ok ? app.value : undefined, "the app of a run");
+  const spec = must(app.ok ? app.value : undefined, "the app of a run");
+  return job.revocable ? { ...spec, revocable: true } : spec;
+}
+
+/** Whether the tasks of the job's runs have ranks. The rank of a task is the number of its instance. */
+export function hasRanks({ parallelism, gang }: Job): boolean {
+  return parallelism !== undefined || gang === true;
 }
 
 function containerOf({ run: { docker, ucr, volumes, networks } }: Job): RawApp["container"] {

@@ -215,6 +215,21 @@ export const cause = renderer<Cause, "kind">("kind", {
   stopped: ({ runId, agoMs }) => `最近一次运行（${runId}）于 ${span(agoMs)}前被手动停止`,
   startedTooLate: ({ runId, agoMs }) =>
     `最近一次运行（${runId}）于 ${span(agoMs)}前失败：未能在 startingDeadlineSeconds 内调度到节点`,
+  preempted: ({ host, message }) => `${host} 上的一个任务被抢占，已重新排队，这不算作失败${quoted("任务消息", message)}`,
+  queuedBehind: ({ position, priority, runs }) => {
+    const named = runs.map((run) => `${run.jobId}（运行 ${run.runId}，优先级 ${run.priority}）`);
+    const more = position - 1 - runs.length;
+    const ahead = [...named, ...(more > 0 ? [`其他 ${more} 次运行`] : [])].join("、");
+    return `本次运行的优先级为 ${priority}，在队列中排第 ${position} 位。排在前面的有：${ahead}`;
+  },
+  gangWaiting: ({ size, fitting }) =>
+    `该任务组要等全部 ${size} 个任务能同时放下时才启动${fitting === undefined ? "" : `，最近的资源邀约只能容纳 ${fitting} 个`}`,
+  ranksStopping: ({ instances, restarts }) =>
+    `本次运行有任务提前退出，Marathon 正在终止其余 ${instances} 个任务，${restarts ? "随后整组重启" : "随后本次运行将失败"}`,
+  runTooLarge: ({ needs, size, capacity }) =>
+    capacity === 0
+      ? `每个任务需要 ${amounts(needs)}，但符合约束的节点都不够大。请减少资源需求、修改约束或添加节点`
+      : `该任务组有 ${size} 个任务，每个需要 ${amounts(needs)}，但集群即使完全空闲也只能容纳 ${capacity} 个。请降低 parallelism、减少资源需求或添加节点`,
   missed: ({ agoMs }) => skipped(agoMs, "直到 startingDeadlineSeconds 到期，Marathon 都没有选出领导者"),
   forbidden: ({ agoMs }) => skipped(agoMs, "上一次运行尚未结束，而定时计划禁止并发运行"),
   tooMany: ({ agoMs, maxRuns }) => skipped(agoMs, `该作业已有 ${maxRuns} 次运行尚未结束`),
