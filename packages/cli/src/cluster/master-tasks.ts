@@ -35,8 +35,10 @@ function taskOf(task: WireTask, framework: string | undefined, agent: WireAgent 
   const before = statuses.findLastIndex((status) => status.state !== task.state);
   const began = statuses[before + 1] ?? statuses.at(-1);
   const last = statuses.at(-1);
+  const rank = task.labels?.labels?.findLast(({ key }) => key === "MARATHON_JOB_RANK")?.value;
   return {
     id,
+    ...(rank !== undefined && { rank: Number(rank) }),
     app: marathonId(id)?.appId ?? task.name,
     framework: framework ?? frameworkId,
     frameworkId,

@@ -9,6 +9,8 @@ export interface Task {
   readonly id: string;
   /** The app ID (`/shop/web`) or job ID (`prod.report`) for a Marathon task, otherwise the task name. */
   readonly app: string;
+  /** Set for a task of a job with `parallelism` or `gang`. */
+  readonly rank?: number;
   readonly framework: string;
   readonly frameworkId: string;
   /** Also the name of the sandbox directory. The executor of a command task has the task's ID. */

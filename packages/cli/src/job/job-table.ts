@@ -1,4 +1,4 @@
-import type { FinishedJobRun, JobRun, Schedule } from "@mesolite/api";
+import type { FinishedJobRun, JobRun, JobRunTask, Schedule } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
 import { cleanText } from "../terminal/print.ts";
 import { columns } from "../terminal/columns.ts";
@@ -13,9 +13,14 @@ export function jobTable(jobs: readonly Job[], nowMs: number, width?: number): s
 }
 
 function activeText({ activeRuns }: Job): string {
-  const waiting = activeRuns.filter(({ status }) => status === "STARTING").length;
+  const waiting = activeRuns.filter(isWaiting).length;
   const running = activeRuns.length - waiting;
   return [...(running > 0 ? [`${running} running`] : []), ...(waiting > 0 ? [`${waiting} waiting`] : [])].join(", ") || "-";
+}
+
+/** Whether a run has not started yet, or has no task because it was preempted or its ranks wait. */
+function isWaiting({ status, ranks, tasks }: JobRun): boolean {
+  return status === "STARTING" || ranks?.running === 0 || (!ranks && tasks.at(-1)?.isPreempted === true);
 }
 
 function lastText(job: Job, nowMs: number): string {
@@ -49,10 +54,21 @@ export function jobReport(job: Job, nowMs: number, width?: number): string {
   const table = columns([["RUN", "STATE", "STARTED", "DURATION", "TASKS", "HOST", "LAST EXIT"], ...runs], width);
   return [
     head,
+    ...settingsLines(job),
     ...job.schedules.map((schedule) => `  ${scheduleText(schedule, nowMs)}`),
     "",
     runs.length > 0 ? table : "The job has not run yet.\n",
   ].join("\n");
+}
+
+function settingsLines({ priority, parallelism, gang, revocable }: Job): string[] {
+  const settings = [
+    ...(priority === undefined ? [] : [`priority ${priority}`]),
+    ...(parallelism === undefined ? [] : [`parallelism ${parallelism}`]),
+    ...(gang ? ["gang"] : []),
+    ...(revocable ? ["may use revocable CPUs"] : []),
+  ];
+  return settings.length > 0 ? [`  ${settings.join(", ")}`] : [];
 }
 
 export function scheduleText({ id, cron, timezone, nextRunAt, enabled }: Schedule, nowMs: number): string {
@@ -60,11 +76,18 @@ export function scheduleText({ id, cron, timezone, nextRunAt, enabled }: Schedul
   return `schedule ${id}: ${cleanText(cron)} in ${timezone}, ${enabled ? next : "disabled"}`;
 }
 
-function activeRow({ id, status, createdAt, tasks, isStopping }: JobRun, nowMs: number): string[] {
-  const task = tasks.at(-1);
-  const state = isStopping ? "stopping" : status === "STARTING" ? "waiting" : "running";
-  const before = tasks.findLast(({ message }) => message !== undefined)?.message;
-  return [id, state, agoText(createdAt, nowMs), "-", String(tasks.length), task?.host ?? "-", before ?? "-"];
+function activeRow(run: JobRun, nowMs: number): string[] {
+  const { id, createdAt, tasks, ranks, isStopping } = run;
+  const state = isStopping ? "stopping" : isWaiting(run) ? "waiting" : "running";
+  // After a preemption, the last tasks of a gang are those that Marathon killed, and their messages explain nothing.
+  const before =
+    (ranks && tasks.findLast(({ isPreempted }) => isPreempted)) ?? tasks.findLast(({ message }) => message !== undefined);
+  const count = ranks ? `${ranks.running} running, ${ranks.succeeded} of ${ranks.total} done` : String(tasks.length);
+  return [id, state, agoText(createdAt, nowMs), "-", count, tasks.at(-1)?.host ?? "-", exitText(before) ?? "-"];
+}
+
+function exitText(task: JobRunTask | undefined): string | undefined {
+  return task?.rank === undefined || task.message === undefined ? task?.message : `rank ${task.rank}: ${task.message}`;
 }
 
 const reasons = { stopped: "stopped on request", startedTooLate: "not started before its deadline" } as const;
@@ -75,7 +98,7 @@ function finishedRow(
   nowMs: number,
 ): string[] {
   const took = spanText(Date.parse(finishedAt) - Date.parse(createdAt));
-  const why = reason === undefined ? lastTask?.message : reasons[reason];
+  const why = reason === undefined ? exitText(lastTask) : reasons[reason];
   return [
     id,
     isSuccess ? "succeeded" : "failed",

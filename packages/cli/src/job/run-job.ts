@@ -31,7 +31,7 @@ export async function runJob(id: string, { wait, ...addresses }: Addresses & { r
     const done = history.successfulFinishedRuns.find(isThisRun);
     if (done)
       return print(
-        `The run succeeded after ${spanText(Date.parse(done.finishedAt) - Date.parse(done.createdAt))}. Run "mesolite logs ${id}" to see its output\n`,
+        `The run succeeded after ${spanText(Date.parse(done.finishedAt) - Date.parse(done.createdAt))}. Run "mesolite logs ${id}${done.rankTasks ? " --rank 0" : ""}" to see its output\n`,
       );
     const failed = history.failedFinishedRuns.find(isThisRun);
     if (failed) throw new CommandError(await failureText(id, failed, addresses));
@@ -46,7 +46,8 @@ export async function runJob(id: string, { wait, ...addresses }: Addresses & { r
 async function failureText(id: string, { reason, lastTask }: FinishedJobRun, addresses: Addresses): Promise<string> {
   if (reason === "stopped") return "The run was stopped";
   const cause = (await explained(id, addresses))?.causes.find((one) => "taskId" in one && one.taskId === lastTask?.id);
-  return [`The run failed: ${lastTask?.message ?? "no message"}`, ...(cause ? stderrLines(cause, id) : [])].join("\n");
+  const where = lastTask?.rank === undefined ? "" : ` in rank ${lastTask.rank}`;
+  return [`The run failed${where}: ${lastTask?.message ?? "no message"}`, ...(cause ? stderrLines(cause, id) : [])].join("\n");
 }
 
 function explained(id: string, { marathon }: Addresses): Promise<Explanation | undefined> {

@@ -30,6 +30,11 @@ export function targetOf(tasks: readonly Task[], name: string): Target | string 
   return { kind: "instance", name: shortId(task).replace(/\.\d+$/, ""), includes: (other: Task) => instanceKey(other) === key };
 }
 
+/** Narrows a target to the tasks of one rank. */
+export function withRank(target: Target, rank: number): Target {
+  return { ...target, includes: (task) => task.rank === rank && target.includes(task) };
+}
+
 function severalText(name: string, tasks: readonly Task[]): string {
   const named = tasks.slice(0, maxNamed).map((task) => `  ${shortId(task)}  ${task.app}, ${task.state}`);
   const more = tasks.length > maxNamed ? [`  and ${tasks.length - maxNamed} more`] : [];

@@ -11,6 +11,7 @@ export function addLogsCommand(program: Command): void {
     .description("Print the logs of an app's running tasks, or of its last task if none is running")
     .option("-f, --follow", "keep printing new output until Ctrl-C, including the output of tasks that start later")
     .option("-n, --tail <lines>", 'number of lines to print from the end of each log, or "all"', linesOf)
+    .option("--rank <rank>", "print only the log of this rank of a parallel job", rankOf)
     .option("--stderr", "print only the task's stderr, to standard output")
     .option("--stdout", "print only the task's stdout");
   addAddresses(command)
@@ -24,6 +25,11 @@ For several instances, the last 10 lines of each are printed, prefixed with the 
       exitOnBrokenPipe();
       return report(() => logs(name, options));
     });
+}
+
+function rankOf(text: string): number {
+  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError("Expected a whole number. Ranks start at 0.");
+  return Number(text);
 }
 
 function linesOf(text: string): number {

@@ -2,13 +2,14 @@ import { attempt, bestEffort, marathonAt } from "../cluster/request.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import { shortId, type Task } from "../cluster/task.ts";
 import { CommandError } from "../report.ts";
-import { presentTasks, type Target, targetOf } from "./find-tasks.ts";
+import { presentTasks, type Target, targetOf, withRank } from "./find-tasks.ts";
 import { follow, maxTasks } from "./follow.ts";
 import { endText, note } from "./note.ts";
 import { closeTask, type LogChoice, openTask, printTail } from "./task-logs.ts";
 
 export interface LogsOptions extends LogChoice {
   readonly follow?: true;
+  readonly rank?: number;
   /**
    * The number of lines to print, or Infinity for all. By default, all lines are printed for a single task, and the last ten
    * lines of each task if there are several.
@@ -24,9 +25,15 @@ const linesOfSeveral = 10;
  */
 export async function logs(name: string, options: LogsOptions): Promise<void> {
   const { tasks, hidden } = await clusterTasks(options);
-  const target = targetOf(tasks, name) ?? (await appWithoutTasks(name, options, hidden));
-  if (typeof target === "string") throw new CommandError(target);
+  const named = targetOf(tasks, name) ?? (await appWithoutTasks(name, options, hidden));
+  if (typeof named === "string") throw new CommandError(named);
+  const { rank } = options;
+  const target = rank === undefined ? named : withRank(named, rank);
   const all = presentTasks(tasks, target);
+  if (rank !== undefined && all.length === 0 && options.follow !== true)
+    throw new CommandError(
+      `${named.name} has no task with rank ${rank}. Only jobs with parallelism or gang have ranks, from 0 upwards`,
+    );
   const present = all.slice(0, maxTasks);
   if (all.length > maxTasks)
     note(`showing only ${maxTasks} of ${all.length} instances; specify a task to see another one ("mesolite ps" lists them)`);
