@@ -1,4 +1,4 @@
-import { type Draft, environment, type Form, type FormField, map, number, text } from "../form-fields.ts";
+import { type Draft, environment, type Form, type FormField, map, number, set, text } from "../form-fields.ts";
 
 /** A schedule requires an id, so a new one is named "default". */
 const cron: FormField = {
@@ -24,6 +24,17 @@ function withSchedule(job: Draft, schedule: Draft | undefined): Draft {
   return { ...job, schedules: [...(schedule ? [schedule] : []), ...others] };
 }
 
+function flag(key: string): FormField {
+  const path = `/${key}`;
+  return {
+    key,
+    kind: "flag",
+    path,
+    read: (job) => (job[key] === true ? "set" : ""),
+    write: (job, typed) => set(job, path, typed === "" ? undefined : true),
+  };
+}
+
 /** The form fields of a job, analogous to those of an app. */
 const jobFields = {
   basics: [
@@ -33,8 +44,14 @@ const jobFields = {
     cron,
     timezone,
   ],
-  amounts: [number("cpus", "/run/cpus"), number("mem", "/run/mem"), number("disk", "/run/disk")],
-  rest: [environment("/run/env", "/run/secrets"), map("labels")],
+  amounts: [
+    number("cpus", "/run/cpus"),
+    number("mem", "/run/mem"),
+    number("disk", "/run/disk"),
+    number("parallelism"),
+    number("priority"),
+  ],
+  rest: [flag("gang"), flag("revocable"), environment("/run/env", "/run/secrets"), map("labels")],
 };
 
 export const jobForm: Form = { partsOf: () => [jobFields] };

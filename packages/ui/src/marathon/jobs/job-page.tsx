@@ -118,9 +118,16 @@ function About({ job, nowMs }: { job: Job; nowMs: number }): ReactNode {
     queryFn: ({ signal }) => marathon.jobs.explain(job.id, { signal }),
   });
   const causes = (why?.causes ?? []).filter(({ kind }) => !omittedCauses.has(kind));
+  const settings = [
+    ...(job.priority === undefined ? [] : [messages.jobPriority(job.priority)]),
+    ...(job.parallelism === undefined ? [] : [messages.tasksPerRun(job.parallelism)]),
+    ...(job.gang ? [messages.gang] : []),
+    ...(job.revocable ? [messages.revocable] : []),
+  ];
   return (
     <section className="card pad">
       {job.description !== undefined && <p>{job.description}</p>}
+      {settings.length > 0 && <p>{settings.join(" · ")}</p>}
       {job.schedules.map((schedule) => (
         <p key={schedule.id}>
           <span className="mono">{schedule.cron}</span> {schedule.timezone} · <b>{dueText(schedule, nowMs)}</b>

@@ -15,7 +15,7 @@ export interface JobRow {
 export function jobRow(job: Job): JobRow {
   const { lastSuccessAt = null, lastFailureAt = null } = job.historySummary ?? {};
   const [successMs, failureMs] = [timeOf(lastSuccessAt), timeOf(lastFailureAt)];
-  const waiting = job.activeRuns.filter(({ status }) => status === "STARTING").length;
+  const waiting = job.activeRuns.filter(isWaiting).length;
   return {
     job,
     last:
@@ -28,6 +28,11 @@ export function jobRow(job: Job): JobRow {
   };
 }
 
+/** Whether a run has not started yet, or has no task because it was preempted or its ranks wait. */
+function isWaiting({ status, ranks, tasks }: JobRun): boolean {
+  return status === "STARTING" || ranks?.running === 0 || (!ranks && tasks.at(-1)?.isPreempted === true);
+}
+
 /** One run of a job, either active or finished. */
 export interface RunRow {
   readonly id: string;
@@ -37,6 +42,10 @@ export interface RunRow {
   readonly tries: number;
   readonly task: JobRunTask | undefined;
   readonly reason: FinishedJobRun["reason"];
+  /** The progress of an active run with ranks. */
+  readonly ranks?: JobRun["ranks"];
+  /** The tasks of a run with ranks, sorted by rank and then by age. */
+  readonly rankTasks?: readonly JobRunTask[] | undefined;
 }
 
 export const toneOfRun: Readonly<Record<RunRow["state"], Tone>> = {
@@ -47,6 +56,14 @@ export const toneOfRun: Readonly<Record<RunRow["state"], Tone>> = {
   failed: "bad",
 };
 
+export const toneOfTask = { running: "busy", succeeded: "ok", failed: "bad", killedTask: "wait", preemptedTask: "wait" } as const;
+
+export function taskStateOf({ status, completedAt, isPreempted }: JobRunTask): keyof typeof toneOfTask {
+  if (completedAt === null) return "running";
+  if (isPreempted) return "preemptedTask";
+  return status === "TASK_FINISHED" ? "succeeded" : status === "TASK_KILLED" ? "killedTask" : "failed";
+}
+
 /** Returns the runs, newest first. */
 export function runRows({ activeRuns, history }: Pick<Job, "activeRuns" | "history">): RunRow[] {
   const finished = [
@@ -56,15 +73,31 @@ export function runRows({ activeRuns, history }: Pick<Job, "activeRuns" | "histo
   return [...activeRuns.map(activeRow), ...finished].sort((a, b) => b.beganMs - a.beganMs);
 }
 
-function activeRow({ id, status, createdAt, isStopping, tasks }: JobRun): RunRow {
-  const state = isStopping ? "stopping" : status === "STARTING" ? "waitingForPlace" : "running";
-  return { id, state, beganMs: timeOf(createdAt), tookMs: undefined, tries: tasks.length, task: tasks.at(-1), reason: undefined };
+function byRank(tasks: readonly JobRunTask[] | undefined): readonly JobRunTask[] | undefined {
+  return tasks?.toSorted((a, b) => (a.rank ?? 0) - (b.rank ?? 0));
+}
+
+function activeRow(run: JobRun): RunRow {
+  const { id, createdAt, isStopping, tasks, ranks } = run;
+  const state = isStopping ? "stopping" : isWaiting(run) ? "waitingForPlace" : "running";
+  const rankTasks = ranks && byRank(tasks);
+  return {
+    id,
+    state,
+    beganMs: timeOf(createdAt),
+    tookMs: undefined,
+    tries: tasks.length,
+    task: tasks.at(-1),
+    reason: undefined,
+    ranks,
+    rankTasks,
+  };
 }
 
 function finishedRow(run: FinishedJobRun, state: "succeeded" | "failed"): RunRow {
   const beganMs = timeOf(run.createdAt);
   const { id, finishedAt, taskCount: tries, lastTask: task, reason } = run;
-  return { id, state, beganMs, tookMs: timeOf(finishedAt) - beganMs, tries, task, reason };
+  return { id, state, beganMs, tookMs: timeOf(finishedAt) - beganMs, tries, task, reason, rankTasks: byRank(run.rankTasks) };
 }
 
 function timeOf(time: string | null): number {

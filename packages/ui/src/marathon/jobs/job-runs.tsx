@@ -1,4 +1,5 @@
-import type { ReactNode } from "react";
+import type { JobRunTask } from "@mesolite/api";
+import { type ReactNode, useState } from "react";
 import { Ago } from "../../shared/ago.tsx";
 import { Button } from "../../shared/button.tsx";
 import { DataTable } from "../../shared/data-table.tsx";
@@ -8,13 +9,17 @@ import { PlainLink } from "../../shared/plain-link.tsx";
 import { Problem } from "../../shared/problem.tsx";
 import { StateLabel } from "../../shared/state-label.tsx";
 import { type Action, useAction } from "../use-action.ts";
-import { type RunRow, runRows, toneOfRun } from "./job-rows.ts";
+import { type RunRow, runRows, taskStateOf, toneOfRun, toneOfTask } from "./job-rows.ts";
 import { type Job, stopRun } from "./jobs.ts";
 import { messages } from "./messages.ts";
 
 /** Lists the runs of a job, newest first, each with a link to its log. */
 export function JobRuns({ job }: { job: Job }): ReactNode {
   const stop = useAction(() => Promise.all(job.activeRuns.map(({ id }) => stopRun(job.id, id))));
+  const [chosenId, choose] = useState<string>();
+  const rows = runRows(job);
+  const ranked = rows.filter(({ rankTasks }) => rankTasks?.length);
+  const shown = ranked.find(({ id }) => id === chosenId) ?? ranked[0];
   return (
     <>
       <div className="bar">
@@ -25,13 +30,26 @@ export function JobRuns({ job }: { job: Job }): ReactNode {
       <Problem error={stop.error} />
       <DataTable
         label={messages.runs}
-        rows={runRows(job)}
-        columns={columns(job.id)}
+        rows={rows}
+        columns={columns(job.id, choose)}
         rowKey={({ id }) => id}
         empty={messages.noRunYet}
         isOrdered
-        isMain
+        isMain={!shown}
       />
+      {shown && (
+        <>
+          <h2 className="apart">{messages.ranksOf(shown.id)}</h2>
+          <DataTable
+            label={messages.ranks}
+            rows={shown.rankTasks ?? []}
+            columns={rankColumns(job.id, shown.id)}
+            rowKey={({ id }) => id}
+            empty=""
+            isOrdered
+          />
+        </>
+      )}
     </>
   );
 }
@@ -44,7 +62,7 @@ function StopButton({ stop }: { stop: Action }): ReactNode {
   );
 }
 
-function columns(jobId: string): CellColumn<RunRow>[] {
+function columns(jobId: string, choose: (runId: string) => void): CellColumn<RunRow>[] {
   return [
     {
       key: "state",
@@ -68,7 +86,15 @@ function columns(jobId: string): CellColumn<RunRow>[] {
       value: ({ tookMs }) => tookMs ?? 0,
       cell: ({ tookMs }) => (tookMs === undefined ? "" : span(tookMs)),
     },
-    { key: "tries", title: messages.tries, width: "80px", numeric: true, isOptional: true, value: ({ tries }) => tries },
+    {
+      key: "tries",
+      title: messages.tries,
+      width: "110px",
+      numeric: true,
+      isOptional: true,
+      value: ({ tries }) => tries,
+      cell: ({ tries, ranks }) => (ranks ? messages.ranksDone(ranks.succeeded, ranks.total) : tries),
+    },
     { key: "host", title: messages.host, width: "18%", isOptional: true, value: ({ task }) => task?.host ?? "" },
     {
       key: "message",
@@ -78,10 +104,40 @@ function columns(jobId: string): CellColumn<RunRow>[] {
     {
       key: "log",
       title: messages.log,
+      width: "90px",
+      actions: true,
+      value: () => "",
+      cell: ({ id, task, rankTasks }) =>
+        rankTasks?.length ? (
+          <Button isSmall onClick={() => choose(id)}>
+            {messages.ranks}
+          </Button>
+        ) : (
+          task && <LogLink jobId={jobId} runId={id} taskId={task.id} agentId={task.agentId} />
+        ),
+    },
+  ];
+}
+
+function rankColumns(jobId: string, runId: string): CellColumn<JobRunTask>[] {
+  return [
+    { key: "rank", title: messages.rank, width: "70px", numeric: true, value: ({ rank = 0 }) => rank },
+    {
+      key: "state",
+      title: messages.state,
+      width: "120px",
+      value: (task) => messages[taskStateOf(task)],
+      cell: (task) => <StateLabel tone={toneOfTask[taskStateOf(task)]}>{messages[taskStateOf(task)]}</StateLabel>,
+    },
+    { key: "host", title: messages.host, width: "18%", isOptional: true, value: ({ host = "" }) => host },
+    { key: "message", title: messages.lastMessage, value: ({ message = "" }) => message },
+    {
+      key: "log",
+      title: messages.log,
       width: "70px",
       actions: true,
       value: () => "",
-      cell: ({ id, task }) => task && <LogLink jobId={jobId} runId={id} taskId={task.id} agentId={task.agentId} />,
+      cell: ({ id, rank = 0, agentId }) => <LogLink jobId={jobId} runId={`${runId}/${rank}`} taskId={id} agentId={agentId} />,
     },
   ];
 }
