@@ -74,6 +74,7 @@ function checkMarathon(world: World, upToDate: ReadonlySet<string>, agentIds: Re
   if (!marathon) return;
   const isGone = (agentId: string): boolean => !agentIds.has(agentId);
   world.clients.jobs?.checkSettled(marathon.state);
+  world.clients.batch?.checkSettled(marathon.state);
   checkWanted(marathon.state, world.marathonTasks(), upToDate, isGone);
   world.endpoints?.checkConverged(marathon.state);
   checkCovered(marathon.state, [...(world.leadingMaster?.master?.state.agents.values() ?? [])]);

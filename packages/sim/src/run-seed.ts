@@ -64,6 +64,7 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     world.clients.machines?.settle();
     world.clients.evacuations?.settle();
     world.clients.jobs?.settle();
+    world.clients.batch?.settle();
     world.run(settleMs - 60_000);
     for (const framework of world.frameworks) framework.stop();
     world.keeper?.stop();

@@ -353,6 +353,7 @@ export class World {
           this.endpoints?.stepped(node.marathon.state, event, this.queue.nowMs);
         }
         this.clients.jobs?.runs.checkStepped(node.marathon.state);
+        this.clients.batch?.runs.checkStepped(node.marathon.state);
         if (event.kind === "started") this.clients.jobs?.runs.checkRecovered(node.marathon.state);
       },
       before: (event, { marathon }) => {

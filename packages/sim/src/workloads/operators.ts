@@ -5,6 +5,7 @@ import type { MarathonBackups } from "../nodes/marathon-backups.ts";
 import type { MarathonNode } from "../nodes/marathon-node.ts";
 import type { MasterNode } from "../nodes/master-node.ts";
 import type { EventQueue } from "../platform/event-queue.ts";
+import { BatchOperator } from "./batch-operator.ts";
 import { CanaryOperator } from "./canary-operator.ts";
 import { EvacuationOperator } from "./evacuation-operator.ts";
 import { guest } from "./guest.ts";
@@ -31,6 +32,7 @@ export interface Clients {
   readonly evacuations: EvacuationOperator | undefined;
   readonly canaries: CanaryOperator | undefined;
   readonly jobs: JobOperator | undefined;
+  readonly batch: BatchOperator | undefined;
   readonly secrets: SecretOperator | undefined;
   readonly whitelister: WhitelistOperator | undefined;
   /** Subscribers to the operator API's event stream. */
@@ -78,6 +80,7 @@ export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRu
   const hasJobs = jobsRandom.chance(0.4);
   const evacuationsRandom = new Random(seed ^ 0x0e7ac0a7);
   const canariesRandom = new Random(seed ^ 0x0ca4a215);
+  const batchRandom = new Random(seed ^ 0x0ba7c4ed);
   const roles = frameworks.map(({ name }) => name);
   const operators = {
     master: new MasterOperator(() => cluster.leadingMaster ?? random.pick(masters), new Random(seed ^ 0x0bea7e11), roles),
@@ -106,6 +109,8 @@ export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRu
       ? new CanaryOperator(queue, canariesRandom, () => cluster.leadingMarathon, operators.marathon)
       : undefined,
     jobs: hasJobs ? new JobOperator(queue, jobsRandom, leader) : undefined,
+    // Only clusters with jobs, because the others restore backups, which bring finished runs back.
+    batch: hasJobs && batchRandom.chance(0.25) ? new BatchOperator(queue, batchRandom, () => cluster.leadingMarathon) : undefined,
   };
 }
 
