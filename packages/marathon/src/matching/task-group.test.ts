@@ -53,6 +53,11 @@ test("divides resources from several reservations among the containers", () => {
   expect(tasks.map(({ resources }) => resources)).toEqual([[cpus(1, "r")], [cpus(0.5, "r"), cpus(0.5)]]);
 });
 
+test("fetches an artifact: URI from the leader's artifact store", () => {
+  const { tasks } = launch({ containers: [{ ...one, artifacts: [{ uri: "artifact:///web/app.tgz" }] }] }, [cpus(1)]);
+  expect(tasks[0]?.command?.uris?.[0]?.value).toBe("http://localhost:8080/v2/artifacts/web/app.tgz");
+});
+
 test("gives each container the ports of its endpoints and points health checks at them", () => {
   const containers = [
     { ...one, endpoints: [{ name: "a", hostPort: 0 }] },

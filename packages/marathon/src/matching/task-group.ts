@@ -19,6 +19,7 @@ import { wireLinuxInfo } from "../runspec/linux-info.ts";
 import { hostnameOf } from "../runspec/path-id.ts";
 import { endpointsOf, type Pod } from "../runspec/pod/pod.ts";
 import { transportsOf } from "../runspec/pod/transports.ts";
+import { artifactUrl } from "./artifact-url.ts";
 import { secretOf, secretVolume } from "./container-info.ts";
 import { wireEnvironment } from "./environment.ts";
 import type { Match } from "./match-offer.ts";
@@ -105,7 +106,7 @@ function containerTask(
     task_id: { value: id },
     agent_id: offer.agent_id,
     resources,
-    command: commandOf(pod, container, podEnvironment(pod, container, id, place, config.envVarsPrefix)),
+    command: commandOf(pod, container, podEnvironment(pod, container, id, place, config.envVarsPrefix), config),
     container: containerInfo(pod, container),
     health_check: container.healthCheck && {
       ...probeOf(container.healthCheck, portOf),
@@ -141,13 +142,18 @@ function portInContainer(pod: Pod, name: string, { hostPorts }: PodPlacement): n
  * `argv` replaces the image's entry point. If `overrideEntrypoint` is false, `argv` is passed to the entry point as arguments
  * instead.
  */
-function commandOf(pod: Pod, container: PodContainer, environment: Readonly<Record<string, string>>): TaskInfo["command"] {
+function commandOf(
+  pod: Pod,
+  container: PodContainer,
+  environment: Readonly<Record<string, string>>,
+  config: MarathonConfig,
+): TaskInfo["command"] {
   const { shell, argv } = container.exec?.command ?? {};
   const isForEntrypoint = container.exec?.overrideEntrypoint === false;
   return {
     environment: wireEnvironment(environment, { ...pod.environment, ...container.environment }, pod.secrets),
     uris: container.artifacts.map(({ uri, extract = true, executable = false, cache = false, destPath }) => ({
-      value: uri,
+      value: artifactUrl(uri, config),
       extract,
       executable,
       cache,

@@ -59,6 +59,14 @@ function build(json: Record<string, unknown>): {
 }
 
 describe("taskInfo", () => {
+  it.each([
+    ["artifact:///web/7/app.tar.gz", "http://localhost:8080/v2/artifacts/web/7/app.tar.gz"],
+    ["ARTIFACT://web/$&.zip", "http://localhost:8080/v2/artifacts/web/$&.zip"],
+    ["http://u/?from=artifact:///x", "http://u/?from=artifact:///x"],
+  ])("fetches %s from %s", (uri, url) => {
+    expect(build({ cmd: "run", fetch: [{ uri }] }).info.command?.uris?.[0]?.value).toBe(url);
+  });
+
   it("builds a shell command on the host network", () => {
     const { info, env, hostPorts } = build({
       cmd: "run",

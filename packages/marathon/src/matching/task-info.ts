@@ -6,6 +6,7 @@ import type { App, Labels as LabelMap } from "../runspec/app/app.ts";
 import { portsOf, type AppPort } from "../runspec/app/app-ports.ts";
 import { isHostNetworking } from "../runspec/app/normalise-networks.ts";
 import { hostnameOf } from "../runspec/path-id.ts";
+import { artifactUrl } from "./artifact-url.ts";
 import { containerInfo } from "./container-info.ts";
 import { environmentOf, type TaskPlacement, wireEnvironment } from "./environment.ts";
 import { generalCheckInfo, mesosHealthCheck } from "./health-info.ts";
@@ -31,7 +32,7 @@ export function taskInfo(
     app.taskKillGracePeriodSeconds === undefined
       ? undefined
       : { grace_period: { nanoseconds: app.taskKillGracePeriodSeconds * 1e9 } };
-  const command = commandInfo(app, environment);
+  const command = commandInfo(app, environment, config);
   const path = executorPath(app, config);
   const executor =
     path === undefined ? undefined : customExecutor(app, path, taskId, command, container, match.executorResources);
@@ -82,10 +83,10 @@ function customExecutor(
 /**
  * `cmd` runs in a shell. `args` are passed to the image's entry point. Without an image, they are the program and its arguments.
  */
-function commandInfo(app: App, environment: Readonly<Record<string, string>>): CommandInfo {
+function commandInfo(app: App, environment: Readonly<Record<string, string>>, config: MarathonConfig): CommandInfo {
   const args = app.args ?? [];
   const uris = app.fetch.map(({ uri, extract, executable, cache, destPath }) => ({
-    value: uri,
+    value: artifactUrl(uri, config),
     extract,
     executable,
     cache,

@@ -1,0 +1,9 @@
+import type { MarathonConfig } from "../config.ts";
+
+/**
+ * Expands `artifact:///PATH` to the URL of that file in the artifact store of the leader that launches the task, so a definition
+ * needs no address. Other URIs are returned unchanged.
+ */
+export function artifactUrl(uri: string, { leaderUrl }: MarathonConfig): string {
+  return uri.replace(/^artifact:\/\/+/i, () => `${leaderUrl}/v2/artifacts/`);
+}
