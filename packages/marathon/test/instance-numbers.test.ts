@@ -2,6 +2,7 @@ import type { TaskInfo } from "@mesolite/wire";
 import { expect, test } from "vitest";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
+import { resident } from "./resident-app.ts";
 
 /** @returns a cluster, and a list that records the instance number passed to each launched task */
 function numbering(instances = 3): { readonly c: FakeCluster; readonly launched: string[] } {
@@ -42,6 +43,31 @@ test("an upgrade gives each number to one new instance after the old one has sto
     ["0", "1", "2"],
     [0, 1, 2],
   ]);
+});
+
+test("the replacement of a wiped instance gets its number", () => {
+  const c = cluster(3);
+  c.http("POST", "/v2/apps", resident("/db", 2, { instanceNumbers: true }));
+  c.advance(30_000);
+  const wiped = [...c.marathon.state.instances.ofApp("/db")].find(({ number }) => number === 0);
+  expect(c.http("DELETE", `/v2/apps//db/tasks/${wiped?.task?.id}?wipe=true`).status).toBe(200);
+  c.advance(60_000);
+  expect([numbers(c), c.running("/db").length]).toEqual([[0, 1], 2]);
+  expect(c.marathon.state.instances.get(wiped?.id ?? "")).toBeUndefined();
+});
+
+test("scaling up waits for the numbers of instances that are still stopping", () => {
+  const { c, launched } = numbering();
+  const tasks = c.running("/db");
+  c.obeysKills = false;
+  c.http("PUT", "/v2/apps//db", { instances: 0 });
+  c.advance(5_000);
+  c.http("PUT", "/v2/apps//db?force=true", { instances: 4 });
+  c.advance(20_000);
+  expect(launched.slice(3)).toEqual(["3"]);
+  for (const { info } of tasks) c.update(info.task_id.value, "TASK_KILLED");
+  c.advance(20_000);
+  expect([numbers(c), c.running("/db").length, c.http("GET", "/v2/deployments").json]).toEqual([[0, 1, 2, 3], 4, []]);
 });
 
 test("other apps get no instance number", () => {
