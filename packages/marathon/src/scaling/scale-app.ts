@@ -21,7 +21,7 @@ export function scaleTo(turn: Turn, app: App, wanted: number, preferred?: Readon
   awaitLostData(turn, app, wanted);
   const { instances } = turn.state;
   const present = instances.tallyOf(app.id).counted;
-  if (present < wanted) scheduleInstances(turn, app, wanted - present - returningOf(turn, app));
+  if (present < wanted) scheduleInstances(turn, app, wanted - present - awaitedOf(turn, app, wanted));
   else if (present > wanted) retireSurplus(turn, app, instances.ofApp(app.id).filter(counts), present - wanted, preferred);
 }
 
@@ -70,10 +70,19 @@ export function dormantOf({ state, nowMs }: ReadContext, app: App): readonly Ins
  * Counts the stopping instances that have volumes which the app will reuse. If the app was removed and created again, the instances
  * of the removed app count too.
  */
-function returningOf({ state: { instances, volumes } }: Turn, app: App): number {
-  const isReturning = (one: Instance): boolean =>
-    isStopping(one) && volumesExcept(one.reservation?.volumes ?? [], volumes.deletions.get(one.id)?.volumes).length > 0;
-  return isResident(app) ? instances.countWhere(app.id, isReturning) : 0;
+function returningOf(turn: Turn, app: App): number {
+  return isResident(app) ? turn.state.instances.countWhere(app.id, (one) => isStopping(one) && keepsVolumes(turn, one)) : 0;
+}
+
+/** Counts the stopping instances whose replacements must wait, because they need the same volumes or the same instance number. */
+function awaitedOf(turn: Turn, app: App, wanted: number): number {
+  if (!app.instanceNumbers) return returningOf(turn, app);
+  const isNeeded = (one: Instance): boolean => (one.number ?? wanted) < wanted || (isResident(app) && keepsVolumes(turn, one));
+  return turn.state.instances.countWhere(app.id, (one) => isStopping(one) && isNeeded(one));
+}
+
+function keepsVolumes({ state }: Turn, { id, reservation }: Instance): boolean {
+  return volumesExcept(reservation?.volumes ?? [], state.volumes.deletions.get(id)?.volumes).length > 0;
 }
 
 function retireSurplus(
