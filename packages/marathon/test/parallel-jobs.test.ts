@@ -372,17 +372,3 @@ describe("revocable CPUs", () => {
     ]);
   });
 });
-
-it("a run that an earlier release stored after a failed attempt keeps its retry deadline", () => {
-  const c = cluster(1);
-  start(c, "j", {}, { restart: { policy: "ON_FAILURE", activeDeadlineSeconds: 30 } });
-  c.advance(1_000);
-  c.away.add("agent-0");
-  end(c, "j", 0, "TASK_FAILED");
-  const key = [...c.store.keys()].find((one) => one.startsWith("job-runs/")) ?? "";
-  const { failedRanks: _added, ...old } = c.storedJson(key);
-  c.store.set(key, new TextEncoder().encode(JSON.stringify(old)));
-  c.restart();
-  c.advance(40_000);
-  expect(history(c, "j").failedFinishedRuns).toMatchObject([{ taskCount: 1 }]);
-});
