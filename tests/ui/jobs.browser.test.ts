@@ -33,10 +33,18 @@ test("creates a job with the form, runs it, shows its output, changes its schedu
 
   await page.getByRole("link", { name: "Edit" }).click();
   await page.getByLabel("Runs at").fill("0 4 * * *");
+  await page.getByLabel("CPUs", { exact: true }).fill("0.1");
+  await page.getByLabel("Tasks per run").fill("2");
+  await page.getByLabel("Start all tasks together").check();
   await page.getByRole("button", { name: "See the plan" }).click();
   await page.getByText("0 4 * * *").waitFor();
   await page.getByRole("button", { name: "Deploy" }).click();
   await page.getByText("0 4 * * *").waitFor();
+  await page.getByText("2 tasks per run · All tasks start together").waitFor();
+  await page.getByRole("button", { name: "Run now" }).click();
+  const ranks = page.getByRole("table", { name: "Ranks" });
+  await ranks.getByText("Succeeded").nth(1).waitFor();
+  barriers.push(...(await checkAppearance(page, "job-ranks", ranks)));
   await page.getByRole("link", { name: "Jobs", exact: true }).first().click();
   const row = page.getByRole("table", { name: "Jobs" }).getByRole("row").filter({ hasText: "prod.report" });
   await row.getByText("Succeeded").waitFor();
