@@ -50,6 +50,7 @@ export const directoryOrder = {
     // Data, the contract with the runtime, and pure functions of them.
     "state/",
     "containers/",
+    "gpus/",
     // What every handler uses: persisting, sending updates, and keeping sandboxes.
     "store/",
     "updates/",

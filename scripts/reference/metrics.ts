@@ -215,6 +215,8 @@ export const agentMetrics: MetricGroups = {
       "Executors that are starting, running or being killed. Each task counts as one executor.",
     ],
     ["slave/executors_terminated", "counter", "Executors that have exited."],
+    ["slave/gpus_assigned", "gauge", "GPUs that are assigned to a task or executor."],
+    ["slave/gpu_launches_waiting", "gauge", "Containers whose launch waits until another container has released a GPU."],
     ["slave/container_launch_errors", "counter", "Containers that failed to launch."],
     ["slave/{valid,invalid}_status_updates", "counter", "Task status updates that the agent accepted or rejected."],
     [

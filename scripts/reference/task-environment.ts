@@ -128,5 +128,7 @@ export function taskEnvironmentPage(): string {
     "### Custom executors",
     "A custom executor gets the variables for processes, even in a Docker container, and also these.",
     tableOf(executorVariables),
+    "### GPUs",
+    "An agent that offers GPUs also sets `CUDA_VISIBLE_DEVICES` and `NVIDIA_VISIBLE_DEVICES` for its tasks, and `CUDA_DEVICE_ORDER` if the UUIDs of the GPUs are unknown. See [GPUs](../operations/gpus.md#running-a-task).",
   );
 }

@@ -1,4 +1,5 @@
-// Tests image-based pods and apps on container networks. The cluster and its Docker Engine run in a private network namespace.
+// Tests image-based pods and apps on container networks, and GPUs. The cluster and its Docker Engine run in a private network
+// namespace.
 import { writeFileSync } from "node:fs";
 import { afterAll, expect, test } from "vitest";
 import { docker, importNginxImage, importShellImage } from "../docker/image.ts";
@@ -8,10 +9,12 @@ import { eventually } from "../support/eventually.ts";
 import { onMachineWith } from "../support/needs.ts";
 import { type Program, repository, runProgram, start } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
+import { type StandInGpus, standInGpus } from "../support/stand-in-gpus.ts";
 
 const scratch = scratchDir("pod-images");
 let netns: Netns | undefined;
 let engine: PrivateDockerd | undefined;
+let gpus: StandInGpus | undefined;
 let cluster: Program | undefined;
 
 /** Wraps a command so that it runs in the cluster's network namespace. */
@@ -24,13 +27,15 @@ const mesolite = (...args: readonly string[]) => runProgram(...inside(`${reposit
 
 async function startCluster(): Promise<void> {
   const flags = [`--docker_socket=${engine?.socket}`, "--containerizers=docker,mesos", "--docker_remove_delay=0secs"];
-  const resources = "--resources=cpus:4;mem:2048;disk:4096;ports:[31000-31999]";
+  flags.push(`--cdi_spec_dirs=${gpus?.directory}`, "--enable_features=gpu_resources", "--gpu_scheduling_behavior=unrestricted");
+  const resources = "--resources=cpus:4;mem:2048;disk:4096;gpus:2;ports:[31000-31999]";
   cluster = start(...inside(`${repository}/bin/mesolite`, "up", "--dir", `${scratch.path}/var`, resources, "--", ...flags));
   await cluster.waitForOutput("Ctrl-C ends it");
 }
 
 const { beforeAll } = onMachineWith("docker", "netns");
 beforeAll(async () => {
+  gpus = standInGpus();
   netns = addNetns();
   engine = await startPrivateDockerd({ netns: netns.name });
   importShellImage(engine.socket, "shell:1");
@@ -42,6 +47,7 @@ afterAll(async () => {
   await cluster?.stop();
   await engine?.stop();
   netns?.remove();
+  gpus?.remove();
   scratch.remove();
 });
 
@@ -145,4 +151,50 @@ test("an app of container type MESOS can also use an image", async () => {
   expect(await fetchInside("http://127.0.0.1:31081/")).toContain("nginx");
   await fetchInside("http://127.0.0.1:8080/v2/apps/plain", "DELETE");
   await eventually("all containers are removed", () => containers().length === 0);
+});
+
+test("a command and a Docker container get different GPUs, and keep them across an agent restart", async () => {
+  const report = `${gpus?.probe}; echo "cuda:$CUDA_VISIBLE_DEVICES"; cat /libcuda.so 2> /dev/null; echo end`;
+  const app = { cmd: `${report}; exec sleep 1000`, ...resources, gpus: 1, taskKillGracePeriodSeconds: 0 };
+  const reportOf = async (definition: { readonly id: string }): Promise<string> => {
+    const applied = await apply({ ...app, ...definition });
+    expect(applied.status, applied.output).toBe(0);
+    let output = "";
+    await eventually("the task has reported", async () =>
+      (output = (await mesolite("logs", definition.id)).output).includes("end"),
+    );
+    return output;
+  };
+  expect(await reportOf({ id: "/train" })).toContain("open:0\ncuda:GPU-aaaa\nend");
+
+  await cluster?.stop("SIGKILL");
+  gpus?.renumber();
+  await startCluster();
+  const inDocker = { id: "/serve", container: { type: "DOCKER", docker: { image: "shell:1" } } };
+  expect(await reportOf(inDocker)).toContain("open:1\ncuda:GPU-bbbb\ndriver\nend");
+  expect((await mesolite("exec", "/train", "--", "sh", "-c", report)).output).toBe("open:0\ncuda:GPU-aaaa\nend\n");
+  expect((await mesolite("ps", "/serve")).output).toMatch(/ GPU +LAST EXIT\n.* 0 +-\n/);
+  expect(JSON.parse(await fetchInside("http://127.0.0.1:5051/state")).gpus).toMatchObject([
+    { index: 0, id: "GPU-bbbb", assignments: [{ task_id: expect.stringMatching(/^serve/) }] },
+    { index: 1, id: "GPU-aaaa", assignments: [{ task_id: expect.stringMatching(/^train/) }] },
+  ]);
+
+  for (const id of ["train", "serve"]) await fetchInside(`http://127.0.0.1:8080/v2/apps/${id}`, "DELETE");
+  await eventually(
+    "the GPUs are released",
+    async () => !(await fetchInside("http://127.0.0.1:5051/state")).includes('"assigned":true'),
+  );
+});
+
+test.each([
+  ["images", { image: { kind: "DOCKER", id: "shell:1" } }],
+  ["commands", {}],
+])("each container of a pod with %s can open only its own GPU", async (id, image) => {
+  const exec = { command: { shell: `${gpus?.probe}; exec sleep 1000` } };
+  const members = [1, 1, 0].map((count, i) => ({ name: `c${i}`, ...image, exec, resources: { ...resources, gpus: count } }));
+  const applied = await apply({ id: `/${id}`, networks: [{ mode: "host" }], containers: members });
+  expect(applied.status, applied.output).toBe(0);
+  const opened = async () => (await mesolite("logs", `/${id}`)).output.match(/open:\d*/g)?.sort();
+  await expect.poll(opened, { interval: 500 }).toEqual(["open:", "open:0", "open:1"]);
+  await fetchInside(`http://127.0.0.1:8080/v2/pods/${id}`, "DELETE");
 });

@@ -32,6 +32,7 @@ import type { AgentOptions, IsolationOptions } from "./agent-options.ts";
 import { containerDnsFlag } from "./container-dns-flag.ts";
 import { containerLoggerFlag } from "./container-logger-flag.ts";
 import { executorTokens, withExecutorAuthentication } from "./executors/executor-tokens.ts";
+import { openGpus } from "./gpus/open-gpus.ts";
 import { detectMachine } from "./machine.ts";
 import { modulesFlag } from "./modules-flag.ts";
 import { oversubscriptionFlags } from "./oversubscription-flags.ts";
@@ -63,7 +64,9 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
   const address = await hostAddress(flags, "agent", masterHost);
   const open = disabledAuthFlags(flags, ["authenticate_http_readwrite", "authenticate_http_readonly"]);
   const exposureMessage = exposureWarning("agent", address.ip, address.port, open, missingEncryption("agent"));
-  const info = infoOf(flags, address, workDir);
+  const configured = infoOf(flags, address, workDir);
+  const gpus = await openGpus(flags, configured.resources ?? [], log);
+  const info = { ...configured, resources: gpus.resources };
   const credential = credentialFlag("agent", "credential", flags, log);
   const httpCredentials = credentialsFlag("agent", "http_credentials", flags, log);
   const tokens = executorTokens(flags, log);
@@ -84,6 +87,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
       ...configOf(flags, workDir),
       domainSocket: domainSocketOf(flags, runtimeDir),
       oversubscription: oversubscriptionFlags(flags, modules, log),
+      gpus: gpus.offered.map(({ id, index, name }) => ({ id, index, name })),
       wantsTls: requiresTls("agent"),
       ...(credential && { authentication: authenticationOf(flags, log) }),
     },
@@ -110,6 +114,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
         defaultBytes: flags.default_container_disk,
       },
       link: linkOf(flags),
+      gpus: gpus.offered.length > 0 ? gpus.all : undefined,
     },
     systemdRuntimeDir: flags.systemd_enable_support ? flags.systemd_runtime_directory : undefined,
     docker: {

@@ -1,6 +1,13 @@
 import type { AgentConfig } from "@mesolite/agent";
 import type { Acls, Credential, AuthConfig } from "@mesolite/http-api";
-import type { DiskWatchOptions, DnsOptions, LaunchingOptions, LinkFlags, LinkRules } from "@mesolite/containers";
+import type {
+  DiskWatchOptions,
+  DnsOptions,
+  GpuIsolatorOptions,
+  LaunchingOptions,
+  LinkFlags,
+  LinkRules,
+} from "@mesolite/containers";
 import type { Logger } from "@mesolite/runtime";
 import type { CoordinationOptions } from "@mesolite/service";
 import type { AgentInfo } from "@mesolite/wire";
@@ -70,6 +77,8 @@ export interface IsolationOptions {
   readonly ioLimit?: string | undefined;
   /** How often the disk/du isolator measures sandboxes, and whether it kills containers that exceed their quota. */
   readonly disk: Omit<DiskWatchOptions, "log">;
+  /** The machine's GPUs. Undefined if the agent offers none. */
+  readonly gpus?: GpuIsolatorOptions["devices"] | undefined;
   /** The network interface and the rate limits for the `network/bandwidth` isolator. */
   readonly link: LinkFlags & { readonly rules: LinkRules };
 }

@@ -253,6 +253,18 @@ export const agentFlags = [
     "posix/cpu,posix/mem",
     "Comma-separated list of isolators. Use cgroups/cpu,cgroups/mem to enforce CPU and memory limits",
   ),
+  flag(
+    "nvidia_gpu_devices",
+    "list",
+    undefined,
+    "Comma-separated list of the GPUs to offer, by index or UUID. By default, the gpu/nvidia isolator offers all GPUs",
+  ),
+  flag(
+    "cdi_spec_dirs",
+    "list",
+    "/etc/cdi,/var/run/cdi",
+    "Comma-separated list of the directories with Container Device Interface (CDI) specs of GPUs. Later directories take precedence",
+  ),
   flag("cgroups_hierarchy", "path", "/sys/fs/cgroup", "Mount point of the cgroup file system"),
   flag("cgroups_root", "string", "mesos", "Name of the parent cgroup of all containers"),
   flag("cgroups_enable_cfs", "bool", "false", "Enforce hard CPU limits (CFS quotas), even when the host has idle CPUs"),

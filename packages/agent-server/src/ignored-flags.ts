@@ -80,7 +80,6 @@ export const ignoredFlags = [
     undefined,
     "Colon-separated list of host directories under which the agent creates a volume's host path if it does not exist",
   ),
-  ignoredFlag("nvidia_gpu_devices", "list", undefined, "Comma-separated list of the Nvidia GPU devices to offer"),
   ignoredFlag("perf_events", "list", undefined, "Comma-separated list of perf events to sample"),
   ignoredFlag("perf_interval", "duration", "1mins", "Interval between perf samples"),
   ignoredFlag("perf_duration", "duration", "10secs", "Duration of a perf sample"),

@@ -5,6 +5,7 @@ import { onExecutorMessage, onExecutorUpdate } from "./executors/custom/status-u
 import { onExecutorDisconnected, onExecutorSilent, onExecutorSubscribed } from "./executors/custom/subscription.ts";
 import type { ExecutorRecord } from "./state/executor-record.ts";
 import { findExecutor } from "./state/executor-table.ts";
+import { onContainerGpusSet, updateGpuAccess } from "./executors/gpu-access.ts";
 import { onRunTask, onRunTaskGroup } from "./executors/launch.ts";
 import { onContainerExited, onContainerLaunchFailed, onContainerStarted } from "./executors/table.ts";
 import { onContainerThrottled } from "./tasks/throttling.ts";
@@ -67,6 +68,7 @@ export class Agent implements Core<AgentEvent, AgentEffect> {
     if (state.exiting) return [];
     const turn: Turn = { state, nowMs, random: must(this.#random, "the agent's generator"), effects: [], puts: [] };
     handle(turn, event);
+    updateGpuAccess(turn);
     endDrain(turn);
     exitWhenDone(turn);
     const effects = finishTurn(turn);
@@ -113,6 +115,8 @@ function handle(turn: Turn, event: Exclude<AgentEvent, AgentStarted>): void {
       return onContainerExited(turn, event);
     case "containerHeldBack":
       return onContainerThrottled(turn, event.containerId, event.message);
+    case "containerGpusSet":
+      return onContainerGpusSet(turn, event);
     case "checkFinished":
       return withContainer(turn, event.checkId.split("/", 1)[0] ?? "", (run) =>
         run.kill?.command === event.checkId

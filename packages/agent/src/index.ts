@@ -6,6 +6,7 @@ export * from "./state/task-run.ts";
 export type { ExecutorRecord } from "./state/executor-record.ts";
 export { countTasks } from "./state/executor-table.ts";
 export * from "./state/framework-record.ts";
+export { gpuCount, numberedGpus } from "./state/gpu.ts";
 export * from "./state/message.ts";
 export type { LoadAverages, OversubscriptionConfig, ResourceEstimator } from "./state/oversubscription.ts";
 export { volumesOnDisk } from "./resources/volumes-on-disk.ts";

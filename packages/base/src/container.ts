@@ -195,6 +195,10 @@ export interface ContainerSpec extends ContainerResources, WithSecrets {
   readonly linux?: LinuxSettings;
   /** Host paths that are bind-mounted into the sandbox or root file system of a process container. */
   readonly volumes: readonly ContainerVolume[];
+  /** The IDs of the GPUs that are assigned to this container. A nested container can also use those of its parent. */
+  readonly gpus?: readonly string[];
+  /** Set for a custom executor, which also gets the GPUs of its tasks while they run. */
+  readonly gpusMayChange?: true;
   readonly environment: Environment;
   /**
    * The system user to run as. The command runs as the agent's own user if this field is absent or if the agent may not switch

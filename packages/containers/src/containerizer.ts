@@ -87,6 +87,12 @@ export interface Containerizer {
    * that case the old limit stays until the next call. Does nothing for containers that are not running.
    */
   updateResources(containerId: string, resources: ContainerResources): Promise<void>;
+  /**
+   * Replaces the GPUs that a running container and its nested containers can open. Absent if the containerizer cannot change the
+   * devices of a running container.
+   * @throws if access could not be changed
+   */
+  setGpus?(containerId: string, gpus: readonly string[]): Promise<void>;
   /** Calls `listener` when a running container is throttled. Returns a function that removes the listener. */
   onThrottled(listener: (held: ContainerThrottled) => void): () => void;
   /**

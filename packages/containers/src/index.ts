@@ -21,7 +21,18 @@ export { LinkShares, type LinkRules } from "./isolators/network/link-shares.ts";
 export { type LinkFlags } from "./isolators/network/interfaces.ts";
 export { shareLink } from "./isolators/network/share-link.ts";
 export { releaseLink, acquireLink } from "./isolators/network/acquire-link.ts";
-export { chooseIsolators, unsupportedIsolators, measuresDisk, sharesLink, requiredControllers } from "./isolators/table.ts";
+export { describeEngineMethod, readEngineGpuSupport } from "./isolators/gpu/engine-gpu-support.ts";
+export { type ContainerEdits, type GpuDevice, type GpuIsolatorOptions } from "./isolators/gpu/gpu-device.ts";
+export { ownNodes } from "./isolators/gpu/own-nodes.ts";
+export { findProgram } from "./process/system-program.ts";
+export {
+  chooseIsolators,
+  namesGpuIsolator,
+  unsupportedIsolators,
+  measuresDisk,
+  sharesLink,
+  requiredControllers,
+} from "./isolators/table.ts";
 export { defaultLoggerSettings, type LoggerSettings, loggerSettingsOf } from "./logs/log-rotation.ts";
 export { httpGet } from "./probe/http-get.ts";
 export { getErrorText, probeTcp } from "./probe/network-probes.ts";

@@ -21,6 +21,18 @@ export interface LaunchPlan {
   readonly addresses: readonly string[];
   /** The name servers of a Docker container. A task's own Docker parameters take precedence. */
   readonly dns?: ResolverSettings;
+  /** Applies to a process container, which can otherwise open every device of the host. A Docker container has only `devices`. */
+  readonly deviceAccess?: DeviceAccess;
+  /** Devices that the Docker Engine itself adds to the container. */
+  readonly deviceRequest?: DeviceRequest;
+}
+
+/** Whether a container may open a character device, by the path of the device's node on the host. */
+export type DeviceAccess = Readonly<Record<string, boolean>>;
+
+export interface DeviceRequest {
+  readonly driver: "cdi" | "nvidia";
+  readonly ids: readonly string[];
 }
 
 /** Both paths are absolute. A process container shares the host's root file system, so its `containerPath` must exist on the host. */
@@ -31,6 +43,8 @@ export interface Device {
 
 export interface BindMount extends Device {
   readonly readOnly: boolean;
+  /** Mounts with `nodev`, so that a device node cannot be opened. Process containers only. */
+  readonly noDevices?: boolean;
 }
 
 export const namespaceTypes = ["network", "ipc", "uts"] as const;
@@ -58,6 +72,7 @@ export const emptyPlan: LaunchPlan = { env: {}, mounts: [], devices: [], namespa
  */
 export function extendPlan(plan: LaunchPlan, part: Partial<LaunchPlan>): Result<LaunchPlan> {
   const { env = {}, mounts = [], devices = [], namespaces = {}, limits = {}, addresses = [], dns = plan.dns } = part;
+  const { deviceAccess = plan.deviceAccess, deviceRequest = plan.deviceRequest } = part;
   const paths = [...mounts, ...devices].flatMap(({ hostPath, containerPath }) => [hostPath, containerPath]);
   const relative = paths.find((path) => !isAbsolute(path));
   if (relative !== undefined) return err(`an isolator requested a mount or device with the relative path "${relative}"`);
@@ -72,6 +87,8 @@ export function extendPlan(plan: LaunchPlan, part: Partial<LaunchPlan>): Result<
     limits: { ...plan.limits, ...limits },
     addresses: [...plan.addresses, ...addresses],
     ...(dns && { dns }),
+    ...(deviceAccess && { deviceAccess }),
+    ...(deviceRequest && { deviceRequest }),
   });
 }
 
@@ -83,6 +100,8 @@ function settingsOf({
   namespaces = {},
   limits = {},
   dns,
+  deviceAccess,
+  deviceRequest,
 }: Partial<LaunchPlan>): readonly string[] {
   return [
     ...Object.keys(env).map((name) => `the environment variable ${name}`),
@@ -90,5 +109,7 @@ function settingsOf({
     ...Object.keys(namespaces).map((type) => `the ${type} namespace`),
     ...Object.keys(limits).map((name) => `the ${name} limit`),
     ...(dns ? ["the name servers"] : []),
+    ...(deviceAccess ? ["the access to devices"] : []),
+    ...(deviceRequest ? ["the device request"] : []),
   ];
 }

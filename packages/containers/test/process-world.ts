@@ -82,7 +82,10 @@ export function processWorld(overrides: Partial<ProcessWorldOptions> = {}): Proc
  * @throws if a container's cgroup is left in them
  */
 export function removeCgroupRoot(root: string): void {
-  for (const path of [root, ...["cpu", "cpuacct", "memory", "freezer", "pids", "blkio"].map((name) => `${name}/${root}`)]) {
+  for (const path of [
+    root,
+    ...["cpu", "cpuacct", "memory", "freezer", "pids", "blkio", "devices"].map((name) => `${name}/${root}`),
+  ]) {
     if (existsSync(`/sys/fs/cgroup/${path}`)) rmdirSync(`/sys/fs/cgroup/${path}`);
   }
 }

@@ -29,7 +29,7 @@ export {
   unreserveConversion,
   withCheckpointed,
 } from "./operations.ts";
-export { parseResources } from "./parse.ts";
+export { parseResourceList, parseResources } from "./parse.ts";
 export {
   hasRefinedReservations,
   isAllocatableTo,

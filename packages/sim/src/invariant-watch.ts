@@ -12,6 +12,7 @@ import { checkReservations, isHeldAgain } from "./invariants/kept-volumes.ts";
 import { checkOfferBans } from "./invariants/offer-bans.ts";
 import { OperationHistory } from "./invariants/operation-history.ts";
 import { checkExclusiveClaims } from "./invariants/exclusive-claims.ts";
+import { checkExclusiveGpus, checkGpuAssignments } from "./invariants/exclusive-gpus.ts";
 import { checkOverCapacity, liveTaskIds, taskIds } from "./invariants/over-capacity.ts";
 import { OverbookedAgents } from "./invariants/overbooked-agents.ts";
 import { OverdueDeployments } from "./invariants/overdue-deployments.ts";
@@ -62,6 +63,11 @@ export class InvariantWatch {
     const held = node.host.busy().filter(({ frameworkId }) => !this.#removedFrameworks.has(frameworkId));
     checkMachine(node.process.name, total, held);
     if (node.agent) checkExecutors(node.process.name, node.agent.state);
+    if (total.gpus > 0) {
+      const access = node.host.gpuAccess();
+      checkExclusiveGpus(node.process.name, access);
+      if (node.agent) checkGpuAssignments(node.process.name, node.agent.state, access);
+    }
     this.history.checkGone(node.host.tasks());
     const machines = all.map(({ hostname, host }) => ({ name: hostname, alive: host.tasks() }));
     checkOnce(machines, this.#removedFrameworks);

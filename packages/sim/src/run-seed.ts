@@ -4,6 +4,7 @@ import { runFaultPhase, type Fault, faultKinds } from "./faults/fault-phase.ts";
 import { checkSettled, resolveLostData, countStranded } from "./final-checks.ts";
 import { checkExecutorsKept } from "./invariants/executor-invariants.ts";
 import { checkKept, blockedApps } from "./invariants/wanted-apps.ts";
+import { drawGpuDemand } from "./workloads/gpu-demand.ts";
 import type { MarathonOperator } from "./workloads/marathon-operator.ts";
 import type { MasterOperator } from "./workloads/master-operator.ts";
 import { type Shape, World } from "./world.ts";
@@ -49,7 +50,7 @@ const restartedMs = 5 * 60_000;
  */
 export function runSeed(seed: number, variant: Variant = {}): SeedReport {
   const draw = new Random(seed ^ 0x5eed);
-  const world = new World(seed, { ...drawShape(draw), ...variant });
+  const world = new World(seed, { ...drawShape(draw), gpuDemand: drawGpuDemand(seed), ...variant });
   const faults = Object.fromEntries(faultKinds.map((kind) => [kind, 0])) as Record<Fault, number>;
   try {
     world.start();

@@ -29,6 +29,7 @@ import { Slowness } from "./platform/slowness.ts";
 import { type MessageBody, subjectOf, Trace } from "./platform/trace.ts";
 import { ChangingUsage, drawOversubscription } from "./workloads/changing-usage.ts";
 import { guestRules } from "./workloads/guest.ts";
+import type { GpuDemand } from "./workloads/gpu-demand.ts";
 import { drawClients, type Clients } from "./workloads/operators.ts";
 import { drawFrameworkBehavior, ScriptedFramework } from "./workloads/scripted-framework.ts";
 import { VolumeFramework } from "./workloads/volume-framework.ts";
@@ -36,6 +37,8 @@ import { VolumeFramework } from "./workloads/volume-framework.ts";
 /** The size and configuration of a simulated cluster. */
 export interface Shape {
   readonly agents: readonly { readonly cpus: number; readonly memMiB: number; readonly gpus?: number }[];
+  /** Adds a machine with GPUs, for which the batch frameworks compete. */
+  readonly gpuDemand?: GpuDemand | undefined;
   /** The number of batch frameworks. */
   readonly frameworks: number;
   /** Whether the batch frameworks use the legacy driver instead of the v1 API. */
@@ -117,7 +120,9 @@ export class World {
     this.masters = Array.from({ length: shape.masters }, (_, index) => this.#newMaster(index, masterGroup));
     this.#leaders = new KnownLeaders({ masters: this.masters, group: masterGroup, queue, random });
     this.schedulers = new ElectedMasters(this.masters, (client) => this.#leaders.knownTo(client), random);
-    this.agents = shape.agents.map((agent, index) => this.#machine(agent, index, shape.requiresAuthentication));
+    const { gpuDemand } = shape;
+    const machines = gpuDemand ? [...shape.agents, gpuDemand.machine] : shape.agents;
+    this.agents = machines.map((agent, index) => this.#machine(agent, index, shape.requiresAuthentication));
     this.frameworks = Array.from(
       { length: shape.frameworks },
       (_, i) =>
@@ -128,6 +133,7 @@ export class World {
           name: `batch-${i}`,
           wanted: 2 + random.int(4),
           behavior: { ...drawFrameworkBehavior(random), borrows: this.#usageRandom !== undefined && i === 0 },
+          gpuDemand,
         }),
     );
     const podsRandom = new Random(seed ^ 0x00009112);

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import type { Result } from "@mesolite/base";
 import {
   type Cgroups,
   unsupportedIsolators,
@@ -42,7 +43,7 @@ function chooseRequested(options: IsolationOptions, names: string, log: Logger):
   if (!listOf(names).some(usesCgroups))
     return { names, limitsWarning: noLimitsWarning(`--isolation=${names}`, options.defaultIsolation) };
   const wanted = requiredControllers(names);
-  const cgroups = selectCgroups(options, wanted);
+  const cgroups = selectWithDevices(options, wanted);
   if (cgroups.ok) return { names, cgroups: cgroups.value };
   const hasBaseControllers = wanted.length > 0 && selectCgroups(options).ok;
   const advice = hasBaseControllers ? `or remove it from --isolation` : `run as root, or choose --isolation=${posixIsolators}`;
@@ -51,9 +52,9 @@ function chooseRequested(options: IsolationOptions, names: string, log: Logger):
 
 function chooseDefault(options: IsolationOptions): ChosenIsolation {
   const names = listOf(options.defaultIsolation);
-  const all = selectCgroups(options, requiredControllers(options.defaultIsolation));
+  const all = selectWithDevices(options, requiredControllers(options.defaultIsolation));
   if (all.ok) return { names: options.defaultIsolation, cgroups: all.value };
-  const some = selectCgroups(options);
+  const some = selectWithDevices(options, []);
   if (!some.ok)
     return {
       names: [posixIsolators, ...names.filter((name) => !usesCgroups(name))].join(","),
@@ -62,6 +63,12 @@ function chooseDefault(options: IsolationOptions): ChosenIsolation {
   const supported = names.filter((name) => requiredControllers(name).length === 0);
   const missing = names.filter((name) => !supported.includes(name)).join(" and ");
   return { names: supported.join(","), cgroups: some.value, limitsWarning: `Tasks run without ${missing}: ${all.error}` };
+}
+
+/** An agent with GPUs also uses the devices controller if the host has it. Otherwise GPUs are isolated with mounts. */
+function selectWithDevices(options: IsolationOptions, wanted: ReturnType<typeof requiredControllers>): Result<Cgroups> {
+  const withDevices = options.gpus && selectCgroups(options, [...wanted, "devices"]);
+  return withDevices?.ok ? withDevices : selectCgroups(options, wanted);
 }
 
 function ioLimitProblem({ hierarchy, root }: IsolationOptions, { names, cgroups }: ChosenIsolation): string | undefined {

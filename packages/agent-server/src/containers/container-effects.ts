@@ -11,6 +11,7 @@ type ContainerEffectKind =
   | "launchContainer"
   | "killContainer"
   | "resizeContainer"
+  | "setContainerGpus"
   | "destroyContainer"
   | "recoverContainers"
   | "measureUsage"
@@ -76,6 +77,11 @@ export function containerEffects(
     resizeContainer: ({ kind: _kind, containerId, ...size }) =>
       watch(`resizing ${containerId}`, containerizer.updateResources(containerId, size)),
     measureUsage: ({ containerIds }) => watch("measuring CPU usage", measureCpuUsage(containerizer, containerIds).then(feed)),
+    setContainerGpus: ({ containerId, gpus }) => {
+      const event = { kind: "containerGpusSet", containerId, gpus } as const;
+      const set = Promise.resolve(containerizer.setGpus?.(containerId, gpus)).then(() => feed(event));
+      watch(`changing the GPUs of ${containerId}`, set, ({ message }) => feed({ ...event, error: message }));
+    },
     recoverContainers: ({ containers }) => {
       const recover = containerizer.recover(containers).then((found) => {
         feed({ kind: "containersRecovered", containers: [...found].map(([containerId, state]) => ({ containerId, state })) });

@@ -31,9 +31,9 @@ function open(isolation: string, systemdRuntimeDir?: string): Promise<OpenedCont
 }
 
 test("warns about each --isolation entry that has no effect, in any position", async () => {
-  const { containerizer } = await open("posix/cpu,namespaces/pid,posix/mem,gpu/nvidia");
+  const { containerizer } = await open("posix/cpu,namespaces/pid,posix/mem,gpu/nvidia,disk/xfs");
   await containerizer.close();
-  expect(lines.match(/(?<=--isolation: )\S+(?= has no effect)/g)).toEqual(["namespaces/pid", "gpu/nvidia"]);
+  expect(lines.match(/(?<=--isolation: )\S+(?= has no effect)/g)).toEqual(["namespaces/pid", "disk/xfs"]);
 });
 
 test("without cgroup v2, puts a task in the systemd executor slice so that it outlives the agent's unit", async () => {

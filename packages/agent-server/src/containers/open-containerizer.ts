@@ -4,12 +4,14 @@ import {
   chooseIsolators,
   composeContainerizers,
   type Containerizer,
+  describeEngineMethod,
   DiskWatch,
   DockerContainerizer,
   type DockerConfig,
   executorsSlice,
   type FetchStatistics,
   measuresDisk,
+  readEngineGpuSupport,
   releaseLink,
   LinkShares,
   ownerTag,
@@ -65,11 +67,18 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     log.warn(`--enforce_container_disk_quota has no effect without disk/du in --isolation`);
   const { switchUser } = core;
   const { enableCfs, pidsLimit, ioLimit } = options.isolation;
+  const gpus = options.isolation.gpus && {
+    devices: options.isolation.gpus,
+    canDeny: canMountResolver(),
+    engineSupport: () => readEngineGpuSupport(options.docker.socket),
+  };
+  if (chosen && gpus?.canDeny === false)
+    log.warn("Commands can open the GPUs of other tasks, because the agent does not have root privileges");
   const backends: Partial<Record<"mesos" | "docker", Containerizer>> = {};
   try {
     if (chosen) {
       const { cgroups } = chosen;
-      const parts = { cgroups, enableCfs, pidsLimit, ioLimit, disk, shares, runner: launching.runner };
+      const parts = { cgroups, enableCfs, pidsLimit, ioLimit, disk, shares, gpus, runner: launching.runner };
       const isolators = chooseIsolators(names, parts);
       // To survive an agent restart, a container must be outside the cgroup of the agent's systemd unit. With cgroup v2, the
       // container joins no extra cgroup for this purpose. Its own cgroup is already outside that unit, and a process can be in only
@@ -84,6 +93,8 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
       const docker = createDockerContainerizer();
       backends.docker = docker;
       log.info(`Connected to Docker Engine ${await docker.checkEngine()} at ${options.docker.socket}`);
+      const method = gpus && describeEngineMethod(gpus.devices, await gpus.engineSupport());
+      if (method) log[method.level](method.message);
       const { isolation, defaultIsolation } = options.isolation;
       if (requiredControllers(isolation ?? defaultIsolation).includes("pids") && !(await docker.canLimitProcesses())) {
         const problem = "the Docker Engine cannot limit processes, because its cgroups have no pids controller";
@@ -119,7 +130,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     // Docker containers get the isolators even if this process cannot write to cgroups, because the Docker Engine enforces the
     // limits.
     const { isolation = options.isolation.defaultIsolation, hierarchy } = options.isolation;
-    const parts = { hierarchy, enableCfs, pidsLimit, disk, shares, dns, runner: launching.runner };
+    const parts = { hierarchy, enableCfs, pidsLimit, disk, shares, dns, gpus, runner: launching.runner };
     const isolators = chooseIsolators(isolation, { ...parts, containerizer: "docker" });
     return new DockerContainerizer(
       { ...shared, ...dockerConfig, isolators, socketPath: socket, sandboxDirectory, switchUser, removeDelayMs, killOrphans },

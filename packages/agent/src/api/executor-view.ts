@@ -39,6 +39,8 @@ export interface ExecutorView {
   /** The executor's own resources. The resources of its tasks are in `held`. */
   readonly resources: readonly Resource[];
   readonly held: readonly Resource[];
+  /** The IDs of the GPUs of the executor and its non-terminal tasks. */
+  readonly gpus: readonly string[];
   readonly queued: readonly TaskRecord[];
   readonly launched: readonly TaskRecord[];
   /** Terminal tasks whose final update has not been acknowledged. */
@@ -72,6 +74,7 @@ function viewCommand(run: TaskRun, { workDir, sees }: ViewOptions): ExecutorView
     labels: info.labels,
     resources: executorResources(info),
     held: isOpen(run) ? (info.resources ?? []) : [],
+    gpus: gpusOf([run]),
     ...listsOf([run], sees),
     completed: [],
     memLimitMiB: memLimitOf(info, executorOverheadMemMiB),
@@ -92,10 +95,15 @@ function viewHost({ executor, tasks }: HostSnapshot, { workDir, sees }: ViewOpti
     labels: info.labels,
     resources: isOpen(executor) ? (info.resources ?? []) : [],
     held,
+    gpus: [...(executor.spec?.gpus ?? []), ...gpusOf(tasks)],
     ...listsOf(tasks, sees),
     completed: executor.completedTasks.filter(sees),
     memLimitMiB: memLimitOf({ resources: [...(info.resources ?? []), ...held] }, 0),
   };
+}
+
+function gpusOf(runs: readonly TaskRun[]): readonly string[] {
+  return runs.flatMap((run) => (isOpen(run) && run.gpus) || []);
 }
 
 function memLimitOf(task: Pick<TaskInfo, "resources" | "limits">, allowanceMemMiB: number): number {

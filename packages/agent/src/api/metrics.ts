@@ -1,4 +1,5 @@
 import { fromMillis, isRevocable, type Resource, toMillis } from "@mesolite/resources";
+import { gpuHolders } from "../gpus/gpu-holders.ts";
 import { isOpen } from "../state/executor-table.ts";
 import type { TaskRun } from "../state/task-run.ts";
 import type { ApiContext } from "./context.ts";
@@ -67,6 +68,8 @@ function gauges({ state, nowMs }: ApiContext): readonly (readonly [string, numbe
     ["slave/executors_running", count((executor) => executor.phase === "running" && !executor.kill)],
     ["slave/executors_terminating", count((executor) => executor.phase === "running" && executor.kill !== undefined)],
     ["slave/frameworks_active", state.frameworks.size],
+    ["slave/gpu_launches_waiting", state.deferredLaunches.size],
+    ["slave/gpus_assigned", new Set(gpuHolders(state).flatMap(({ gpus }) => gpus)).size],
     ["slave/recovery_time_secs", ((state.recoveredAtMs ?? nowMs) - state.startedAtMs) / 1000],
     ["slave/registered", state.phase === "running" ? 1 : 0],
     ["slave/tasks_killing", inState("TASK_KILLING")],

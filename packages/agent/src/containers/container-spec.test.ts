@@ -192,7 +192,6 @@ describe("the container of a Docker task", () => {
     }
     const networks = { network_infos: [{ name: "blue" }, { name: "red" }] };
     expect(errorOf(docker({ network: "USER" }, networks))).toContain("more than one network");
-    expect(errorOf(commandTask("t", { resources: [scalar("gpus", 1)] }))).toContain("GPUs");
   });
 
   it("applies Linux settings, as docker run options for a Docker container", () => {

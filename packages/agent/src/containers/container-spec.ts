@@ -31,6 +31,7 @@ export interface SpecContext extends ContainerContext {
   readonly kept: Resources;
   /** For a grouped task, the spec of the parent container, which owns the group's network and volumes. */
   readonly around?: ContainerSpec | undefined;
+  readonly gpus?: readonly string[] | undefined;
 }
 
 /** The task or executor to launch. Only a task can have `labels`. */
@@ -85,6 +86,7 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
     volumes: persistent.value.length > 0 ? [...volumes.value, ...persistent.value] : volumes.value,
     ...size,
     ...lowPrioritySettings(context.config, size, revocableCpus(task.resources)),
+    ...(context.gpus && { gpus: context.gpus }),
     environment: containerEnvironment(task, context, containerizer.value),
     user: context.config.switchUser ? (nonEmpty(task.command?.user) ?? nonEmpty(context.framework.user)) : undefined,
     uris: fetchUris(task.command, context.config.frameworksHome),

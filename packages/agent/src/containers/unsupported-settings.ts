@@ -1,4 +1,3 @@
-import { scalarTotal } from "@mesolite/resources";
 import type { ContainerInfo, LinuxInfo } from "@mesolite/wire";
 import type { Launchable } from "../state/task-run.ts";
 
@@ -49,7 +48,6 @@ const unsupportedForDocker: readonly (readonly [ContainerPredicate, string])[] =
 
 /** @returns a status message that names the first unsupported setting, or undefined if there is none */
 export function unsupportedSettings(task: Launchable, containerizer: "mesos" | "docker"): string | undefined {
-  if ((scalarTotal(task.resources ?? [], "gpus") ?? 0) > 0) return "The task requests GPUs, which this agent does not support";
   const { container } = task;
   if (!container) return undefined;
   const found = (containerizer === "docker" ? unsupportedForDocker : unsupportedForProcesses).find(([matches]) =>

@@ -2,6 +2,7 @@ import { type Exit, type Limitation, must } from "@mesolite/base";
 import type { ContainerLaunchFailed, ContainerStarted } from "../state/event.ts";
 import type { TaskRun } from "../state/task-run.ts";
 import { type TerminalStatus, terminalStatusOf, goneByReboot } from "../containers/exit-status.ts";
+import { requestLaunch } from "../gpus/request-launch.ts";
 import { preKillCommand, finishPreKillCommand, runPreKillCommand } from "../tasks/pre-kill-command.ts";
 import { armKillTimer } from "../tasks/kill-timer.ts";
 import { completionTimerId, endRun, killedDuringLaunch } from "../tasks/end-run.ts";
@@ -94,5 +95,5 @@ export function relaunch(turn: Turn, run: TaskRun): void {
   save(turn, retried);
   if (waitsForExecutor(turn, retried)) return; // The task is launched once its parent container is running.
   const spec = must(retried.spec, "the spec of a container that was just recovered");
-  turn.effects.push({ kind: "launchContainer", spec, attempt: retried.attempt });
+  requestLaunch(turn, { spec, attempt: retried.attempt });
 }

@@ -12,6 +12,9 @@ import type { Turn } from "../state/turn.ts";
 export interface LaunchContext {
   readonly info: FrameworkInfo;
   readonly frameworkId: string;
+  /** The GPUs that were chosen for a new executor, and for each task by its ID. */
+  readonly executorGpus: readonly string[] | undefined;
+  readonly taskGpus: ReadonlyMap<string, readonly string[] | undefined>;
   /** Creates or revives the framework's record from the launch message. Call it only after the launch has passed all checks. */
   readonly framework: () => FrameworkRecord;
 }
@@ -25,7 +28,7 @@ export interface ContainerSubject extends Pick<ContainerContext, "kind" | "taskI
 /** Builds the container spec for a task or executor, with a new container ID and sandbox. */
 export function specOf(
   turn: Turn,
-  { info, frameworkId }: Pick<LaunchContext, "info" | "frameworkId">,
+  { info, frameworkId, executorGpus, taskGpus }: LaunchContext,
   launchable: Parameters<typeof containerSpec>[0],
   { executor, ...which }: ContainerSubject,
   parent?: ContainerSpec,
@@ -50,5 +53,6 @@ export function specOf(
     sandboxDir,
     kept: turn.state.kept.resources,
     around: parent,
+    gpus: which.kind === "executor" ? executorGpus : taskGpus.get(which.taskId),
   });
 }

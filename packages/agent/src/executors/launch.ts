@@ -1,10 +1,13 @@
 import { err, ok, type Result, sameBytes } from "@mesolite/base";
 import type { ExecutorInfo, FrameworkInfo, internal, TaskInfo } from "@mesolite/wire";
+import { assignGpus } from "../gpus/assign-gpus.ts";
+import { requestLaunch } from "../gpus/request-launch.ts";
 import { reregister } from "../registration/registration.ts";
 import { usesUnknownResources } from "../resources/checkpoint.ts";
 import { agentIdOf } from "../state/agent-state.ts";
 import { acceptsTasks } from "../state/executor-record.ts";
 import { type FrameworkRecord, hasCapability, newFramework, schedulerPid } from "../state/framework-record.ts";
+import { gpuCount } from "../state/gpu.ts";
 import { log, type Turn } from "../state/turn.ts";
 import { isUsableId } from "../store/store-keys.ts";
 import { rememberFramework, reviveFramework, saveFramework } from "../tasks/completion.ts";
@@ -175,7 +178,9 @@ function start(turn: Turn, request: Launch): Result<undefined> {
   // Reject launches while the disk is full. A launch writes a large checkpoint, and the store's reserved disk space must remain
   // available for killing tasks.
   if (diskShortage !== undefined) return err(`the agent's disk is full: ${diskShortage}`);
-  const context = launchContextOf(turn, request);
+  const prepared = launchContextOf(turn, request);
+  if (!prepared.ok) return prepared;
+  const context = prepared.value;
   if (executor?.type === "DEFAULT") return launchGroup(turn, context, executor, tasks);
   if (executor) return launchHosted(turn, context, executor, tasks, isGroup);
   const [task] = tasks;
@@ -183,12 +188,21 @@ function start(turn: Turn, request: Launch): Result<undefined> {
   const spec = specOf(turn, context, task, { kind: "command", taskId: task.task_id.value, executorId: task.task_id.value });
   if (!spec.ok) return spec;
   launchCommand(turn, context.framework(), task, spec.value);
-  turn.effects.push({ kind: "launchContainer", spec: spec.value, attempt: 1 });
+  requestLaunch(turn, { spec: spec.value, attempt: 1 });
   return ok(undefined);
 }
 
-function launchContextOf(turn: Turn, { framework: info, frameworkId, schedulerPid: pid }: Launch): LaunchContext {
-  return { info, frameworkId, framework: () => frameworkOf(turn, info, frameworkId, pid) };
+function launchContextOf(turn: Turn, request: Launch): Result<LaunchContext> {
+  const { framework: info, frameworkId, schedulerPid: pid, executor, tasks } = request;
+  const newExecutor = executor && isAlive(turn, frameworkId, executor.executor_id.value) ? undefined : executor;
+  const assigned = assignGpus(
+    turn.state,
+    [newExecutor, ...tasks].map((one) => gpuCount(one?.resources)),
+  );
+  if (!assigned.ok) return assigned;
+  const [executorGpus, ...ofTasks] = assigned.value;
+  const taskGpus = new Map(tasks.map(({ task_id }, i) => [task_id.value, ofTasks[i]]));
+  return ok({ info, frameworkId, executorGpus, taskGpus, framework: () => frameworkOf(turn, info, frameworkId, pid) });
 }
 
 function frameworkOf(turn: Turn, info: FrameworkInfo, frameworkId: string, pid: string | undefined): FrameworkRecord {

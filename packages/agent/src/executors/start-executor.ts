@@ -1,5 +1,6 @@
 import type { ContainerSpec } from "@mesolite/base";
 import type { ExecutorInfo } from "@mesolite/wire";
+import { requestLaunch } from "../gpus/request-launch.ts";
 import { agentIdOf } from "../state/agent-state.ts";
 import type { ExecutorRecord } from "../state/executor-record.ts";
 import type { FrameworkRecord } from "../state/framework-record.ts";
@@ -9,7 +10,7 @@ import { saveExecutor } from "../store/executor-checkpoint.ts";
 
 /** Requests the launch or relaunch of an executor's container. */
 export function launchExecutor(turn: Turn, { kind, spec, attempt }: ExecutorRecord): void {
-  if (spec) turn.effects.push({ kind: "launchContainer", spec, attempt, ...(kind === "custom" && { isExecutor: true }) });
+  if (spec) requestLaunch(turn, { spec, attempt, ...(kind === "custom" && { isExecutor: true }) });
 }
 
 /** Creates an executor's record and requests the launch of its container. */

@@ -2,6 +2,7 @@ import { Random } from "@mesolite/base";
 import { firstResourceVersion, withCheckpointed } from "@mesolite/resources";
 import { AgentInfo, encodeUtf8 } from "@mesolite/wire";
 import { terminateCustom } from "../executors/custom/shutdown.ts";
+import { killHoldersOfMissingGpus } from "../executors/gpu-access.ts";
 import { onContainerFound } from "../executors/table.ts";
 import { armUsageTimer } from "../oversubscription/control-loop.ts";
 import { forbiddenChange } from "../registration/reconfiguration.ts";
@@ -13,6 +14,7 @@ import { newCounters } from "../state/counters.ts";
 import type { AgentEffect } from "../state/effect.ts";
 import type { AgentStarted, ContainersRecovered } from "../state/event.ts";
 import { executorsOf, isIdle } from "../state/framework-record.ts";
+import { gpuCount, numberedGpus } from "../state/gpu.ts";
 import { noCheckpointedResources } from "../state/checkpointed-resources.ts";
 import { newOversubscriptionState } from "../state/oversubscription.ts";
 import { finishTurn, log, put, type Turn } from "../state/turn.ts";
@@ -132,6 +134,8 @@ function newState(event: AgentStarted, nowMs: number, random: Random, recovered:
     frameworks: new Map(recovered.frameworks),
     completedFrameworks: new Map(),
     containers: new Map(owners.map((owner) => [owner.containerId, owner])),
+    gpus: event.config.gpus ?? numberedGpus(gpuCount(event.agentInfo.resources)),
+    deferredLaunches: new Map(),
     streams: new Map(recovered.streams),
     operations: new Map(recovered.operations),
     acknowledgedOperations: new Set(),
@@ -183,6 +187,7 @@ export function onContainersRecovered(turn: Turn, event: ContainersRecovered): v
   state.recoveredAtMs = turn.nowMs;
   armDiskWatch(turn);
   if (state.config.recover !== "reconnect") return cleanUp(turn);
+  killHoldersOfMissingGpus(turn);
   continueDrain(turn);
   armUsageTimer(turn);
   beginRegistration(turn);

@@ -1,6 +1,8 @@
+import type { Gpu } from "@mesolite/base";
 import type { AgentInfo, DrainConfig, internal, NetworkInfo, Operation } from "@mesolite/wire";
 import type { AgentConfig } from "./config.ts";
 import type { AgentCounters } from "./counters.ts";
+import type { LaunchContainer } from "./effect.ts";
 import type { ExecutorRecord } from "./executor-record.ts";
 import type { FrameworkRecord } from "./framework-record.ts";
 import type { CheckpointedResources } from "./checkpointed-resources.ts";
@@ -67,6 +69,9 @@ export interface AgentState {
    * executor.
    */
   readonly containers: Map<string, TaskRun | ExecutorRecord>;
+  readonly gpus: readonly Gpu[];
+  /** The launches that wait for another container to release a GPU, by container ID. Recovery rebuilds this map. */
+  readonly deferredLaunches: Map<string, LaunchContainer>;
   /** The unacknowledged updates, by `frameworkId/taskId`. */
   readonly streams: Map<string, UpdateStream>;
   /** The operations whose terminal status has not been acknowledged, by UUID in text form. */

@@ -1,3 +1,4 @@
+import type { Gpu } from "@mesolite/base";
 import { coreFlagDefaults, type CoreFlagValues } from "@mesolite/base/flags";
 import type { ExecutorInfo } from "@mesolite/wire";
 import { agentCoreFlags } from "./core-flags.ts";
@@ -59,6 +60,8 @@ export interface AgentConfig extends CoreFlagValues<typeof agentCoreFlags> {
   readonly wantsTls?: boolean;
   /** Absent if the agent has neither a resource estimator nor a QoS controller. */
   readonly oversubscription?: OversubscriptionConfig | undefined;
+  /** One entry for each unit of the `gpus` resource. If absent, the GPUs are numbered from 0. */
+  readonly gpus?: readonly Gpu[] | undefined;
 }
 
 /** The defaults of the Apache Mesos agent flags. */

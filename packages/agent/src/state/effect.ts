@@ -10,6 +10,14 @@ export type ContainerSize = Pick<
   "cpus" | "lowPriorityCpus" | "cpuLimit" | "memMiB" | "diskMiB" | "networkMbits"
 >;
 
+export interface LaunchContainer {
+  readonly kind: "launchContainer";
+  readonly spec: ContainerSpec;
+  readonly attempt: number;
+  /** Whether the container calls the agent's API itself and therefore gets an authentication token. */
+  readonly isExecutor?: boolean;
+}
+
 /**
  * The side effects that the agent core requests. The `persist` effects of a batch are committed before any of its other effects
  * are performed.
@@ -28,8 +36,7 @@ export type AgentEffect =
    * `containerExited`. It is idempotent by container ID. `attempt` starts at 1 and increases when a restarted agent repeats a
    * launch.
    */
-  /** @param isExecutor whether the container calls the agent's API itself and therefore gets an authentication token */
-  | { readonly kind: "launchContainer"; readonly spec: ContainerSpec; readonly attempt: number; readonly isExecutor?: boolean }
+  | LaunchContainer
   /**
    * Signal every process of the container. SIGTERM cancels a launch that is in progress, which results in `containerLaunchFailed`
    * or `containerExited`. Unknown containers are ignored.
@@ -37,6 +44,8 @@ export type AgentEffect =
   | { readonly kind: "killContainer"; readonly containerId: string; readonly signal: "SIGTERM" | "SIGKILL" }
   /** Update a container's shares and limits after its tasks have changed. Terminated containers are ignored. */
   | ({ readonly kind: "resizeContainer"; readonly containerId: string } & ContainerSize)
+  /** Set the GPUs that a running custom executor can access. Results in `containerGpusSet`. */
+  | { readonly kind: "setContainerGpus"; readonly containerId: string; readonly gpus: readonly string[] }
   /**
    * Send an event to an executor that subscribed over HTTP. If the stream is closed, the event is dropped. The core learns of the
    * closed stream from `executorDisconnected`.

@@ -78,6 +78,14 @@ export interface UsageMeasured {
   readonly load: LoadAverages;
 }
 
+/** The result of `setContainerGpus`. After an error, it is unknown which GPUs the container can access. */
+export interface ContainerGpusSet {
+  readonly kind: "containerGpusSet";
+  readonly containerId: string;
+  readonly gpus: readonly string[];
+  readonly error?: string;
+}
+
 /** The result of `authenticate`. If the master stops responding, this event never occurs, and the core times out the attempt. */
 export interface AuthenticationEnded {
   readonly kind: "authenticationEnded";
@@ -130,6 +138,7 @@ export type AgentEvent =
   | ContainerExited
   | ContainerHeldBack
   | UsageMeasured
+  | ContainerGpusSet
   /**
    * Carries the leading master's PID, if one is known. Sent when the leader changes, when the leader responds again after an
    * outage (`isBack`), and as the result of `detectMaster`.

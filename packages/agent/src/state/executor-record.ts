@@ -39,6 +39,13 @@ export interface ExecutorRecord {
   readonly hasSubscribed: boolean;
   /** The address of a v0 driver that has subscribed. A restarted agent uses it to request a reconnect. */
   readonly driverPid?: string;
+  /**
+   * The GPUs that a custom executor may be able to access for its tasks. A GPU is added before access is granted, and removed
+   * after access has been revoked. The executor's own GPUs are in `spec`.
+   */
+  readonly taskGpus?: readonly string[];
+  /** The state of the last `setContainerGpus`. It is not persisted, so a restarted agent repeats the request. */
+  readonly gpuUpdate?: "pending" | "applied";
   /** The acknowledged terminal tasks, oldest first. They are kept for the API. */
   readonly completedTasks: readonly TaskRecord[];
 }

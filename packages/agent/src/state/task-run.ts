@@ -89,6 +89,8 @@ export interface TaskRun {
   readonly spec?: ContainerSpec;
   /** The container's environment. Set only if the task has command checks or a pre-kill command. */
   readonly checkEnvironment?: Environment;
+  /** The IDs of the GPUs that are assigned to the task. Absent if it has none. */
+  readonly gpus?: readonly string[];
   readonly attempt: number;
   /**
    * For a task of a custom executor, the phase is `launching` until the task is delivered to the executor, and then `running`

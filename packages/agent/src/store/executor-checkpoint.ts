@@ -25,6 +25,7 @@ interface ExecutorHeader {
   readonly kill?: KillIntent;
   readonly hasSubscribed: boolean;
   readonly driverPid?: string;
+  readonly taskGpus?: readonly string[];
 }
 
 export function encodeExecutor(executor: ExecutorRecord, workDir: string): Uint8Array {
@@ -43,6 +44,7 @@ export function encodeExecutor(executor: ExecutorRecord, workDir: string): Uint8
     kill,
     hasSubscribed,
     driverPid: executor.driverPid,
+    taskGpus: executor.taskGpus,
   };
   return encodeRecord(header, ExecutorInfo.encode(executor.info));
 }

@@ -16,6 +16,7 @@ interface InfoHeader {
   readonly kind?: TaskRunKind;
   readonly parentId?: string;
   readonly group?: string;
+  readonly gpus?: readonly string[];
 }
 
 type CompletedSpec = Pick<ContainerSpec, "executorId" | "containerId" | "sandboxDir">;
@@ -33,8 +34,8 @@ interface RunHeader {
 }
 
 export function encodeTaskInfo(spec: InfoHeader["spec"], run: TaskRun): Uint8Array {
-  const { kind, parentId, group } = run;
-  const header: InfoHeader = kind === "command" ? { spec } : { spec, kind, parentId, group };
+  const { kind, parentId, group, gpus } = run;
+  const header: InfoHeader = kind === "command" ? { spec, gpus } : { spec, kind, parentId, group, gpus };
   return encodeRecord(header, TaskInfo.encode(run.task.info));
 }
 
@@ -64,7 +65,7 @@ function statusesOnly(task: TaskRecord): Task {
 export function decodeTask(frameworkId: string, info: Uint8Array, runBytes: Uint8Array, workDir: string): TaskRun {
   const fixed = decodeRecord(info);
   const changing = decodeRecord(runBytes);
-  const { spec, kind = "command", parentId, group } = fixed.header as InfoHeader;
+  const { spec, kind = "command", parentId, group, gpus } = fixed.header as InfoHeader;
   const header = changing.header as RunHeader;
   const taskInfo = TaskInfo.decode(fixed.message);
   const run: TaskRun = {
@@ -73,6 +74,7 @@ export function decodeTask(frameworkId: string, info: Uint8Array, runBytes: Uint
     executorId: spec.executorId,
     containerId: spec.containerId,
     ...(kind !== "command" && { parentId, group }),
+    ...(gpus && { gpus }),
     ...(header.phase !== "ended" && kind !== "hosted" && recoveryFields(taskInfo, spec as ContainerSpec)),
     ...header,
     task: taskRecord(taskInfo, frameworkId, kind === "command" ? undefined : spec.executorId, Task.decode(changing.message)),

@@ -5,6 +5,7 @@ import type {
   ContainerStatus,
   ExecutorID,
   internal,
+  Labels,
   NetworkInfo,
   NetworkInfo_IPAddress,
   TaskID,
@@ -14,6 +15,7 @@ import type {
   TaskStatus_Reason,
   TaskStatus_Source,
 } from "@mesolite/wire";
+import { withGpuLabels } from "../gpus/gpu-labels.ts";
 import type { Drain } from "../state/agent-state.ts";
 import { emptyStatus } from "../state/checks/general-check.ts";
 import { type FrameworkRecord, hasCapability } from "../state/framework-record.ts";
@@ -40,6 +42,7 @@ export function runStatus(turn: Turn, run: TaskRun, fields: StatusFields): inter
     executorId: run.kind === "command" ? run.task.info.task_id : { value: run.executorId },
     checkStatus: fields.checkStatus ?? (check && emptyStatus(check)),
     containerStatus: containerStatus(run, turn.state.hostNetworks),
+    labels: withGpuLabels(turn.state, run, undefined),
   });
 }
 
@@ -52,6 +55,7 @@ interface ContainerFields {
   readonly executorId?: ExecutorID;
   readonly checkStatus?: CheckStatusInfo;
   readonly containerStatus?: ContainerStatus;
+  readonly labels?: Labels | undefined;
 }
 
 function statusUpdate(
@@ -83,6 +87,7 @@ function statusUpdate(
   if (fields.data !== undefined) status.data = fields.data;
   if (fields.healthy !== undefined) status.healthy = fields.healthy;
   if (container.checkStatus !== undefined) status.check_status = container.checkStatus;
+  if (container.labels !== undefined) status.labels = container.labels;
   if (fields.limitation !== undefined) status.limitation = fields.limitation;
   return { framework_id: { value: frameworkId }, executor_id: executorId, agent_id: agentId, status, timestamp, uuid };
 }

@@ -10,6 +10,9 @@ const taskLists = ["tasks", "unreachable_tasks", "orphan_tasks", "completed_task
 /** Limits the ports shown for one task, because a range can have thousands. */
 const maxPorts = 20;
 
+/** The agent sets this label on the status updates of a task with GPUs. */
+const gpuIndexesLabel = "MESOLITE_GPU_INDEXES";
+
 const ended = new Set(["finished", "failed", "killed", "error", "lost", "dropped", "gone", "gone_by_operator"]);
 
 /**
@@ -48,6 +51,7 @@ function taskOf(task: WireTask, framework: string | undefined, agent: WireAgent 
     agentAddress: agent?.pid?.replace(/^.*@/, ""),
     container: statuses.findLast((status) => status.container_status?.container_id)?.container_status?.container_id,
     ports: portsOf(task),
+    gpus: hasEnded(state) ? undefined : gpusOf(task),
     state,
     hasEnded: hasEnded(state),
     health: task.health_check === undefined || hasEnded(state) ? undefined : healthOf(last?.healthy),
@@ -68,6 +72,11 @@ export function plainState(state: string): string {
 function healthOf(healthy: boolean | undefined): Task["health"] {
   if (healthy === undefined) return "unknown";
   return healthy ? "healthy" : "unhealthy";
+}
+
+function gpusOf({ statuses = [] }: WireTask): number[] | undefined {
+  const label = statuses.flatMap(({ labels }) => labels?.labels ?? []).findLast(({ key }) => key === gpuIndexesLabel);
+  return label?.value ? label.value.split(",").map(Number) : undefined;
 }
 
 function portsOf({ resources = [] }: WireTask): number[] {

@@ -22,6 +22,8 @@ export interface Task {
   /** Set only for tasks that the master reports. */
   readonly container?: ContainerId;
   readonly ports: readonly number[];
+  /** The indexes of the GPUs of a non-terminal task, as `nvidia-smi` shows them on its host. Absent if it has none. */
+  readonly gpus?: readonly number[];
   /** In lower case and without the `TASK_` prefix. */
   readonly state: string;
   readonly hasEnded: boolean;

@@ -26,6 +26,7 @@ export function addPsCommand(program: Command): void {
       "after",
       `
 LAST EXIT shows why a task terminated. For a running task, it shows why the previous task terminated.
+GPU shows the indexes of a task's GPUs on its host, and appears only if a task has any.
 Pass the value of TASK to "mesolite logs".`,
     )
     .action((name: string | undefined, options: Options) => {

@@ -84,7 +84,11 @@ const heads = ["FRAMEWORK", "APP", "TASK", "STATE", "FOR", "HEALTH", "ADDRESS", 
 
 /** @param width the terminal width */
 export function taskTable(rows: readonly Row[], nowMs: number, width?: number): string {
-  return columns([heads, ...rows.map((row) => cellsOf(row, nowMs))], width);
+  const lines = [heads, ...rows.map((row) => cellsOf(row, nowMs))];
+  if (rows.every(({ task }) => task.gpus === undefined)) return columns(lines, width);
+  const gpus = ["GPU", ...rows.map(({ task }) => task.gpus?.join(",") ?? "-")];
+  const withGpus = lines.map((cells, i) => [...cells.slice(0, -1), gpus[i] ?? "", ...cells.slice(-1)]);
+  return columns(withGpus, width);
 }
 
 function cellsOf({ task, before }: Row, nowMs: number): string[] {

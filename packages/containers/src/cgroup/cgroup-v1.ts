@@ -31,7 +31,7 @@ export interface CgroupRoots {
 const homes = ["freezer", "pids"] as const;
 /** A container is added to this controller only after it has been running for a while. */
 const deferredController = "net_cls";
-const allControllers: readonly Controller[] = ["cpu", "cpuacct", "memory", "blkio", deferredController, ...homes];
+const allControllers: readonly Controller[] = ["cpu", "cpuacct", "memory", "blkio", "devices", deferredController, ...homes];
 
 /** @param wanted the controllers to use in addition to cpu and memory */
 export function cgroupsV1(
@@ -42,7 +42,8 @@ export function cgroupsV1(
   const nesting = new Nesting();
   const home = wanted.includes("pids") ? "pids" : "freezer";
   const controllers = allControllers.filter(
-    (one) => one === home || (one === "blkio" ? wanted.includes(one) : one !== deferredController && !isHome(one)),
+    (one) =>
+      one === home || (one === "blkio" || one === "devices" ? wanted.includes(one) : one !== deferredController && !isHome(one)),
   );
   /**
    * The containers that this process created. Containers from a previous agent may be in other hierarchies, depending on that

@@ -15,11 +15,15 @@ import { type CgroupRoots } from "./cgroup-v1.ts";
 import { Nesting } from "./nesting.ts";
 
 /**
- * Returns the cgroup v2 names of the controllers that a container needs. In v2, network traffic is classified without a
+ * Returns the cgroup v2 names of the controllers that a container needs. In v2, network traffic and devices have no
  * controller.
  */
 export function controllersV2(wanted: readonly OptionalController[]): readonly string[] {
-  return ["cpu", "memory", ...wanted.filter((one) => one !== "net_cls").map((one) => (one === "blkio" ? "io" : one))];
+  return [
+    "cpu",
+    "memory",
+    ...wanted.filter((one) => one !== "net_cls" && one !== "devices").map((one) => (one === "blkio" ? "io" : one)),
+  ];
 }
 
 /** Returns the text to write to `cgroup.subtree_control` to enable these controllers. */

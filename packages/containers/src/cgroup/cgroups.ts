@@ -11,7 +11,7 @@ import { rethrowIfExhausted } from "../process/shortage.ts";
 export type Controller = "cpu" | "cpuacct" | "memory" | "freezer" | OptionalController;
 
 /** Controllers that only some isolators need, by their cgroup v1 names. */
-export type OptionalController = "pids" | "blkio" | "net_cls";
+export type OptionalController = "pids" | "blkio" | "net_cls" | "devices";
 
 export interface Cgroups {
   readonly version: 1 | 2;

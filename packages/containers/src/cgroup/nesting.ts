@@ -1,3 +1,5 @@
+export const nestedDirectory = "mesos";
+
 /**
  * Tracks container nesting in order to build cgroup paths. As in Mesos, a nested container's cgroup is in its parent's `mesos`
  * subdirectory, so that the parent's limits apply to both.
@@ -28,7 +30,7 @@ export class Nesting {
   /** Returns the cgroup path relative to the root of all containers. */
   pathOf(containerId: string): string {
     const parent = this.#parents.get(containerId);
-    return parent === undefined ? containerId : `${this.pathOf(parent)}/mesos/${containerId}`;
+    return parent === undefined ? containerId : `${this.pathOf(parent)}/${nestedDirectory}/${containerId}`;
   }
 
   childrenOf(containerId: string): readonly string[] {

@@ -25,6 +25,11 @@ export function applyPlan(body: ContainerBody, plan: LaunchPlan): Result<void> {
     const others = (HostConfig["Devices"] as readonly unknown[] | undefined) ?? [];
     HostConfig["Devices"] = [...others, { PathOnHost, PathInContainer, CgroupPermissions: "rwm" }];
   }
+  if (plan.deviceRequest) {
+    const { driver: Driver, ids: DeviceIDs } = plan.deviceRequest;
+    const others = (HostConfig["DeviceRequests"] as readonly unknown[] | undefined) ?? [];
+    HostConfig["DeviceRequests"] = [...others, { Driver, DeviceIDs, ...(Driver === "nvidia" && { Capabilities: [["gpu"]] }) }];
+  }
   // Only the host network mode must be changed. The other modes already give the container a separate network namespace.
   if (plan.namespaces.network && HostConfig.NetworkMode === "host") HostConfig.NetworkMode = "none";
   if (plan.namespaces.ipc) HostConfig["IpcMode"] = "private";

@@ -11,7 +11,7 @@ import {
   ok,
   type Result,
 } from "@mesolite/base";
-import { emptyPlan, extendPlan, type LaunchPlan, type Limits } from "../launch-plan.ts";
+import { type DeviceAccess, emptyPlan, extendPlan, type LaunchPlan, type Limits } from "../launch-plan.ts";
 import type { SystemUser } from "../process/system-user.ts";
 import type { Sandbox } from "../sandbox/create-sandbox.ts";
 
@@ -50,6 +50,8 @@ export interface Isolator {
   started?(spec: ContainerSpec, container: RunningContainer): void;
   /** Called when the resources of a running container change. Returns the new limits. */
   update?(containerId: string, resources: ContainerResources): Limits | void;
+  /** Called when the GPUs of a running process container change. Returns its new access to devices. */
+  setGpus?(containerId: string, gpus: readonly string[]): DeviceAccess;
   /**
    * Polled every 2 s, so it must be cheap. Returns the limit that the container has exceeded, if any. The container is then
    * killed.

@@ -8,6 +8,9 @@ import { diskIsolator, dockerDiskIsolator } from "./disk/disk-isolator.ts";
 import type { DiskWatch } from "./disk/disk-watch.ts";
 import { type DnsOptions, dockerDnsIsolator } from "./dns/dns-isolator.ts";
 import { filesystemIsolator } from "./filesystem/filesystem-isolator.ts";
+import { dockerGpuIsolator } from "./gpu/docker-gpu-isolator.ts";
+import type { GpuIsolatorOptions } from "./gpu/gpu-device.ts";
+import { gpuIsolator } from "./gpu/gpu-isolator.ts";
 import type { Isolator } from "./isolator.ts";
 import { memoryIsolator } from "./memory/memory-isolator.ts";
 import { dockerNetworkIsolator, networkIsolator } from "./network/network-isolator.ts";
@@ -38,6 +41,8 @@ export interface IsolatorOptions {
   /** Undefined unless --isolation enables bandwidth isolation. See {@link sharesLink}. */
   readonly shares?: LinkShares | undefined;
   readonly dns?: DnsOptions | undefined;
+  /** Undefined if the agent offers no GPUs. */
+  readonly gpus?: GpuIsolatorOptions | undefined;
 }
 
 interface Row {
@@ -49,6 +54,8 @@ interface Row {
   /** Returns undefined if the isolator does not apply to this host or containerizer. */
   readonly make: (options: IsolatorOptions) => Isolator | undefined;
 }
+
+const gpuIsolatorName = "gpu/nvidia";
 
 const diskNames: readonly string[] = ["disk/du", "posix/disk"];
 
@@ -97,6 +104,12 @@ const table: readonly Row[] = [
   { names: diskNames, make: (options) => options.disk && (isDocker(options) ? dockerDiskIsolator : diskIsolator)(options.disk) },
   { names: ["posix/cpu", "posix/mem", "posix", "process"], always: true, make: ({ cgroups }) => processesIsolator(cgroups) },
   { names: [], always: true, make: (options) => (isDocker(options) && options.dns ? dockerDnsIsolator(options.dns) : undefined) },
+  // `gpus` in --resources also enables this isolator.
+  {
+    names: [gpuIsolatorName],
+    always: true,
+    make: (options) => options.gpus && (isDocker(options) ? dockerGpuIsolator : gpuIsolator)(options.gpus),
+  },
   {
     names: linkIsolator,
     controller: "net_cls",
@@ -138,6 +151,10 @@ function rowsOf(isolation: string | undefined): readonly Row[] {
 export function unsupportedIsolators(isolation: string | undefined): readonly string[] {
   const known = new Set(table.flatMap((row) => row.names));
   return namesIn(isolation).filter((name) => !known.has(name));
+}
+
+export function namesGpuIsolator(isolation: string | undefined): boolean {
+  return namesIn(isolation).includes(gpuIsolatorName);
 }
 
 export function sharesLink(isolation: string | undefined): boolean {

@@ -7,9 +7,10 @@ import { type ContainerSpec, err, ok, type Result } from "@mesolite/base";
 import { setLimits } from "../cgroup/cgroup-limits.ts";
 import type { Cgroups } from "../cgroup/cgroups.ts";
 import type { LaunchPlan } from "../launch-plan.ts";
+import { type GuardedDevices, guardDevices } from "./device-access.ts";
 
 /** The part of a launch plan that also applies to a container's health checks and sessions. The plan's devices are in `mounts`. */
-export type ProcessPlan = Pick<LaunchPlan, "env" | "mounts" | "namespaces" | "addresses">;
+export type ProcessPlan = Pick<LaunchPlan, "env" | "mounts" | "namespaces" | "addresses"> & { readonly guarded?: GuardedDevices };
 
 /** Writes the limits. Returns the rest of the plan, or undefined if the rest is empty. */
 export function applyPlan(plan: LaunchPlan, spec: ContainerSpec, cgroups: Cgroups | undefined): Result<ProcessPlan | undefined> {
@@ -20,13 +21,15 @@ export function applyPlan(plan: LaunchPlan, spec: ContainerSpec, cgroups: Cgroup
   // A process container sees all devices of the host, so a device needs a mount only if its path in the container differs from
   // its host path.
   const renamed = plan.devices.filter(({ hostPath, containerPath }) => hostPath !== containerPath);
-  const mounts = [...plan.mounts, ...renamed.map((device) => ({ ...device, readOnly: false }))];
-  const rest = { env, mounts, namespaces, addresses };
+  const guard = plan.deviceAccess && guardDevices(spec, plan.deviceAccess, cgroups);
+  const mounts = [...plan.mounts, ...renamed.map((device) => ({ ...device, readOnly: false })), ...(guard?.mounts ?? [])];
+  const rest = { env, mounts, namespaces, addresses, ...(guard && { guarded: guard.guarded }) };
   return ok(Object.values(rest).some((part) => Object.keys(part).length > 0) ? rest : undefined);
 }
 
 function unsupportedPart(plan: LaunchPlan, spec: ContainerSpec, hasCgroups: boolean): string | undefined {
   if (plan.dns) return "an isolator sets name servers, which only a Docker container supports";
+  if (plan.deviceRequest) return "an isolator requests devices from the Docker Engine, but the container has no image";
   const [limit] = Object.keys(plan.limits);
   if (limit !== undefined && !hasCgroups) return `an isolator requires a ${limit} limit, but this agent does not use cgroups`;
   for (const { hostPath, containerPath } of [...plan.mounts, ...plan.devices]) {

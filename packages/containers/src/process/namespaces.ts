@@ -79,10 +79,11 @@ function namespaceOptions(namespaces: ProcessPlan["namespaces"]): Readonly<Recor
   return { created, joined };
 }
 
-function mountCommand({ hostPath, containerPath, readOnly }: BindMount): string {
+function mountCommand({ hostPath, containerPath, readOnly, noDevices }: BindMount): string {
   const target = shellQuote(containerPath);
   const bind = `mount -n --bind ${shellQuote(hostPath)} ${target}`;
-  return readOnly ? `${bind} && mount -n -o remount,bind,ro ${target}` : bind;
+  const options = [...(readOnly ? ["ro"] : []), ...(noDevices ? ["nodev"] : [])];
+  return options.length === 0 ? bind : `${bind} && mount -n -o remount,bind,${options.join(",")} ${target}`;
 }
 
 function memoryOptions({ shmMiB }: NonNullable<CommandView["ipc"]>): string {

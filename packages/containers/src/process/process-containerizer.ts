@@ -30,6 +30,7 @@ import type {
   LaunchOutcome,
   LaunchProgress,
 } from "../containerizer.ts";
+import type { DeviceAccess } from "../launch-plan.ts";
 import { addLine } from "../sandbox/add-line.ts";
 import { OpenSessions } from "../sessions/open-sessions.ts";
 import { openProcessSession } from "../sessions/process-session.ts";
@@ -37,6 +38,7 @@ import { openProcessTerminal } from "../sessions/process-terminal.ts";
 import type { Session, TerminalInput } from "../sessions/session.ts";
 import { contextIn, probeByCommand, probeByNetwork } from "./command-inside.ts";
 import { ContainerFiles } from "./container-files.ts";
+import { changeDeviceAccess } from "./change-device-access.ts";
 import { ContainerTree, outerFirst } from "./container-tree.ts";
 import { isSupervisor, killMembers, mayHaveSession, membersOf, signalCommand, signalMembers } from "./container-processes.ts";
 import { unrunnable } from "./launch-script.ts";
@@ -189,6 +191,24 @@ export class ProcessContainerizer implements Containerizer {
     const { isolators, cgroups } = this.#options;
     const limits = updateLimits(isolators, containerId, resources);
     if (cgroups) changeLimits(cgroups, containerId, limits);
+  }
+
+  async setGpus(containerId: string, gpus: readonly string[]): Promise<void> {
+    const container = this.#containers.get(containerId);
+    if (container?.phase !== "running") return;
+    for (const isolator of this.#options.isolators) {
+      const access = isolator.setGpus?.(containerId, gpus);
+      if (access) await this.#changeDeviceAccess(container, access);
+    }
+  }
+
+  async #changeDeviceAccess(container: ProcessContainer, access: DeviceAccess): Promise<void> {
+    // A nested container that is still launching has planned its access already, but may have no namespace yet.
+    while (container.phase === "launching" && this.#containers.has(container)) await sleep(20);
+    if (container.phase !== "running") return;
+    const guarded = container.plan?.guarded;
+    if (guarded) await changeDeviceAccess(container, guarded, access, this.#options.cgroups);
+    for (const nested of container.nested ?? []) await this.#changeDeviceAccess(nested, access);
   }
 
   async recover(specs: readonly ContainerSpec[]): Promise<ReadonlyMap<string, RecoveredContainer>> {

@@ -155,6 +155,18 @@ export class ScriptedHost {
     container.spec = { ...container.spec, cpus: size.cpus, lowPriorityCpus: size.lowPriorityCpus, memMiB: size.memMiB };
   }
 
+  setGpus(containerId: string, gpus: readonly string[]): void {
+    const container = this.containers.get(containerId);
+    if (container?.phase === "running") container.spec = { ...container.spec, gpus };
+  }
+
+  /** Returns the GPUs of each container that is launching or running. */
+  gpuAccess(): ReadonlyMap<string, readonly string[]> {
+    const access = new Map<string, readonly string[]>();
+    for (const [id, { phase, spec }] of this.containers) if (phase !== "exited") access.set(id, spec.gpus ?? []);
+    return access;
+  }
+
   /** Cancels all launches in progress, because the agent process has exited. */
   agentCrashed(): void {
     for (const [id, container] of this.containers) if (container.phase === "launching") this.containers.delete(id);

@@ -39,6 +39,7 @@ export const agentEvents = all<Exclude<AgentEvent["kind"], "started" | "messageR
   checkFinished: true,
   completionTimeReached: true,
   containerExited: true,
+  containerGpusSet: true,
   containerHeldBack: true,
   containerLaunchFailed: true,
   containerStarted: true,

@@ -42,7 +42,7 @@ export const machines: Readonly<Record<string, Machine>> = {
     never: [
       rule(
         "recovering",
-        "checkDue checkFinished containerLaunchFailed containerStarted diskWatchDue executorSilent operationRetryDue pingTimedOut registrationDue updateRetryDue usageDue usageMeasured",
+        "checkDue checkFinished containerGpusSet containerLaunchFailed containerStarted diskWatchDue executorSilent operationRetryDue pingTimedOut registrationDue updateRetryDue usageDue usageMeasured",
         "timers, checks and launches begin after recovery",
       ),
       rule("recovering", "executorSpoke executorUpdated", "executor calls are rejected until the agent has recovered"),
@@ -69,6 +69,7 @@ export const machines: Readonly<Record<string, Machine>> = {
         "killGraceExpired linkBroken",
         "only executors that reconnect during recovery have a link or a pending kill",
       ),
+      rule("disconnected|registering", "containerGpusSet", "few seeds run custom executors with GPUs"),
       rule("recovering", "diskUsage", "the disk becomes full, or has space again, during recovery"),
     ],
   },

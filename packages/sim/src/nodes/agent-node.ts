@@ -1,4 +1,4 @@
-import { Agent, type AgentEffect, type AgentEvent, type AgentInbound, defaultAgentConfig } from "@mesolite/agent";
+import { Agent, type AgentEffect, type AgentEvent, type AgentInbound, defaultAgentConfig, gpuCount } from "@mesolite/agent";
 import { type CheckProbe, InvariantError, must, type Random, unreachable } from "@mesolite/base";
 import { AuthenticationClient, type AuthenticatorMessage, isAuthenticationClient } from "@mesolite/http-api";
 import { parseResources } from "@mesolite/resources";
@@ -69,6 +69,7 @@ export class AgentNode {
   #authentication: AuthenticationClient;
   #downMs = 0;
   #boots = 1;
+  #starts = 0;
 
   constructor(parts: AgentNodeParts) {
     this.#parts = parts;
@@ -191,6 +192,9 @@ export class AgentNode {
     const { random, index, resources } = this.#parts;
     const parsed = parseResources(resources);
     if (!parsed.ok) throw new InvariantError(`bad resources in a scenario: ${resources}`);
+    // The GPUs are numbered differently at every start.
+    const [count, shift] = [gpuCount(parsed.value), this.#starts++];
+    const gpus = Array.from({ length: count }, (_, i) => ({ id: `GPU-${(i + shift) % count}`, index: i }));
     return {
       kind: "started",
       seed: random.uint32(),
@@ -201,6 +205,7 @@ export class AgentNode {
         workDir: "/sim",
         recoveryTimeoutMs,
         oversubscription: this.#parts.usage?.config,
+        gpus,
         ...(this.#parts.authenticates && { authentication }),
       },
       pid: this.pid,
@@ -283,6 +288,16 @@ export class AgentNode {
       }
       case "resizeContainer":
         return host.resize(effect.containerId, effect);
+      case "setContainerGpus": {
+        const { containerId, gpus } = effect;
+        const { incarnation } = process;
+        // The change takes time, and does not happen if the agent crashes first.
+        return queue.after(1 + this.#parts.random.int(1_000), () => {
+          if (!process.up || process.incarnation !== incarnation) return;
+          host.setGpus(containerId, gpus);
+          process.deliver({ kind: "containerGpusSet", containerId, gpus });
+        });
+      }
       case "sendToExecutor":
         return this.executors.streams.send(effect.streamId, effect.event);
       case "closeExecutorStream":

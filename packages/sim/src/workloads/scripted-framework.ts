@@ -4,6 +4,7 @@ import { amounts, portsOf } from "../invariants/amounts.ts";
 import { isOver, type TaskHistory } from "../invariants/liveness.ts";
 import type { EventQueue } from "../platform/event-queue.ts";
 import type { SchedulerClient, SchedulerService } from "../platform/scheduler-streams.ts";
+import type { GpuDemand } from "./gpu-demand.ts";
 import { guest } from "./guest.ts";
 import { executorSize, type LaunchKind, launchKinds, launchOperation, onRevocableCpus } from "./launch-operation.ts";
 
@@ -77,6 +78,7 @@ export class ScriptedFramework implements SchedulerClient {
   lastOfferMs = -Infinity;
   readonly #wanted: number;
   readonly #behavior: FrameworkBehavior;
+  readonly #gpuDemand: GpuDemand | undefined;
   #stopped = false;
   #isSettling = false;
   #isAway = false;
@@ -92,6 +94,7 @@ export class ScriptedFramework implements SchedulerClient {
     name: string;
     wanted: number;
     behavior: FrameworkBehavior;
+    gpuDemand?: GpuDemand | undefined;
   }) {
     this.#queue = parts.queue;
     this.#random = parts.random;
@@ -99,6 +102,7 @@ export class ScriptedFramework implements SchedulerClient {
     this.name = parts.name;
     this.#wanted = parts.wanted;
     this.#behavior = parts.behavior;
+    this.#gpuDemand = parts.gpuDemand;
   }
 
   start(): void {
@@ -269,13 +273,18 @@ export class ScriptedFramework implements SchedulerClient {
     }
     const role = offer.allocation_info?.role ?? "*";
     const freePorts = portsOf(offer.resources ?? []).flatMap(({ begin, end }) => [begin, end].slice(0, end - begin + 1));
+    const gpus = this.#gpuDemand?.divide(scalar(offer, "gpus"), launchable);
     const taskInfos = Array.from({ length: launchable }, (_, index) => {
       const id = this.#random.uuid();
       return {
         name: "short",
         task_id: { value: id },
         agent_id: offer.agent_id,
-        resources: [amount("cpus", cpus, role), amount("mem", memMiB, role), ...this.#extras(offer, role, freePorts, index)],
+        resources: [
+          amount("cpus", cpus, role),
+          amount("mem", memMiB, role),
+          ...this.#extras(offer, role, freePorts, index, gpus?.[index]),
+        ],
         command: {
           value: this.#command(id, offer.agent_id.value),
         },
@@ -358,18 +367,16 @@ export class ScriptedFramework implements SchedulerClient {
     else acknowledge();
   }
 
-  /**
-   * Adds a port to some tasks and a GPU to a few. Mesolite agents cannot give a GPU to a task, so those tasks terminate
-   * immediately.
-   */
-  #extras({ resources = [] }: Offer, role: string, ports: number[], index: number): Resource[] {
+  /** Adds a port to some tasks, and `gpus` GPUs. Without that number, a few tasks get one GPU. */
+  #extras({ resources = [] }: Offer, role: string, ports: number[], index: number, gpus: number | undefined): Resource[] {
     const extras: Resource[] = [];
     const port = this.#random.chance(0.4) ? ports.pop() : undefined;
     if (port !== undefined) {
       const range = [{ begin: port, end: port }];
       extras.push({ name: "ports", type: "RANGES", ranges: { range }, allocation_info: { role } });
     }
-    if (index === 0 && amounts(resources).gpus >= 1_000 && this.#random.chance(0.2)) extras.push(amount("gpus", 1, role));
+    const count = gpus ?? Number(index === 0 && amounts(resources).gpus >= 1_000 && this.#random.chance(0.2));
+    if (count > 0) extras.push(amount("gpus", count, role));
     return extras;
   }
 

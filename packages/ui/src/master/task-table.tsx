@@ -25,9 +25,10 @@ interface Props {
 /** A table of tasks with links to their sandboxes. */
 export function TaskTable({ cluster, rows, empty, isMain, without }: Props): ReactNode {
   const hidden = useMissingPermission(["view_frameworks", "view_tasks"]);
+  const hasGpus = useMemo(() => rows.some((row) => cluster.tasks.gpus[row]), [cluster, rows]);
   const columns = useMemo(
-    () => columnsOf(cluster).filter(({ key }) => key !== without),
-    [cluster, cluster.revisions.agents, cluster.revisions.frameworks, without],
+    () => columnsOf(cluster).filter(({ key }) => key !== without && (key !== "gpus" || hasGpus)),
+    [cluster, cluster.revisions.agents, cluster.revisions.frameworks, without, hasGpus],
   );
   return (
     <DataTable
@@ -127,6 +128,7 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
       value: (row) => tasks.mem[row] ?? 0,
       cell: (row) => mib(tasks.mem[row] ?? 0),
     },
+    { key: "gpus", title: messages.gpu, width: "62px", numeric: true, isOptional: true, value: (row) => tasks.gpus[row] ?? 0 },
     {
       key: "since",
       title: messages.since,

@@ -18,6 +18,7 @@ import { isOpen } from "../../state/executor-table.ts";
 import type { ApiContext } from "../context.ts";
 import type { ViewOptions, ShownExecutor } from "../executor-view.ts";
 import { frameworkParts } from "../json/framework-json.ts";
+import { gpusJson } from "../json/gpus-json.ts";
 import { type FrameworkSnapshot, snapshotAgent } from "../snapshot.ts";
 
 /** Serializes GET /state in chunks. The snapshot is taken when this is called, so the chunks can be consumed later. */
@@ -53,6 +54,7 @@ function stateHead(context: ApiContext): string {
   }
   json += resourceMembers([...totalOf(state), ...state.oversubscription.estimate], allocated(state), viewer);
   json += `,"resource_providers":[],"attributes":{${(state.info.attributes ?? []).map(attributeMember).join(",")}}`;
+  if (state.gpus.length > 0) json += `,"gpus":${gpusJson(state, viewer)}`;
   const master = context.masterHostname ?? hostOf(state);
   if (master !== undefined) json += `,"master_hostname":${quote(master)}`;
   if (!viewer.may("view_flags")) return json;

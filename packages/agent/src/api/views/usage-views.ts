@@ -1,4 +1,4 @@
-import { type ApiRequest, type HttpReply, jsonOrJsonp, quote } from "@mesolite/http-api";
+import { type ApiRequest, type HttpReply, jsonOrJsonp, quote, quoteAll } from "@mesolite/http-api";
 import type { ExecutorView } from "../executor-view.ts";
 import type { UsageResult } from "../api-result.ts";
 import type { ApiContext } from "../context.ts";
@@ -23,11 +23,15 @@ function executorMembers({ executorId, name, frameworkId, source }: ExecutorView
   return `"executor_id":${quote(executorId)},"executor_name":${quote(name)},"framework_id":${quote(frameworkId)},"source":${quote(source)}`;
 }
 
+function gpusMember({ gpus }: ExecutorView): string {
+  return gpus.length === 0 ? "" : `,"gpus":${quoteAll(gpus)}`;
+}
+
 /** Handles GET /monitor/statistics. */
 export const statisticsView = usageView((executor, statistics) => `{${executorMembers(executor)},"statistics":${statistics}}`);
 
 /** Handles GET /containers, optionally filtered by `?container_id=`. */
 export const containersView = usageView(
   (executor, statistics) =>
-    `{"container_id":${quote(executor.containerId)},${executorMembers(executor)},"statistics":${statistics},"status":${statusJson(executor)}}`,
+    `{"container_id":${quote(executor.containerId)},${executorMembers(executor)}${gpusMember(executor)},"statistics":${statistics},"status":${statusJson(executor)}}`,
 );

@@ -28,6 +28,7 @@ export function launchCommand(
     ...member,
     spec,
     checkEnvironment: checkEnvironment(task, spec),
+    ...(spec.gpus && { gpus: spec.gpus }),
     attempt: 1,
     phase: "launching",
     task: {

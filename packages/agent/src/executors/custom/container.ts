@@ -67,7 +67,10 @@ function terminationReason(turn: Turn, { kill, executorId }: ExecutorRecord, exi
         message: `Executor ${executorId} did not reconnect after it lost its connection to the agent`,
       };
     default:
-      return { reason: "REASON_EXECUTOR_TERMINATED", message: `${how} before its task finished` };
+      return {
+        reason: "REASON_EXECUTOR_TERMINATED",
+        message: `${how} before its task finished${kill?.reason === undefined ? "" : `. ${kill.reason}`}`,
+      };
   }
 }
 

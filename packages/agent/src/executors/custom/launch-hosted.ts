@@ -1,5 +1,6 @@
 import { type ContainerVolume, err, ok, type Result } from "@mesolite/base";
 import type { ExecutorInfo, TaskInfo } from "@mesolite/wire";
+import { containerizerOf } from "../../containers/container-spec.ts";
 import { taskVolumes } from "../../containers/task-volumes.ts";
 import type { ExecutorRecord } from "../../state/executor-record.ts";
 import { sandboxOf } from "../../state/sandbox-path.ts";
@@ -11,6 +12,10 @@ import { replaceRun } from "../../updates/task-updates.ts";
 import { type LaunchContext, specOf } from "../launch-context.ts";
 import { startExecutor } from "../start-executor.ts";
 import { deliverTasks } from "./deliver.ts";
+
+/** The master offers a task's GPUs again when the task terminates, but the executor's container would keep them. */
+const dockerGpusError =
+  "A task cannot have GPUs if its custom executor runs in Docker, because the devices of a Docker container cannot change. Request the GPUs in the executor's resources instead";
 
 /**
  * Launches tasks on a custom executor. The executor is started with its first task and receives its tasks after it subscribes.
@@ -25,10 +30,12 @@ export function launchHosted(
   const executorId = info.executor_id.value;
   const existing = turn.state.frameworks.get(context.frameworkId)?.executors.get(executorId);
   const group = isGroup ? tasks[0]?.task_id.value : undefined;
+  const isDocker = containerizerOf(existing?.info ?? info) === "docker";
+  if (isDocker && [...context.taskGpus.values()].some((gpus) => gpus !== undefined)) return err(dockerGpusError);
   if (existing) {
     const problem = lateVolumeProblem(turn, existing, tasks);
     if (problem !== undefined) return err(problem);
-    for (const task of tasks) addTask(turn, existing, task, group);
+    for (const task of tasks) addTask(turn, context, existing, task, group);
     deliverTasks(turn, existing);
     return ok(undefined);
   }
@@ -36,8 +43,9 @@ export function launchHosted(
   const launchable = { command: info.command, container: info.container, resources };
   const spec = specOf(turn, context, launchable, { kind: "executor", taskId: executorId, executorId, executor: info });
   if (!spec.ok) return spec;
-  const executor = startExecutor(turn, context.framework(), "custom", info, spec.value);
-  for (const task of tasks) addTask(turn, executor, task, group);
+  const mayChange = !isDocker && turn.state.gpus.length > 0 && ({ gpusMayChange: true } as const);
+  const executor = startExecutor(turn, context.framework(), "custom", info, { ...spec.value, ...mayChange });
+  for (const task of tasks) addTask(turn, context, executor, task, group);
   return ok(undefined);
 }
 
@@ -62,14 +70,16 @@ function lateVolumeProblem(turn: Turn, { spec }: ExecutorRecord, tasks: readonly
   );
 }
 
-function addTask(turn: Turn, executor: ExecutorRecord, task: TaskInfo, group: string | undefined): void {
+function addTask(turn: Turn, context: LaunchContext, executor: ExecutorRecord, task: TaskInfo, group: string | undefined): void {
   const { frameworkId, executorId, containerId } = executor;
+  const gpus = context.taskGpus.get(task.task_id.value);
   const run: TaskRun = {
     kind: "hosted",
     frameworkId,
     executorId,
     containerId,
     group,
+    ...(gpus && { gpus }),
     attempt: 1,
     phase: "launching",
     task: { info: task, frameworkId, executorId, state: "TASK_STAGING", statuses: [] },

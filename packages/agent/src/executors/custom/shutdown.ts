@@ -23,11 +23,17 @@ export function killUnresponsive(turn: Turn, executor: ExecutorRecord): void {
   terminateCustom(turn, executor, executor.hasSubscribed ? "stayedAway" : "neverSubscribed", 0);
 }
 
-export function terminateCustom(turn: Turn, executor: ExecutorRecord, cause: KillIntent["cause"], graceMs: number): void {
+export function terminateCustom(
+  turn: Turn,
+  executor: ExecutorRecord,
+  cause: KillIntent["cause"],
+  graceMs: number,
+  reason?: string,
+): void {
   if (executor.phase === "ended") return;
   const kill = mergeKill(executor.kill, cause, graceMs, turn.nowMs);
   if (!kill) return;
-  const ending: ExecutorRecord = { ...executor, kill };
+  const ending: ExecutorRecord = { ...executor, kill: reason === undefined ? kill : { ...kill, reason } };
   saveExecutor(turn, ending);
   if (!executor.kill && !sendToExecutor(turn, ending, { type: "SHUTDOWN" }))
     turn.effects.push({ kind: "killContainer", containerId: executor.containerId, signal: "SIGTERM" });

@@ -1,5 +1,6 @@
 import { sameBytes, toValidUuid } from "@mesolite/base";
 import { type internal, isTerminal, type TaskStatus } from "@mesolite/wire";
+import { withGpuLabels } from "../../gpus/gpu-labels.ts";
 import type { ExecutorRecord } from "../../state/executor-record.ts";
 import { taskIdOf, type TaskRun } from "../../state/task-run.ts";
 import { log, send, type Turn } from "../../state/turn.ts";
@@ -86,6 +87,7 @@ function updateOf(
     executor_id,
     timestamp,
     uuid,
+    ...(run.gpus && { labels: withGpuLabels(turn.state, run, reported.labels) }),
     source: "SOURCE_EXECUTOR",
     container_status: {
       ...ours,

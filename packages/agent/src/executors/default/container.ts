@@ -1,5 +1,6 @@
 import type { Exit, Limitation } from "@mesolite/base";
 import { describeExit, goneByReboot } from "../../containers/exit-status.ts";
+import { requestLaunch } from "../../gpus/request-launch.ts";
 import type { ContainerLaunchFailed, ContainerStarted } from "../../state/event.ts";
 import type { ExecutorRecord } from "../../state/executor-record.ts";
 import { openMembers } from "../../state/executor-table.ts";
@@ -55,6 +56,6 @@ export function groupGone(turn: Turn, executor: ExecutorRecord): void {
 export function launchMembers(turn: Turn, executor: ExecutorRecord): void {
   if (executor.phase !== "running") return;
   for (const { phase, spec, attempt } of openMembers(turn, executor)) {
-    if (phase === "launching" && spec) turn.effects.push({ kind: "launchContainer", spec, attempt });
+    if (phase === "launching" && spec) requestLaunch(turn, { spec, attempt });
   }
 }

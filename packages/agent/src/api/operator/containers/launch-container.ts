@@ -6,6 +6,7 @@ import type { agent, ContainerID } from "@mesolite/wire";
 import { containerizerOf, containerSpec } from "../../../containers/container-spec.ts";
 import { commandVariables } from "../../../containers/environment.ts";
 import { hasSecrets } from "../../../containers/secrets.ts";
+import { gpuCount } from "../../../state/gpu.ts";
 import { standalonePath, nestedSandbox } from "../../../state/sandbox-path.ts";
 import { isUsableId } from "../../../store/store-keys.ts";
 import type { ApiContext } from "../../context.ts";
@@ -81,6 +82,8 @@ function launchProblem({ command, container, resources = [], limits = {} }: Omit
     return "The agent API cannot launch Docker containers: use docker directly, or a container of type MESOS without an image";
   if (toPostRefinement(resources).some(isPersistentVolume))
     return "Containers launched through the agent API cannot use persistent volumes: a task's volumes are in the task's own sandbox";
+  if (gpuCount(resources) > 0)
+    return "Containers launched through the agent API cannot request GPUs: a nested container can use the GPUs of its parent";
   const limited = limitsProblem(limits, resources);
   return validateResources(resources) ?? (limited && `The container ${limited}`);
 }

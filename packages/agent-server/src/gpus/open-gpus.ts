@@ -1,0 +1,53 @@
+import { gpuCount } from "@mesolite/agent";
+import { findProgram, type GpuDevice, namesGpuIsolator, ownNodes } from "@mesolite/containers";
+import { addResources, parseResourceList, parseResources, type Resources } from "@mesolite/resources";
+import type { Logger } from "@mesolite/runtime";
+import { StartError } from "@mesolite/service";
+import type { AgentServerFlags } from "../flags.ts";
+import { discoverGpus } from "./discover-gpus.ts";
+import { describeGpus, selectGpus } from "./select-gpus.ts";
+
+export interface OpenedGpus {
+  /** The agent's resources, including `gpus`. */
+  readonly resources: Resources;
+  readonly offered: readonly GpuDevice[];
+  /** Also includes the GPUs that are not offered, because tasks must not open those either. */
+  readonly all: readonly GpuDevice[];
+}
+
+/**
+ * Discovers GPUs if a flag asks for them. Without such a flag, the agent's resources must not change, because the agent would
+ * then refuse to recover its tasks after an upgrade.
+ * @throws StartError if discovery fails, or if the flags and the machine disagree
+ */
+export async function openGpus(flags: AgentServerFlags, resources: Resources, log: Logger): Promise<OpenedGpus> {
+  const given = parseResourceList(flags.resources ?? "", flags.default_role);
+  const count = given.ok && given.value.some(({ name }) => name === "gpus") ? gpuCount(resources) : undefined;
+  const hasIsolator = namesGpuIsolator(flags.isolation);
+  const listed = flags.nvidia_gpu_devices;
+  const isWanted = listed.length > 0 || (count === undefined ? hasIsolator : count > 0);
+  if (!isWanted) return { resources, offered: [], all: [] };
+  const sources = { cdiDirectories: flags.cdi_spec_dirs, nvidiaSmi: findProgram("nvidia-smi"), deviceDirectory: "/dev" };
+  const found = await discoverGpus(sources, (message) => log.warn(message)).catch((error: Error) => {
+    throw new StartError(`agent: cannot discover GPUs: ${error.message}`);
+  });
+  const selected = selectGpus({ hasIsolator, count, listed }, found);
+  if (!selected.ok) throw new StartError(`agent: ${selected.error}`);
+  const offered = selected.value;
+  logGpus(found, offered, log);
+  const added = parseResources(count === undefined ? `gpus:${offered.length}` : "", flags.default_role);
+  if (!added.ok) throw new StartError(`agent: --default_role: ${added.error}`);
+  return { resources: addResources(resources, added.value), offered, all: found.length > 0 ? found : offered };
+}
+
+function logGpus(found: readonly GpuDevice[], offered: readonly GpuDevice[], log: Logger): void {
+  if (offered.length === 0) return log.warn("--isolation: gpu/nvidia found no GPUs, so the agent offers none");
+  if (found.length === 0)
+    return log.warn(
+      `--resources has gpus:${offered.length}, but no GPUs were found. Tasks get GPU numbers in CUDA_VISIBLE_DEVICES, but no devices (see docs/operations/gpus.md)`,
+    );
+  log.info(`Offering ${describeGpus(offered)}`);
+  for (const gpu of found)
+    if (ownNodes(gpu, found).length === 0)
+      log.warn(`GPU ${gpu.index} has no character device of its own, so every command can open it`);
+}
