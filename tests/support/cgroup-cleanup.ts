@@ -1,6 +1,6 @@
 import { existsSync, rmdirSync } from "node:fs";
 
-const hierarchies = ["cpu", "cpuacct", "memory", "freezer"].map((controller) => `/sys/fs/cgroup/${controller}`);
+const hierarchies = ["cpu", "cpuacct", "memory", "freezer", "devices"].map((controller) => `/sys/fs/cgroup/${controller}`);
 const roots = [...hierarchies, "/sys/fs/cgroup"].map((hierarchy) => `${hierarchy}/mesos`);
 
 /**
