@@ -21,6 +21,7 @@ export const directoryOrder = {
     // What every handler uses: sending, persisting, and keeping the records and the allocator consistent.
     "outbox/",
     "registry/",
+    "usage/",
     "accounting/",
     "authentication/",
     // Event handlers.

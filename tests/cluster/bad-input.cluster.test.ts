@@ -73,6 +73,7 @@ describe("a program that cannot start prints a one-line error and cleans up", ()
       /--credentials=.*no credential/,
     ],
     ["a missing credential file", "mesos-agent", [...agent, `--credential=${scratch.path}/none`], /--credential=.*ENOENT/],
+    ["a negative retention", "mesos-master", [...master, "--usage_retention_days=-1"], /--usage_retention_days.*0 to 3660/],
     ["a zero ping interval", "mesos-master", [...master, "--agent_ping_timeout=0secs"], /--agent_ping_timeout.*at least 1secs/],
     [
       "a zero allocation interval",

@@ -263,6 +263,7 @@ const form = (fields: Readonly<Record<string, string>>): string => new URLSearch
 const requests: Readonly<Record<string, (ids: Ids) => readonly [query: string, body?: string]>> = {
   "/explain": ({ framework }) => [`?framework_id=${framework}`],
   "/prospects": ({ framework }) => [`?framework_id=${framework}&role=${role}`],
+  "/usage": () => ["?group_by=framework"],
   "/tasks": () => ["?limit=-1"],
   "PUT /weights": () => ["", JSON.stringify([{ role, weight: 2 }])],
   "POST /quota": () => ["", JSON.stringify({ role, guarantee: [] })],

@@ -39,3 +39,4 @@ export * from "./server-info.ts";
 export * from "./service-status.ts";
 export * from "./services.ts";
 export * from "./tasks.ts";
+export * from "./usage.ts";

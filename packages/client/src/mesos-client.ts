@@ -1,5 +1,5 @@
 /** Clients for the HTTP APIs of the Mesos master and agents. */
-import type { OfferExplanation } from "@mesolite/api";
+import type { OfferExplanation, UsageQuery, UsageReport } from "@mesolite/api";
 import type { agent, master } from "@mesolite/wire";
 import { type CallOptions, type ClientOptions, Connection } from "./connection.ts";
 import { reconnecting, recordEvents, type StreamItem, type StreamOptions } from "./event-stream.ts";
@@ -94,6 +94,11 @@ export class MasterClient extends MesosClient<master.Call, master.Response> {
   /** Explains why a framework, or the frameworks of a role, receive no offers. */
   explain(of: { readonly frameworkId?: string; readonly role?: string }, options?: CallOptions): Promise<OfferExplanation> {
     return this.connection.get("/explain", { ...options, query: { framework_id: of.frameworkId, role: of.role } });
+  }
+
+  /** Reports the CPU, memory and GPU hours of roles or frameworks in a period. */
+  usage({ groupBy, since, until, role, limit, step }: UsageQuery = {}, options?: CallOptions): Promise<UsageReport> {
+    return this.connection.get("/usage", { ...options, query: { since, until, role, group_by: groupBy, limit, step } });
   }
 
   /**

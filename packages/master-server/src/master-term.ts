@@ -166,6 +166,7 @@ export class MasterTerm implements Term {
     // period as leader.
     this.#parts.node.disconnect();
     this.pending.abandon();
+    if (this.#parts.mayAct()) this.runner.dispatchFact({ kind: "stopping" });
     await this.runner.stop();
     await this.#recorded?.close();
   }

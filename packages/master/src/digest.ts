@@ -5,8 +5,8 @@ import type { MasterState } from "./state/master-state.ts";
 
 /**
  * Returns the master's state as chunks of canonical text for hashing. Two masters with the same digest behave the same from then
- * on, unless they differ in something that the digest omits: the allocator's filters, timers, jobs or stale messages. Indexes are
- * also omitted, because they are derived from the other state.
+ * on, unless they differ in something that the digest omits: the allocator's filters, timers, jobs, stale messages or the usage
+ * ledger. Indexes are also omitted, because they are derived from the other state.
  *  Mutable state is serialized immediately, while immutable records are captured by reference and serialized later. The call
  * itself takes 4 to 17 ms for 200,000 tasks and 10,000 agents.
  */

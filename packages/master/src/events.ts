@@ -74,6 +74,11 @@ export interface WhitelistRead {
   readonly hosts?: readonly string[] | undefined;
 }
 
+/** This master is about to stop leading, and can still write to the store. */
+export interface Stopping {
+  readonly kind: "stopping";
+}
+
 export type MasterTimerEvent =
   | { readonly kind: "allocationDue"; readonly batch: boolean }
   /** The requests of frameworks, and the holds for them, are due for a review. */
@@ -88,6 +93,7 @@ export type MasterTimerEvent =
   | { readonly kind: "throttleDue"; readonly key: string }
   | { readonly kind: "allocatorRecoveryTimedOut" }
   | { readonly kind: "registryGcDue" }
+  | { readonly kind: "usageFlushDue" }
   | { readonly kind: "heartbeatDue"; readonly streamId: string }
   | { readonly kind: "failoverTimedOut"; readonly frameworkId: string }
   | { readonly kind: "offerTimedOut"; readonly offerId: string }
@@ -107,4 +113,5 @@ export type MasterEvent =
   | OperatorSubscribed
   | OperatorStreamClosed
   | WhitelistRead
+  | Stopping
   | MasterTimerEvent;

@@ -12,6 +12,8 @@ export type { DriverBoundMessage, DriverMessage } from "./protocol/driver-messag
 export { Master } from "./master.ts";
 export { eventRecord, operatorHeartbeatMs, subscribedRecord } from "./api/event-records.ts";
 export { type Published, visibleEvent } from "./snapshots/visible-event.ts";
+export { usageFlushIntervalMs } from "./usage/ledger.ts";
+export { snapshotLedger } from "./usage/snapshot.ts";
 export { recordedMaster } from "./recorded-master.ts";
 export { agentFilesRefusal, statisticsRefusal, terminalRefusal } from "./permissions/agent-proxy.ts";
 export { schedulerCallProblem } from "./protocol/validate-call.ts";

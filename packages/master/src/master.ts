@@ -43,6 +43,7 @@ import { type MasterState, newMasterState } from "./state/master-state.ts";
 import { executorExited, messageFromExecutor } from "./tasks/executors.ts";
 import { statusUpdated } from "./tasks/update.ts";
 import { finishTurn, type Turn } from "./turn.ts";
+import { flushUsage } from "./usage/ledger.ts";
 
 /**
  * The leading master as a state machine. An instance covers one term, from its election (the first event) to the loss of
@@ -128,6 +129,9 @@ function handle(turn: Turn, event: MasterEvent): void {
       return turn.allocator.resume();
     case "registryGcDue":
       return collectRegistryGarbage(turn);
+    case "usageFlushDue":
+    case "stopping":
+      return flushUsage(turn);
     case "heartbeatDue":
       return sendHeartbeat(turn, event.streamId);
     case "failoverTimedOut":

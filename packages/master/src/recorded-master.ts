@@ -12,6 +12,7 @@ import { CompletedTasks } from "./state/framework-tasks.ts";
 import type { MasterState } from "./state/master-state.ts";
 import type { ReturningOffer } from "./state/offer.ts";
 import { newSharingState } from "./state/sharing.ts";
+import { newUsageState } from "./state/usage.ts";
 
 export const recordedMaster: Recordable<Master> = {
   kind: "master",
@@ -75,6 +76,7 @@ type LaterField =
   | "throttles"
   | "removals"
   | "sharing"
+  | "usage"
   | "nextRemovalAtMs";
 
 /**
@@ -98,6 +100,7 @@ function upgradeState({ state }: Master): void {
   former.removals ??= new Map();
   former.sharing ??= newSharingState();
   former.nextRemovalAtMs ??= 0;
+  former.usage ??= newUsageState();
   former.frameworksByPid ??= new Map();
   former.machines ??= new Map();
   former.inverseOffers ??= new Map();

@@ -6,6 +6,7 @@ import { recoverRegistry } from "./registry/recover.ts";
 import { putMaster, putWeight } from "./registry/registry.ts";
 import { reviewIntervalMs, scheduleReview } from "./sharing/requests.ts";
 import { log, persist, setTimer, type Turn } from "./turn.ts";
+import { recoverUsage } from "./usage/ledger.ts";
 
 /** Handles the first event: this master becomes the leader and recovers its state from the registry. */
 export function start(turn: Turn, event: Started): void {
@@ -16,6 +17,7 @@ export function start(turn: Turn, event: Started): void {
   state.startedAtMs = nowMs;
   state.electedAtMs = nowMs;
   recoverRegistry(state, event.recovered);
+  recoverUsage(turn, event.recovered);
   openMigrationWindow(turn, event.recovered);
   applyInitialWeights(turn, event.flags.weights);
   allocator.updateWeights(state.weights);

@@ -49,6 +49,7 @@ export function timerId(event: MasterTimerEvent): string {
     case "sharingDue":
     case "allocatorRecoveryTimedOut":
     case "registryGcDue":
+    case "usageFlushDue":
       return event.kind;
     case "throttleDue":
       return `throttle/${event.key}`;

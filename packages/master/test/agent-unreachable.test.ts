@@ -15,7 +15,7 @@ describe("an agent that misses five pings", () => {
     expect(world.state.agents.size).toBe(1);
     world.advance(17_000);
     expect(world.state.agents.size).toBe(0);
-    expect([...world.store.keys()]).toEqual(["registry/migration", "registry/master", "registry/unreachable/m0-S0"]);
+    expect(world.registryKeys).toEqual(["registry/migration", "registry/master", "registry/unreachable/m0-S0"]);
     expect(framework.lastStatus).toMatchObject({
       state: "TASK_UNREACHABLE",
       reason: "REASON_AGENT_REMOVED",
@@ -28,7 +28,7 @@ describe("an agent that misses five pings", () => {
     expect(framework.lastStatus).toMatchObject({ state: "TASK_RUNNING", reason: "REASON_AGENT_REREGISTERED" });
     expect(world.state.tasks.get("m0-0000")).toMatchObject({ unreachable: new Map() });
     expect(world.state.tasks.get("m0-0000")?.active.get("t1")?.state).toBe("TASK_RUNNING");
-    expect([...world.store.keys()].sort()).toEqual(["registry/agents/m0-S0", "registry/master", "registry/migration"]);
+    expect(world.registryKeys.sort()).toEqual(["registry/agents/m0-S0", "registry/master", "registry/migration"]);
   });
 
   test("has all tasks reported and restored, although only --max_unreachable_tasks_per_framework are kept", () => {

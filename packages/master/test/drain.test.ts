@@ -176,7 +176,7 @@ describe("MARK_AGENT_GONE", () => {
     expect(framework.lastStatus.state).toBe("TASK_UNREACHABLE");
     markGone(world);
     expect(framework.lastStatus.state).toBe("TASK_GONE_BY_OPERATOR");
-    expect([...world.store.keys()].sort()).toEqual(["registry/gone/m0-S0", "registry/master", "registry/migration"]);
+    expect(world.registryKeys.sort()).toEqual(["registry/gone/m0-S0", "registry/master", "registry/migration"]);
     expect(world.state.tasks.get(framework.id ?? "")?.unreachable.size).toBe(0);
   });
 

@@ -1,6 +1,7 @@
 import type { ExecutorRecord } from "../state/executor.ts";
 import type { MasterState } from "../state/master-state.ts";
 import type { Turn } from "../turn.ts";
+import { startMetering, stopMetering } from "../usage/meters.ts";
 import { release, use } from "./agents.ts";
 import { syncExecutorCount } from "./offer-ban.ts";
 
@@ -32,6 +33,7 @@ export function addExecutor(turn: Turn, executor: ExecutorRecord): void {
   if (!byId) byFramework.set(executor.frameworkId, (byId = new Map()));
   byId.set(executor.id, executor);
   syncExecutorCount(turn, executor.agentId);
+  startMetering(turn, executor);
   use(turn, executor.agentId, executor.resources);
 }
 
@@ -42,5 +44,6 @@ export function removeExecutor(turn: Turn, executor: ExecutorRecord): void {
   if (byId?.size === 0) byFramework?.delete(executor.frameworkId);
   if (byFramework?.size === 0) turn.state.executors.delete(executor.agentId);
   syncExecutorCount(turn, executor.agentId);
+  stopMetering(turn, executor);
   release(turn, executor.frameworkId, executor.agentId, executor.resources);
 }

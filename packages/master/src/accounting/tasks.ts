@@ -5,6 +5,7 @@ import { newFrameworkTasks, type FrameworkTasks } from "../state/framework-tasks
 import type { MasterState } from "../state/master-state.ts";
 import type { TaskRecord } from "../state/task.ts";
 import type { Turn } from "../turn.ts";
+import { startMetering, stopMetering } from "../usage/meters.ts";
 import { noteEmptied, release, use } from "./agents.ts";
 
 /** Returns the framework's tasks, creating an empty collection if needed. */
@@ -58,6 +59,7 @@ export function addTasks(turn: Turn, agentId: string, tasks: readonly TaskRecord
 function enter(turn: Turn, task: TaskRecord): void {
   const { state } = turn;
   publishTaskAdded(turn, task);
+  if (!isTerminal(task.state)) startMetering(turn, task);
   frameworkTasks(state, task.frameworkId).active.set(task.id, task);
   let byFramework = state.tasksByAgent.get(task.agentId);
   if (!byFramework) state.tasksByAgent.set(task.agentId, (byFramework = new Map()));
@@ -70,9 +72,12 @@ function enter(turn: Turn, task: TaskRecord): void {
 export function replaceTask(turn: Turn, before: TaskRecord, after: TaskRecord): void {
   if (before === after) return;
   frameworkTasks(turn.state, after.frameworkId).active.set(after.id, after);
-  if (!isTerminal(before.state) && isTerminal(after.state)) {
-    release(turn, after.frameworkId, after.agentId, after.resources);
-  }
+  if (!isTerminal(before.state) && isTerminal(after.state)) releaseTask(turn, after);
+}
+
+function releaseTask(turn: Turn, task: TaskRecord): void {
+  stopMetering(turn, task);
+  release(turn, task.frameworkId, task.agentId, task.resources);
 }
 
 /**
@@ -83,7 +88,7 @@ export function removeTask(turn: Turn, task: TaskRecord, into: "completed" | "un
   const tasks = frameworkTasks(turn.state, task.frameworkId);
   tasks.active.delete(task.id);
   dropFromIndex(turn, task);
-  if (!isTerminal(task.state)) release(turn, task.frameworkId, task.agentId, task.resources);
+  if (!isTerminal(task.state)) releaseTask(turn, task);
   if (into === "completed") tasks.completed.push(last);
   else keepUnreachable(tasks, last, turn.state.flags.maxUnreachableTasksPerFramework);
 }

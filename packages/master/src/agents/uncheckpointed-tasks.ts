@@ -16,6 +16,7 @@ import { stepTask } from "../state/task-machine.ts";
 import { statusOf } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
 import { log, type Turn } from "../turn.ts";
+import { stopMetering } from "../usage/meters.ts";
 
 /**
  * Removes the tasks and executors of frameworks without checkpointing from a disconnected agent. The caller must have rescinded
@@ -31,6 +32,7 @@ export function loseUncheckpointedTasks(turn: Turn, agent: AgentRecord): void {
     const { active, completed } = frameworkTasks(state, id);
     for (const task of tasksOnAgent(state, agent.id, id)) {
       active.delete(task.id);
+      if (!isTerminal(task.state)) stopMetering(turn, task);
       completed.push(loseTask(turn, framework, task, `Agent ${agent.info.hostname} disconnected`));
     }
     clearFrameworkOnAgent(turn, id, agent.id);

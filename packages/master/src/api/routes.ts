@@ -28,6 +28,7 @@ import { availableCapacityView } from "./explain/available-capacity-view.ts";
 import { redirect, rejectUnlessLeading } from "./leader-redirect.ts";
 import { operatorApi } from "./operator-api.ts";
 import { schedulerApi } from "./scheduler-api.ts";
+import { usageView } from "./usage/usage-view.ts";
 import * as v0 from "./v0-writes.ts";
 
 type Rows = Readonly<Record<string, Route<ApiContext, ApiResult>>>;
@@ -70,7 +71,12 @@ const masterRows: Rows = {
     leading,
   ),
   "/roles": read("Lists roles with their weights, frameworks and resources.", rolesParts, leading),
-  // These two endpoints are not in Mesos.
+  // These three endpoints are not in Mesos.
+  "/usage": route(
+    "Reports CPU, memory and GPU hours; select with ?since=, ?until= and ?role=, and list frameworks with ?group_by=framework.",
+    { GET: usageView },
+    leading,
+  ),
   "/explain": route(
     "Explains why a framework (?framework_id=) or a role (?role=) does not receive more offers.",
     { GET: explainView },

@@ -16,6 +16,7 @@ import { stepTask } from "../state/task-machine.ts";
 import { statusOf } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
 import { clearTimer, log, type Turn } from "../turn.ts";
+import { stopMetering } from "../usage/meters.ts";
 import { shutDownFramework } from "./agent-messages.ts";
 import { closeConnection } from "./connection.ts";
 import { forgetDriverMessages } from "./driver-message-counts.ts";
@@ -86,6 +87,7 @@ function removeFromAgent(turn: Turn, frameworkId: string, agentId: string, unkep
   const agent = turn.state.agents.get(agentId);
   if (agent) shutDownFramework(turn, agent.pid, frameworkId);
   const tasks = tasksOnAgent(turn.state, agentId, frameworkId);
+  for (const task of tasks) if (!isTerminal(task.state)) stopMetering(turn, task);
   markTasksKilled(turn, frameworkId, tasks, unkept);
   clearFrameworkOnAgent(turn, frameworkId, agentId);
   turn.allocator.releaseHoldings(frameworkId, agentId);
@@ -125,6 +127,7 @@ function removedStatus(turn: Turn, task: TaskRecord): TaskStatus {
 /** Removes the framework's tasks and executors from the agent's indexes and recomputes its used resources. */
 export function clearFrameworkOnAgent(turn: Turn, frameworkId: string, agentId: string): void {
   const { tasksByAgent, executors } = turn.state;
+  for (const executor of executorsOnAgent(turn.state, agentId, frameworkId)) stopMetering(turn, executor);
   for (const index of [tasksByAgent, executors]) {
     const byFramework = index.get(agentId);
     byFramework?.delete(frameworkId);

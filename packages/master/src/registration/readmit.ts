@@ -13,6 +13,7 @@ import { lastKnown, statusOf } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
 import { killToResend } from "../tasks/kill.ts";
 import { count, log, persist, type Turn } from "../turn.ts";
+import { countFailoverGap } from "../usage/failover-gap.ts";
 import { admitAgent, replaceAgentAt } from "./register.ts";
 import { reportedExecutors, reportedFrameworks, reportedTasks, importCompletedTasks, usedBy } from "./report.ts";
 
@@ -49,6 +50,7 @@ export function readmitAgent(
   admitAgent(turn, pid, id, description, since, usedBy(tasks, executors), recovered);
   for (const executor of executors) addExecutor(turn, executor);
   addTasks(turn, id, tasks);
+  if (recovered) countFailoverGap(turn, id, tasks, executors);
   publishAgentAdded(turn, id);
   if (!recovered)
     reportReturnedTasks(turn, id, tasks, unreachable ? "Unreachable agent reregistered" : "Unknown agent reregistered");

@@ -1,6 +1,6 @@
 // Flags of `mesos-master` that set one field of `MasterFlags` each. `mesos-master --help` loads this module, so it must import no other
 // code of the core.
-import { flag, type FlagMeaning, notNegative, parseFlagValue } from "@mesolite/base/flags";
+import { flag, type FlagMeaning, inRange, notNegative, parseFlagValue } from "@mesolite/base/flags";
 
 const roleNames: FlagMeaning<readonly string[], readonly string[]> = {
   expected: "role names, such as batch,spark",
@@ -45,6 +45,13 @@ export const masterCoreFlags = {
     "10mins",
     "Maximum time for which freed resources are held for a waiting task or gang. 0secs disables saving up",
     { meaning: notNegative },
+  ),
+  usageRetentionDays: flag(
+    "usage_retention_days",
+    "int",
+    "400",
+    "Number of days with resource usage that are kept for `mesolite usage`. 0 stops the recording and keeps the existing records",
+    { meaning: inRange(0, 3_660, "0 to 3660") },
   ),
   maxCompletedFrameworks: flag(
     "max_completed_frameworks",

@@ -11,6 +11,7 @@ import type { InverseOfferState, MachineRecord } from "./machine.ts";
 import type { OfferRecord, ReturningOffer } from "./offer.ts";
 import type { DriverMessages, OpenAuthentication, Throttle } from "./peers.ts";
 import { newSharingState, type SharingState } from "./sharing.ts";
+import { newUsageState, type UsageState } from "./usage.ts";
 
 /**
  * The tasks that a scheduler asked to reconcile, oldest first. `next` is the index of the first task whose status has not been
@@ -134,6 +135,7 @@ export interface MasterState {
   readonly weights: Map<string, number>;
 
   readonly sharing: SharingState;
+  readonly usage: UsageState;
 
   readonly counters: MasterCounters;
   /** Whether an urgent allocation run is scheduled. That run covers all changes that happen before it starts. */
@@ -192,6 +194,7 @@ export function newMasterState(): MasterState {
     quotas: new Map(),
     weights: new Map(),
     sharing: newSharingState(),
+    usage: newUsageState(),
     counters: newCounters(),
     allocationScheduled: false,
     batchWaits: false,

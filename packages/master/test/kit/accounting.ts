@@ -17,6 +17,9 @@ import {
   unallocate,
 } from "@mesolite/resources";
 import { isTerminal, type Resource } from "@mesolite/wire";
+import type { UsageAmounts } from "../../src/state/usage.ts";
+import { addResourceMillis, type Holder } from "../../src/usage/meters.ts";
+import { noAmounts, rowKey } from "../../src/usage/rows.ts";
 import { roleUsages } from "../../src/views/roles.ts";
 
 /** Throws unless every resource of every agent is exactly one of free, offered or used, and the allocator agrees. */
@@ -44,6 +47,21 @@ export function checkAccounting({ state, allocator }: Master): void {
     sameQuantities(`free scalars of ${agent.id}`, allocator.freeOn(agent.id) ?? new Map(), free);
   }
   checkRoles(state, allocator);
+  if (state.usage.isEnabled) checkMeters(state);
+}
+
+/** Checks that the usage meters hold exactly the resources of the executors and the non-terminal tasks. */
+function checkMeters({ tasks, executors, usage }: Master["state"]): void {
+  const missing = new Map<string, UsageAmounts>([...usage.meters].map(([key, { heldMillis }]) => [key, [...heldMillis]]));
+  const subtract = ({ role, frameworkId, resources }: Holder): void => {
+    const key = rowKey(role, frameworkId);
+    const rest = missing.get(key) ?? noAmounts();
+    addResourceMillis(rest, resources, -1);
+    missing.set(key, rest);
+  };
+  for (const { active } of tasks.values()) for (const task of active.values()) if (!isTerminal(task.state)) subtract(task);
+  for (const byFramework of executors.values()) for (const byId of byFramework.values()) byId.forEach(subtract);
+  for (const [key, rest] of missing) if (rest.some(Boolean)) throw new Error(`usage meter ${key} is off by ${rest.join(", ")}`);
 }
 
 /** Checks that each role's quota charge in the allocator equals its reservations, tasks, executors and offers. */

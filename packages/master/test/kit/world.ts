@@ -66,6 +66,11 @@ export class World {
     return this.master.state;
   }
 
+  /** The keys in the store, without those of the usage ledger. */
+  get registryKeys(): string[] {
+    return [...this.store.keys()].filter((key) => key.startsWith("registry/"));
+  }
+
   step(event: MasterEvent): readonly MasterEffect[] {
     const effects = this.master.step(event, this.nowMs);
     for (const effect of effects) this.#perform(effect);

@@ -131,7 +131,9 @@ export const masterEvents = all<
   schedulerStreamClosed: true,
   sharingDue: true,
   schedulerSubscribed: true,
+  stopping: true,
   throttleDue: true,
+  usageFlushDue: true,
   whitelistRead: true,
 });
 

@@ -140,6 +140,7 @@ export const machines: Readonly<Record<string, Machine>> = {
     events: masterEvents,
     never: [
       rule("leading", "UnregisterSlave", "no simulated agent unregisters"),
+      rule("leading", "stopping", "simulated masters only crash"),
       rule("leading", "throttleDue", "no simulated framework has a rate limit"),
       rule("leading", "authenticationEnded authenticationTimedOut", "randomly drawn clusters do not require authentication"),
     ],
