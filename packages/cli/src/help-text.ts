@@ -47,6 +47,7 @@ Monitoring and troubleshooting
   exec TASK -- COMMAND
                       run a command in a task's container; for a shell: exec -it web -- sh
   explain NAME        show why an app is not running or a framework gets no offers, and how to fix it
+  usage               show the CPU, memory and GPU hours of each role or framework in a period
 
 Maintenance
   drain AGENT         stop all tasks on an agent, prevent new ones, and wait until the agent is empty
