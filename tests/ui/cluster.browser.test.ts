@@ -67,7 +67,7 @@ test("the overview shows what needs attention, in every theme and size", { tags:
 
 test.for([
   ["agents", "frameworks", "tasks", "roles"],
-  ["offers", "events", "maintenance"],
+  ["offers", "events", "maintenance", "usage"],
 ])("the lists of %s and others render in every theme and size", { tags: ["slow"] }, async (paths, context) => {
   need(context, "chromium");
   await using pages = await openPages();
@@ -153,6 +153,13 @@ test("Apache Mesos UI URLs lead to the matching pages, also behind a path prefix
   await page.getByLabel("Weight").fill("3");
   await page.getByRole("button", { name: "Save" }).click();
   await page.getByRole("dialog").waitFor({ state: "hidden" });
+  await page.getByRole("link", { name: "Usage" }).click();
+  await page.getByRole("table", { name: "Usage" }).getByRole("button", { name: "*" }).click();
+  await row(page, "Usage", "marathon").waitFor();
+  await page.getByRole("button", { name: "Dates" }).click();
+  await page.getByLabel("First day").fill("2020-01-01");
+  await page.getByLabel("Last day").fill("2020-01-31");
+  await page.getByText("from 2020-01-01 00:00 to 2020-02-01 00:00 UTC").waitFor();
   expect(errors).toEqual([]);
 });
 

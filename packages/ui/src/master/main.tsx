@@ -54,6 +54,10 @@ const router = createRouter({
       lazyRouteComponent(() => import("./roles-page.tsx"), "RolesPage"),
     ),
     page(
+      "/usage",
+      lazyRouteComponent(() => import("./usage-report/usage-page.tsx"), "UsagePage"),
+    ),
+    page(
       "/offers",
       lazyRouteComponent(() => import("./offers-page.tsx"), "OffersPage"),
     ),

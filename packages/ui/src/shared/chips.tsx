@@ -4,7 +4,7 @@ import { numberText } from "./language.ts";
 export interface Chip<Value extends string> {
   readonly value: Value;
   readonly text: string;
-  readonly count: number;
+  readonly count?: number;
 }
 
 interface Props<Value extends string> {
@@ -14,7 +14,7 @@ interface Props<Value extends string> {
   readonly choose: (value: Value) => void;
 }
 
-/** Filter chips for a list, each with the number of matching items. */
+/** Filter chips for a list, each optionally with the number of matching items. */
 export function Chips<Value extends string>({ label, chips, value, choose }: Props<Value>): ReactNode {
   return (
     <div className="chips" role="group" aria-label={label}>
@@ -26,7 +26,7 @@ export function Chips<Value extends string>({ label, chips, value, choose }: Pro
           aria-pressed={chip.value === value}
           onClick={() => choose(chip.value)}
         >
-          {chip.text} <b>{numberText(chip.count)}</b>
+          {chip.text} {chip.count !== undefined && <b>{numberText(chip.count)}</b>}
         </button>
       ))}
     </div>

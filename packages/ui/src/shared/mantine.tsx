@@ -35,8 +35,8 @@ const colours = {
 const tokenColours: CSSVariablesResolver = () => ({ variables: {}, light: colours, dark: colours });
 
 /**
- * The provider that Mantine components require. Only dialogs and menus use Mantine, and none is open when a page loads. Each
- * dialog and menu wraps itself in this provider, so that Mantine (a third of the script size) stays out of the initial load.
+ * The provider that Mantine components require. Only dialogs, menus and the usage page use Mantine. Each of them wraps itself
+ * in this provider, so that Mantine (a third of the script size) stays out of the initial load.
  */
 export function Mantine({ children }: { children: ReactNode }): ReactNode {
   return (

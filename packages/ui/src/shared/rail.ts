@@ -37,6 +37,7 @@ export const railEntries: readonly RailEntry[] = [
   { key: "tasks", side: "cluster", text: messages.tasks, path: "/tasks", keys: "g t", isWide: true },
   { key: "frameworks", side: "cluster", text: messages.frameworks, path: "/frameworks", keys: "g f", isWide: true },
   { key: "roles", side: "cluster", text: messages.roles, path: "/roles", keys: "g r", isWide: true },
+  { key: "usage", side: "cluster", text: messages.usage, path: "/usage", isWide: true },
   { key: "offers", side: "cluster", text: messages.offers, path: "/offers", isWide: true },
   { key: "clusterEvents", side: "cluster", text: messages.events, path: "/events", keys: "g v", isWide: true },
   { key: "maintenance", side: "cluster", text: messages.maintenance, path: "/maintenance", keys: "g m", isWide: true },
