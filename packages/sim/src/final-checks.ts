@@ -38,6 +38,8 @@ export function checkSettled(world: World, upToDate: ReadonlySet<string>): void 
   for (const framework of world.frameworks) checkLiveness(framework, agentIds, world.queue.nowMs, (id) => watch.wasRemoved(id));
   checkMarathon(world, upToDate, agentIds);
   world.clients.machines?.checkSettled();
+  const leader = world.leadingMaster;
+  if (leader?.master) world.usage.check(leader.master.state, leader.process.nowMs, world.queue.nowMs);
 }
 
 function agentIdsOf({ agents }: World): ReadonlySet<string> {

@@ -11,6 +11,7 @@ import { InvariantWatch } from "./invariant-watch.ts";
 import { amounts } from "./invariants/amounts.ts";
 import { DrainedEndpoints } from "./invariants/drained-endpoints.ts";
 import { KeptVolumes } from "./invariants/kept-volumes.ts";
+import { RecordedUsage } from "./invariants/recorded-usage.ts";
 import { reservationsAt, ResidentData } from "./invariants/resident-data.ts";
 import { Evictions } from "./invariants/revocable-resources.ts";
 import { type AgentNode, AgentNode as Machine } from "./nodes/agent-node.ts";
@@ -87,6 +88,7 @@ export class World {
     this.endpoints?.restored();
     this.clients.operators.marathon.restored();
   });
+  readonly usage = new RecordedUsage(this.queue.nowMs);
   readonly coverage = new CoverageRecorder();
   readonly trace: Trace;
   steps = 0;
@@ -287,6 +289,7 @@ export class World {
       observe: (node) => {
         this.watch.agentStepped(node, total, this.agents);
         if (node.agent) evictions.stepped(node.hostname, node.agent.state);
+        if (node.agent) this.usage.agentStepped(node.process.name, node.agent.state, this.queue.nowMs);
         this.clients.secrets?.check(node.host.tasks());
       },
       acknowledged: (frameworkId, status) =>
@@ -328,8 +331,15 @@ export class World {
       group,
       flags: this.#masterFlags,
       before: (event, { master }) => master && this.coverage.master(master, event),
-      observe: (node, { kind }) => node.master && this.watch.masterStepped(node, node.master, kind, this.clients.operators),
-      acts: (node) => this.watch.masterActs(node),
+      observe: (node, { kind }) => {
+        if (!node.master) return;
+        this.watch.masterStepped(node, node.master, kind, this.clients.operators);
+        this.usage.masterStepped(node.master.state, this.queue.nowMs);
+      },
+      acts: (node) => {
+        this.watch.masterActs(node);
+        if (node.master) this.usage.masterActs(node.master.state);
+      },
       received: (status) => this.watch.history.received(status),
       note: (text) => this.trace.note(text),
       clockRate: drawClockRate(this.random),

@@ -109,6 +109,11 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
     return this.#core !== undefined;
   }
 
+  /** The time on this process's clock. */
+  get nowMs(): number {
+    return this.#clock.nowMs();
+  }
+
   /** Undefined while the process is down, and until it has handled its first event. */
   get core(): Core<Event, Effect> | undefined {
     return this.#hasBooted ? this.#core : undefined;
