@@ -1,5 +1,5 @@
 import type { CallOutcome } from "@mesolite/net";
-import type { Offer, OfferID, OperationStatus, scheduler, TaskStatus } from "@mesolite/wire";
+import type { Offer, OfferID, OperationStatus, scheduler, TaskInfo, TaskStatus } from "@mesolite/wire";
 
 /**
  * The event handlers of a framework, called in event order. If a handler returns a promise, the next event does not wait for it.
@@ -11,6 +11,8 @@ export interface SchedulerHandlers {
   onSubscribed?(event: scheduler.Event_Subscribed): void | Promise<void>;
   /** Accept or decline every offer. Until then, its resources are unavailable to other frameworks. */
   onOffers?(offers: readonly Offer[]): void | Promise<void>;
+  /** With `queue: true`: called with tasks that have been placed on agents, immediately before they are launched. */
+  onLaunch?(tasks: readonly TaskInfo[]): void;
   /** Called when an offer is no longer valid. */
   onRescind?(offerId: OfferID): void | Promise<void>;
   /**

@@ -25,6 +25,7 @@ export type {
   Offer_Operation,
   OfferID,
   OperationStatus,
+  Request,
   Resource,
   scheduler,
   TaskID,
@@ -41,4 +42,6 @@ export * from "./handlers.ts";
 export * from "./place-tasks.ts";
 export * from "./scheduler.ts";
 export * from "./take-resources.ts";
+export type { SubmitOptions } from "./task-queue.ts";
+export * from "./task-request.ts";
 export * from "./task.ts";

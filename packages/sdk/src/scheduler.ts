@@ -16,6 +16,7 @@ import type {
   Offer,
   Offer_Operation,
   OperationStatus,
+  Request,
   scheduler,
   TaskID,
   TaskStatus,
@@ -25,6 +26,7 @@ import { electedMaster } from "./elected-master.ts";
 import { type FrameworkOptions, frameworkInfo } from "./framework-info.ts";
 import type { SchedulerHandlers } from "./handlers.ts";
 import { describeShortfalls, placeTasks } from "./place-tasks.ts";
+import { type SubmitOptions, TaskQueue } from "./task-queue.ts";
 import type { UnplacedTask } from "./task.ts";
 
 /** Capture the real `setImmediate` at load time, because a test runner may replace it with a fake that never fires. */
@@ -47,6 +49,11 @@ export interface SchedulerOptions extends SchedulerHandlers {
    * expiring token.
    */
   readonly token?: string | (() => string) | undefined;
+  /**
+   * Whether the scheduler handles offers itself, for the tasks that are passed to `submit`. It then also sends REQUEST, SUPPRESS
+   * and REVIVE. Cannot be combined with `onOffers`. Default false.
+   */
+  readonly queue?: boolean;
   /** Roles whose offers are initially suppressed. */
   readonly suppressedRoles?: readonly string[];
   /** The encoding of calls and events. Default protobuf. */
@@ -81,18 +88,23 @@ type Offers = Offer | readonly Offer[];
 export class Scheduler {
   readonly #options: SchedulerOptions;
   readonly #client: SchedulerClient;
+  readonly #queue: TaskQueue | undefined;
   #started: Promise<string> | undefined;
   #isTearingDown = false;
   /** The reason why the scheduler cannot be started again. Undefined until the scheduler has stopped. */
   #end: string | undefined;
   #settle: { resolve(frameworkId: string): void; reject(error: Error): void } | undefined;
 
-  /** @throws TypeError if `master` is not a valid address, or the framework's roles do not match its capabilities */
+  /**
+   * @throws TypeError if `master` is not a valid address, the framework's roles do not match its capabilities, or both `queue` and
+   * `onOffers` are set
+   */
   constructor(options: SchedulerOptions) {
     // `master` can be missing at run time, for example if it comes from an unset environment variable.
     if (!options.master) throw new TypeError(`master: ${options.master}: expected an address such as "127.0.0.1:5050"`);
     this.#options = options;
     this.#info();
+    if (options.queue) this.#queue = this.#newQueue();
     const { client = createSchedulerClient } = options;
     this.#client = client({
       locator: typeof options.master === "string" ? locatorOf(options.master) : options.master,
@@ -133,6 +145,37 @@ export class Scheduler {
       suppressedRoles: this.#options.suppressedRoles,
     });
     return this.#started;
+  }
+
+  /** The submitted tasks that have not been launched yet, in order. */
+  get waiting(): readonly UnplacedTask[] {
+    return this.#queue?.waiting ?? [];
+  }
+
+  /**
+   * Adds tasks to the queue. The scheduler requests resources for them, and launches each task once, on the first offer that fits.
+   * This can be called before `start` and while disconnected.
+   * @throws TypeError if the scheduler was created without `queue: true`, or an option is invalid
+   */
+  submit(tasks: UnplacedTask | readonly UnplacedTask[], options: SubmitOptions = {}): void {
+    if (!this.#queue) throw new TypeError("submit requires a Scheduler that was created with queue: true");
+    this.#queue.submit("length" in tasks ? tasks : [tasks], options);
+  }
+
+  /**
+   * Removes a waiting task from the queue, together with the other tasks of its gang. They get no status updates.
+   * @returns the removed tasks, or none if the task is not waiting. Use `kill` for a launched task.
+   */
+  cancel(taskId: TaskID): readonly UnplacedTask[] {
+    return this.#queue?.cancel(taskId.value) ?? [];
+  }
+
+  /**
+   * Reports the tasks that are waiting, so that a Mesolite master can hold or free resources for them. See {@link taskRequest}. The
+   * list replaces the previous one, and must be sent again after each subscription. With `queue: true`, this is automatic.
+   */
+  request(requests: readonly Request[]): Promise<CallOutcome> {
+    return this.call({ type: "REQUEST", request: { requests } });
   }
 
   /**
@@ -262,6 +305,17 @@ export class Scheduler {
     return frameworkInfo(principal === undefined ? framework : { principal, ...framework });
   }
 
+  #newQueue(): TaskQueue {
+    const options = this.#options;
+    if (options.onOffers) throw new TypeError("a Scheduler with queue: true handles offers itself; remove onOffers");
+    return new TaskQueue({
+      roles: options.framework.roles ?? ["*"],
+      isSubscribed: () => this.masterUrl !== undefined && !this.#isTearingDown,
+      call: (call) => this.call(call),
+      onLaunch: (tasks) => run(() => options.onLaunch?.(tasks)),
+    });
+  }
+
   #received(event: scheduler.Event): void {
     run(() => this.#options.onEvent?.(event));
     switch (event.type) {
@@ -270,6 +324,7 @@ export class Scheduler {
         return;
       case "OFFERS":
         if (this.#isTearingDown) return; // Ignore offers during a teardown. The master releases them when it removes the framework.
+        this.#queue?.offered(event.offers?.offers ?? []);
         return run(() => this.#options.onOffers?.(event.offers?.offers ?? []));
       case "RESCIND":
         return run(() => event.rescind && this.#options.onRescind?.(event.rescind.offer_id));
@@ -299,11 +354,13 @@ export class Scheduler {
   #subscribed(event: scheduler.Event_Subscribed): void {
     this.#settle?.resolve(event.framework_id.value);
     this.#settle = undefined;
+    this.#queue?.subscribed();
     run(() => this.#options.onSubscribed?.(event));
   }
 
   #updated(status: TaskStatus): void {
     const { onUpdate, acknowledge } = this.#options;
+    this.#queue?.updated(status);
     // After a synchronous handler, acknowledge in the same tick, so that later calls are sent after the acknowledgement.
     run(
       () => onUpdate?.(status),
