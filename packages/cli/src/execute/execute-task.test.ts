@@ -81,6 +81,20 @@ async function launched(argv: readonly string[] = hi, options: RunOptions = {}):
   return started;
 }
 
+test("requests resources in each subscription until the task is launched", async () => {
+  const { master } = await run([...hi, "--role=batch", "--resources=cpus:3;ports:[31000-31000]"]);
+  const cpus = { name: "cpus", scalar: { value: 3 }, allocation_info: { role: "batch" } };
+  expect((await master.waitForCall("REQUEST")).request?.requests).toMatchObject([{ name: "hi", count: 1, resources: [cpus] }]);
+  master.disconnect();
+  expect((await master.waitForCall("REQUEST", 2)).request?.requests).toHaveLength(1);
+  const { resources = [], ...rest } = offer("S1");
+  const range = [{ begin: 31_000, end: 32_000 }];
+  await offered(master, { ...rest, resources: [...resources, { name: "ports", type: "RANGES", ranges: { range } }] });
+  expect((await master.waitForCall("REQUEST", 3)).request?.requests ?? []).toEqual([]);
+  update(master, "TASK_FINISHED");
+  await master.waitForCall("TEARDOWN");
+});
+
 test("runs a task from subscription to completion, with the output of Apache Mesos", async () => {
   const { master, out, err, exitCode } = await run([...hi, "--checkpoint", "--principal=p"]);
   await offered(master, offer("S0", 0.5), offer("S1"), offer("S2"));
@@ -114,9 +128,11 @@ test("runs a task from subscription to completion, with the output of Apache Mes
   expect(err).toEqual([]);
   expect(master.calls.map(({ type }) => type)).toEqual([
     "SUBSCRIBE",
+    "REQUEST",
     "DECLINE",
     "ACCEPT",
     "SUPPRESS",
+    "REQUEST",
     "DECLINE",
     "ACKNOWLEDGE",
     "ACKNOWLEDGE",

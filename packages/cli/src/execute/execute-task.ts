@@ -1,4 +1,4 @@
-import { type CallOutcome, isTerminal, placeTasks, Scheduler } from "@mesolite/sdk";
+import { type CallOutcome, isTerminal, placeTasks, Scheduler, taskRequest } from "@mesolite/sdk";
 import type { AgentID, Offer, TaskStatus } from "@mesolite/wire";
 import { invalidTokenText } from "../cluster/request.ts";
 import type { ExecuteOptions } from "./execute-options.ts";
@@ -118,9 +118,17 @@ class Execution {
     this.#io.out(`Subscribed with ID ${frameworkId}`);
     if (!this.#wasSubscribed) this.#after(this.#times.noFitMs, () => this.#stillNoFit());
     this.#wasSubscribed = true;
+    this.#request();
     if (!this.#agentId) return;
     this.#reconcile();
     if (this.#isKillWanted) this.#kill();
+  }
+
+  /** Reports whether the task is waiting, so that the master can hold resources for it on a full cluster. */
+  #request(): void {
+    const { task, framework } = this.#options;
+    const request = taskRequest([task], { role: framework.roles?.[0] ?? "*" });
+    void this.#scheduler.request(this.#agentId || !request.resources?.length ? [] : [request]);
   }
 
   #disconnected(reason: string, wasSubscribed: boolean, rejection?: { readonly status: number; readonly message: string }): void {
@@ -161,6 +169,7 @@ class Execution {
     this.#io.out(`Submitted task '${task.name}' to agent '${offer.agent_id.value}'`);
     const launch = this.#scheduler.accept(offer, [{ type: "LAUNCH", launch: { task_infos: placed.value.tasks } }]);
     void this.#scheduler.suppress();
+    this.#request();
     void launch.then((outcome) => this.#onLaunchOutcome(outcome));
     return true;
   }
