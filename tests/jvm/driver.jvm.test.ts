@@ -122,6 +122,18 @@ test("with explicit acknowledgements, a task's next update waits until the previ
   await puppet.exited();
 });
 
+test("requestResources reaches the master", async () => {
+  const received = async (): Promise<number | undefined> =>
+    (await json<Record<string, number>>(`http://${cluster.masterAddress}/metrics/snapshot`))["master/messages_resource_request"];
+  const puppet = newPuppet();
+  await idOf(puppet);
+  const before = (await received()) ?? 0;
+  puppet.send("request");
+  await eventually("the master counts the request", async () => ((await received()) ?? 0) > before);
+  puppet.send("stop");
+  await puppet.exited();
+});
+
 test("a framework can update its FrameworkInfo", async () => {
   const puppet = newPuppet();
   const id = await idOf(puppet);

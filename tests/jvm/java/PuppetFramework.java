@@ -106,6 +106,11 @@ public class PuppetFramework implements Scheduler {
       case "reconcile":
         driver.reconcileTasks(Collections.<TaskStatus>emptyList());
         break;
+      case "request":
+        Resource.Builder cpus = Resource.newBuilder().setName("cpus").setType(Value.Type.SCALAR);
+        cpus.setScalar(Value.Scalar.newBuilder().setValue(1));
+        driver.requestResources(Collections.singletonList(Request.newBuilder().addResources(cpus).build()));
+        break;
       case "suppress":
         driver.suppressOffers();
         break;
