@@ -5,6 +5,7 @@ const nothing = { master: [], agent: [], marathon: [], dns: [], proxy: [] };
 
 test.each([
   [["--offer_timeout=5secs"], { master: ["--offer_timeout=5secs"] }],
+  [["--preemptible_roles=spark,batch"], { master: ["--preemptible_roles=spark,batch"] }],
   [["--max_instances_per_offer", "20"], { marathon: ["--max_instances_per_offer=20"] }],
   [["--NO-switch_user"], { agent: ["--NO-switch_user"] }],
   [["--disable_checkpoint", "--gc_delay=1mins"], { marathon: ["--disable_checkpoint"], agent: ["--gc_delay=1mins"] }],
