@@ -1,120 +1,121 @@
 #!/usr/bin/env node
-// mpirun for a Mesos cluster. It waits until its offers fit all ranks of a job, then starts Open MPI's mpirun with a replacement
-// for ssh that launches a task on an agent. The framework and its tasks are removed when the job exits.
-import { isTerminal, placeTasks, Scheduler, task } from "mesolite/sdk";
-import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
-import { createServer } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { createInterface } from "node:readline";
+// mpirun for a Mesos cluster. It requests resources for all ranks as a gang, and launches one task on each agent that gets ranks.
+// The tasks run Open MPI's daemons, which mpirun would otherwise start with ssh. The framework is removed when the job exits.
+import { isTerminal, MasterClient, placeTasks, Scheduler, task, taskRequest } from "mesolite/sdk";
+import { startJobServer } from "./job-server.mjs";
+import { daemonScript, localAddressFor, startMpirun } from "./open-mpi.mjs";
 import { placeRanks } from "./place-ranks.mjs";
 import { readArguments } from "./read-arguments.mjs";
 
-/** Memory for Open MPI's daemon, which runs on each agent in addition to the ranks. */
+/** Memory that each rank adds for Open MPI's daemon, which runs in the same task. */
 const daemonMiB = 32;
-/** Insufficient offers are declined after this time. Otherwise two jobs that each hold half of the cluster would deadlock. */
-const holdMs = 5_000;
 
 const job = readArguments(process.argv.slice(2), process.env);
-const offers = new Map(); // Outstanding offers, by ID.
-const hosts = new Map(); // Host name for mpirun → one agent's offers and its number of ranks. Empty until the job starts.
-const shells = new Map(); // Task ID → connection of the remote-shell.mjs that waits for the task to exit.
+const wanted = `${job.ranks} ranks with ${job.cpus} CPUs and ${job.memMiB} MiB each`;
+/** Task ID → a function that reports the exit status of the task's daemon to mpirun. */
+const exits = new Map();
+let isPlaced = false;
 
 const scheduler = new Scheduler({
   master: job.master,
-  framework: { name: "mpirun" },
-  onOffers(more) {
-    if (hosts.size > 0) return void scheduler.decline(more, { refuseMs: 3_600_000 });
-    for (const offer of more) offers.set(offer.id.value, offer);
-    begin();
+  framework: { name: "mpirun", roles: [job.role] },
+  ...job.login,
+  async onSubscribed() {
+    // The master forgets requests when a framework subscribes, for example after a failover.
+    if (isPlaced) return void Promise.all([stopWaiting(), scheduler.reconcile()]);
+    await refuseIfTooLarge();
+    const options = { role: job.role, count: job.ranks, gang: true };
+    if (!isPlaced) void scheduler.request([taskRequest([taskFor(1, { name: "ranks" })], options)]);
   },
-  onRescind: ({ value }) => void offers.delete(value),
+  onOffers(offers) {
+    // The master sends a gang's offers in one event, so offers that are too small can be declined immediately.
+    const hosts = isPlaced ? [] : hostsFor(offers);
+    const used = new Set(hosts.flatMap((host) => host.offers));
+    const unused = offers.filter((offer) => !used.has(offer));
+    if (unused.length > 0) void scheduler.decline(unused);
+    if (hosts.length > 0) void run(hosts);
+  },
   onUpdate({ task_id, state, message = "no reason given" }) {
     if (!isTerminal(state)) return;
     if (state !== "TASK_FINISHED") console.error(`mpirun.mjs: task ${task_id.value} is ${state}: ${message}`);
-    shells.get(task_id.value)?.end(state === "TASK_FINISHED" ? "0" : "1");
+    exits.get(task_id.value)?.(state === "TASK_FINISHED" ? 0 : 1);
   },
-  onDisconnected: (reason) => console.error(`mpirun.mjs: no connection to the master: ${reason}`),
+  onDisconnected(reason, _wasSubscribed, rejection) {
+    console.error(`mpirun.mjs: no connection to the master: ${reason}`);
+    if (rejection && rejection.status < 500) process.exit(1);
+  },
+  onError: (message) => fail(`the master rejected the job: ${message}`),
 });
-let waiting;
 await scheduler.start();
-if (hosts.size === 0) waiting = setInterval(keepWaiting, holdMs);
+setTimeout(reportWaiting, 5_000);
 
-/** Starts the job if the current offers fit all of its ranks. */
-function begin() {
+function reportWaiting() {
+  if (isPlaced) return;
+  console.error(`mpirun.mjs: waiting for resources for ${wanted}. Run "mesolite explain ${scheduler.frameworkId}" for details.`);
+  setTimeout(reportWaiting, 60_000);
+}
+
+function stopWaiting() {
+  return Promise.all([scheduler.request([]), scheduler.suppress()]);
+}
+
+/** Exits if the job would not fit even on an idle cluster. */
+async function refuseIfTooLarge() {
+  const agents = await new MasterClient({ url: scheduler.masterUrl, ...job.login }).agents().catch(() => undefined);
+  // The size of the cluster is unknown if the request fails, or while agents register with a new master.
+  if (!agents?.slaves.length || agents.recovered_slaves?.length) return;
+  const ranksOn = ({ resources: { cpus = 0, mem = 0 } }) => Math.min(cpus / job.cpus, mem / (job.memMiB + daemonMiB));
+  const capacity = agents.slaves.reduce((sum, agent) => sum + Math.floor(ranksOn(agent) + 1e-6), 0);
+  if (capacity >= job.ranks || isPlaced) return;
+  await scheduler.teardown();
+  fail(`the job needs ${wanted}, but the whole cluster has capacity for only ${capacity}. Reduce -n, --cpus or --mem.`);
+}
+
+/** @returns {import("./open-mpi.mjs").Host[]} the agents for the job, or none if the offers do not fit all ranks */
+function hostsFor(offers) {
   const agents = new Map();
-  for (const offer of offers.values()) agents.set(offer.agent_id.value, [...(agents.get(offer.agent_id.value) ?? []), offer]);
-  const placed = placeRanks(new Map([...agents].map(([id, of]) => [id, capacityOf(of)])), job.ranks);
-  if (!placed) return;
-  clearInterval(waiting);
-  for (const [id, ranks] of placed) hosts.set(`agent-${hosts.size + 1}`, { offers: agents.get(id), ranks });
-  const unused = [...agents].flatMap(([id, of]) => (placed.has(id) ? [] : of));
-  if (unused.length > 0) void scheduler.decline(unused);
-  void run();
+  for (const offer of offers) agents.set(offer.agent_id.value, [...(agents.get(offer.agent_id.value) ?? []), offer]);
+  const placed = placeRanks(new Map([...agents].map(([id, own]) => [id, capacityOf(own)])), job.ranks) ?? [];
+  return [...placed].map(([id, ranks], index) => {
+    const own = agents.get(id);
+    return { name: `agent-${index + 1}`, ip: own[0].url.address.ip, ranks, offers: own };
+  });
 }
 
 /** Returns how many ranks fit on one agent, up to the size of the job. */
 function capacityOf(offersOfAgent) {
   let ranks = 0;
-  while (ranks < job.ranks && placeTasks(offersOfAgent, [daemonTask("", "", ranks + 1)]).ok) ranks++;
+  while (ranks < job.ranks && placeTasks(offersOfAgent, [taskFor(ranks + 1, { name: "ranks" })]).ok) ranks++;
   return ranks;
 }
 
-function daemonTask(name, command, ranks) {
-  return task({ name, command, cpus: job.cpus * ranks, memMiB: job.memMiB * ranks + daemonMiB });
+function taskFor(ranks, options) {
+  return task({ ...options, cpus: job.cpus * ranks, memMiB: (job.memMiB + daemonMiB) * ranks });
 }
 
-function keepWaiting() {
-  if (offers.size > 0) void scheduler.decline([...offers.values()], { refuseMs: Math.random() * holdMs });
-  offers.clear();
-  const wanted = `${job.ranks} ranks with ${job.cpus} cpus and ${job.memMiB} MiB each`;
-  console.error(`mpirun.mjs: waiting for resources for ${wanted}. Run "mesolite explain ${scheduler.frameworkId}" for details.`);
-}
-
-async function run() {
-  const directory = mkdtempSync(join(tmpdir(), "mpirun-"));
-  const socket = join(directory, "socket");
-  // mpirun splits the path of its remote shell at spaces, and this checkout's path may contain some.
-  const shell = join(directory, "remote-shell");
-  symlinkSync(join(import.meta.dirname, "remote-shell.mjs"), shell);
-  const server = createServer((connection) => {
-    createInterface({ input: connection }).once("line", (line) => void startDaemon(JSON.parse(line), connection));
-  });
-  await new Promise((resolve) => server.listen(socket, resolve));
-  const mpirun = spawn("mpirun", [...optionsFor(shell), ...job.words], { stdio: "inherit", env: environment(socket) });
-  mpirun.on("error", ({ message }) => console.error(`${message}. On Debian: apt install openmpi-bin`));
+async function run(hosts) {
+  isPlaced = true;
+  const ownIp = await localAddressFor(hosts[0].ip);
+  const server = await startJobServer(ownIp, job.files);
+  for (const host of hosts) {
+    const { uris, exit } = server.addHost(host.name, (command) => daemonScript(command, host.ip, ownIp));
+    const daemon = taskFor(host.ranks, { name: host.name, command: "exec sh mpi-daemon.sh", uris });
+    exits.set(daemon.task_id.value, exit);
+    void scheduler.launch(host.offers, [daemon]).then((outcome) => {
+      if (outcome.kind === "accepted") return;
+      console.error(`mpirun.mjs: cannot launch a task on ${host.ip}: ${outcome.message}`);
+      exit(1);
+    });
+  }
+  void stopWaiting();
+  const mpirun = startMpirun(hosts, job.words, { ownIp, serverUrl: server.url });
+  mpirun.on("error", ({ message }) => console.error(`mpirun.mjs: ${message}. On Debian: apt install openmpi-bin`));
   // mpirun also receives Ctrl-C. It stops its ranks, and this program exits when mpirun does.
   process.on("SIGINT", () => {}).on("SIGTERM", () => mpirun.kill());
-  mpirun.on("close", (status) => {
-    rmSync(directory, { recursive: true });
-    void scheduler.teardown().then(() => process.exit(status ?? 1));
-  });
+  mpirun.on("close", (status) => void scheduler.teardown().then(() => process.exit(status === null || status < 0 ? 1 : status)));
 }
 
-function optionsFor(shell) {
-  const list = [...hosts].map(([name, { ranks }]) => `${name}:${ranks}`).join();
-  const settings = { plm_rsh_agent: shell, plm_rsh_no_tree_spawn: 1 };
-  // With `mesolite up`, all agents are on one machine, and the ranks of different daemons would collide in shared memory. Use TCP
-  // over loopback instead, which Open MPI excludes by default.
-  if ([...hosts.values()].every((host) => host.offers[0].hostname.startsWith("127.")))
-    Object.assign(settings, { btl: "self,tcp", btl_tcp_if_include: "127.0.0.0/8", oob_tcp_if_include: "127.0.0.0/8" });
-  const mca = Object.entries(settings).flatMap(([name, value]) => ["--mca", name, String(value)]);
-  // The daemons must stay in the foreground, or their tasks would finish. CPU binding is off because Mesos allocates the CPUs.
-  return ["-n", String(job.ranks), "--host", list, "--leave-session-attached", "--do-not-resolve", "--bind-to", "none", ...mca];
-}
-
-function environment(socket) {
-  const asRoot = process.getuid() === 0 && { OMPI_ALLOW_RUN_AS_ROOT: "1", OMPI_ALLOW_RUN_AS_ROOT_CONFIRM: "1" };
-  return { ...process.env, ...asRoot, MESOS_MPI_SOCKET: socket };
-}
-
-async function startDaemon({ host, command }, connection) {
-  const { offers: own, ranks } = hosts.get(host);
-  const daemon = daemonTask(host, command, ranks);
-  shells.set(daemon.task_id.value, connection);
-  const outcome = await scheduler.launch(own, [daemon]);
-  if (outcome.kind === "accepted") return;
-  console.error(`mpirun.mjs: ${outcome.message}`);
-  connection.end("1");
+function fail(message) {
+  console.error(`mpirun.mjs: ${message}`);
+  process.exit(1);
 }

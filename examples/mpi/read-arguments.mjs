@@ -1,23 +1,63 @@
-const usage = `Usage: mpirun.mjs [-n RANKS] [--cpus CPUS] [--mem MIB] [--master HOST:PORT] [options of mpirun] PROGRAM [arguments]
+import { existsSync, statSync } from "node:fs";
+import { isAbsolute } from "node:path";
 
-Each rank has CPUS (0.25) and MIB (64) of its own. PROGRAM must be on every agent, under the same path.
+const usage = `Usage: mpirun.mjs [options] [options of mpirun] PROGRAM [arguments]
+
+  -n RANKS            number of ranks (default 1)
+  --cpus CPUS         CPUs of each rank (default 0.25)
+  --mem MIB           memory of each rank (default 64)
+  --role ROLE         role whose resources the job uses (default *)
+  --file PATH         also copy this file or directory to the agents; can be repeated
+  --master HOST:PORT  address of the master (default MESOLITE_MASTER, or 127.0.0.1:5050)
+
+If PROGRAM or an argument is the relative path of a file below the current directory, that file is copied to the agents.
 `;
 
-const meaning = { "-n": "ranks", "-np": "ranks", "--cpus": "cpus", "--mem": "memMiB", "--master": "master" };
+const numbers = new Map([
+  ["-n", "ranks"],
+  ["-np", "ranks"],
+  ["--cpus", "cpus"],
+  ["--mem", "memMiB"],
+]);
 
 /**
  * Parses this program's options up to the first unknown argument. `words` holds the remaining arguments, for mpirun. Exits with
  * the usage text on invalid input.
  */
-export function readArguments(given, { MESOLITE_MASTER: master = "127.0.0.1:5050" }) {
-  const job = { ranks: 1, cpus: 0.25, memMiB: 64, master };
+export function readArguments(given, env) {
+  const job = { ranks: 1, cpus: 0.25, memMiB: 64, role: "*", master: env.MESOLITE_MASTER || "127.0.0.1:5050" };
+  const files = [];
   const words = [...given];
-  while (words[0] in meaning) {
+  while (numbers.has(words[0]) || ["--role", "--file", "--master"].includes(words[0])) {
     const [option, value] = words.splice(0, 2);
-    job[meaning[option]] = option === "--master" ? value : Number(value);
+    if (!value) reject(`${option} needs a value`);
+    if (option === "--file") files.push(value);
+    else if (!numbers.has(option)) job[option.slice(2)] = value;
+    else if (Number(value) > 0 && Number.isFinite(Number(value))) job[numbers.get(option)] = Number(value);
+    else reject(`${option} ${value}: expected a positive number`);
   }
-  const isRight = words.length > 0 && Number.isInteger(job.ranks) && [job.ranks, job.cpus, job.memMiB].every((one) => one > 0);
-  if (isRight && words[0] !== "--help") return { ...job, words };
-  process.stderr.write(usage);
-  return process.exit(words[0] === "--help" ? 0 : 2);
+  if (words[0] === "--help") {
+    process.stdout.write(usage);
+    process.exit(0);
+  }
+  if (words.length === 0) reject("PROGRAM is missing");
+  if (!Number.isInteger(job.ranks)) reject(`-n ${job.ranks}: expected a whole number`);
+  for (const file of files) if (!isLocal(file)) reject(`--file ${file}: expected an existing relative path without ".."`);
+  const named = words.filter((word) => isLocal(word) && statSync(word).isFile());
+  return { ...job, words, files: [...new Set([...files, ...named])], login: loginOf(env) };
+}
+
+function isLocal(path) {
+  return !isAbsolute(path) && !path.split("/").includes("..") && existsSync(path);
+}
+
+/** Reads the same variables as the `mesolite` command. */
+function loginOf({ MESOLITE_TOKEN: token, MESOLITE_PRINCIPAL: principal, MESOLITE_SECRET: secret }) {
+  if (token) return { token };
+  return principal && secret ? { credential: { principal, secret } } : {};
+}
+
+function reject(problem) {
+  process.stderr.write(`mpirun.mjs: ${problem}\n\n${usage}`);
+  process.exit(2);
 }

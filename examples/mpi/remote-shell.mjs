@@ -1,11 +1,13 @@
 #!/usr/bin/env node
-// The replacement for ssh that Open MPI calls as `remote-shell HOST COMMAND...`. It sends the command to mpirun.mjs, which runs
-// it as a task, and exits when that task does.
-import { connect } from "node:net";
+// The replacement for ssh that Open MPI calls as `remote-shell.mjs HOST COMMAND...`. It sends the command to mpirun.mjs, which
+// passes it to the host's task, and exits when that task does.
+import { once } from "node:events";
+import { request } from "node:http";
+import { text } from "node:stream/consumers";
 
 const [host, ...command] = process.argv.slice(2);
-const job = connect(process.env.MESOS_MPI_SOCKET);
-job.write(`${JSON.stringify({ host, command: command.join(" ") })}\n`);
-job.on("data", (status) => process.exit(Number(status)));
-job.on("error", () => process.exit(1));
-job.on("close", () => process.exit(1));
+const call = request(`${process.env.MESOS_MPI_URL}/${host}/command`, { method: "POST", agent: false });
+const status = await once(call.end(command.join(" ")), "response")
+  .then(([response]) => text(response))
+  .catch(() => "1");
+process.exit(status === "0" ? 0 : 1);

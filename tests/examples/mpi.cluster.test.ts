@@ -1,30 +1,45 @@
 // @module-tag slow
 import { afterAll, expect, test } from "vitest";
+import { eventually } from "../support/eventually.ts";
 import { need } from "../support/needs.ts";
-import { openPlayground, type Playground } from "./playground.ts";
+import { type ExampleCluster, openExampleCluster } from "./example-cluster.ts";
 import { commandsOf } from "./readme.ts";
 
-let playground: Playground | undefined;
-afterAll(() => playground?.close());
+let opened: Promise<ExampleCluster> | undefined;
+const open = (): Promise<ExampleCluster> => (opened ??= openExampleCluster("mpi"));
+afterAll(async () => (await opened)?.close());
 
-test("an MPI job runs on three agents, and leaves no framework behind", async (context) => {
+async function frameworksOf(cluster: ExampleCluster): Promise<readonly { name: string; tasks: readonly unknown[] }[]> {
+  return JSON.parse(await cluster.type("curl -s $MESOLITE_MASTER/state")).frameworks;
+}
+
+test("an MPI job runs on three separate machines, and leaves no framework behind", { timeout: 300_000 }, async (context) => {
   need(context, "netns", "mpi");
-  playground = await openPlayground("mpi");
-  const output = await playground.type(commandsOf("mpi").join(""), 110_000);
+  const cluster = await open();
+  const output = await cluster.type(commandsOf("mpi").join(""), 180_000);
   expect(output).toContain("pi is 3.141592654");
-  const agents = [...output.matchAll(/^rank \d of 6 ran on the agent (\S+)$/gm)].map(([, agent]) => agent);
-  expect(agents.toSorted()).toEqual([5051, 5051, 5052, 5052, 5053, 5053].map((port) => `127.0.0.${port - 5050}:${port}`));
-  const state = JSON.parse(await playground.type("curl -s 127.0.0.1:5050/state")) as { frameworks: { name: string }[] };
-  expect(state.frameworks.map(({ name }) => name)).toEqual(["marathon"]);
+  const agents = [...output.matchAll(/^rank \d of 6 ran on the agent (\S+):5051$/gm)].map(([, agent = ""]) => agent);
+  expect(agents.toSorted()).toEqual(cluster.agents.flatMap(({ ip }) => [ip, ip]));
+  expect((await frameworksOf(cluster)).map(({ name }) => name)).toEqual(["marathon"]);
 });
 
-test("a job larger than the cluster reports that it is waiting, and a failed job exits with a non-zero status", async (context) => {
+test("a job larger than the cluster is refused, and a failed job exits with a non-zero status", async (context) => {
   need(context, "netns", "mpi");
-  const cluster = (playground ??= await openPlayground("mpi"));
-  const large = cluster.type("timeout 9 examples/mpi/mpirun.mjs -n 1000 hostname", 60_000);
-  await expect(large).rejects.toThrow(
-    /status 124[^]*waiting for resources for 1000 ranks[^]*mesolite explain \S+-\d{4}" for details/,
-  );
-  await expect(cluster.type("examples/mpi/mpirun.mjs -n 2 false")).rejects.toThrow("status 1:");
-  await expect(cluster.type("examples/mpi/mpirun.mjs -n many hostname")).rejects.toThrow(/status 2:[^]*Usage: mpirun\.mjs/);
+  const cluster = await open();
+  await expect(cluster.type("./mpirun.mjs -n 1000 hostname")).rejects.toThrow(/status 1:[^]*1000 ranks.*capacity for only 48/);
+  await expect(cluster.type("./mpirun.mjs -n 2 false")).rejects.toThrow("status 1:");
+  await expect(cluster.type("./mpirun.mjs -n many hostname")).rejects.toThrow(/status 2:[^]*Usage: mpirun\.mjs/);
+});
+
+test("a job of a role waits for a full cluster, and then runs a copied program with its data", async (context) => {
+  need(context, "netns", "mpi");
+  const cluster = await open();
+  await cluster.type("mkdir data; echo copied > data/word; printf '#!/bin/sh\\ncat data/word' > show; chmod +x show");
+  const first = cluster.start("exec ./mpirun.mjs -n 3 --cpus 3 sleep 600");
+  await eventually("the first job runs", async () => (await frameworksOf(cluster)).some(({ tasks }) => tasks.length === 3));
+  const second = cluster.start("exec ./mpirun.mjs -n 3 --cpus 2 --role hpc --file data ./show");
+  await second.waitForOutput("waiting for resources for 3 ranks", 60_000);
+  await first.stop();
+  expect(await second.exited(90_000), second.output()).toBe(0);
+  expect(second.output().match(/^copied$/gm)).toHaveLength(3);
 });
