@@ -1,19 +1,21 @@
 // Installs Spark from PyPI and submits jobs to it.
 import { spawnSync } from "node:child_process";
-import { existsSync, renameSync, rmSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { type Program, repository, start } from "../support/program.ts";
 
-const installed = join(homedir(), ".cache/mesolite-examples/spark");
-export const sparkHome = join(installed, "pyspark");
+const cache = join(homedir(), ".cache/mesolite-examples");
+export const sparkHome = join(cache, "spark/pyspark");
 export const driverJar = join(repository, "dist/mesolite-driver.jar");
 
 /** Installs Spark once, in the version and with the hashes of the example. */
-export function installSpark(): void {
-  if (existsSync(join(installed, "pyspark-3.5.6.dist-info"))) return;
+export function installSpark(example: "spark" | "spark-standalone" = "spark"): void {
+  const installed = join(cache, example);
+  const requirements = join(repository, "examples", example, "requirements.txt");
+  const version = /^pyspark==(\S+)/m.exec(readFileSync(requirements, "utf8"))?.[1];
+  if (existsSync(join(installed, `pyspark-${version}.dist-info`))) return;
   const part = `${installed}.${process.pid}`;
-  const requirements = join(repository, "examples/spark/requirements.txt");
   const args = ["-m", "pip", "install", "--quiet", "--require-hashes", "--target", part, "-r", requirements];
   const pip = spawnSync("python3", args, { encoding: "utf8" });
   if (pip.status !== 0) throw new Error(`Cannot install Spark from PyPI: ${pip.error?.message ?? pip.stderr}`);

@@ -9,6 +9,7 @@ Only the path is printed to standard output, so it can be used in a command line
 
   spark-submit --master mesos://127.0.0.1:5050 --driver-class-path "$(mesolite spark-driver)" app.py
 
+Spark 4 has no Mesos support. To run it in standalone mode, see "mesolite example spark-standalone".
 For other Java or Scala frameworks, put the JAR on the class path before the framework's Mesos JAR.
 `;
 
