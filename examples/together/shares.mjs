@@ -1,27 +1,32 @@
-// Prints each framework's share of the cluster. Marathon's share is split by top-level app or group.
-const master = (process.env.MESOLITE_MASTER ?? "127.0.0.1:5050").replace(/^(?!http)/, "http://");
-const { frameworks, slaves } = await (await fetch(`${master}/state`)).json();
+const master = (process.env.MESOLITE_MASTER || "127.0.0.1:5050").replace(/^(?!http)/, "http://");
 
-const sum = (of, name) => of.reduce((total, { resources }) => total + (resources[name] ?? 0), 0);
-const all = { cpus: sum(slaves, "cpus"), mem: sum(slaves, "mem") };
-const holders = new Map();
-for (const { name: framework, tasks } of frameworks) {
-  for (const task of tasks) {
-    // The app /hadoop/namenode is the task "namenode.hadoop".
-    const holder = framework === "marathon" ? `${framework} /${task.name.split(".").at(-1)}` : framework;
-    holders.set(holder, [...(holders.get(holder) ?? []), task]);
+export async function readState() {
+  return (await fetch(new URL("/state", master))).json();
+}
+
+/** Prints each framework's share of the cluster. Marathon's share is split by top-level app or group. */
+export async function printShares() {
+  const { frameworks, slaves } = await readState();
+  const holders = new Map();
+  for (const { name: framework, tasks } of frameworks) {
+    for (const task of tasks) {
+      // The app /hadoop/namenode is the task "namenode.hadoop".
+      const holder = framework === "marathon" ? `${framework} /${task.name.split(".").at(-1)}` : framework;
+      holders.set(holder, [...(holders.get(holder) ?? []), task]);
+    }
   }
+  const shareOf = (tasks, name) => [
+    Number(sum(tasks, name).toFixed(2)),
+    `${((100 * sum(tasks, name)) / sum(slaves, name)).toFixed(0)}%`,
+  ];
+  print("", "tasks", "cpus", "", "MiB", "");
+  for (const [holder, tasks] of holders) print(holder, tasks.length, ...shareOf(tasks, "cpus"), ...shareOf(tasks, "mem"));
 }
 
-const rows = [...holders].map(([holder, tasks]) => [holder, tasks.length, ...shareOf(tasks, "cpus"), ...shareOf(tasks, "mem")]);
-print(["", "tasks", "cpus", "", "MiB", ""]);
-for (const row of rows) print(row);
-
-function shareOf(tasks, name) {
-  const held = sum(tasks, name);
-  return [Number(held.toFixed(2)), `${((100 * held) / all[name]).toFixed(0)}%`];
+function sum(holders, name) {
+  return holders.reduce((total, { resources }) => total + (resources[name] ?? 0), 0);
 }
 
-function print([holder, ...cells]) {
+function print(holder, ...cells) {
   console.log(holder.padEnd(24) + cells.map((cell) => String(cell).padStart(7)).join(""));
 }
