@@ -1,8 +1,8 @@
 import type { AgentEvent, AgentState, TaskRun, UsageMeasured } from "@mesolite/agent";
 import type { AgentRecord } from "@mesolite/master";
 import type { Resources } from "@mesolite/resources";
+import { busyCpus } from "../containers/changing-usage.ts";
 import { Violation } from "../violation.ts";
-import { busyCpus } from "../workloads/changing-usage.ts";
 import { amounts, thousandths } from "./amounts.ts";
 
 /** Returns the revocable CPUs in thousandths. */

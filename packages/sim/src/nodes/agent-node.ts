@@ -3,6 +3,7 @@ import { type CheckProbe, InvariantError, must, type Random, unreachable } from 
 import { AuthenticationClient, type AuthenticatorMessage, isAuthenticationClient } from "@mesolite/http-api";
 import { parseResources } from "@mesolite/resources";
 import type { TaskStatus } from "@mesolite/wire";
+import type { ChangingUsage } from "../containers/changing-usage.ts";
 import { isExecutor } from "../containers/executor-container.ts";
 import { ExecutorHost } from "../containers/executor-host.ts";
 import { recoveryTimeoutMs } from "../containers/executor-process.ts";
@@ -13,7 +14,6 @@ import type { EventQueue } from "../platform/event-queue.ts";
 import type { SimulatedNetwork } from "../platform/simulated-network.ts";
 import { SimulatedProcess } from "../platform/simulated-process.ts";
 import type { SlowKind } from "../platform/slowness.ts";
-import type { ChangingUsage } from "../workloads/changing-usage.ts";
 import { plainDigest, secret } from "./secrets.ts";
 
 export interface AgentNodeParts {
