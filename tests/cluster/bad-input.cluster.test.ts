@@ -44,6 +44,12 @@ describe("a program that cannot start prints a one-line error and cleans up", ()
     ["a bad duration", "mesos-master", [...master, "--allocation_interval=soon"], /--allocation_interval.*"soon"/s],
     ["a bad number", "mesos-agent", [...agent, "--gc_disk_headroom=much"], /--gc_disk_headroom/],
     ["a share above 1", "mesos-agent", [...agent, "--gc_disk_headroom=10"], /--gc_disk_headroom=10: .* 0\.0 to 1\.0/],
+    [
+      "a margin in percent",
+      "mesos-agent",
+      [...agent, "--resource_estimator=usage", "--revocable_cpu_margin=20"],
+      /--revocable_cpu_margin=20: .* 0\.95/,
+    ],
     ["a zero poll interval", "mesos-agent", [...agent, "--disk_watch_interval=0secs"], /--disk_watch_interval/],
     ["bad resources", "mesos-agent", [...agent, "--resources=cpus:many"], /--resources/],
     ["bad attributes", "mesos-agent", [...agent, "--attributes=:"], /--attributes/],
