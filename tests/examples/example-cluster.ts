@@ -31,6 +31,10 @@ export interface ExampleCluster {
 }
 
 export interface ExampleClusterOptions {
+  /** Runs `mesolite up` with three agents on the submitter's machine instead, which is then the only entry in `agents`. */
+  readonly isLocal?: boolean;
+  /** With `isLocal`, starts the daemons in place of `mesolite up`. Agents must use `cgroupsRoot` as a prefix of their own. */
+  readonly startLocal?: (machine: Machine, cgroupsRoot: string) => Promise<readonly Program[]>;
   readonly masterFlags?: readonly string[];
   readonly agentFlags?: readonly string[];
   readonly marathonFlags?: readonly string[];
@@ -57,14 +61,20 @@ export async function openExampleCluster(example: string, options: ExampleCluste
     scratch.remove();
   };
   try {
-    machines = await addExampleMachines(scratch.path);
-    const agents = machines.all.slice(0, -1);
+    machines = await addExampleMachines(scratch.path, options.isLocal ? [] : agentIps);
     const submitter = machines.all.at(-1) as Machine;
+    const agents = options.isLocal ? [submitter] : machines.all.slice(0, -1);
     const directory = `${submitter.home}/${example}`;
-    for (const agent of agents) startDaemon(agent, "dns", [`--master=${master}`, `--marathon=${marathon}`, "--work_dir=dns"]);
-    let daemons = startDaemons(agents, cgroup, options);
+    const dnsFlags = [`--master=${master}`, `--marathon=${marathon}`, "--work_dir=dns"];
+    if (!options.isLocal) for (const agent of agents) startDaemon(agent, "dns", dnsFlags);
+    const launch = async (): Promise<readonly Program[]> => {
+      if (options.isLocal) return (options.startLocal ?? startUp)(submitter, `${cgroup}-local`);
+      const started = startDaemons(agents, cgroup, options);
+      await waitUntilReady(agents);
+      return started;
+    };
+    let daemons = await launch();
     await outputOf(submitter.start(`mesolite example ${example} ${directory}`), "mesolite example");
-    await waitUntilReady(agents);
     return {
       agents,
       submitter,
@@ -72,8 +82,7 @@ export async function openExampleCluster(example: string, options: ExampleCluste
       start: (lines) => submitter.start(lines, directory),
       crash: async () => {
         await Promise.all(daemons.map((daemon) => daemon.stop("SIGKILL")));
-        daemons = startDaemons(agents, cgroup, options);
-        await waitUntilReady(agents);
+        daemons = await launch();
       },
       close,
     };
@@ -83,7 +92,7 @@ export async function openExampleCluster(example: string, options: ExampleCluste
   }
 }
 
-async function addExampleMachines(directory: string): Promise<Machines> {
+async function addExampleMachines(directory: string, ips: readonly string[]): Promise<Machines> {
   const cache = join(homedir(), ".cache/mesolite-examples");
   mkdirSync(cache, { recursive: true });
   const mounts = {
@@ -91,13 +100,15 @@ async function addExampleMachines(directory: string): Promise<Machines> {
     [packageDirectory]: await installPackage(join(directory, "package")),
   };
   const env = { PATH: `${packageDirectory}/bin:${prefix}/bin:${process.env["PATH"]}` };
+  const addresses: Record<string, string> =
+    ips.length > 0 ? { MESOLITE_MASTER: `http://${master}`, MESOLITE_MARATHON: marathon } : {};
   return addMachines(directory, [
-    ...agentIps.map((ip, index) => ({ name: `agent${index + 1}`, ip, mounts, env })),
+    ...ips.map((ip, index) => ({ name: `agent${index + 1}`, ip, mounts, env })),
     {
       name: "submitter",
       ip: submitterIp,
       mounts: { ...mounts, "/home/submitter/.cache/mesolite-examples": cache },
-      env: { ...env, MESOLITE_MASTER: `http://${master}`, MESOLITE_MARATHON: marathon, npm_config_prefix: prefix },
+      env: { ...env, ...addresses, npm_config_prefix: prefix },
     },
   ]);
 }
@@ -122,8 +133,15 @@ function startDaemons(agents: readonly Machine[], cgroup: string, options: Examp
   ];
 }
 
+async function startUp(machine: Machine, cgroupsRoot: string): Promise<readonly Program[]> {
+  const flags = `--agents 3 --resources cpus:4 --artifact_store "$PWD/var/artifacts" --cgroups_root ${cgroupsRoot}`;
+  const up = machine.start(`exec mesolite up ${flags}`);
+  await up.waitForOutput("Ctrl-C ends it", 300_000);
+  return [up];
+}
+
 /** The daemon logs to NAME.log in the machine's home directory. */
-function startDaemon(machine: Machine, name: string, flags: readonly string[]): Program {
+export function startDaemon(machine: Machine, name: string, flags: readonly string[]): Program {
   return machine.start(`exec mesolite ${name} ${flags.map((flag) => `'${flag}'`).join(" ")} >> ${name}.log 2>&1`);
 }
 

@@ -42,6 +42,10 @@ const missing = {
     spawnSync("/usr/bin/python3", ["-c", "import cassandra"]).status === 0
       ? undefined
       : "needs Cassandra's client (package python3-cassandra)",
+  openFiles: () =>
+    Number(spawnSync("sh", ["-c", "ulimit -Hn"], { encoding: "utf8" }).stdout) >= 65_535
+      ? undefined
+      : "needs a hard limit of 65,535 open files (ulimit -Hn)",
   procps: () =>
     ["pidof", "pgrep", "ps"].every((name) => spawnSync(name, ["1"]).error === undefined)
       ? undefined
