@@ -1,98 +1,73 @@
-// Downloads the software that an example runs: `node examples/download.mjs elasticsearch`. Maven fetches the files in the
-// example's pom.xml from Maven Central, and each must match the example's SHA256SUMS. They are cached in
-// ~/.cache/mesolite-examples.
+// Downloads the software that an example runs. Maven fetches the files in pom.xml from Maven Central, and each must match
+// SHA256SUMS. They are cached in ~/.cache/mesolite-examples.
+//
+//   node download.mjs [--upload] [DIRECTORY...]
+//
+// --upload also copies the files that the example's tasks fetch to the artifact store of the Marathon at MESOLITE_MARATHON.
+// DIRECTORY is relative to this script, and defaults to the script's own directory.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import {
-  lstatSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
-import { homedir } from "node:os";
-import { join } from "node:path";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { homedir, tmpdir } from "node:os";
+import { basename, join, resolve } from "node:path";
+import { parseArgs } from "node:util";
 
 const cache = join(homedir(), ".cache/mesolite-examples");
-/** A symlink to the cache. The app definitions use this path so that they do not depend on the user's home directory. */
-const link = "/tmp/mesolite-examples";
+const marathon = (process.env.MESOLITE_MARATHON || "http://127.0.0.1:8080").replace(/\/+$/, "");
 const copyDependencies = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies";
 
-if (process.argv[1] === import.meta.filename) {
-  const names = process.argv.slice(2);
-  try {
-    if (names.length === 0) throw new Error("Specify what to download: elasticsearch, hadoop or cassandra.");
-    for (const name of names) console.log(`${name} is in ${download(name)}`);
-  } catch ({ message }) {
-    console.error(message);
-    process.exitCode = 1;
+try {
+  const { values, positionals } = parseArgs({ options: { upload: { type: "boolean" } }, allowPositionals: true });
+  for (const directory of positionals.length > 0 ? positionals : ["."]) {
+    const example = readExample(resolve(import.meta.dirname, directory));
+    download(example);
+    console.log(`${example.name} is in ${example.downloads}`);
+    if (values.upload) for (const path of artifactsOf(example)) upload(example, path);
   }
+} catch ({ message }) {
+  console.error(message);
+  process.exitCode = 1;
 }
 
-/**
- * @param {string} example the name of the example's directory
- * @returns {string} the directory with the downloaded files
- * @throws {Error} with a message for the user
- */
-export function download(example) {
-  const sums = readIfThere(join(import.meta.dirname, example, "SHA256SUMS"));
-  if (sums === undefined)
-    throw new Error(`The example "${example}" has no download. Expected elasticsearch, hadoop or cassandra.`);
-  placeLink();
-  const place = join(cache, example);
+/** @typedef {{ name: string, directory: string, downloads: string }} Example */
+
+/** @returns {Example} */
+function readExample(directory) {
+  const name = /<artifactId>([\w-]+)</.exec(readIfPresent(join(directory, "pom.xml")) ?? "")?.[1];
+  if (name === undefined) throw new Error(`${directory} has no pom.xml. Specify an example's directory, such as "hadoop".`);
+  return { name, directory, downloads: join(cache, name) };
+}
+
+/** @param {Example} example */
+function download({ name, directory, downloads }) {
+  const sums = readFileSync(join(directory, "SHA256SUMS"), "utf8");
   // SHA256SUMS is written last, so it marks a complete download.
-  if (readIfThere(join(place, "SHA256SUMS")) !== sums) fetchInto(example, place, sums);
-  // Tasks fetch start.sh from the same directory. Link it to this checkout, so that an edit takes effect at the next launch.
-  rmSync(join(place, "start.sh"), { force: true });
-  symlinkSync(join(import.meta.dirname, example, "start.sh"), join(place, "start.sh"));
-  return place;
-}
-
-function fetchInto(example, place, sums) {
-  const part = `${place}.${process.pid}`;
+  if (readIfPresent(join(downloads, "SHA256SUMS")) === sums) return;
+  console.log(`Downloading ${name} with Maven ...`);
+  mkdirSync(cache, { recursive: true });
+  const part = `${downloads}.${process.pid}`;
   try {
-    runMaven(example, part);
-    check(part, sums);
+    runMaven(join(directory, "pom.xml"), part);
+    verify(part, sums);
     writeFileSync(join(part, "SHA256SUMS"), sums);
-    rmSync(place, { recursive: true, force: true });
-    renameSync(part, place);
+    rmSync(downloads, { recursive: true, force: true });
+    renameSync(part, downloads);
   } finally {
     rmSync(part, { recursive: true, force: true });
   }
 }
 
-function placeLink() {
-  mkdirSync(cache, { recursive: true });
-  const there = lstatSync(link, { throwIfNoEntry: false });
-  if (there?.isSymbolicLink() && readlinkSync(link) === cache) return;
-  if (there && !(there.isSymbolicLink() && there.uid === process.getuid()))
-    throw new Error(`${link} belongs to another user, but must be a link to ${cache}. Remove it.`);
-  rmSync(link, { force: true }); // The link is from a time when this user had a different home directory.
-  symlinkSync(cache, link);
-}
-
-function runMaven(example, directory) {
-  console.log(`Downloading ${example} with Maven ...`);
-  const pom = join(import.meta.dirname, example, "pom.xml");
-  const { error, status, stdout } = spawnSync(
-    "mvn",
-    ["-B", "-q", "-f", pom, copyDependencies, `-DoutputDirectory=${directory}`],
-    {
-      encoding: "utf8",
-    },
-  );
+function runMaven(pom, target) {
+  const args = ["-B", "-q", "-f", pom, copyDependencies, `-DoutputDirectory=${target}`];
+  const { error, status, stdout } = spawnSync("mvn", args, { encoding: "utf8" });
   if (error) throw new Error(`Maven and a Java runtime are required: apt install maven (${error.message})`);
   if (status === 0) return;
-  const why = /\[ERROR\] (.*)/.exec(stdout)?.[1] ?? `exit status ${status}`;
-  throw new Error(`Maven could not download ${example}; check the network connection: ${why}`);
+  const reason = /\[ERROR\] (.*)/.exec(stdout)?.[1] ?? `exit status ${status}`;
+  throw new Error(`Maven could not download the files of ${pom}; check the network connection: ${reason}`);
 }
 
 /** @param {string} sums the expected checksums, in sha256sum format */
-function check(directory, sums) {
+function verify(directory, sums) {
   const found = readdirSync(directory).map((name) => {
     const hash = createHash("sha256").update(readFileSync(join(directory, name)));
     return `${hash.digest("hex")}  ${name}`;
@@ -103,10 +78,38 @@ function check(directory, sums) {
     throw new Error(`${wrong.slice(66)} does not match the example's checksum. The download was discarded.`);
 }
 
-function readIfThere(path) {
+/**
+ * @param {Example} example
+ * @returns {Set<string>} the paths in the artifact store that the example's definition fetches
+ */
+function artifactsOf({ name, directory }) {
+  const definition = readFileSync(join(directory, `${name}.json`), "utf8");
+  return new Set(Array.from(definition.matchAll(/(?:artifact:\/\/|\/v2\/artifacts)\/([^"]+)"/g), ([, path]) => path));
+}
+
+/**
+ * Uploads a file of the example or of its download. A name that ends in .tar stands for an archive of the whole download.
+ * @param {Example} example
+ */
+function upload({ name, directory, downloads }, path) {
+  const scratch = mkdtempSync(join(tmpdir(), "mesolite-upload-"));
   try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return undefined;
+    if (path.endsWith(".tar")) run("tar", ["-cf", join(scratch, basename(path)), "-C", cache, name], `Cannot create ${path}`);
+    const file = [scratch, directory, downloads].map((parent) => join(parent, basename(path))).find(existsSync);
+    if (file === undefined) throw new Error(`${name}.json fetches ${basename(path)}, which is not in ${directory}.`);
+    const args = ["--silent", "--show-error", "--fail-with-body", "--upload-file", file, `${marathon}/v2/artifacts/${path}`];
+    run("curl", args, `Cannot upload ${path} to Marathon, whose address is in MESOLITE_MARATHON`);
+    console.log(`Uploaded artifact:///${path}`);
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
   }
+}
+
+function run(program, args, failure) {
+  const { error, status, stdout, stderr } = spawnSync(program, args, { encoding: "utf8" });
+  if (status !== 0) throw new Error(`${failure}: ${error?.message ?? (stderr + stdout).trim()}`);
+}
+
+function readIfPresent(path) {
+  return existsSync(path) ? readFileSync(path, "utf8") : undefined;
 }
