@@ -1,17 +1,52 @@
 import { afterAll, expect, test } from "vitest";
-import { need } from "../../tests/support/needs.ts";
-import { openPlayground, type Playground } from "../../tests/examples/playground.ts";
+import {
+  instanceOf,
+  instancesOf,
+  serverTimeoutMs,
+  waitFor,
+  waitForExplanation,
+  waitForState,
+  wipe,
+} from "../../tests/examples/example-app.ts";
+import { type ExampleCluster, openExampleCluster } from "../../tests/examples/example-cluster.ts";
 import { commandsOf, download } from "../../tests/examples/readme.ts";
+import { need } from "../../tests/support/needs.ts";
 
-let playground: Playground | undefined;
-afterAll(() => playground?.close());
+const nameNode = "/hadoop/namenode";
+const dataNodes = "/hadoop/datanode";
 
-test("a MapReduce job counts the words of files in HDFS", async (context) => {
+let cluster: ExampleCluster | undefined;
+afterAll(() => cluster?.close());
+
+test("a MapReduce job counts words, and its output survives the replacement of each data node", async (context) => {
   need(context, "netns", "maven");
   await download("hadoop");
-  playground = await openPlayground("hadoop");
-  const output = await playground.type(commandsOf("hadoop").join(""), 1_500_000);
-  const counted = Number(/^the\t(\d+)$/m.exec(output)?.[1]);
-  const words = await playground.type(`cat $(find docs -name "*.md") | tr -s ' \\t\\r\\f' '\\n' | grep -cx the`);
-  expect(counted).toBe(Number(words));
+  const opened = (cluster = await openExampleCluster("hadoop"));
+  const output = await cluster.type(commandsOf("hadoop").join(""), 2 * serverTimeoutMs);
+  const words = await cluster.type(`cat README.md *.sh | tr -s ' \\t\\r\\f' '\\n' | grep -cx the`);
+  const count = new RegExp(`^the\\t${Number(words)}$`, "m");
+  expect(output).toMatch(count);
+  expect(new Set((await instancesOf(cluster, dataNodes)).map(({ host }) => host)).size).toBe(2);
+
+  await wipe(cluster, dataNodes, 0);
+  await waitForState(cluster, dataNodes, 0, "serving");
+  await waitFor(cluster, dataNodes, "both data nodes have all blocks", async () => {
+    const [first, ...others] = await blockCounts(opened);
+    return first !== 0 && others.length === 1 && others[0] === first;
+  });
+  await wipe(cluster, dataNodes, 1);
+  expect(await cluster.type(`./hadoop fs -cat "/words/part-*"`, serverTimeoutMs)).toMatch(count);
+
+  await waitForState(cluster, dataNodes, 1, "serving");
+  await wipe(cluster, nameNode, 0);
+  await waitForExplanation(cluster, nameNode, "The name node's volume is empty, but data nodes exist.");
+  await waitForState(cluster, dataNodes, 0, "unhealthy");
+  await expect(cluster.type("./hadoop fs -ls /")).rejects.toThrow("/hadoop/namenode has no healthy instance");
 });
+
+/** Returns the number of blocks on each data node that the name node considers live. */
+async function blockCounts(opened: ExampleCluster): Promise<readonly number[]> {
+  const { ipAddress, ports } = await instanceOf(opened, nameNode, 0);
+  const url = `http://${ipAddress}:${ports[1]?.hostPort}/jmx?get=Hadoop:service=NameNode,name=NameNodeInfo::LiveNodes`;
+  return Array.from((await opened.type(`curl -sSf '${url}'`)).matchAll(/numBlocks\\":(\d+)/g), ([, blocks]) => Number(blocks));
+}

@@ -1,18 +1,41 @@
 #!/bin/sh
 # Runs one Hadoop server as a Marathon task: start.sh namenode|datanode|resourcemanager|nodemanager
-# Each server listens on the task's ports and looks up the other servers in Marathon.
+# Each server listens on the task's ports. It reaches the name node and the resource manager at their virtual IPs.
 set -eu
-export CLASSPATH=".:/tmp/mesolite-examples/hadoop/*"
+
+fail() {
+  echo "$*" >&2
+  exit 1
+}
+
+command -v java > /dev/null || fail "Java is not installed on $HOST. Install Java 17 or 21 on every agent."
+
+# The group /hadoop has the domain hadoop.mesolite.internal.
+domain=$(dirname "$MARATHON_APP_ID" | tr / '\n' | tac | tr '\n' .)
+domain=${domain%.}mesolite.internal
+# Listen on the address in the instance's DNS record. On many machines, the host name resolves to a loopback address.
+name=$MARATHON_APP_INSTANCE_NUMBER.$(basename "$MARATHON_APP_ID").$domain
+for _ in $(seq 15); do
+  address=$(getent ahosts "$name" | awk 'NR == 1 { print $1 }')
+  [ -z "$address" ] || break
+  sleep 1
+done
+[ -n "$address" ] || fail "Cannot resolve $name on $HOST. Run the agent and \"mesolite dns\" as root, or forward the domain to the DNS server."
+echo "address=$address domain=$domain" > instance.env # For check.sh.
+
+export CLASSPATH=".:$PWD/hadoop/*"
 # Keep temporary files in the sandbox, so that they are removed with the task.
-export JDK_JAVA_OPTIONS="-Xmx128m -XX:+UseSerialGC \"-Djava.io.tmpdir=$MESOS_SANDBOX\""
+export JDK_JAVA_OPTIONS="-Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \"-Djava.io.tmpdir=$MESOS_SANDBOX\""
+# Stack traces are omitted, because "mesolite explain" shows only the last lines of stderr.
 cat > log4j.properties << END
 log4j.rootLogger=WARN, stderr
 log4j.appender.stderr=org.apache.log4j.ConsoleAppender
 log4j.appender.stderr.target=System.err
-log4j.appender.stderr.layout=org.apache.log4j.PatternLayout
-log4j.appender.stderr.layout.ConversionPattern=%d{ISO8601} %p %c{1}: %m%n
+log4j.appender.stderr.layout=org.apache.log4j.EnhancedPatternLayout
+log4j.appender.stderr.layout.ConversionPattern=%d{ISO8601} %p %c{1}: %m %throwable{1}%n
 END
-# Some settings are read only from files. On a single machine, datanodes differ by host name rather than by address.
+# Some settings are read only from files. Clients use the address that a data node reports, because the name node sees only
+# the source address of a connection to its virtual IP.
 property() { echo "<configuration><property><name>$1</name><value>$2</value></property></configuration>"; }
 property dfs.client.use.datanode.hostname true > hdfs-site.xml
 property yarn.scheduler.minimum-allocation-mb 128 > yarn-site.xml
@@ -20,53 +43,56 @@ property yarn.scheduler.minimum-allocation-mb 128 > yarn-site.xml
 # The jars lack the web apps, but the servers do not start without these directories.
 mkdir -p webapps/hdfs webapps/datanode
 
-# address APP SERVICE-PORT: each line of Marathon's task list has the app, the service port and the HOST:PORT of each task.
-address() {
-  curl -sf -H "Accept: text/plain" "$MARATHON/v2/apps//hadoop/$1/tasks" | awk -v port="$2" '$2 == port { print $3 }'
-}
-
 case $1 in
   namenode)
+    # The last two settings make the name node replace a lost data node's blocks after one minute instead of ten.
     set -- org.apache.hadoop.hdfs.server.namenode.NameNode \
-      -D fs.defaultFS="hdfs://$HOST:$PORT_RPC" \
-      -D dfs.namenode.http-address="$HOST:$PORT_HTTP" \
+      -D fs.defaultFS="hdfs://$address:$PORT_RPC" \
+      -D dfs.namenode.http-address="$address:$PORT_HTTP" \
       -D dfs.namenode.name.dir="file://$MESOS_SANDBOX/data" \
-      -D dfs.namenode.datanode.registration.ip-hostname-check=false
-    [ -d data/current ] || java "$@" -format -nonInteractive
+      -D dfs.namenode.datanode.registration.ip-hostname-check=false \
+      -D dfs.namenode.heartbeat.recheck-interval=15000 \
+      -D dfs.namenode.reconstruction.pending.timeout-sec=60
+    if [ ! -d data/current ]; then
+      # In a new group, the data nodes start after the name node.
+      if getent ahosts "0.datanode.$domain" > /dev/null; then
+        fail "The name node's volume is empty, but data nodes exist. Restore the volume from a backup, or remove the group and its data."
+      fi
+      java "$@" -format -nonInteractive
+    fi
     ;;
   datanode)
     set -- org.apache.hadoop.hdfs.server.datanode.DataNode \
-      -D fs.defaultFS="hdfs://$(address namenode 8020)" \
-      -D dfs.datanode.hostname="$HOST" \
+      -D fs.defaultFS="hdfs://namenode.$domain:8020" \
+      -D dfs.datanode.hostname="$address" \
       -D dfs.datanode.use.datanode.hostname=true \
-      -D dfs.datanode.address="$HOST:$PORT_DATA" \
-      -D dfs.datanode.ipc.address="$HOST:$PORT_IPC" \
-      -D dfs.datanode.http.address="$HOST:$PORT_HTTP" \
+      -D dfs.datanode.address="$address:$PORT_DATA" \
+      -D dfs.datanode.ipc.address="$address:$PORT_IPC" \
+      -D dfs.datanode.http.address="$address:$PORT_HTTP" \
       -D dfs.datanode.data.dir="file://$MESOS_SANDBOX/data"
     ;;
   resourcemanager)
     set -- org.apache.hadoop.yarn.server.resourcemanager.ResourceManager \
-      -D yarn.resourcemanager.hostname="$HOST" \
-      -D yarn.resourcemanager.address="$HOST:$PORT_CLIENTS" \
-      -D yarn.resourcemanager.scheduler.address="$HOST:$PORT_SCHEDULER" \
-      -D yarn.resourcemanager.resource-tracker.address="$HOST:$PORT_TRACKER" \
-      -D yarn.resourcemanager.admin.address="$HOST:$PORT_ADMIN" \
-      -D yarn.resourcemanager.webapp.address="$HOST:$PORT_HTTP" \
+      -D yarn.resourcemanager.hostname="$address" \
+      -D yarn.resourcemanager.address="$address:$PORT_CLIENTS" \
+      -D yarn.resourcemanager.scheduler.address="$address:$PORT_SCHEDULER" \
+      -D yarn.resourcemanager.resource-tracker.address="$address:$PORT_TRACKER" \
+      -D yarn.resourcemanager.admin.address="$address:$PORT_ADMIN" \
+      -D yarn.resourcemanager.webapp.address="$address:$PORT_HTTP" \
       -D yarn.resourcemanager.scheduler.class=org.apache.hadoop.yarn.server.resourcemanager.scheduler.fifo.FifoScheduler \
       -D yarn.node-attribute.fs-store.root-dir="file://$MESOS_SANDBOX/attributes" \
       -D yarn.nm.liveness-monitor.expiry-interval-ms=30000
     ;;
   nodemanager)
-    # Jobs use this variable in their class path. A restarted resource manager has a new port, so the node manager exits when it
-    # cannot reconnect. Marathon restarts it, and it looks up the new address.
-    export HADOOP_COMMON_HOME=/tmp/mesolite-examples/hadoop
+    # Jobs use this variable in their class path.
+    export HADOOP_COMMON_HOME="$PWD/hadoop"
     set -- org.apache.hadoop.yarn.server.nodemanager.NodeManager \
-      -D yarn.resourcemanager.resource-tracker.address="$(address resourcemanager 8031)" \
-      -D yarn.resourcemanager.connect.max-wait.ms=60000 \
-      -D yarn.nodemanager.hostname="$HOST" \
-      -D yarn.nodemanager.address="$HOST:$PORT_CONTAINERS" \
-      -D yarn.nodemanager.localizer.address="$HOST:$PORT_LOCALIZER" \
-      -D yarn.nodemanager.webapp.address="$HOST:$PORT_HTTP" \
+      -D yarn.resourcemanager.resource-tracker.address="resourcemanager.$domain:8031" \
+      -D yarn.resourcemanager.connect.retry-interval.ms=3000 \
+      -D yarn.nodemanager.hostname="$address" \
+      -D yarn.nodemanager.address="$address:$PORT_CONTAINERS" \
+      -D yarn.nodemanager.localizer.address="$address:$PORT_LOCALIZER" \
+      -D yarn.nodemanager.webapp.address="$address:$PORT_HTTP" \
       -D yarn.nodemanager.aux-services=mapreduce_shuffle \
       -D mapreduce.shuffle.port="$PORT_SHUFFLE" \
       -D yarn.nodemanager.resource.memory-mb=1024 \

@@ -2,7 +2,7 @@
 <!-- A word count job built from Hadoop's own classes. "hadoop run" submits it to YARN. -->
 <configuration>
   <property><name>mapreduce.job.name</name><value>word count</value></property>
-  <property><name>mapreduce.input.fileinputformat.inputdir</name><value>/docs</value></property>
+  <property><name>mapreduce.input.fileinputformat.inputdir</name><value>/input</value></property>
   <property><name>mapreduce.input.fileinputformat.input.dir.recursive</name><value>true</value></property>
   <!-- Combine small files, so that a map task gets 100 KB of input rather than a single file. -->
   <property>
