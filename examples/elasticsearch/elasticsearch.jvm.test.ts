@@ -1,21 +1,53 @@
-/** An index survives an update of the app, and a simultaneous crash of the master, the agents and Marathon. */
-import { afterAll, expect, test } from "vitest";
-import { need } from "../../tests/support/needs.ts";
-import { openPlayground, type Playground } from "../../tests/examples/playground.ts";
+/** An index survives an update of the app, a simultaneous crash of all daemons, and the replacement of a node. */
+import { expect, onTestFinished, test } from "vitest";
+import {
+  instanceOf,
+  instancesOf,
+  serverTimeoutMs,
+  signalServer,
+  waitForExplanation,
+  waitForState,
+  wipe,
+} from "../../tests/examples/example-app.ts";
+import { openExampleCluster } from "../../tests/examples/example-cluster.ts";
 import { commandsOf, download } from "../../tests/examples/readme.ts";
+import { need } from "../../tests/support/needs.ts";
 
-let playground: Playground | undefined;
-afterAll(() => playground?.close());
+const app = "/elasticsearch";
+const allBooks = /"count":5\b.*"failed":0\b/;
 
-test("the README's commands work, and the index survives a crash", { timeout: 1_800_000 }, async (context) => {
-  need(context, "netns", "maven");
+test.for([
+  { where: "separate machines", isLocal: false },
+  { where: "one machine", isLocal: true },
+])("the README's commands work on $where, and the index survives failures", async ({ isLocal }, context) => {
+  need(context, "netns", "maven", "curlAndJq");
+  // OpenSearch enforces this limit unless it listens on a loopback address.
+  if (!isLocal) need(context, "openFiles");
   await download("elasticsearch");
-  playground = await openPlayground("elasticsearch");
-  const [start = "", search = "", update = ""] = commandsOf("elasticsearch");
-  expect(await playground.type(start + search + update, 1_500_000)).toMatch(/"count":5\b[^]*"failed":0\b[^]*$/);
-  await playground.crash();
-  const [address] = search.split("\n", 1);
-  expect(await playground.type(`${address}\ncurl -s "$es/books/_count"`)).toContain('"count":5');
-  const next = update.replace('"2"', '"3"');
-  expect(await playground.type(`${address}\n${next}`, 900_000)).toMatch(/"count":5\b[^]*"failed":0\b[^]*$/);
+  const cluster = await openExampleCluster("elasticsearch", { isLocal });
+  onTestFinished(() => cluster.close(), serverTimeoutMs);
+  const get = async (number: number, path: string): Promise<string> =>
+    cluster.type(`curl -sSf '${(await instanceOf(cluster, app, number)).ipAddress}:9200${path}'`, serverTimeoutMs);
+
+  const [deploy = "", search = "", update = ""] = commandsOf("elasticsearch");
+  expect(await cluster.type(deploy + search, serverTimeoutMs)).toContain('"title" : "Pride and Prejudice"');
+  expect(new Set((await instancesOf(cluster, app)).map(({ host }) => host)).size).toBe(3);
+
+  await cluster.crash();
+  await waitForState(cluster, app, 0, "serving");
+  const [findAddress] = search.split("\n", 1);
+  expect(await cluster.type(`${findAddress}\n${update}`, serverTimeoutMs)).toMatch(allBooks);
+
+  const shards = await get(0, "/_cat/shards/books?h=prirep,node");
+  const primary = Number(/^p +node-(\d)/m.exec(shards)?.[1]);
+  await wipe(cluster, app, primary);
+  await waitForState(cluster, app, primary, "serving");
+  expect(await get(primary, "/_cluster/health?wait_for_status=green&wait_for_nodes=3&timeout=5m")).toContain('"green"');
+  expect(await get(primary, "/books/_count")).toMatch(allBooks);
+
+  // A node without a quorum still responds, but must not count as healthy.
+  for (const number of [1, 2]) await signalServer(cluster, await instanceOf(cluster, app, number), 9200, "STOP");
+  await waitForState(cluster, app, 0, "unhealthy");
+  await waitForExplanation(cluster, app, "The node has no elected cluster manager.");
+  expect(await get(0, "/")).toContain('"name" : "node-0"');
 });

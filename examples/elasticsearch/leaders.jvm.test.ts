@@ -1,116 +1,77 @@
 /** The index survives the loss of the leading master and the leading Marathon, and the app can be updated afterwards. */
-import { readFileSync } from "node:fs";
-import { afterAll, expect, test } from "vitest";
-import { download } from "../../tests/examples/readme.ts";
-import { eventually } from "../../tests/support/eventually.ts";
-import { json } from "../../tests/support/http.ts";
+import { expect, onTestFinished, test } from "vitest";
+import { instancesOf, serverTimeoutMs, waitFor } from "../../tests/examples/example-app.ts";
+import { openExampleCluster, startDaemon } from "../../tests/examples/example-cluster.ts";
+import type { Machine } from "../../tests/examples/machines.ts";
+import { commandsOf, download } from "../../tests/examples/readme.ts";
 import { need } from "../../tests/support/needs.ts";
-import { type Program, repository, runProgram, start } from "../../tests/support/program.ts";
-import { freePorts, scratchDir } from "../../tests/support/scratch.ts";
-import { type Ensemble, startEnsemble } from "../../tests/zookeeper/ensemble.ts";
+import type { Program } from "../../tests/support/program.ts";
 
-const scratch = scratchDir("elasticsearch-leaders");
-const folder = scratch.path;
-let ensemble: Ensemble | undefined;
-const agents: { readonly program: Program; readonly flags: readonly string[] }[] = [];
-const others: Program[] = [];
-
-afterAll(async () => {
-  for (const { program, flags } of agents) {
-    await program.stop("SIGKILL");
-    await start("mesos-agent", [...flags, "--recover=cleanup"]).exited(60_000);
-  }
-  for (const program of others) await program.stop("SIGKILL");
-  await ensemble?.stop();
-  scratch.remove();
-});
+const app = "/elasticsearch";
+const zk = "zk://127.0.0.1:2181";
+const ips = ["127.0.0.1", "127.0.0.2", "127.0.0.3"];
+/** The daemons at 127.0.0.1, which the CLI uses, start last. They do not lead, so the test never kills them. */
+const leaderIp = "127.0.0.2";
 
 test("an index survives the failover of the master and Marathon", async (context) => {
-  need(context, "root", "maven", "zookeeper");
+  need(context, "netns", "maven", "curlAndJq", "zookeeper");
   await download("elasticsearch");
-  ensemble = await startEnsemble(1);
-  const zk = `zk://${ensemble.connectString}`;
-  const [masterPort = 0, agentPort = 0, marathonPort = 0] = await freePorts(3);
-  const addresses = [1, 2, 3].map((host) => `127.0.0.${host}`);
+  let leaders: readonly Program[] = [];
+  const startLocal = async (machine: Machine, cgroupsRoot: string) => (leaders = await startReplicated(machine, cgroupsRoot));
+  const cluster = await openExampleCluster("elasticsearch", { isLocal: true, startLocal });
+  onTestFinished(() => cluster.close(), serverTimeoutMs);
+  const taskIds = async (): Promise<readonly string[]> => (await instancesOf(cluster, app)).map(({ id }) => id);
+  const [deploy = "", search = "", update = ""] = commandsOf("elasticsearch");
+  await cluster.type(deploy + search, serverTimeoutMs);
+  const before = await taskIds();
 
-  const masters = new Map(
-    addresses.map((ip, i) => [
-      `master@${ip}:${masterPort}`,
-      start("mesos-master", [
-        `--work_dir=${folder}/master-${i}`,
-        `--zk=${zk}/mesos`,
-        "--quorum=2",
-        `--ip=${ip}`,
-        `--port=${masterPort}`,
-        "--no-hostname_lookup",
-      ]),
-    ]),
+  const info = "curl -sSf 127.0.0.1:8080/v2/info | jq -r '.leader, .marathon_config.mesos_leader_ui_url'";
+  expect(await cluster.type(info)).toBe(`${leaderIp}:8080\nhttp://${leaderIp}:5050/\n`);
+  await Promise.all(leaders.map((leader) => leader.stop("SIGKILL")));
+  await waitFor(cluster, app, "another Marathon leads, under another master", async () =>
+    /^127\.0\.0\.1:8080\nhttp:\/\/127\.0\.0\.[13]:/.test(await cluster.type(info)),
   );
-  others.push(...masters.values());
-  for (const [i, ip] of addresses.slice(0, 2).entries()) {
-    const flags = [
-      `--work_dir=${folder}/agent-${i}`,
-      `--runtime_dir=${folder}/run-${i}`,
-      `--fetcher_cache_dir=${folder}/fetch-${i}`,
-      `--master=${zk}/mesos`,
-      `--ip=${ip}`,
-      `--hostname=${ip}`,
-      `--port=${agentPort}`,
-      "--resources=cpus:4;mem:2048;disk:4096;ports:[30000-30999]",
-    ];
-    agents.push({ program: start("mesos-agent", flags), flags });
-  }
-  const startMarathon = (ip: string): Program => {
-    const flags = [`--master=${zk}/mesos`, `--zk=${zk}/marathon`, `--hostname=${ip}`];
-    const program = start("marathon", [...flags, `--http_address=${ip}`, `--http_port=${marathonPort}`]);
-    others.push(program);
-    return program;
-  };
-  const marathons = new Map(addresses.slice(0, 2).map((ip) => [`${ip}:${marathonPort}`, startMarathon(ip)]));
-  const [marathon = ""] = marathons.keys();
-
-  const apply = async (edition: string): Promise<void> => {
-    const definition = JSON.parse(readFileSync(`${repository}/examples/elasticsearch/elasticsearch.json`, "utf8")) as object;
-    const app = JSON.stringify({ ...definition, labels: { edition }, env: { MARATHON: `http://${marathon}` } });
-    const line = `echo '${app}' | ${repository}/bin/mesolite apply --marathon http://${marathon} -`;
-    const { status, output } = await runProgram("/bin/sh", ["-c", line], { timeoutMs: 900_000 });
-    expect(status, output).toBe(0);
-  };
-  const ask = async <Answer>(path: string, body?: string): Promise<Answer> => {
-    const { tasks } = await json<Tasks>(`http://${marathon}/v2/apps//elasticsearch/tasks`);
-    const [{ host, ports }] = tasks as [Tasks["tasks"][number]];
-    const answer = await fetch(`http://${host}:${ports[0]}${path}`, body === undefined ? {} : { method: "POST", body });
-    return (await answer.json()) as Answer;
-  };
-
-  await eventually("a Marathon leads", () => json(`http://${marathon}/v2/leader`), 60_000);
-  await apply("1");
-  const books = readFileSync(`${repository}/examples/elasticsearch/books.ndjson`, "utf8");
-  expect(await ask("/_bulk?refresh=true", books)).toMatchObject({ errors: false });
-
-  const { leader: leadingMarathon } = await json<{ leader: string }>(`http://${marathon}/v2/leader`);
-  const { pid: leadingMaster } = await json<{ pid: string }>(`http://${addresses[0]}:${masterPort}/state`);
-  const before = await json<Tasks>(`http://${marathon}/v2/apps//elasticsearch/tasks`);
-  await masters.get(leadingMaster)?.stop("SIGKILL");
-  await marathons.get(leadingMarathon)?.stop("SIGKILL");
-  startMarathon(leadingMarathon.split(":")[0] ?? "");
-  await eventually(
-    "another Marathon leads, under another master",
-    async () => {
-      const { leader } = await json<{ leader: string }>(`http://${marathon}/v2/leader`);
-      const info = await json<{ marathon_config: { mesos_leader_ui_url: string } }>(`http://${marathon}/v2/info`);
-      const isOld = info.marathon_config.mesos_leader_ui_url.includes(leadingMaster.replace("master@", ""));
-      return leader !== leadingMarathon && !isOld;
-    },
-    120_000,
-  );
-  const after = await json<Tasks>(`http://${marathon}/v2/apps//elasticsearch/tasks`);
-  expect(after.tasks.map(({ id }) => id).sort()).toEqual(before.tasks.map(({ id }) => id).sort());
-  expect(await ask("/books/_count")).toMatchObject({ count: 5, _shards: { failed: 0 } });
-  await apply("2");
-  expect(await ask("/books/_count")).toMatchObject({ count: 5, _shards: { failed: 0 } });
+  expect(await taskIds()).toEqual(before);
+  const [findAddress] = search.split("\n", 1);
+  expect(await cluster.type(`${findAddress}\n${update}`, serverTimeoutMs)).toMatch(/"count":5\b.*"failed":0\b/);
 });
 
-interface Tasks {
-  readonly tasks: readonly { readonly id: string; readonly host: string; readonly ports: readonly number[] }[];
+/** Starts ZooKeeper, three masters, two Marathons, a DNS server and three agents. Returns the leading master and Marathon. */
+async function startReplicated(machine: Machine, cgroupsRoot: string): Promise<readonly Program[]> {
+  const until = async (condition: string): Promise<void> => {
+    await machine.start(`until ${condition}; do sleep 1; done`).exited(serverTimeoutMs);
+  };
+  const own = (ip: string): string[] => [`--ip=${ip}`, `--hostname=${ip}`];
+  const startMaster = (ip: string): Program =>
+    startDaemon(machine, "master", [...own(ip), `--zk=${zk}/mesos`, "--quorum=2", `--work_dir=${machine.home}/master-${ip}`]);
+  const startMarathon = (ip: string): Program =>
+    startDaemon(machine, "marathon", [
+      `--master=${zk}/mesos`,
+      `--zk=${zk}/marathon`,
+      `--hostname=${ip}`,
+      `--http_address=${ip}`,
+      `--artifact_store=file://${machine.home}/artifacts`,
+    ]);
+
+  const server = "org.apache.zookeeper.server.ZooKeeperServerMain 2181 zookeeper";
+  machine.start(`exec java -Xmx128m -Dzookeeper.admin.enableServer=false -cp /usr/share/java/zookeeper.jar ${server}`);
+  await until("ss -Hltn | grep -q :2181");
+  const leaders = [startMaster(leaderIp), startMarathon(leaderIp)];
+  await until(`curl -sf ${leaderIp}:8080/v2/leader && curl -si ${leaderIp}:5050/redirect | grep -qi '^location:'`);
+  for (const ip of ips) if (ip !== leaderIp) startMaster(ip);
+  startMarathon("127.0.0.1");
+  const marathons = `--marathon=http://127.0.0.1:8080,http://${leaderIp}:8080`;
+  startDaemon(machine, "dns", [`--master=${zk}/mesos`, marathons, "--work_dir=dns"]);
+  for (const ip of ips)
+    startDaemon(machine, "agent", [
+      ...own(ip),
+      `--master=${zk}/mesos`,
+      `--work_dir=${machine.home}/agent-${ip}`,
+      `--runtime_dir=${machine.home}/run-${ip}`,
+      `--fetcher_cache_dir=${machine.home}/fetch-${ip}`,
+      `--cgroups_root=${cgroupsRoot}-${ip}`,
+      "--resources=cpus:4;mem:2048;disk:4096",
+    ]);
+  await until(`[ -e /run/mesolite/dns/resolv.conf ] && curl -sf 127.0.0.1:8080/v2/info | grep -q '"frameworkId":"'`);
+  return leaders;
 }

@@ -5,9 +5,9 @@
   <version>1</version>
   <dependencies>
     <dependency>
-      <groupId>org.elasticsearch.distribution.zip</groupId>
-      <artifactId>elasticsearch</artifactId>
-      <version>2.4.6</version>
+      <groupId>org.opensearch.distribution.integ-test-zip</groupId>
+      <artifactId>opensearch</artifactId>
+      <version>2.19.6</version>
       <type>zip</type>
       <exclusions>
         <!-- The archive already contains the dependencies. -->

@@ -1,24 +1,98 @@
 #!/bin/sh
-# Runs one Elasticsearch node as a Marathon task. It listens on the task's ports and discovers the nodes that are already
-# running.
+# Runs one OpenSearch node as a Marathon task. Instance N of /elasticsearch has the DNS name N.elasticsearch.mesolite.internal.
 set -eu
 
-# Nodes that start together would not see each other, and each would form its own cluster. After three seconds, Marathon lists
-# them all.
-sleep 3
-tasks=$(curl -sf -H "Accept: text/plain" "$MARATHON/v2/apps/$MARATHON_APP_ID/tasks")
-# The list has one tab-separated line per port: elasticsearch, 9300 and the HOST:PORT of every task.
-nodes=$(echo "$tasks" | awk -v OFS=, '$2 == 9300 { $1 = $2 = ""; print substr($0, 3) }')
+fail() {
+  echo "$*" >&2
+  exit 1
+}
 
-export ES_HEAP_SIZE=256m ES_GC_OPTS=-XX:+UseSerialGC
-# Elasticsearch's security manager allows access only to the configured directories and the temporary directory. `data` is a
-# symlink to the volume, so pass its real path. Java 21 allows a security manager only on request.
-export JDK_JAVA_OPTIONS="-Djava.security.manager=allow \"-Djava.io.tmpdir=$MESOS_SANDBOX\""
-exec elasticsearch-2.4.6/bin/elasticsearch \
-  -Des.insecure.allow.root=true \
-  -Des.network.host="$HOST" \
-  -Des.http.port="$PORT_HTTP" \
-  -Des.transport.tcp.port="$PORT_TRANSPORT" \
-  -Des.discovery.zen.ping.unicast.hosts="$nodes" \
-  -Des.path.data="$(cd data && pwd -P)" \
-  -Des.index.number_of_shards=1
+command -v java > /dev/null || fail "Java is not installed on $HOST. Install Java 17 or 21 on every agent."
+
+domain=$(echo "$MARATHON_APP_ID" | tr / '\n' | tac | tr '\n' .)
+domain=${domain%.}mesolite.internal
+name=$MARATHON_APP_INSTANCE_NUMBER.$domain
+for _ in $(seq 15); do
+  address=$(getent ahosts "$name" | awk 'NR == 1 { print $1 }')
+  [ -z "$address" ] || break
+  sleep 1
+done
+[ -n "$address" ] || fail "Cannot resolve $name on $HOST. Run the agent and \"mesolite dns\" as root, or forward the domain to the DNS server."
+echo "$address" > address # For check.sh.
+
+# OpenSearch enforces this limit unless it listens on a loopback address.
+[ "${address%%.*}" = 127 ] || [ "$(ulimit -Hn)" -ge 65535 ] ||
+  fail "OpenSearch needs 65535 open files, but tasks on $HOST can open $(ulimit -Hn). Start the agent with LimitNOFILE=65536 or ulimit -n 65536."
+
+home=$(echo "$PWD"/opensearch-*/)
+cat > "$home/config/opensearch.yml" << END
+cluster.name: $domain
+node.name: node-$MARATHON_APP_INSTANCE_NUMBER
+network.host: $address
+http.port: 9200
+transport.port: 9300
+discovery.seed_hosts: [0.$domain, 1.$domain, 2.$domain]
+# Memory mapping would need a higher vm.max_map_count on the agent.
+node.store.allow_mmap: false
+# The default limits are percentages of the agent's whole disk.
+cluster.routing.allocation.disk.watermark: { low: 1gb, high: 512mb, flood_stage: 256mb }
+END
+
+# Two of the first three nodes can form a new cluster. A node must not take part in that if a cluster already exists.
+cluster_exists() {
+  for number in 0 1 2; do
+    curl -s --noproxy '*' --max-time 5 "http://$number.$domain:9200/" | grep -q '"cluster_uuid" : "[^"]\{22\}"' && return
+  done
+}
+if ! cluster_exists; then
+  echo "cluster.initial_cluster_manager_nodes: [node-0, node-1, node-2]" >> "$home/config/opensearch.yml"
+fi
+
+# Warnings and errors go to stderr, whose last lines "mesolite explain" shows.
+cat > "$home/config/log4j2.properties" << END
+appender.out.type = Console
+appender.out.name = out
+appender.out.layout.type = PatternLayout
+appender.out.layout.pattern = %d %-5p %c{1}: %m%n
+appender.err.type = Console
+appender.err.name = err
+appender.err.target = SYSTEM_ERR
+appender.err.layout.type = PatternLayout
+appender.err.layout.pattern = %d %-5p %c{1}: %m %throwable{short.message}%n
+rootLogger.level = info
+rootLogger.appenderRef.out.ref = out
+rootLogger.appenderRef.err.ref = err
+rootLogger.appenderRef.err.level = warn
+END
+
+mkdir -p "$home/tmp"
+data=$(cd data && pwd -P)
+if [ "$(id -u)" = 0 ]; then
+  # OpenSearch refuses to run as root. The user nobody may have no access to the agent's work directory, so the installation and
+  # the volume are mounted below /mnt, for this task only.
+  chown -R nobody "$home" "$data"
+  set -- unshare --mount sh -ec '
+    mount -t tmpfs none /mnt
+    mkdir /mnt/home /mnt/data
+    mount --bind "$1" /mnt/home
+    mount --bind "$2" /mnt/data
+    shift 2
+    cd /mnt/home
+    exec setpriv --reuid=nobody --regid="$(id -g nobody)" --clear-groups "$@"' sh "$home" "$data"
+  home=/mnt/home data=/mnt/data
+fi
+
+# bin/opensearch would start several more JVMs to compute these options.
+exec "$@" java $JAVA_OPTS -XX:+ExitOnOutOfMemoryError -cp "$home/lib/*" \
+  -Djava.io.tmpdir="$home/tmp" \
+  -Djava.locale.providers=SPI,COMPAT \
+  -Djava.security.manager=allow \
+  -Dlog4j.shutdownHookEnabled=false \
+  -Dlog4j2.contextSelector=org.apache.logging.log4j.core.selector.BasicContextSelector \
+  -Dlog4j2.disable.jmx=true \
+  -Dopensearch.networkaddress.cache.ttl=2 \
+  -Dopensearch.networkaddress.cache.negative.ttl=1 \
+  -Dopensearch.path.home="$home" \
+  -Dopensearch.path.conf="$home/config" \
+  -Dopensearch.distribution.type=zip \
+  org.opensearch.bootstrap.OpenSearch -Epath.data="$data"

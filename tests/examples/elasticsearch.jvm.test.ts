@@ -1,18 +1,30 @@
 // @module-tag slow
-import { afterAll, expect, test } from "vitest";
-import { need } from "../support/needs.ts";
-import { openPlayground, type Playground } from "./playground.ts";
+import { expect, onTestFinished, test } from "vitest";
+import { has, need } from "../support/needs.ts";
+import { serverTimeoutMs, waitForExplanation } from "./example-app.ts";
+import { openExampleCluster } from "./example-cluster.ts";
 import { commandsOf, download } from "./readme.ts";
 
-let playground: Playground | undefined;
-afterAll(() => playground?.close());
+const options = { timeout: 1_800_000 };
 
-test("two Elasticsearch nodes form a cluster, and indexed documents can be searched", { timeout: 1_800_000 }, async (context) => {
+test("three OpenSearch nodes form a cluster, and indexed documents can be searched", options, async (context) => {
+  need(context, "netns", "maven", "curlAndJq");
+  await download("elasticsearch");
+  // With a low limit on open files, OpenSearch starts only on a loopback address.
+  const cluster = await openExampleCluster("elasticsearch", { isLocal: !has("openFiles") });
+  onTestFinished(() => cluster.close(), serverTimeoutMs);
+  const [deploy, search] = commandsOf("elasticsearch");
+  const output = await cluster.type(`${deploy}${search}\ncurl -s "$es/_cat/health?h=node.total"`, serverTimeoutMs);
+  expect(output).toMatch(/"title" : "(Emma|Pride and Prejudice)"[^]*"title" : "(Emma|Pride and Prejudice)"/);
+  expect(output.trimEnd()).toMatch(/\n3$/);
+});
+
+test("on separate machines with a low limit on open files, explain shows the limit and the remedy", options, async (context) => {
   need(context, "netns", "maven");
   await download("elasticsearch");
-  playground = await openPlayground("elasticsearch");
-  const [start, search] = commandsOf("elasticsearch");
-  const output = await playground.type(`${start}${search}\ncurl -s "$es/_cat/health?h=node.total"`, 900_000);
-  expect(output).toMatch(/"title" : "(Emma|Pride and Prejudice)"[^]*"title" : "(Emma|Pride and Prejudice)"/);
-  expect(output.trimEnd()).toMatch(/\n2$/);
+  const cluster = await openExampleCluster("elasticsearch");
+  onTestFinished(() => cluster.close(), serverTimeoutMs);
+  await cluster.type("node download.mjs --upload", serverTimeoutMs);
+  await cluster.type("sed 's/exec /ulimit -n 4096; &/' elasticsearch.json | mesolite apply --no-wait -");
+  await waitForExplanation(cluster, "/elasticsearch", "can open 4096. Start the agent with LimitNOFILE=65536");
 });

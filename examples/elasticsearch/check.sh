@@ -1,0 +1,19 @@
+#!/bin/sh
+# The health check. It passes while this node is in a cluster that has an elected manager and all primary shards.
+# The first success also needs all replicas, so that a rolling update never stops the only current copy of a shard.
+set -eu
+
+fail() {
+  echo "$*" >&2
+  exit 1
+}
+
+[ -f address ] || fail "The instance's DNS name does not resolve yet."
+health=$(curl -sS --noproxy '*' --max-time 8 "http://$(cat address):9200/_cluster/health?cluster_manager_timeout=2s")
+case $health in
+  *'"status":"green"'*) touch was-green ;;
+  *'"status":"yellow"'*) [ -f was-green ] || fail "Waiting for the replicas of all shards (cluster status yellow)." ;;
+  *'"status":"red"'*) fail "A primary shard is missing (cluster status red)." ;;
+  *not_discovered_exception*) fail "The node has no elected cluster manager. Two of the three nodes must be running." ;;
+  *) fail "Unexpected response from OpenSearch: $health" ;;
+esac
