@@ -1,17 +1,59 @@
 import { afterAll, expect, test } from "vitest";
-import { need } from "../../tests/support/needs.ts";
-import { openPlayground, type Playground } from "../../tests/examples/playground.ts";
+import {
+  instanceOf,
+  instancesOf,
+  serverTimeoutMs,
+  signalServer,
+  waitForExplanation,
+  waitForState,
+  wipe,
+} from "../../tests/examples/example-app.ts";
+import { type ExampleCluster, openExampleCluster } from "../../tests/examples/example-cluster.ts";
 import { commandsOf, download } from "../../tests/examples/readme.ts";
+import { need } from "../../tests/support/needs.ts";
 
-let playground: Playground | undefined;
-afterAll(() => playground?.close());
+const app = "/cassandra";
+const books = "1815 Emma\n1851 Moby-Dick\n1898 The War of the Worlds\n";
 
-test("data written through one node can be read through the other", async (context) => {
-  need(context, "netns", "maven", "cassandraClient");
+let cluster: ExampleCluster | undefined;
+afterAll(() => cluster?.close());
+
+test("the rows survive the replacement of each node, and a wiped seed does not create a second cluster", async (context) => {
+  need(context, "netns", "maven", "cassandraClient", "curlAndJq");
   await download("cassandra");
-  playground = await openPlayground("cassandra");
-  const output = await playground.type(commandsOf("cassandra").join(""), 1_500_000);
-  expect(output).toContain("1815 Emma\n");
-  expect(output).toContain("1851 Moby-Dick\n");
-  expect(output).toContain("1898 The War of the Worlds\n");
+  cluster = await openExampleCluster("cassandra");
+  const [deploy = "", use = "", replace = ""] = commandsOf("cassandra");
+  expect(await cluster.type(deploy + use, 2 * serverTimeoutMs)).toContain(books);
+  const [seed, second] = [await instanceOf(cluster, app, 0), await instanceOf(cluster, app, 1)];
+  expect(seed.host).not.toBe(second.host);
+
+  // Node 1 is replaced on its own agent, so the replacement has the same address.
+  const spare = await cluster.type(
+    `curl -sSf $MESOLITE_MASTER/slaves | jq -j '[.slaves[].id] - ["${seed.agentId}", "${second.agentId}"] | .[0]'`,
+  );
+  await cluster.type(agentCall("DEACTIVATE_AGENT", spare));
+  await wipe(cluster, app, 1);
+  await waitForState(cluster, app, 1, "serving");
+  expect(await cluster.type(`mesolite logs -n 5000 ${app}`)).toMatch(
+    new RegExp(`Updated seed node IP list.*${second.ipAddress}`),
+  );
+
+  // The seed is replaced on another agent, while the only node with data does not respond.
+  await cluster.type(`${agentCall("REACTIVATE_AGENT", spare)}\n${agentCall("DEACTIVATE_AGENT", seed.agentId)}`);
+  const survivor = await instanceOf(cluster, app, 1);
+  await signalServer(cluster, survivor, 9042, "STOP");
+  await waitForState(cluster, app, 1, "unhealthy");
+  const [defineInstance] = use.split("\n", 1);
+  const replacing = cluster.start(`${defineInstance}\n${replace}`);
+  await waitForExplanation(cluster, app, "It may have data, so this node does not create a new cluster.");
+  expect((await instanceOf(cluster, app, 0)).state).not.toBe("serving");
+  await signalServer(cluster, survivor, 9042, "CONT");
+  expect(await replacing.exited(serverTimeoutMs), replacing.output()).toBe(0);
+  expect(replacing.output()).toContain(books);
+  expect((await instancesOf(cluster, app)).map(({ agentId }) => agentId)).toEqual([spare, second.agentId]);
 });
+
+function agentCall(type: string, agentId: string): string {
+  const call = JSON.stringify({ type, [type.toLowerCase()]: { agent_id: { value: agentId } } });
+  return `curl -sSf $MESOLITE_MASTER/api/v1 -H 'Content-Type: application/json' -d '${call}'`;
+}
