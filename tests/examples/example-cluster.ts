@@ -157,9 +157,13 @@ async function waitUntilReady(agents: readonly Machine[]): Promise<void> {
 }
 
 async function outputOf(shell: Program, lines: string, timeoutMs = 60_000): Promise<string> {
-  const status = await shell.exited(timeoutMs).finally(() => shell.stop("SIGKILL"));
-  if (status !== 0) throw new Error(`A command exited with status ${status}:\n${lines}\n${shell.output().slice(-3000)}`);
-  return shell.output();
+  try {
+    const status = await shell.exited(timeoutMs);
+    if (status !== 0) throw new Error(`A command exited with status ${status}:\n${lines}\n${shell.output().slice(-3000)}`);
+    return shell.output();
+  } finally {
+    await shell.stop("SIGKILL");
+  }
 }
 
 /** Removes the cgroups whose names start with `name` from every hierarchy. */
