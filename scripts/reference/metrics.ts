@@ -83,6 +83,10 @@ export const masterMetrics: MetricGroups = {
       "gauge",
       "Registered frameworks that can receive offers, and frameworks that are disconnected or deactivated.",
     ],
+    ["master/sharing/tasks_preempted", "counter", "Tasks that this master has preempted."],
+    ["master/sharing/tasks_waiting", "gauge", "Tasks that frameworks have reported as waiting with `REQUEST`."],
+    ["master/sharing/agents_held", "gauge", "Agents whose freed resources are held for a waiting task."],
+    ["master/sharing/cpus_held", "gauge", "Free CPUs that holds keep idle."],
     ["master/outstanding_offers", "gauge", "Offers that have not yet been accepted, declined or rescinded."],
     [
       "frameworks/<principal>/messages_{received,processed}",

@@ -11,7 +11,14 @@ import { makePool, noteGrowth, noteQuotaChange, type Pool } from "./pool.ts";
 import { availableCapacity, type CapacityRequest, type AvailableCapacity } from "./available-capacity.ts";
 import { recover, type Recovery } from "./recovery.ts";
 import { accumulate } from "./resource-index.ts";
-import { allocatedTo, type RoleAccount, roleAccount, sharedTotals } from "./role-account.ts";
+import {
+  allocatedTo,
+  allocationsOf,
+  type ClientAllocation,
+  type RoleAccount,
+  roleAccount,
+  sharedTotals,
+} from "./role-account.ts";
 import type { Quota } from "./role-tree.ts";
 import { type Allocation, type RoundRequest, runRound } from "./round.ts";
 
@@ -175,6 +182,11 @@ export class Allocator {
     return allocatedTo(this.pool, frameworkId, role);
   }
 
+  /** Returns how much of the named scalars each framework is offered or allocated in each role. */
+  allocations(names: readonly string[]): readonly ClientAllocation[] {
+    return allocationsOf(this.pool, names);
+  }
+
   /** The denominators of shares: the totals of all scalars that count in fair sharing. */
   get sharedTotals(): Quantities {
     return sharedTotals(this.pool);
@@ -244,8 +256,7 @@ export class Allocator {
   }
 
   /**
-   * Returns an agent's other free resources (reserved scalars, ports, sets), or undefined for an unknown agent. Used by
-   * consistency checks.
+   * Returns an agent's other free resources (reserved scalars, ports, sets), or undefined for an unknown agent.
    */
   freeExtrasOn(agentId: string): Resources | undefined {
     const { agents: table } = this.pool;

@@ -94,7 +94,8 @@ function quotaLeft(pool: Pool, node: QuotaHolder): Pick<AvailableCapacity, "limi
   for (const [r, name] of pool.names.names.entries()) {
     const limit = (node.limit[r] ?? Infinity) - (node.reserved[r] ?? 0) - (node.spent[r] ?? 0);
     if (limit < Infinity) limitLeft[name] = fromMillis(Math.max(0, limit));
-    const beside = missingOf(node, r) + surplus(pool, quota, node, r);
+    const missing = missingOf(node, r);
+    const beside = (quota.required[r] ?? 0) > missing ? missing + surplus(pool, quota, node, r) : Infinity;
     if (beside < Infinity) headroomLeft[name] = fromMillis(beside);
   }
   return { limitLeft, headroomLeft };

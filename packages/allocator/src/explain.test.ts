@@ -179,3 +179,32 @@ describe("why a role gets no offers", () => {
     expect(allocator.explain({ frameworkId: "nobody" }, 99)).toBeUndefined();
   });
 });
+
+describe("holds and lending", () => {
+  function explained(allocator: Allocator) {
+    allocator.addFramework("framework", framework(["web"], least({ cpus: 1 })), true, 1000);
+    expect(allocator.allocate({ nowMs: 2000, random, scope: "all" })).toEqual([]);
+    const { reason, changes } = allocator.explain({ frameworkId: "framework" }, 2000)?.[0]?.agents[0] ?? {};
+    return [reason?.kind, ...(changes ?? []).map(({ kind }) => kind)];
+  }
+
+  it.each([
+    ["cpus:4;mem:4096", 4, false, ["held", "awaitHold"]],
+    ["cpus:4;mem:4096", 1, true, ["held", "awaitHold"]],
+    ["cpus:4;mem:4096;gpus:1", 1, false, ["gpus", "frameworkCapabilities"]],
+    ["cpus:4;mem:4096;gpus:1", 4, false, ["gpus", "awaitHold", "frameworkCapabilities"]],
+  ])("explains an agent with %s and a hold of %d CPUs (closed: %s)", (total, cpus, isClosed, expected) => {
+    const allocator = new Allocator();
+    allocator.addAgent(agent("agent", total), 1000);
+    allocator.setHold("agent", { role: "big", amounts: quantitiesFromNumbers({ cpus }), isGuaranteed: false, isClosed });
+    expect(explained(allocator)).toEqual(expected);
+  });
+
+  it("does not ask for lower guarantees on behalf of a role that may borrow them", () => {
+    const allocator = new Allocator({ preemptibleRoles: ["web"] });
+    allocator.addAgent(agent("agent", "cpus:4;mem:4096"), 1000);
+    allocator.updateQuota("night", { guarantees: quantitiesFromNumbers({ cpus: 4 }), limits: new Map() });
+    allocator.updateQuota("web", { guarantees: new Map(), limits: limitsFromNumbers({ cpus: 0 }) });
+    expect(explained(allocator)).toEqual(["quotaLimit", "raiseLimit"]);
+  });
+});

@@ -5,7 +5,7 @@ import { consider, type Evaluation, makeEvaluation, type QuotaState, type Verdic
 import type { Framework } from "./framework.ts";
 import type { Pool } from "./pool.ts";
 import type { RoleNode } from "./role-tree.ts";
-import { isUnsatisfied, requiredHeadroom } from "./guarantees.ts";
+import { isUnsatisfied, requiredBesideHolds } from "./guarantees.ts";
 import { type OfferChange, smallestChanges } from "./smallest-changes.ts";
 import { joinAllocated } from "./split.ts";
 
@@ -53,6 +53,8 @@ export type AgentReason =
   | { readonly kind: "incapable" }
   | { readonly kind: "quotaLimit"; readonly role: string; readonly limit: Amounts; readonly consumed: Amounts }
   | { readonly kind: "headroom"; readonly required: Amounts }
+  /** A hold withholds the resources that would otherwise be offered. */
+  | { readonly kind: "held" }
   | { readonly kind: "multiRole" }
   | { readonly kind: "hierarchicalRole" }
   | { readonly kind: "filtered"; readonly sinceMs: number; readonly untilMs: number }
@@ -127,29 +129,40 @@ function explainRole(pool: Pool, nowMs: number, framework: Framework, role: stri
   const head = { role, reason, ...sharesOf(pool, client) };
   if (client === undefined || reason !== undefined) return { ...head, counts: {}, agents: [] };
   const context = contextOf(pool, nowMs, client);
-  const evaluate = isUnsatisfied(context.node) ? firstVerdict : agentVerdict;
+  const verdictOf = isUnsatisfied(context.node) ? firstVerdict : agentVerdict;
   const limit = request.limit ?? defaultAgentLimit;
   const counts: Partial<Record<AgentReason["kind"], number>> = {};
   const rows = new Map<AgentReason["kind"], number[]>();
   const [from, to] = rowsOf(pool, request.agentId);
   for (let row = from; row < to; row++) {
     if (pool.agents.ids[row] === undefined) continue;
-    const kind = kindOf(evaluate(context, row));
+    const kind = reasonKind(context, row, verdictOf);
     const count = (counts[kind] = (counts[kind] ?? 0) + 1);
     if (count === 1) rows.set(kind, [row]);
     else if (count <= limit) rows.get(kind)!.push(row);
   }
-  const agents = interleave([...rows.values()], limit).map((row) => explainAgent(context, row, kindOf(evaluate(context, row))));
+  const agents = interleave([...rows.values()], limit).map((row) =>
+    explainAgent(context, row, reasonKind(context, row, verdictOf)),
+  );
   return { ...head, counts, agents };
 }
 
 function contextOf(pool: Pool, nowMs: number, client: number): ExplainContext {
-  const { options, names, headroom, agents, clients, filters } = pool;
+  const { options, names, headroom, agents, clients, holds, filters } = pool;
   const blocking: PoolView["filters"]["blocking"] = (requester, agent, want, extras) =>
     filters.lastBlocking(requester, agent, want, extras, nowMs);
-  const world: PoolView = { options, names, headroom, agents, clients, filters: { blocking } };
-  const quota: QuotaState = { stage: "everything", required: requiredHeadroom(pool) };
+  const world: PoolView = { options, names, headroom, agents, clients, holds, filters: { blocking } };
+  const quota: QuotaState = { stage: "everything", required: requiredBesideHolds(pool) };
   return { pool, nowMs, world, quota, client, node: clients.node[client] as RoleNode, evaluation: makeEvaluation(pool) };
+}
+
+/** A hold is the reason only if the agent would be offered without it. */
+function reasonKind(context: ExplainContext, row: number, verdictOf: typeof agentVerdict): AgentReason["kind"] {
+  const hold = context.pool.holds?.get(row);
+  if (hold === undefined) return kindOf(verdictOf(context, row));
+  if (!hold.isClosed && verdictOf(context, row) === "offer") return "wouldBeOffered";
+  const verdict = verdictOf({ ...context, world: { ...context.world, holds: undefined } }, row);
+  return verdict === "offer" ? "held" : kindOf(verdict);
 }
 
 function kindOf(verdict: Verdict | "agentInactive"): AgentReason["kind"] {

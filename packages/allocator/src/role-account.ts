@@ -58,6 +58,24 @@ export function allocatedTo(pool: Pool, frameworkId: string, role: string): Quan
   return pool.names.quantitiesOf(client === undefined ? [] : pool.clients.allocated.row(client));
 }
 
+/** What a framework is offered or allocated in one role. */
+export interface ClientAllocation {
+  readonly frameworkId: string;
+  readonly role: string;
+  readonly amounts: Quantities;
+}
+
+export function allocationsOf(pool: Pool, names: readonly string[]): ClientAllocation[] {
+  const allocations: ClientAllocation[] = [];
+  for (const [frameworkId, { clients }] of pool.frameworks)
+    for (const [role, client] of clients) {
+      const amountOf = (name: string): number => pool.clients.allocated.columns[pool.names.find(name)]?.[client] ?? 0;
+      const held = names.filter((name) => amountOf(name) > 0);
+      if (held.length > 0) allocations.push({ frameworkId, role, amounts: new Map(held.map((name) => [name, amountOf(name)])) });
+    }
+  return allocations;
+}
+
 export function sharedTotals({ names, totals }: Pool): Quantities {
   return names.quantitiesOf(totals.millis.map((millis, r) => (totals.excluded[r] === true ? 0 : millis)));
 }

@@ -11,7 +11,7 @@ import {
 } from "./consider.ts";
 import type { FrameworkSpec, FrameworkTraits } from "./framework.ts";
 import { isUnsatisfied, missingOf } from "./guarantees.ts";
-import type { Pool } from "./pool.ts";
+import type { Hold, Pool } from "./pool.ts";
 import { ResourceIndex } from "./resource-index.ts";
 
 /** Amounts of resources by name, in their own unit: CPUs, MiB, GPUs, ports. */
@@ -35,6 +35,8 @@ export type OfferChange =
   | { readonly kind: "raiseLimit"; readonly role: string; readonly amounts: AmountsByName }
   /** The guarantees of other roles must be lowered by these amounts. Any role with an unsatisfied guarantee can contribute. */
   | { readonly kind: "lowerGuarantees"; readonly amounts: AmountsByName }
+  /** Wait until the hold on the agent ends. */
+  | { readonly kind: "awaitHold" }
   /** Wait for the filter to expire. Reviving the framework has the same effect. */
   | { readonly kind: "wait"; readonly untilMs: number };
 
@@ -87,7 +89,14 @@ export function smallestChanges(
     if (made.length === 0) break;
     for (const one of made) merge(changes, one);
   }
-  return changes;
+  return isWithheld(scenario, pool.holds?.get(row)) ? [{ kind: "awaitHold" }, ...changes] : changes;
+}
+
+/** Whether the hold would still prevent an offer after the changes in the scenario. */
+function isWithheld(scenario: Scenario, hold: Hold | undefined): boolean {
+  if (hold === undefined) return false;
+  scenario.world = { ...scenario.world, holds: new Map([[0, hold]]) };
+  return hold.isClosed || decide(scenario) !== "offer";
 }
 
 /** Evaluates as a round does, starting with the guarantees stage if the role's guarantee is unsatisfied. */
@@ -320,7 +329,8 @@ function raiseLimit(scenario: Scenario, wanted: Needs): OfferChange[] {
 
 function lowerGuarantees(scenario: Scenario, wanted: Needs): OfferChange[] {
   const { required } = scenario.quota;
-  if (required.length === 0) return [];
+  // A preemptible role may borrow the guarantees of other roles, so they never restrict it.
+  if (required.length === 0 || scenario.world.clients.node[0]?.isPreemptible === true) return [];
   const lowered = wanted.flatMap(({ r, name, millis }) => {
     const own = scenario.quota.stage === "guarantees" ? missingOf(scenario.world.clients.node[0] as QuotaHolder, r) : 0;
     const shortfall = millis - own - ((scenario.headroom[r] ?? 0) - (required[r] ?? 0));

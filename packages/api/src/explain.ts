@@ -4,10 +4,12 @@
  * hold its parameters.
  */
 import { evacuationMethod, evacuationStatus } from "./evacuations.ts";
-import { agentOffersSchema, agentSizeSchema, amountsSchema, roleOffersSchema, textSchema as text } from "./offer-explanation.ts";
+import { amountsSchema, textSchema as text } from "./explain-fields.ts";
+import { agentOffersSchema, agentSizeSchema, roleOffersSchema } from "./offer-explanation.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, number, object, record, string, union } from "./schema.ts";
 import { serviceAddressSchema, serviceProblemSchema } from "./service-status.ts";
 import { drainWaitFields } from "./services.ts";
+import { roleSharingSchema } from "./sharing.ts";
 import { taskFailureSchema } from "./tasks.ts";
 
 /** The code and parameters of a diagnosis, before it is rendered. */
@@ -567,6 +569,10 @@ export const adviceSchema = union(
       "Wait until a delay ends.",
     ),
     object({ kind: literal("wait"), code: literal("nextOffer"), text }, "Wait for the next offer."),
+    object(
+      { kind: literal("wait"), code: literal("awaitHold"), text },
+      "Wait: the master is saving up or preempting for the app.",
+    ),
     object({ kind: literal("mend"), code: literal("fixTasks"), failure: failureKindSchema, text }, "Fix the failing tasks."),
     object({ kind: literal("change"), code: literal("changeApp"), patch: patchSchema, host, changes, text }, "Change the app."),
     object({ kind: literal("change"), code: literal("scaleDown"), patch: patchSchema, host, instances, text }, "Scale down."),
@@ -673,6 +679,9 @@ export const appExplanationSchema = object(
       [roleOffersSchema, masterProblemSchema],
       "The master's explanation of why it does not offer more resources. Present only while instances are waiting.",
     ).optional(),
+    sharing: roleSharingSchema
+      .describe("Who has the resources that the app lacks, and what would free them. Present only while it waits for offers.")
+      .optional(),
     waitsForOffers: boolean(
       "Whether the app is waiting for offers. If false, the `master` field does not explain why the app is not running. Older releases omit this field.",
     ).optional(),

@@ -2,31 +2,9 @@
  * The response of the master's GET /explain, which says why a framework is not offered more resources. Each reason has a code in
  * `kind` and an English description in `text`.
  */
-import {
-  array,
-  boolean,
-  enumOf,
-  type Infer,
-  integer,
-  literal,
-  number,
-  object,
-  record,
-  string,
-  union,
-  unknown,
-} from "./schema.ts";
-
-/**
- * The placeholder for the name of a role that the caller may not view. No real role has this name, because role names cannot
- * contain spaces.
- */
-export type HiddenRole = "that is hidden from you";
-
-export const amountsSchema = record(number(), "A map from resource names to amounts. Each amount uses the unit of its resource.");
-export type Amounts = Infer<typeof amountsSchema>;
-
-export const textSchema = string("A human-readable description in English. The wording may change between releases.");
+import { amountsSchema, frameworkFields as framework, textSchema } from "./explain-fields.ts";
+import { array, boolean, enumOf, type Infer, integer, literal, number, object, string, union, unknown } from "./schema.ts";
+import { roleSharingSchema } from "./sharing.ts";
 
 const role = string("The role.");
 const sinceMs = number("The time at which this condition began, in milliseconds since the epoch.");
@@ -50,12 +28,6 @@ const resources = array(
   ),
   "The resources.",
 );
-
-const framework = {
-  frameworkId: string("The framework ID. Empty if the caller may not view the framework."),
-  frameworkName: string("The framework name."),
-  role,
-};
 
 const allocation = {
   holders: array(
@@ -123,6 +95,10 @@ const offerReasonSchema = union(
       "The role has reached its quota limit.",
     ),
     object({ kind: literal("headroom"), required: amountsSchema }, "The free resources are set aside for quota guarantees."),
+    object(
+      { kind: literal("held"), ...framework, untilMs },
+      "The master holds the agent's free resources for a waiting task of this framework and role.",
+    ),
     object({ kind: literal("multiRole") }, "The agent does not support MULTI_ROLE frameworks."),
     object({ kind: literal("hierarchicalRole") }, "The agent does not support hierarchical roles."),
     object({ kind: literal("filtered"), sinceMs, untilMs }, "The framework declined an offer from the agent."),
@@ -160,6 +136,7 @@ const offerChangeSchema = union(
       { kind: literal("lowerGuarantees"), amounts: amountsSchema },
       "Lower the quota guarantees that are not yet satisfied.",
     ),
+    object({ kind: literal("awaitHold") }, "Wait until the master no longer holds the agent's resources for a waiting task."),
     object({ kind: literal("wait"), untilMs }, "Wait until a decline filter expires."),
   ],
   "A change that must be made before the master can offer the agent's resources.",
@@ -172,6 +149,9 @@ export const agentOffersSchema = object(
     hostname: string("The agent's host name."),
     reason: offerReasonSchema,
     text: textSchema,
+    lacking: amountsSchema
+      .describe("What the agent lacks for one task. Present if an offer of its free resources would be too small to use.")
+      .optional(),
     lost: object(
       {
         kind: enumOf(
@@ -207,6 +187,7 @@ export const reasonCountSchema = object(
         "incapable",
         "quotaLimit",
         "headroom",
+        "held",
         "multiRole",
         "hierarchicalRole",
         "filtered",
@@ -308,6 +289,10 @@ export const offerExplanationSchema = object(
       "The number of agents in each state.",
     ),
     frameworks: array(frameworkOffersSchema, "The requested frameworks."),
+    sharing: array(
+      roleSharingSchema,
+      "The position of each role in the cluster. Absent if there is nothing to report.",
+    ).optional(),
     room: clusterCapacitySchema.optional(),
     leftOut: integer("The number of (framework, role) pairs that were omitted to limit the size of the response."),
   },

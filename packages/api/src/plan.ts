@@ -1,8 +1,10 @@
 /** The response of `?dryRun=true`: what a change would do. */
 import { adviceSchema, causeSchema, masterProblemSchema, unmatchedAgentSchema } from "./explain.ts";
-import { reasonCountSchema, textSchema as text } from "./offer-explanation.ts";
+import { amountsSchema, frameworkFields, textSchema as text } from "./explain-fields.ts";
+import { reasonCountSchema } from "./offer-explanation.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, number, object, string, union, unknown } from "./schema.ts";
 import { labelIssueFields } from "./service-status.ts";
+import { entitlementSchema } from "./sharing.ts";
 import { volumeSchema } from "./tasks.ts";
 
 const differenceSchema = object(
@@ -62,6 +64,20 @@ const volumeChangeSchema = object(
 );
 export type VolumeChange = Infer<typeof volumeChangeSchema>;
 
+const plannedPreemptionSchema = object(
+  {
+    ...frameworkFields,
+    appId: string("The ID of the app, pod or job, if the tasks belong to one that the caller may view.").optional(),
+    tasks: integer("The number of tasks."),
+    amounts: amountsSchema.describe("The resources of all these tasks."),
+    hosts: array(string(), "The first few hosts on which the tasks run."),
+    entitlement: entitlementSchema,
+    text,
+  },
+  "Running tasks that the master would preempt.",
+).named("PlannedPreemption");
+export type PlannedPreemption = Infer<typeof plannedPreemptionSchema>;
+
 const change = {
   id: string("The ID."),
   change: enumOf(["create", "update", "remove"], "The kind of change."),
@@ -101,6 +117,10 @@ const appPlanSchema = object(
         "An agent.",
       ),
       "One possible placement of the new instances. If several agents are equally suitable, the deployment may choose others. Absent if the available capacity is unknown.",
+    ).optional(),
+    preempts: array(
+      plannedPreemptionSchema,
+      "The tasks that would give way to this placement. Absent if there are none.",
     ).optional(),
     waiting: integer("The number of instances that could not be placed.").optional(),
     causes: array(causeSchema, "Why some instances could not be placed and would have to wait.").optional(),

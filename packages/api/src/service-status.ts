@@ -2,7 +2,7 @@
  * What operators see of a service: its addresses, and why it receives no traffic. Like a diagnosis, a problem has a code, its
  * parameters, and an English `text`.
  */
-import { textSchema as text } from "./offer-explanation.ts";
+import { textSchema as text } from "./explain-fields.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, object, record, string, union } from "./schema.ts";
 import { appServiceSchema } from "./services.ts";
 

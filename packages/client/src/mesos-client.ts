@@ -91,9 +91,15 @@ export class MasterClient extends MesosClient<master.Call, master.Response> {
     return this.connection.get("/slaves", { signal, query: { slave_id: id } });
   }
 
-  /** Explains why a framework, or the frameworks of a role, receive no offers. */
-  explain(of: { readonly frameworkId?: string; readonly role?: string }, options?: CallOptions): Promise<OfferExplanation> {
-    return this.connection.get("/explain", { ...options, query: { framework_id: of.frameworkId, role: of.role } });
+  /** Explains why a framework, or the frameworks of a role, receive no offers, or for whom a task was preempted. */
+  explain(
+    of: { readonly frameworkId?: string; readonly role?: string; readonly taskId?: string },
+    options?: CallOptions,
+  ): Promise<OfferExplanation> {
+    return this.connection.get("/explain", {
+      ...options,
+      query: { framework_id: of.frameworkId, role: of.role, task_id: of.taskId },
+    });
   }
 
   /** Reports the CPU, memory and GPU hours of roles or frameworks in a period. */

@@ -3,7 +3,7 @@
  * checks these invariants throughout: a launch is stored before it is sent, no resource is used twice, and every request gets
  * exactly one response.
  */
-import type { ClusterCapacity } from "@mesolite/api";
+import type { ClusterCapacity, PreemptionPrediction, PreemptionQuery, RoleSharing } from "@mesolite/api";
 import type { ClusterFacts } from "../src/explain/cluster-facts.ts";
 import type {
   ApiResponse,
@@ -95,6 +95,8 @@ export class FakeCluster {
   outcome: (info: TaskInfo) => readonly TaskState[] = () => ["TASK_STARTING", "TASK_RUNNING"];
   /** Whether the master reports its available capacity for dry runs. */
   reportsCapacity = true;
+  /** Responds to POST /prospects. If it is set, the master has preemptible roles. */
+  prediction: ((query: PreemptionQuery) => PreemptionPrediction) | undefined;
   #clusterFacts: ClusterFacts = {};
   /** Whether the master responds to a request for the reservations on all agents. */
   listsReservations = true;
@@ -205,9 +207,11 @@ export class FakeCluster {
     if (result.kind === "explain") return result.respond(this.#clusterFacts);
     if (result.kind === "dryRun") {
       const { roles, respond } = runToCompletion(result.work);
-      return runToCompletion(
-        respond(this.reportsCapacity ? roles.map((role) => this.availableCapacity(role)) : { code: "notRegistered" }),
-      );
+      if (!this.reportsCapacity) return runToCompletion(respond({ code: "notRegistered" }));
+      const capacities = roles.map((role) => this.availableCapacity(role));
+      const { lookup, ...response } = runToCompletion(respond(capacities));
+      if (!lookup || !this.prediction) return response;
+      return runToCompletion(respond(capacities, { ...this.prediction(lookup.query), appIds: lookup.appIds }));
     }
     this.dispatch(result.event);
     while (!this.#replies.has(requestId) && this.fireDue());
@@ -322,9 +326,9 @@ export class FakeCluster {
   }
 
   /** Explains an app as if the master had reported this capacity. */
-  explainWith(appId: string, capacity: ClusterCapacity): HttpResponse["json"] {
+  explainWith(appId: string, capacity: ClusterCapacity, sharing?: RoleSharing): HttpResponse["json"] {
     const offers = { role: "*", text: "", share: 0, roleShare: 0, summary: [], agents: [] };
-    this.#clusterFacts = { master: { offers, capacity, atMs: this.nowMs } };
+    this.#clusterFacts = { master: { offers, capacity, sharing, atMs: this.nowMs } };
     const { json } = this.http("GET", `/v2/apps/${appId}/explain`);
     this.#clusterFacts = {};
     return json;
@@ -347,7 +351,7 @@ export class FakeCluster {
         },
         total: { cpus: agent.cpus, mem: agent.mem, disk: 10_000 },
       }));
-    return { role, agents, limitLeft: {}, headroomLeft: {}, excluded: [] };
+    return { role, agents, limitLeft: {}, headroomLeft: {}, excluded: [], canPreempt: this.prediction !== undefined };
   }
 
   #free(agent: FakeAgent, role: string): Resource[] {

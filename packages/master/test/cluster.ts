@@ -1,3 +1,4 @@
+import { Allocator } from "@mesolite/allocator";
 import { type ApiRequest, seesEverything } from "@mesolite/http-api";
 import type { FrameworkInfo, Resource, TaskState, TaskStatus } from "@mesolite/wire";
 import {
@@ -284,13 +285,12 @@ export function contextOf(state: MasterState, more: Partial<ApiContext> = {}): A
     startedAtMs: startMs,
     system: { load: [0.5, 0.25, 0.125], cpus: 2, memTotalBytes: 25_276_510_208, memFreeBytes: 16_487_301_120 },
     metrics: { gauges: new Map(), timersMs: new Map() },
-    allocator: {
+    allocator: Object.assign(new Allocator(), {
       roleShare: () => 0.25,
       activeFilters: (role) => role.length,
-      isPaused: false,
       explain: () => undefined,
       availableCapacity: () => undefined,
-    },
+    }),
     loggingLevel: 0,
     initialLoggingLevel: 0,
     ...more,

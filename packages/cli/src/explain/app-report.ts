@@ -2,11 +2,11 @@ import type { Cause, Explanation, RoleOffers, UnmatchedAgent } from "@mesolite/a
 import { spanText } from "@mesolite/base/span-text";
 import { shortId } from "../cluster/task.ts";
 import { bullet, details, joined, maxAgents, more } from "./layout.ts";
-import { roleLines, toDo } from "./role-report.ts";
+import { roleLines, sharingLines, toDo } from "./role-report.ts";
 
 /** Formats why an app or job is not running as specified. An older Marathon omits `help` and `waitsForOffers`. */
 export function appReport(explanation: Explanation, nowMs: number): string {
-  const { appId, wanted, running, causes, agents, help = [] } = explanation;
+  const { appId, wanted, running, causes, agents, sharing } = explanation;
   const master = explanation.waitsForOffers === false ? undefined : explanation.master;
   const head = explanation.headline ?? `${appId}: ${countText(explanation)}${waiting(explanation, nowMs)}`;
   const reasons = causes.filter(({ kind }) => kind !== "nothingToLaunch");
@@ -14,13 +14,21 @@ export function appReport(explanation: Explanation, nowMs: number): string {
   if (reasons.length === 0) return joined([head, ...(running === wanted ? [] : bullet("no problem was found")), ...traffic]);
   const role = master !== undefined && "role" in master ? master : undefined;
   const lines = [head, "", "Causes", ...reasons.flatMap((cause) => [...bullet(cause.text), ...stderrLines(cause, appId)])];
-  if (help.length > 0) lines.push("", "Suggestions", ...help.flatMap(({ text }) => bullet(text)));
+  if (sharing?.facts.length) lines.push("", ...sharingLines(sharing));
+  const suggestions = suggestionsOf(explanation);
+  if (suggestions.length > 0) lines.push("", "Suggestions", ...suggestions.flatMap(bullet));
   if (agents.length > 0) lines.push("", "Offers that did not fit, closest match first", ...misfitLines(agents, nowMs));
   const rest = role && withoutMisfits(role, agents);
   if (rest !== undefined) lines.push("", `Offer status on the master for role ${rest.role}`, ...roleLines(rest));
   if (master !== undefined && "problem" in master)
     lines.push("", "The master's offer status is unavailable", ...bullet(master.problem));
   return joined([...lines, ...traffic]);
+}
+
+/** If Marathon and the master suggest the same kind of action, the master's text is shown, because it names the role. */
+function suggestionsOf({ help = [], sharing }: Explanation): string[] {
+  const remedies = sharing?.remedies ?? [];
+  return [...help.filter(({ code }) => !remedies.some(({ kind }) => kind === code)), ...remedies].map(({ text }) => text);
 }
 
 function trafficLines({ addresses = [], trafficProblems = [] }: Explanation): string[] {

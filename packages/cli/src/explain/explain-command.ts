@@ -9,7 +9,7 @@ import { frameworksReport } from "./role-report.ts";
 export function addExplainCommand(program: Command): void {
   const command = program
     .command("explain")
-    .argument("<name>", "app ID (such as /web), job ID, framework ID or name, or role")
+    .argument("<name>", "app ID (such as /web), job ID, framework ID or name, role, or ID of a preempted task")
     .description("Diagnose why an app or job is not running or a framework receives no offers, and suggest fixes");
   addAddresses(command)
     .option("--json", "print the full explanation as JSON")

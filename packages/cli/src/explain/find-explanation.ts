@@ -10,7 +10,7 @@ export type Found =
   | { readonly kind: "frameworks"; readonly explanation: OfferExplanation };
 
 /**
- * Looks up the name as an app or job ID, then as a framework ID or name, then as a role.
+ * Looks up the name as an app or job ID, then as a framework ID or name, then as a role, then as a preempted task.
  * @throws CommandError
  */
 export async function findExplanation(name: string, { marathon, master }: Addresses): Promise<Found> {
@@ -37,6 +37,9 @@ export async function findExplanation(name: string, { marathon, master }: Addres
   const found =
     (await explain({ frameworkId: name })) ?? (await byName(name, master, explain)) ?? (await explain({ role: name }));
   if (found !== undefined) return { kind: "frameworks", explanation: found };
+  // An older master rejects this query, so a failure only means that no such task is known.
+  const task = await attempt(masterAt(master).explain({ taskId: name }));
+  if (task.kind === "found") return { kind: "frameworks", explanation: task.value };
   const [refusal] = hidden;
   if (refusal !== undefined) throw new CommandError(refusal);
   const [standalone] = (await standaloneContainers({ master })).tasks.filter(({ id }) => id === name);

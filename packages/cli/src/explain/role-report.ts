@@ -1,12 +1,23 @@
-import type { FrameworkOffers, OfferExplanation, RoleOffers } from "@mesolite/api";
+import type { FrameworkOffers, OfferExplanation, RoleOffers, RoleSharing } from "@mesolite/api";
 import { bullet, details, joined, maxAgents, more } from "./layout.ts";
 
 /** Formats the master's explanation of the offers for each framework. */
-export function frameworksReport({ frameworks, leftOut }: OfferExplanation): string {
-  const lines = frameworks.flatMap((framework) => [...frameworkLines(framework), ""]);
+export function frameworksReport({ frameworks, sharing = [], leftOut }: OfferExplanation): string {
+  const lines = [
+    ...sharing.flatMap((role) => [...sharingLines(role), "", ...suggestionLines(role.remedies)]),
+    ...frameworks.flatMap((framework) => [...frameworkLines(framework), ""]),
+  ];
   if (leftOut > 0)
     lines.push(`${leftOut} more combinations of framework and role are not shown. Specify a single framework to see them.`);
   return joined(lines);
+}
+
+export function sharingLines({ role, facts }: RoleSharing): string[] {
+  return [`Cluster sharing for role ${role}`, ...facts.flatMap(({ text }) => bullet(text))];
+}
+
+function suggestionLines(remedies: RoleSharing["remedies"]): string[] {
+  return remedies.length === 0 ? [] : ["Suggestions", ...remedies.flatMap(({ text }) => bullet(text)), ""];
 }
 
 function frameworkLines({ name, frameworkId, phase, held, unacknowledged, roles }: FrameworkOffers): string[] {

@@ -35,6 +35,7 @@ function appLines(app: AppPlan): string[] {
     ...volumeLines(app.volumes ?? []),
     ...(app.warnings ?? []).map((warning) => `  warning: ${warning}`),
     ...(places.length > 0 ? [`  fits, for example on ${shortened(places).join(", ")}`] : []),
+    ...(app.preempts ?? []).map(({ text }) => `  ${text}`),
     ...(waiting > 0 ? [`  ${count(waiting)} would wait`] : []),
     ...causes.map(({ text }) => `  - ${text}`),
     ...(hasNamedThem ? [] : agents)

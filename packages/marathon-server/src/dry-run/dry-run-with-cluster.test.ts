@@ -80,3 +80,18 @@ test("reports a missing master, and needs none if nothing is launched", async ()
   await dryRunWithCluster(idle, { masterUrl: undefined, frameworkId: undefined });
   expect([run.received, idle.received]).toEqual([[{ code: "notRegistered" }], [[]]]);
 });
+
+test("asks the master whom it would preempt, and completes the plan with the response", async () => {
+  const prediction = { requests: [[]], isComplete: true };
+  const server = await master([200, page("a", { canPreempt: true })], [200, prediction]);
+  const lookup = { query: { requests: [] }, appIds: ["/web"] };
+  const received: unknown[] = [];
+  // oxlint-disable-next-line require-yield -- It has nothing to do.
+  const respond: DryRun["respond"] = function* (capacities, preemptions) {
+    received.push([capacities, preemptions]);
+    return { status: 200, waiting: preemptions ? 0 : 1, lookup };
+  };
+  expect(await dryRunWithCluster({ roles: ["*"], respond }, server)).toMatchObject({ waiting: 0 });
+  expect(server.requests[1]).toBe("/prospects?framework_id=F");
+  expect(received[1]).toMatchObject([[{ canPreempt: true }], { ...prediction, appIds: ["/web"] }]);
+});

@@ -1,4 +1,4 @@
-import type { MasterProblem } from "@mesolite/api";
+import type { MasterProblem, PreemptionPrediction } from "@mesolite/api";
 import { fetchText, clusterUrl } from "@mesolite/net";
 import type { ApiResponse, DryRun, MarathonState, AvailableCapacity, WithoutProblem } from "@mesolite/marathon";
 import { Offer } from "@mesolite/wire";
@@ -19,7 +19,7 @@ const maxRoles = 10;
 
 /**
  * Completes a dry run with the available capacity from the master. Fetches the first page of agents, and the other pages only if
- * some instances do not fit.
+ * some instances do not fit. If some still do not fit, asks the master whom it would preempt for them.
  */
 export async function dryRunWithCluster(
   { roles, respond }: DryRun,
@@ -29,16 +29,20 @@ export async function dryRunWithCluster(
   if (roles.length === 0) return inSlices(respond([]));
   if (masterUrl === undefined || frameworkId === undefined) return inSlices(respond({ code: "notRegistered" }));
   if (roles.length > maxRoles) return inSlices(respond({ code: "tooManyRoles", roles: roles.length, maxRoles }));
+  const endpoint = { url: `${clusterUrl(masterUrl)}/prospects`, authorization };
   const fetchPages = (pages: number): Promise<FetchedCapacity[]> =>
-    Promise.all(
-      roles.map((role) => fetchCapacity({ url: `${clusterUrl(masterUrl)}/prospects`, authorization }, frameworkId, role, pages)),
-    );
+    Promise.all(roles.map((role) => fetchCapacity(endpoint, frameworkId, role, pages)));
   try {
-    const first = await fetchPages(1);
-    const found = await inSlices(respond(first));
-    return found.waiting > 0 && first.some(({ isComplete }) => !isComplete)
-      ? await inSlices(respond(await fetchPages(maxPages)))
-      : found;
+    let capacities = await fetchPages(1);
+    let found = await inSlices(respond(capacities));
+    if (found.waiting > 0 && capacities.some(({ isComplete }) => !isComplete)) {
+      capacities = await fetchPages(maxPages);
+      found = await inSlices(respond(capacities));
+    }
+    if (!found.lookup) return found;
+    const { query, appIds } = found.lookup;
+    const text = await fetchFromMaster(endpoint, new URLSearchParams({ framework_id: frameworkId }), JSON.stringify(query));
+    return await inSlices(respond(capacities, { ...(JSON.parse(text) as PreemptionPrediction), appIds }));
   } catch (error) {
     if (!(error instanceof MasterRequestError)) throw error;
     return inSlices(respond(error.problem));
@@ -70,20 +74,33 @@ async function fetchCapacity(endpoint: Endpoint, frameworkId: string, role: stri
     for (const { offer, total } of page.agents) agents.push({ offer: Offer.fromJson(offer), total });
     for (const one of page.excluded)
       excluded.set(one.kind, { ...one, agents: one.agents + (excluded.get(one.kind)?.agents ?? 0) });
-    const { limitLeft, headroomLeft, next } = page;
+    const { limitLeft, headroomLeft, canPreempt, next } = page;
     if (next === undefined || count === pages)
-      return { role, agents, limitLeft, headroomLeft, excluded: [...excluded.values()], isComplete: next === undefined };
+      return {
+        role,
+        agents,
+        limitLeft,
+        headroomLeft,
+        canPreempt,
+        excluded: [...excluded.values()],
+        isComplete: next === undefined,
+      };
     from = next;
   }
 }
 
-async function fetchPage({ url, authorization }: Endpoint, query: URLSearchParams): Promise<Page> {
-  const request = fetchText(`${url}?${query}`, { deadlineMs: timeoutMs, authorization }).catch((error: unknown) => {
+async function fetchPage(endpoint: Endpoint, query: URLSearchParams): Promise<Page> {
+  const page = JSON.parse(await fetchFromMaster(endpoint, query)) as Page;
+  if (page.isPaused) throw new MasterRequestError({ code: "masterRecovering" });
+  return page;
+}
+
+/** @param json the body of a POST request */
+async function fetchFromMaster({ url, authorization }: Endpoint, query: URLSearchParams, json?: string): Promise<string> {
+  const request = fetchText(`${url}?${query}`, { deadlineMs: timeoutMs, authorization, json }).catch((error: unknown) => {
     throw new MasterRequestError({ code: "requestFailed", url, error: error instanceof Error ? error.message : String(error) });
   });
   const { status, text } = await request;
   if (status !== 200) throw new MasterRequestError({ code: "badStatus", url, status, body: text.slice(0, 200) });
-  const page = JSON.parse(text) as Page;
-  if (page.isPaused) throw new MasterRequestError({ code: "masterRecovering" });
-  return page;
+  return text;
 }

@@ -39,6 +39,7 @@ async function fetchOffers(
   const query = new URLSearchParams([
     ["framework_id", frameworkId],
     ["role", role],
+    ["request", task.request],
     ...needs,
     ["agents", task.agentIds.join(",")],
   ]);
@@ -46,9 +47,9 @@ async function fetchOffers(
   try {
     const { status, text } = await fetchText(`${url}?${query}`, { deadlineMs: timeoutMs, authorization });
     if (status !== 200) return { code: "badStatus", url, status, body: text.slice(0, 200) };
-    const { frameworks, room, atMs } = JSON.parse(text) as OfferExplanation;
+    const { frameworks, room, sharing, atMs } = JSON.parse(text) as OfferExplanation;
     const offers = frameworks[0]?.roles[0];
-    return offers ? { offers, capacity: room, atMs } : { code: "frameworkMissing", url };
+    return offers ? { offers, capacity: room, sharing: sharing?.[0], atMs } : { code: "frameworkMissing", url };
   } catch (error) {
     return { code: "requestFailed", url, error: error instanceof Error ? error.message : String(error) };
   }

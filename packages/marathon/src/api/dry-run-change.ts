@@ -1,10 +1,11 @@
-import type { AppPlan, MasterProblem, Plan } from "@mesolite/api";
+import type { AppPlan, MasterProblem, Plan, PreemptionPrediction } from "@mesolite/api";
 import type { PreparedUpdate } from "../deployments/update-root.ts";
 import { capacityOf } from "../dry-run/agent-sizes.ts";
 import type { AvailableCapacity } from "../dry-run/available-capacity.ts";
 import { summarizeChange } from "../dry-run/change-summary.ts";
 import { obstaclesOf } from "../dry-run/obstacles.ts";
 import type { PlacementResult } from "../dry-run/placement-result.ts";
+import { plannedPreemptions, type PreemptionLookup, preemptionLookupOf } from "../dry-run/preemptions.ts";
 import { simulateDeployment } from "../dry-run/simulate-deployment.ts";
 import type { SimulatedCluster } from "../dry-run/simulated-cluster.ts";
 import { needsOf } from "../explain/diagnose.ts";
@@ -27,13 +28,23 @@ export interface DryRun {
    * is empty, the master is not queried.
    */
   readonly roles: readonly string[];
-  /** @param capacities the available capacity of each role, or the reason why it is unknown */
-  respond(capacities: readonly AvailableCapacity[] | WithoutProblem<MasterProblem>): Sliced<DryRunResponse>;
+  /**
+   * @param capacities the available capacity of each role, or the reason why it is unknown
+   * @param preemptions the master's response to the `lookup` of an earlier response for the same capacities
+   */
+  respond(
+    capacities: readonly AvailableCapacity[] | WithoutProblem<MasterProblem>,
+    preemptions?: Preemptions,
+  ): Sliced<DryRunResponse>;
 }
+
+type Preemptions = PreemptionPrediction & Pick<PreemptionLookup, "appIds">;
 
 export interface DryRunResponse extends ApiResponse {
   /** The number of instances that could not be placed. They might fit if more agents were considered. */
   readonly waiting: number;
+  /** Set if the master might preempt tasks for the waiting instances. */
+  readonly lookup?: PreemptionLookup | undefined;
 }
 
 /**
@@ -57,7 +68,7 @@ export function* dryRunChange(
   const launched = Object.values(plan.change.apps).flatMap(({ after }) => (after && after.instances > 0 ? after.role : []));
   return {
     roles: [...new Set(launched)],
-    respond: (capacities) => planResponse(now, update.value, capacities, viewOf(state, request)),
+    respond: (capacities, preemptions) => planResponse(now, update.value, capacities, preemptions, viewOf(state, request)),
   };
 }
 
@@ -76,12 +87,17 @@ function* planResponse(
   now: ReadContext,
   update: PreparedUpdate,
   capacities: readonly AvailableCapacity[] | WithoutProblem<MasterProblem>,
+  preemptions: Preemptions | undefined,
   canView: CanView,
 ): Sliced<DryRunResponse> {
   const { steps, lockedBy, apps, groups } = yield* summarizeChange(now, update);
   const isKnown = !("code" in capacities);
-  const simulation = isKnown ? yield* simulateDeployment(now, update.deployment.plan, capacities) : undefined;
-  const problem = isKnown ? (simulation?.stage.isExhausted ? exhausted : undefined) : capacities;
+  const prediction = new Map(preemptions?.appIds.map((id, i) => [id, preemptions.requests[i] ?? []]));
+  const simulation = isKnown ? yield* simulateDeployment(now, update.deployment.plan, capacities, prediction) : undefined;
+  const mayPreempt = isKnown && !preemptions && capacities.some(({ canPreempt }) => canPreempt);
+  const lookup = simulation && mayPreempt ? yield* preemptionLookupOf(simulation) : undefined;
+  const isCutShort = preemptions?.isComplete === false && [...(simulation?.outcomes.values() ?? [])].some(needsExplanation);
+  const problem = isKnown ? (simulation?.stage.isExhausted || isCutShort ? exhausted : undefined) : capacities;
   const problemDetail = problem && renderMasterProblem(problem);
   const excluded = isKnown ? (capacities[0]?.excluded ?? []) : undefined;
   const texts: string[] = [];
@@ -93,7 +109,9 @@ function* planResponse(
     const isExplained = outcome !== undefined && needsExplanation(outcome) && ++explained <= maxExplained;
     const found = simulation && outcome ? yield* outcomeJson(simulation.stage, outcome, now.nowMs, isExplained) : {};
     const start = outcome?.app.onEveryAgent ? { start: outcome.placement.size + outcome.waiting } : {};
-    texts.push(JSON.stringify({ ...app, ...start, ...found } satisfies AppPlan));
+    const victims = simulation && outcome ? plannedPreemptions(now.state, simulation.stage, outcome.preempting, canView) : [];
+    const preempts = victims.length > 0 ? victims : undefined;
+    texts.push(JSON.stringify({ ...app, ...start, ...found, preempts } satisfies AppPlan));
     yield 0.1;
   }
   const visibleGroups = groups.filter(({ id }) => canView(id));
@@ -106,7 +124,7 @@ function* planResponse(
     problemDetail,
   } satisfies Omit<Plan, "apps">);
   const body = [`${head.slice(0, -1)},"apps":`, ...arrayPieces(texts, (text) => text), "}"];
-  return { status: 200, body, waiting };
+  return { status: 200, body, waiting, lookup };
 }
 
 /** Whether some instances could not be placed, or an `onEveryAgent` app has no placed instance at all. */

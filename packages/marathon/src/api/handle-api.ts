@@ -94,8 +94,8 @@ function* dryRun(state: MarathonState, headers: ApiResponse["headers"], work: Sl
   const { roles, respond: respondWith } = yield* work;
   return {
     roles,
-    *respond(capacities) {
-      const result = yield* respondWith(capacities);
+    *respond(capacities, preemptions) {
+      const result = yield* respondWith(capacities, preemptions);
       return { ...result, ...withCommonHeaders(state, { ...result, headers: { ...headers, ...result.headers } }) };
     },
   };

@@ -16,6 +16,8 @@ export interface AvailableCapacity {
   readonly headroomLeft: Amounts;
   /** The agents that are never offered, regardless of their free resources. */
   readonly excluded: readonly ReasonCount[];
+  /** Whether the master has preemptible roles. */
+  readonly canPreempt?: boolean | undefined;
 }
 
 interface AgentCapacity {

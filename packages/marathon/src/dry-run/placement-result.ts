@@ -1,3 +1,4 @@
+import type { PredictedLaunch } from "@mesolite/api";
 import type { QuotaLack } from "../explain/causes.ts";
 import type { WaitsForData } from "../explain/data-causes.ts";
 import type { PlacedInstance } from "../matching/placed-instances.ts";
@@ -18,10 +19,12 @@ export interface PlacementResult {
    * cannot start on that agent.
    */
   readonly atHome: Omit<WaitsForData, "kind">[];
+  /** The placed instances for which the master would make room. */
+  readonly preempting: PredictedLaunch[];
   /** Set if quota or a missing secret blocks the launch, regardless of the agents. */
   lack?: QuotaLack | UnavailableSecrets | undefined;
 }
 
 export function newPlacementResult(app: App, placed: readonly PlacedInstance[], lack?: UnavailableSecrets): PlacementResult {
-  return { app, placement: new Map(), placed: [...placed], waiting: 0, atHome: [], lack };
+  return { app, placement: new Map(), placed: [...placed], waiting: 0, atHome: [], preempting: [], lack };
 }

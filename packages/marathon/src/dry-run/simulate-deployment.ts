@@ -3,6 +3,7 @@
  * instances stop first, how many are replaced concurrently, and what fits where. It assumes that every launched instance becomes
  * healthy.
  */
+import type { PredictedLaunch } from "@mesolite/api";
 import { spreadsByDefault } from "../matching/even-choice.ts";
 import type { DeploymentPlan } from "../model/deployment.ts";
 import { counts, hasLiveTask, isNew, isScheduled, type Instance } from "../model/instance.ts";
@@ -37,11 +38,14 @@ export interface Simulation {
   readonly outcomes: ReadonlyMap<string, PlacementResult>;
 }
 
+/** @param prediction by app ID, the launches for which the master would preempt. They are used when nothing else fits. */
 export function* simulateDeployment(
   now: ReadContext,
   plan: DeploymentPlan,
   capacities: readonly AvailableCapacity[],
+  prediction: ReadonlyMap<string, readonly PredictedLaunch[]> = new Map(),
 ): Sliced<Simulation> {
+  const launches = new Map([...prediction].map(([id, list]) => [id, [...list]]));
   const cluster = new SimulatedCluster(now, capacities);
   const outcomes = new Map<string, PlacementResult>();
   for (const { actions } of plan.steps) {
@@ -59,6 +63,7 @@ export function* simulateDeployment(
           unavailableSecrets(now.state, after),
         );
         yield* cluster.cover(outcome);
+        yield* cluster.preemptFor(outcome, launches.get(id));
         outcomes.set(id, outcome);
       } else if (after && action !== "StartApplication") {
         const simulated = simulatedAppOf(now, plan, after, live, action === "RestartApplication");
@@ -70,6 +75,8 @@ export function* simulateDeployment(
     for (let hasProgress = true; hasProgress;) {
       hasProgress = false;
       for (const simulated of apps) if (yield* advance(cluster, simulated)) hasProgress = true;
+      for (const { app, outcome } of hasProgress ? [] : apps)
+        if (yield* cluster.preemptFor(outcome, launches.get(app.id))) hasProgress = true;
     }
   }
   return { stage: cluster, outcomes };

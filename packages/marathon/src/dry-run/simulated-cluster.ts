@@ -1,6 +1,8 @@
+import type { Amounts, PredictedLaunch } from "@mesolite/api";
 import { Random } from "@mesolite/base";
 import { fromMillis, toMillis } from "@mesolite/resources";
 import type { Resource } from "@mesolite/wire";
+import { instanceAmounts } from "../matching/agent-capacity.ts";
 import { placeOfOffer } from "../matching/constraint-value.ts";
 import { EvenChoice, freeShareOf, spreadsByDefault } from "../matching/even-choice.ts";
 import {
@@ -15,13 +17,14 @@ import {
 import { OfferPool, unreserved } from "../matching/offer-pool.ts";
 import { matchPorts } from "../matching/port-match.ts";
 import type { Instance } from "../model/instance.ts";
-import { isTransient, type Mismatch } from "../model/mismatch.ts";
+import { isForeignRoles, isShortage, isTransient, type Mismatch } from "../model/mismatch.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
 import { localVolumesOf } from "../runspec/app/resident.ts";
 import type { Sliced } from "../slices.ts";
 import type { ReadContext } from "../turn.ts";
 import { release, offerOf, type AvailableCapacity, type SimulatedAgent, simulatedAgentsOf, take } from "./available-capacity.ts";
+import { newLedger, record } from "./ledger.ts";
 import type { PlacementResult } from "./placement-result.ts";
 import { type Budget, budgetOf, quotaShortfall, spend } from "./quota-budget.ts";
 
@@ -37,6 +40,7 @@ export class SimulatedCluster {
   readonly context: MatchContext;
   /** Incremented whenever resources are released. */
   freed = 0;
+  readonly ledger = newLedger();
   readonly #now: ReadContext;
   readonly #byAgent: ReadonlyMap<string, SimulatedAgent>;
   readonly #budgets: ReadonlyMap<string, Budget>;
@@ -67,7 +71,8 @@ export class SimulatedCluster {
     this.freed++;
     const app = this.#definitionOf(instance);
     if (!app) return;
-    this.#spend(app, -1);
+    this.#spend(app, instance.agent?.agentId ?? "", -1);
+    if (instance.task) this.ledger.stoppedTaskIds.push(instance.task.id);
     const site = this.#byAgent.get(instance.agent?.agentId ?? "");
     if (site) release(site, resourcesOf(app, instance));
   }
@@ -151,6 +156,41 @@ export class SimulatedCluster {
     outcome.waiting = without;
   }
 
+  /** Whether the next instance could run on the agent if other tasks gave way. Preemption does not free a specific port. */
+  lacksOnlyResources({ app, placed }: PlacementResult, site: SimulatedAgent): boolean {
+    const offer = offerOf(site, app.role);
+    if (app.onEveryAgent && placed.some(({ agent }) => agent?.agentId === offer.agent_id.value)) return false;
+    const result = matchOffer(app, offer, new OfferPool(offer), placed, this.context);
+    const isCurable = (mismatch: Mismatch): boolean =>
+      "missing" in mismatch ? mismatch.missing.length === 0 : isShortage(mismatch) || isForeignRoles(mismatch);
+    return result.ok || result.mismatches.every(isCurable);
+  }
+
+  /**
+   * Places the waiting instances where the master would make room for them. The master has checked the resources and the quota.
+   * @param launches the master's prediction for the app. The entries are removed as they are used.
+   * @returns whether an instance was placed
+   */
+  *preemptFor(outcome: PlacementResult, launches: PredictedLaunch[] = []): Sliced<boolean> {
+    const { app, waiting } = outcome;
+    for (let launch; hasUnplaced(outcome) && (launch = launches.shift());) {
+      const { agentId, victims } = launch;
+      const site = this.#byAgent.get(agentId);
+      yield 0.1;
+      if (!site || !this.lacksOnlyResources(outcome, site)) continue;
+      for (const { amounts } of victims) release(site, scalarsOf(amounts));
+      const pool = new OfferPool(offerOf(site, app.role));
+      const free = new Set([unreserved]);
+      for (const name of scalarNames)
+        take(site, pool.take(name, Math.min(wantedAmount(app, name), pool.available(name, free)), free));
+      this.#spend(app, agentId, 1);
+      outcome.placed.push({ agent: { ...placeOfOffer(site.offer), agentId } });
+      outcome.preempting.push(launch);
+      recordPlacement(outcome, agentId);
+    }
+    return outcome.waiting < waiting;
+  }
+
   /** Default spreading: each pass fills the agents up to a level, which starts at the free share. */
   *#launchByLevel(outcome: PlacementResult): Sliced<void> {
     const sizes = new Map<string | undefined, number>();
@@ -204,7 +244,7 @@ export class SimulatedCluster {
       if (!result.ok) break;
       const { resources, executorResources, disks } = result.match;
       take(site, [...resources, ...executorResources, ...disks]);
-      this.#spend(app, 1);
+      this.#spend(app, agentId, 1);
       placed.push({ agent: { ...placeOfOffer(offer), agentId } });
       recordPlacement(outcome, agentId);
       launched++;
@@ -212,7 +252,8 @@ export class SimulatedCluster {
     return launched;
   }
 
-  #spend(app: App, tasks: number): void {
+  #spend(app: App, agentId: string, tasks: number): void {
+    record(this.ledger, agentId, app.role, instanceAmounts(app), tasks);
     const budget = this.#budgets.get(app.role);
     if (budget) spend(budget, app, tasks);
   }
@@ -222,6 +263,10 @@ export class SimulatedCluster {
     const { root, versions } = this.#now.state;
     return versions.get(appId)?.get(runSpecVersion) ?? root.apps.get(appId);
   }
+}
+
+function scalarsOf(amounts: Amounts): Resource[] {
+  return Object.entries(amounts).map(([name, value]) => ({ name, type: "SCALAR", scalar: { value } }));
 }
 
 function hasUnplaced({ waiting, atHome }: PlacementResult): boolean {

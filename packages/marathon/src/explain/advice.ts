@@ -1,4 +1,4 @@
-import type { Advice, Amounts, ClusterCapacity, FitChange, UnmatchedAgent, WithoutText } from "@mesolite/api";
+import type { Advice, Amounts, ClusterCapacity, FitChange, RoleSharing, UnmatchedAgent, WithoutText } from "@mesolite/api";
 import { type CauseData, isOfferCause } from "./causes.ts";
 import type { MasterFacts } from "./cluster-facts.ts";
 import { adviceText } from "./messages.ts";
@@ -76,6 +76,15 @@ export function adviceToGetOffers(needs: Amounts, { offers: { agents }, atMs }: 
       Object.entries(amounts).every(([name, amount]) => amount <= (total[name] ?? 0)),
   );
   return full ? [render({ kind: "free", code: "freeResources", host: full.hostname, amounts })] : [];
+}
+
+/** On a full cluster, waiting helps only if the master is making room. The next offer would be as small as the last one. */
+export function adviceOnFullCluster(help: readonly Advice[], sharing: RoleSharing | undefined): readonly Advice[] {
+  if (!sharing) return help;
+  if (sharing.remedies.some(({ kind }) => kind === "awaitHold")) return [render({ kind: "wait", code: "awaitHold" })];
+  const useful = help.filter(({ code }) => code !== "nextOffer" && code !== "declineFilter");
+  const added = sharing.remedies.find((remedy) => remedy.kind === "addAgent");
+  return useful.length > 0 || !added ? useful : [render({ kind: "addAgent", code: "addAgent", amounts: added.amounts })];
 }
 
 function render(advice: AdviceData): Advice {

@@ -1,5 +1,5 @@
 /** What an explanation needs from the master and the agents. The server fetches these facts, so that `explain` stays pure. */
-import type { AgentStatus, Amounts, ClusterCapacity, MasterProblem, RoleOffers, Stderr } from "@mesolite/api";
+import type { AgentStatus, Amounts, ClusterCapacity, MasterProblem, RoleOffers, RoleSharing, Stderr } from "@mesolite/api";
 import { type CauseData, isOfferCause } from "./causes.ts";
 import type { Diagnosis } from "./diagnose.ts";
 import type { WithoutProblem } from "./messages.ts";
@@ -9,9 +9,10 @@ export interface FactQuery {
   readonly role: string;
   /**
    * Set if the explanation needs to know why the master sends no suitable offers. `needs` is the resources of one task, and
-   * `agentIds` lists the agents whose total resources must be fetched.
+   * `agentIds` lists the agents whose total resources must be fetched. `request` is the name under which Marathon reports the
+   * waiting instances to the master.
    */
-  readonly offers: { readonly needs: Amounts; readonly agentIds: readonly string[] } | undefined;
+  readonly offers: { readonly needs: Amounts; readonly agentIds: readonly string[]; readonly request: string } | undefined;
   /** The agents whose status is needed. */
   readonly agentIds: readonly string[];
   /** The tasks whose stderr is needed. */
@@ -22,6 +23,7 @@ export interface MasterFacts {
   readonly offers: RoleOffers;
   /** Absent if the master is too old to report it. */
   readonly capacity?: ClusterCapacity | undefined;
+  readonly sharing?: RoleSharing | undefined;
   /** The time according to the master's clock. */
   readonly atMs: number;
 }
@@ -35,12 +37,12 @@ export interface ClusterFacts {
   readonly stderr?: ReadonlyMap<string, WithoutProblem<Stderr>>;
 }
 
-export function factQueryOf({ frameworkId, role, scheduled, needs, causes, agents }: Diagnosis): FactQuery {
+export function factQueryOf({ appId, frameworkId, role, scheduled, needs, causes, agents }: Diagnosis): FactQuery {
   const isWaiting = scheduled > 0 || causes.some(isOfferCause);
   return {
     frameworkId,
     role,
-    offers: isWaiting ? { needs, agentIds: agents.map(({ agentId }) => agentId) } : undefined,
+    offers: isWaiting ? { needs, agentIds: agents.map(({ agentId }) => agentId), request: appId } : undefined,
     agentIds: [...new Set(causes.flatMap((cause) => agentToLookUp(cause) ?? []))],
     tasks: causes.flatMap((cause) => taskToLookUp(cause) ?? []),
   };

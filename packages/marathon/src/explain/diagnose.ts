@@ -11,6 +11,7 @@ import type { App } from "../runspec/app/app.ts";
 import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { type CauseData, causesOf, isOfferCause, waitingSpec } from "./causes.ts";
+import { type LargestApps, largestApps } from "./largest-apps.ts";
 import { patchForAll } from "./patch-for-all.ts";
 import { diagnoseTraffic } from "./traffic-problems.ts";
 import { parseUnknownField } from "./uncoded-text.ts";
@@ -19,7 +20,9 @@ import { parseUnknownField } from "./uncoded-text.ts";
  * The diagnosis of an app or job, based only on Marathon's own state. It is a snapshot, so it stays valid while the server
  * fetches more facts from the master and the agents.
  */
-export interface Diagnosis extends Omit<Explanation, "causes" | "agents" | "help" | "master" | "waitsForOffers"> {
+export interface Diagnosis extends Omit<Explanation, "causes" | "agents" | "help" | "master" | "sharing" | "waitsForOffers"> {
+  /** Present while the app waits for offers. */
+  readonly largestApps?: LargestApps | undefined;
   readonly causes: readonly CauseData[];
   readonly agents: readonly AgentMismatch[];
 }
@@ -62,6 +65,7 @@ export function diagnoseApp(state: MarathonState, app: App, nowMs: number, mayVi
     processedOffers: stats?.processed ?? 0,
     sinceLaunchAttempt: rejectFunnel(stats?.processed ?? 0, stats?.declined ?? new Map()),
     lastOffers: stats ? lastOffersFunnel(stats) : [],
+    largestApps: causes.some(isOfferCause) ? largestApps(state, waitingSpec(state, app), mayView) : undefined,
     agents: isMatchingOffers ? unmatched(state, waitingSpec(state, app), nowMs) : [],
   };
 }

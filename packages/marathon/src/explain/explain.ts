@@ -1,5 +1,6 @@
 import type { Amounts, ClusterCapacity, Explanation, UnmatchedAgent } from "@mesolite/api";
-import { adviceFor, adviceToGetOffers } from "./advice.ts";
+import { adviceFor, adviceOnFullCluster, adviceToGetOffers } from "./advice.ts";
+import { appSharing } from "./app-sharing.ts";
 import { type CauseData, isOfferCause, type QuotaLack } from "./causes.ts";
 import { agentToLookUp, type ClusterFacts, taskToLookUp } from "./cluster-facts.ts";
 import type { AgentMismatch, Diagnosis } from "./diagnose.ts";
@@ -16,13 +17,19 @@ export function explain(diagnosis: Diagnosis, facts: ClusterFacts, nowMs: number
   const { master } = facts;
   const known = master && "offers" in master ? master : undefined;
   const causes = diagnosis.causes.map((cause) => withFacts(cause, facts));
-  const placement = explainPlacement({ ...diagnosis, causes }, waitsForOffers ? known?.capacity : undefined, nowMs);
+  // If nothing is free, the guarantees of other roles are not what blocks the app.
+  const isFull = known?.sharing?.facts.some(({ kind }) => kind === "shortage") === true;
+  const capacity = known?.capacity && isFull ? { ...known.capacity, headroomLeft: {} } : known?.capacity;
+  const placement = explainPlacement({ ...diagnosis, causes }, waitsForOffers ? capacity : undefined, nowMs);
   const lacksOffers = known && placement.help.length === 0 && causes.some(({ kind }) => kind === "noOffers");
   const reported = master && ("offers" in master ? master.offers : renderMasterProblem(master));
+  const sharing = waitsForOffers ? appSharing(diagnosis, known?.sharing) : undefined;
+  const { largestApps: _, ...shown } = diagnosis;
   return {
-    ...diagnosis,
+    ...shown,
     ...placement,
-    help: lacksOffers ? adviceToGetOffers(diagnosis.needs, known) : placement.help,
+    help: adviceOnFullCluster(lacksOffers ? adviceToGetOffers(diagnosis.needs, known) : placement.help, sharing),
+    sharing,
     master: explainsEveryAgent(causes) ? undefined : reported,
     waitsForOffers,
   };

@@ -388,6 +388,8 @@ export function adviceText(advice: WithoutText<Advice>): string {
       return `wait ${spanText(advice.leftMs)}: ${delayEnds[advice.code]}`;
     case "nextOffer":
       return "wait for the next offer: nothing is blocking offers";
+    case "awaitHold":
+      return "wait: the master is already making room";
     case "fixTasks":
       return failureAdvice[advice.failure];
     case "changeApp": {
@@ -470,7 +472,7 @@ export function renderStderr(stderr: WithoutProblem<Stderr>): Stderr {
 }
 
 /** Formats amounts, such as "2 cpus and 64 mem". */
-function amountsText(amounts: Amounts): string {
+export function amountsText(amounts: Amounts): string {
   return Object.entries(amounts)
     .map(([name, amount]) => `${amount} ${name}`)
     .join(" and ");
@@ -488,7 +490,7 @@ function are(instances: number): string {
   return count(instances, "instance is", "instances are");
 }
 
-function count(amount: number, one: string, many?: string): string {
+export function count(amount: number, one: string, many?: string): string {
   return `${amount} ${plural(amount, one, many)}`;
 }
 

@@ -57,7 +57,7 @@ function waitingCount({ state }: Turn, spec: App): number {
 }
 
 /** The master saves up only unreserved resources. */
-function canUseUnreserved(app: App): boolean {
+export function canUseUnreserved(app: App): boolean {
   return isResident(app) || (app.acceptedResourceRoles?.includes(unreserved) ?? true);
 }
 

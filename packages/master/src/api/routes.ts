@@ -25,6 +25,7 @@ import { tasksParts } from "../views/tasks-view.ts";
 import { clusterView } from "./cluster-lines/cluster-view.ts";
 import { explainView } from "./explain/explain-view.ts";
 import { availableCapacityView } from "./explain/available-capacity-view.ts";
+import { preemptionPredictionView } from "./explain/preemption-prediction-view.ts";
 import { redirect, rejectUnlessLeading } from "./leader-redirect.ts";
 import { operatorApi } from "./operator-api.ts";
 import { schedulerApi } from "./scheduler-api.ts";
@@ -78,13 +79,13 @@ const masterRows: Rows = {
     leading,
   ),
   "/explain": route(
-    "Explains why a framework (?framework_id=) or a role (?role=) does not receive more offers.",
+    "Explains why a framework (?framework_id=) or a role (?role=) does not receive more offers, or for whom a task (?task_id=) was preempted.",
     { GET: explainView },
     leading,
   ),
   "/prospects": route(
-    "Lists how much of each agent's capacity is available to a framework (?framework_id=) in a role (?role=). Use ?from= to get the next page.",
-    { GET: availableCapacityView },
+    "Lists how much of each agent's capacity is available to a framework (?framework_id=) in a role (?role=). Use ?from= to get the next page. POST predicts which tasks would be preempted.",
+    { GET: availableCapacityView, POST: preemptionPredictionView },
     leading,
   ),
   "/flags": route("The flags that this master was started with.", flagsView),

@@ -29,6 +29,8 @@ export interface HoldSearch {
   readonly replaced?: readonly HoldRecord[];
   /** The search stops after it has examined about this many agents and tasks. */
   readonly maxWork: number;
+  /** Replaces `surveyAgent`, so that a prediction can plan on a hypothetical cluster. */
+  readonly surveyOf?: (agentId: string, names: readonly string[]) => AgentSurvey;
 }
 
 export interface HoldPlan {
@@ -83,7 +85,7 @@ export function planHolds(search: HoldSearch): HoldPlan {
     searched++;
     planning.work++;
     if (!isAvailable(planning, agentId)) continue;
-    const survey = surveyAgent(search.view, agentId, names);
+    const survey = search.surveyOf?.(agentId, names) ?? surveyAgent(search.view, agentId, names);
     planning.work += survey.tasks;
     const option = nextOption(planning, survey, undefined);
     if (option) options.push(option);

@@ -44,6 +44,7 @@ export function preempt(turn: Turn, task: TaskRecord, request: WaitingRequest, e
   log(turn, "info", `Killing task ${taskId} of framework ${frameworkId} on agent ${agentId}. ${message}`);
   sendKill(turn, task, { preemption_message: message });
   if (sharing.preemptions.push(preemption) > maxRecorded) sharing.preemptions.shift();
+  sharing.preemptedTasks++;
   const pair = `${request.role} ${role}`;
   sharing.preemptedAtMs.delete(pair);
   sharing.preemptedAtMs.set(pair, nowMs);

@@ -13,10 +13,13 @@ import { findTask } from "../accounting/tasks.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { type Entitlement, heldTasks } from "../state/sharing.ts";
 
+/** The read-only part of the allocator that decisions about holds and preemption use. */
+export type AllocatorFigures = Pick<Allocator, "roleAccount" | "sharedTotals" | "allocatedTo" | "freeAmount" | "mayUseAgent">;
+
 /** What decisions about holds and preemption read. They change none of it. */
 export interface ClusterView {
   readonly state: MasterState;
-  readonly allocator: Allocator;
+  readonly allocator: AllocatorFigures;
   readonly nowMs: number;
 }
 
@@ -25,7 +28,7 @@ type Corrections = Map<string, Map<string, number>>;
 
 /** The part of `Shares` that is computed once and then shared by all forks. */
 interface Baseline {
-  readonly allocator: Allocator;
+  readonly allocator: AllocatorFigures;
   readonly totals: Quantities;
   readonly accounts: Map<string, RoleAccount>;
   /** The offered scalars, as negative amounts. `offeredQuota` has only those that count toward quota. */
@@ -69,6 +72,11 @@ export class Shares {
       }
     }
     return shares;
+  }
+
+  /** Returns the shares as they are now, without the effects of holds. */
+  withoutHolds(): Shares {
+    return new Shares(this.#base);
   }
 
   /** Returns a copy on which changes can be tried. */

@@ -136,6 +136,8 @@ export interface SharingState {
   readonly turnover: Map<string, Turnover>;
   /** The latest preemptions, oldest first. */
   readonly preemptions: Preemption[];
+  /** The number of tasks that this master has preempted. */
+  preemptedTasks: number;
   /** When one role last preempted another, by `<beneficiary role> <victim role>`, oldest first. */
   readonly preemptedAtMs: Map<string, number>;
   /** The time at which the rate limit has recovered from all earlier preemptions. */
@@ -151,6 +153,7 @@ export function newSharingState(): SharingState {
     holdsByAgent: new Map(),
     turnover: new Map(),
     preemptions: [],
+    preemptedTasks: 0,
     preemptedAtMs: new Map(),
     rateRecoversAtMs: 0,
     reviewAtMs: undefined,

@@ -1,19 +1,12 @@
-import type { ExplainRequest, CapacityRequest, AvailableCapacity, RoleExplanation } from "@mesolite/allocator";
+import type { Allocator } from "@mesolite/allocator";
 import type { CommonContext } from "@mesolite/http-api";
 import type { MasterInfo } from "@mesolite/wire";
+import type { AllocatorFigures } from "../sharing/shares.ts";
 import type { MasterState } from "../state/index.ts";
 
-/** The read-only part of the allocator that the API uses. `Master.allocator` implements it. */
-export interface AllocatorView {
-  /** The dominant share of a role, divided by its weight. */
-  roleShare(role: string): number;
-  /** The number of offer filters of all frameworks in a role. */
-  activeFilters(role: string): number;
-  /** Whether offers are paused after a failover until enough agents have reregistered. */
-  readonly isPaused: boolean;
-  explain(request: ExplainRequest, nowMs: number): readonly RoleExplanation[] | undefined;
-  availableCapacity(request: CapacityRequest): AvailableCapacity | undefined;
-}
+/** The read-only part of the allocator that the API uses. */
+export type AllocatorView = AllocatorFigures &
+  Pick<Allocator, "roleShare" | "activeFilters" | "isPaused" | "explain" | "availableCapacity" | "allocations" | "freeExtrasOn">;
 
 /** The values of `/metrics/snapshot` that are not part of the core's state. */
 export interface MetricSources {

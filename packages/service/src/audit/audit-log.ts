@@ -10,6 +10,9 @@ import { StartError } from "../lifecycle/daemon.ts";
  */
 const maxActionLength = 500;
 
+/** Matches the master's POST /prospects, which only predicts preemptions. */
+const prediction = /^(\/master)?\/prospects$/;
+
 /**
  * Matches the POST request that a web UI terminal sends for each keystroke. These requests are not logged; only opening the
  * terminal is.
@@ -93,7 +96,8 @@ export class AuditLog {
     const { method = "", url = "" } = request;
     const path = url.split("?", 1)[0] ?? "";
     const isRefused = status === 401 || status === 403 || status === 429;
-    const isRead = /^(GET|HEAD|OPTIONS)$/.test(method) || /\/api\/v1(\/|$)/.test(path) || terminalInput.test(path);
+    const isRead =
+      /^(GET|HEAD|OPTIONS)$/.test(method) || /\/api\/v1(\/|$)/.test(path) || terminalInput.test(path) || prediction.test(path);
     const isChange = did !== undefined || !(isRead || (method === "POST" && watchReport.test(path)));
     if (!isRefused && !isChange) return;
     const what = did ?? `${method} ${path}`;

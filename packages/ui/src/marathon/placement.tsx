@@ -1,7 +1,7 @@
 import type { AppPlan, Plan } from "@mesolite/api";
 import { Fragment, type ReactNode } from "react";
 import { Needles } from "../shared/needles.tsx";
-import { causeText, masterProblemText } from "./diagnosis/text.ts";
+import { causeText, masterProblemText, preemptionText } from "./diagnosis/text.ts";
 import { messages } from "./messages.ts";
 import { MissingVolumeLink } from "./volumes/missing-volume-link.tsx";
 
@@ -17,11 +17,18 @@ export function Placement({ plan }: { plan: Plan }): ReactNode {
 }
 
 function AppPlacement({ app, isNamed }: { app: AppPlan; isNamed: boolean }): ReactNode {
-  const { id, placement = [], waiting = 0, causes = [], start } = app;
+  const { id, placement = [], waiting = 0, causes = [], preempts = [], start } = app;
   return (
     <>
       {isNamed && <h3>{id}</h3>}
-      <p className={waiting > 0 ? "bad" : "muted"}>{messages.fits(start - waiting, start)}</p>
+      <p className={waiting > 0 ? "bad" : "muted"}>
+        {(preempts.length > 0 ? messages.fitsByPreempting : messages.fits)(start - waiting, start)}
+      </p>
+      {preempts.map((planned) => (
+        <p key={planned.text} className="bad">
+          {preemptionText(planned)}
+        </p>
+      ))}
       <div className="machines">
         {placement.slice(0, maxAgents).map(({ agentId, host, instances }) => (
           <div key={agentId} className="machine">

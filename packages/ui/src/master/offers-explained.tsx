@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { DataTable } from "../shared/data-table.tsx";
 import { agentOffersText, offerChangeTexts, reasonCountText, roleOffersText } from "../shared/diagnosis/offer-text.ts";
+import { SharingPanel } from "../shared/diagnosis/sharing-panel.tsx";
 import { master } from "./client.ts";
 import { PlainLink } from "../shared/plain-link.tsx";
 import { Problem } from "../shared/problem.tsx";
@@ -11,7 +12,7 @@ import { ratio } from "./cluster/summary.ts";
 import { messages } from "./messages.ts";
 
 /** The master keeps no history of these reasons, so the page polls for the current ones. */
-const pollMs = 3_000;
+export const pollMs = 3_000;
 
 /** Explains why a framework does not get more offers: how many agents each rule excludes, and what would change that. */
 export function OffersExplained({ frameworkId }: { frameworkId: string }): ReactNode {
@@ -27,6 +28,14 @@ export function OffersExplained({ frameworkId }: { frameworkId: string }): React
         .flatMap(({ roles }) => roles)
         .map((role) => (
           <section key={role.role} className="offers-of-role">
+            {data.sharing
+              ?.filter((sharing) => sharing.role === role.role)
+              .map((sharing) => (
+                <div key={sharing.role} className="card pad rules">
+                  <h2>{messages.editRole(sharing.role)}</h2>
+                  <SharingPanel sharing={sharing} />
+                </div>
+              ))}
             <Rules offers={role} agents={data.agents.registered} />
             {role.agents.length > 0 && (
               <DataTable

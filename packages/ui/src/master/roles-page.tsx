@@ -12,6 +12,7 @@ import { amountText, kindLabels } from "./meters.tsx";
 import { type OperatorCall, useOperatorCalls } from "./operator-call.ts";
 import { type Permission, useMissingPermission } from "./permissions.tsx";
 import { messages } from "./messages.ts";
+import { RoleExplained } from "./role-explained.tsx";
 
 type Scalars = Readonly<Record<string, number>>;
 
@@ -31,6 +32,7 @@ interface Role {
 export function RolesPage(): ReactNode {
   const { data, error } = useRoles();
   const [edited, setEdited] = useState<Role>();
+  const [explained, setExplained] = useState<string>();
   const hidden = useMissingPermission(["view_roles"]);
   return (
     <>
@@ -38,11 +40,12 @@ export function RolesPage(): ReactNode {
         <h1>{messages.roles}</h1>
       </div>
       <Problem error={error} />
+      {explained !== undefined && <RoleExplained role={explained} close={() => setExplained(undefined)} />}
       {data && (
         <DataTable
           label={messages.roles}
           rows={data.roles}
-          columns={columnsWith(setEdited)}
+          columns={columnsWith(setEdited, setExplained)}
           rowKey={({ name }) => name}
           empty={hidden ?? messages.noRoles}
           isMain
@@ -94,7 +97,7 @@ function positive(scalars: Scalars): Scalars {
   return Object.fromEntries(Object.entries(scalars).filter(([, amount]) => amount > 0));
 }
 
-function columnsWith(edit: (role: Role) => void): readonly CellColumn<Role>[] {
+function columnsWith(edit: (role: Role) => void, explain: (role: string) => void): readonly CellColumn<Role>[] {
   return [
     { key: "name", title: messages.role, value: ({ name }) => name, cell: ({ name }) => <b>{name}</b> },
     { key: "weight", title: messages.weight, width: "72px", numeric: true, value: ({ weight }) => weight },
@@ -109,14 +112,14 @@ function columnsWith(edit: (role: Role) => void): readonly CellColumn<Role>[] {
     {
       key: "allocated",
       title: messages.inUseNow,
-      width: "25%",
+      width: "19%",
       value: ({ allocated }) => allocated["cpus"] ?? 0,
       cell: ({ allocated }) => scalarsText(positive(allocated)),
     },
     {
       key: "guarantee",
       title: messages.guarantee,
-      width: "18%",
+      width: "14%",
       isOptional: true,
       value: ({ quota }) => quota?.guarantee["cpus"] ?? 0,
       cell: ({ quota }) => quota && <span className="muted">{scalarsText(quota.guarantee)}</span>,
@@ -124,10 +127,23 @@ function columnsWith(edit: (role: Role) => void): readonly CellColumn<Role>[] {
     {
       key: "limit",
       title: messages.limit,
-      width: "18%",
+      width: "14%",
       isOptional: true,
       value: ({ quota }) => quota?.limit["cpus"] ?? 0,
       cell: ({ quota }) => quota && <span className="muted">{scalarsText(quota.limit)}</span>,
+    },
+    {
+      key: "explain",
+      title: messages.explainRole,
+      width: "96px",
+      actions: true,
+      isOptional: true,
+      value: () => "",
+      cell: ({ name }) => (
+        <Button isSmall onClick={() => explain(name)} aria-label={`${messages.explainRole}: ${name}`}>
+          {messages.explainRole}
+        </Button>
+      ),
     },
     {
       key: "edit",

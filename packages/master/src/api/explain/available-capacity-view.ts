@@ -51,7 +51,8 @@ export function availableCapacityView({ query }: ApiRequest, context: ApiContext
   }));
   const { next } = found;
   const { limitLeft, headroomLeft } = viewer.may("get_quotas", role) ? found : {};
-  const rest = JSON.stringify({ excluded, limitLeft, headroomLeft, isPaused: allocator.isPaused, next });
+  const canPreempt = state.flags.preemptibleRoles.length > 0 || undefined;
+  const rest = JSON.stringify({ excluded, limitLeft, headroomLeft, isPaused: allocator.isPaused, canPreempt, next });
   return jsonReply(`{"agents":[${agents.join(",")}],${rest.slice(1)}`);
 }
 

@@ -160,13 +160,12 @@ describe("GET /explain", () => {
     const of = must(state.frameworks.get(groupFramework), groupFramework);
     const asked: ExplainRequest[] = [];
     const explained = { reason: undefined, share: 0, roleShare: 0, counts: {}, agents: [] };
-    const allocator = {
-      ...contextOf(state).allocator,
+    const allocator = Object.assign(new Allocator(), {
       explain: (request: ExplainRequest) => {
         asked.push(request);
         return [{ ...explained, role: "many" }];
       },
-    };
+    });
     const ask = (agents: number, frameworks: number, query: string): readonly [number, number | undefined, number] => {
       const agent = must(state.agents.get(agentId), agentId);
       const many = Array.from({ length: frameworks }, (_, i) => [`f${i}`, { ...of, id: `f${i}`, roles: ["many"] }] as const);

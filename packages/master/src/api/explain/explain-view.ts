@@ -11,16 +11,17 @@ import type { AgentExplanation, AgentReason, Holder as AllocatorHolder, RoleExpl
 import { type ApiRequest, badRequest, forbidden, jsonReply, textReply, userOf, type Viewer } from "@mesolite/http-api";
 import { type Quantities, quantitiesFromNumbers, quantitiesOf, quantitiesToNumbers } from "@mesolite/resources";
 import { type OfferBan, offerBan } from "../../accounting/offer-ban.ts";
-import { seesFramework, seesFrameworkId } from "../../permissions/visibility.ts";
+import { seesFramework } from "../../permissions/visibility.ts";
 import { throttleOfFramework } from "../../schedulers/rate-limits.ts";
+import { Shares } from "../../sharing/shares.ts";
 import type { FrameworkRecord, MasterState } from "../../state/index.ts";
 import type { ApiResult } from "../../views/api-result.ts";
 import type { ApiContext } from "../../views/context.ts";
 import {
   changeText,
-  hiddenRole,
   type Holder,
   throttledText,
+  lackingText,
   lostText,
   reasonText,
   roleReasonText,
@@ -28,6 +29,11 @@ import {
   unbanText,
 } from "./messages.ts";
 import { capacityFor } from "./capacity.ts";
+import { preemptedFacts } from "./request-facts.ts";
+import { explainSharing, type SharingResult } from "./role-sharing.ts";
+import { renderSharing } from "./sharing-messages.ts";
+import type { SharingQuery } from "./sharing-query.ts";
+import { visibleNames, visibleRole } from "./visible-names.ts";
 import { unacknowledged } from "./unacknowledged.ts";
 
 /**
@@ -37,6 +43,8 @@ import { unacknowledged } from "./unacknowledged.ts";
  */
 const maxEvaluations = 100_000;
 const maxPairs = 10;
+/** Explaining how the cluster is shared takes about 1 µs for each agent and role. */
+const maxSharingScans = 10_000;
 const defaultAgents = 25;
 const maxAgents = 100;
 
@@ -48,9 +56,11 @@ interface Pair {
 /** The query parameters that describe a task's scalar resources. */
 const scalars = ["cpus", "mem", "disk", "gpus", "network_bandwidth"] as const;
 
-/** GET /explain?framework_id=…|role=…[&agent_id=…][&limit=…][&cpus=…&mem=…&disk=…&gpus=…[&agents=ID,ID…]] */
+/** GET /explain?framework_id=…|role=…|task_id=…[&request=…][&agent_id=…][&limit=…][&cpus=…&mem=…&disk=…&gpus=…[&agents=ID,ID…]] */
 export function explainView({ query }: ApiRequest, context: ApiContext): ApiResult {
   const [frameworkId, role, agentId] = [query.get("framework_id"), query.get("role"), query.get("agent_id")];
+  const taskId = query.get("task_id");
+  if (taskId !== undefined) return explainTask(context, taskId);
   if (frameworkId === undefined && role === undefined)
     return badRequest("Specify a framework or a role: /explain?framework_id=ID, /explain?role=ROLE, or both");
   const limit = limitOf(query.get("limit"));
@@ -67,12 +77,53 @@ export function explainView({ query }: ApiRequest, context: ApiContext): ApiResu
   const pairs = all.filter((pair) => seesFramework(viewer, pair.framework.info) && viewer.may("view_roles", pair.role));
   const hidden = pairs.length === 0 && all[0] && explainDenial(context, all[0].framework.id, all[0].role);
   if (hidden) return forbidden(hidden);
-  if (pairs.length === 0) return textReply(404, `No framework is subscribed to role ${role ?? ""}`);
+  if (pairs.length === 0 && !isKnownRole(context, role ?? ""))
+    return textReply(404, `No framework is subscribed to role ${role ?? ""}`);
   const requestedIds = (query.get("agents") ?? "").split(",").slice(0, maxAgents);
   const room = wanted && {
     room: { ...capacityFor(wanted, state.agents, requestedIds), ...quotaLeft(context, frameworkId, role) },
   };
-  return jsonReply(JSON.stringify({ ...explanationOf(context, pairs, agentId, limit), ...room }));
+  const roles = role === undefined ? pairs.map((pair) => pair.role) : [role];
+  const subject = { frameworkId, requestName: query.get("request"), wanted };
+  const results = agentId === undefined ? sharingByRole(context, roles, pairs, subject) : new Map<string, SharingResult>();
+  const sharing = [...results.values()]
+    .map((result) => result.sharing)
+    .filter(({ facts, remedies }) => facts.length + remedies.length > 0);
+  const explanation = explanationOf(context, pairs, agentId, limit, results);
+  return jsonReply(JSON.stringify({ ...explanation, ...(sharing.length > 0 && { sharing }), ...room }));
+}
+
+/** Reports for whom a task was preempted. */
+function explainTask(context: ApiContext, taskId: string): ApiResult {
+  const facts = preemptedFacts(context, (preemption) => preemption.taskId === taskId);
+  const role = context.state.sharing.preemptions.findLast((preemption) => preemption.taskId === taskId)?.role;
+  if (role === undefined || facts.length === 0) return textReply(404, `Task ${taskId} is not among the recently preempted tasks`);
+  const sharing = [renderSharing(visibleRole(context.viewer, role), { facts, remedies: [] })];
+  return jsonReply(JSON.stringify({ ...explanationOf(context, [], undefined, 0, new Map()), sharing }));
+}
+
+/** Whether there is anything to report about a role without frameworks. */
+function isKnownRole({ state, allocator }: ApiContext, role: string): boolean {
+  if (state.quotas.has(role) || state.weights.has(role) || allocator.roleAccount(role).consumed.size > 0) return true;
+  return state.sharing.preemptions.some((preemption) => preemption.role === role);
+}
+
+/** If not all roles can be examined, the roles in which a framework wants offers go first. */
+function sharingByRole(
+  context: ApiContext,
+  roles: readonly string[],
+  pairs: readonly Pair[],
+  subject: Pick<SharingQuery, "frameworkId" | "requestName" | "wanted">,
+): Map<string, SharingResult> {
+  const wanting = pairs.filter(({ framework, role }) => !framework.suppressedRoles.has(role)).map(({ role }) => role);
+  const maxRoles = Math.max(1, Math.min(maxPairs, Math.floor(maxSharingScans / context.state.agents.size)));
+  const shares = Shares.of(context);
+  return new Map(
+    [...new Set([...wanting, ...roles])].slice(0, maxRoles).map((role) => {
+      const frameworks = pairs.filter((pair) => pair.role === role).map(({ framework }) => framework);
+      return [role, explainSharing({ context, shares, used: shares.withoutHolds(), role, frameworks, ...subject })];
+    }),
+  );
 }
 
 /** Returns the quota that remains for a framework in a role, across all agents. */
@@ -156,6 +207,7 @@ function explanationOf(
   pairs: readonly Pair[],
   agentId: string | undefined,
   limit: number,
+  sharing: ReadonlyMap<string, SharingResult>,
 ): OfferExplanation {
   const { agents, recoveredAgents, unreachableAgents } = context.state;
   const perPair = agentId === undefined ? Math.max(1, agents.size) : 1;
@@ -163,7 +215,7 @@ function explanationOf(
   const named = Math.ceil(limit / evaluated.length);
   const explained = evaluated.map(({ framework, role }) => ({
     framework,
-    explanation: explainPair(context, framework, role, agentId, named),
+    explanation: explainPair(context, framework, role, agentId, named, sharing.get(role)?.lackingOn),
   }));
   const frameworks = [...new Set(evaluated.map(({ framework }) => framework))].map((framework) => ({
     frameworkId: framework.id,
@@ -198,11 +250,12 @@ function explainPair(
   role: string,
   agentId: string | undefined,
   limit: number,
+  lackingOn: SharingResult["lackingOn"],
 ): RoleOffers {
   const [explained] = allocator.explain({ frameworkId: framework.id, role, agentId, limit }, nowMs) ?? [];
   const { share = 0, roleShare = 0, counts = {} } = explained ?? {};
   const reason = reasonOf(state, allocator.isPaused, explained);
-  const agents = (explained?.agents ?? []).map((agent) => agentResponse(state, viewer, agent, nowMs));
+  const agents = (explained?.agents ?? []).map((agent) => agentResponse(state, viewer, agent, nowMs, lackingOn));
   const summary: ReasonCount[] = (Object.entries(counts) as [AgentReason["kind"], number][])
     .sort(([, a], [, b]) => b - a)
     .map(([kind, count]) => ({ kind, agents: count, text: summaryText(kind) }));
@@ -225,19 +278,26 @@ function roleText(summary: RoleOffers["summary"]): string {
 function agentResponse(
   state: MasterState,
   viewer: Viewer,
-  { agentId, reason, changes }: AgentExplanation,
+  { agentId, reason, changes: offerChanges }: AgentExplanation,
   nowMs: number,
+  lackingOn: SharingResult["lackingOn"],
 ): AgentOffers {
   const agent = state.agents.get(agentId);
   const responseReason = reasonResponse(state, viewer, agentId, reason);
   const removal = state.removals.get(agentId);
   const lost = removal && { kind: removal.kind, because: removal.because, text: lostText(removal.because) };
-  const text = reasonText(responseReason, nowMs);
+  // On a full cluster, an offer of the remaining resources does not help, and neither does waiting for its filter to expire.
+  const isLeftover = reason.kind === "filtered" || reason.kind === "wouldBeOffered";
+  const missing = isLeftover && !state.sharing.holdsByAgent.has(agentId) ? lackingOn?.(agentId) : undefined;
+  const lacking = missing?.size ? quantitiesToNumbers(missing) : undefined;
+  const changes = lacking ? [{ kind: "free", amounts: lacking } as const] : offerChanges;
+  const text = `${reasonText(responseReason, nowMs)}${lacking ? `; ${lackingText(lacking)}` : ""}`;
   return {
     agentId,
     hostname: agent?.info.hostname ?? agentId,
     reason: responseReason,
     text: lost ? `${text}; ${lost.text}` : text,
+    ...(lacking && { lacking }),
     ...(lost && { lost }),
     changes,
     changeTexts: changes.map((change) =>
@@ -260,11 +320,15 @@ function reasonResponse(state: MasterState, viewer: Viewer, agentId: string, rea
         holders: reason.holders.map((holder) => holderResponse(state, viewer, agentId, holder)),
         reservedFor: [...new Set(reason.reservedFor.map((role) => visibleRole(viewer, role)))],
       };
+    case "held": {
+      const { request, untilMs = 0 } = state.sharing.holdsByAgent.get(agentId) ?? {};
+      return { kind: "held", ...visibleNames({ state, viewer }, request ?? { frameworkId: "", role: "" }), untilMs };
+    }
     case "quotaLimit":
       return viewer.may("get_quotas", reason.role) ? reason : { kind: "quotaLimit", role: reason.role };
     case "wouldBeOffered": {
       const { first, ...rest } = reason;
-      return first === undefined ? rest : { ...rest, first: { ...first, ...visibleNames(state, viewer, first) } };
+      return first === undefined ? rest : { ...rest, first: { ...first, ...visibleNames({ state, viewer }, first) } };
     }
     default:
       return reason;
@@ -278,28 +342,7 @@ function banOf(state: MasterState, agentId: string): OfferBan {
 
 function holderResponse(state: MasterState, viewer: Viewer, agentId: string, holder: AllocatorHolder): Holder {
   const offered = offeredTo(state, agentId, holder.frameworkId, holder.role);
-  return { ...holder, ...visibleNames(state, viewer, holder), offered };
-}
-
-interface Named {
-  readonly frameworkId: string;
-  readonly frameworkName: string;
-  readonly role: string;
-}
-
-/** Returns the names of a competing framework and its role. Either name is hidden if the caller may not view it. */
-function visibleNames(state: MasterState, viewer: Viewer, { frameworkId, role }: Omit<Named, "frameworkName">): Named {
-  const names = { frameworkId, frameworkName: nameOf(state, frameworkId), role: visibleRole(viewer, role) };
-  if (seesFrameworkId(viewer, state, frameworkId)) return names;
-  return { ...names, frameworkId: "", frameworkName: "a hidden framework" };
-}
-
-function visibleRole(viewer: Viewer, role: string): string {
-  return viewer.may("view_roles", role) ? role : hiddenRole;
-}
-
-function nameOf(state: MasterState, frameworkId: string): string {
-  return state.frameworks.get(frameworkId)?.info.name ?? frameworkId;
+  return { ...holder, ...visibleNames({ state, viewer }, holder), offered };
 }
 
 /** Returns the agent's resources that are in outstanding offers to a framework in a role. */

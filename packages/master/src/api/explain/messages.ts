@@ -1,14 +1,13 @@
 /** The English texts that explain why the master makes no offers. A text about an agent is shown after the agent's name. */
-import type { Amounts, HiddenRole, OfferChange, OfferReason, ReasonCount, RoleOffers } from "@mesolite/api";
+import type { Amounts, OfferChange, OfferReason, ReasonCount, RoleOffers } from "@mesolite/api";
 import { endlessMs, spanText, unreachable } from "@mesolite/base";
 import { formatResources, type Resources, unallocate } from "@mesolite/resources";
 import type { OfferBan } from "../../accounting/offer-ban.ts";
 import type { Throttle } from "../../state/peers.ts";
+import { hiddenRole } from "./visible-names.ts";
 
 type ReasonOf<K extends OfferReason["kind"]> = Extract<OfferReason, { kind: K }>;
 export type Holder = ReasonOf<"nothingFree">["holders"][number];
-
-export const hiddenRole: HiddenRole = "that is hidden from you";
 
 /** Why an agent is not offered to any framework, and how to change that. */
 const bans: Readonly<Record<OfferBan, { readonly reason: string; readonly change: string }>> = {
@@ -68,6 +67,8 @@ export function reasonText(reason: OfferReason, nowMs: number): string {
       return quotaText(reason);
     case "headroom":
       return `the free resources are held for the quota guarantees of other roles (those roles still need ${amounts(reason.required)})`;
+    case "held":
+      return `the master is saving up the free resources for a waiting task of ${frameworkText(reason)}`;
     case "multiRole":
       return "the framework is MULTI_ROLE, and the agent is too old to support that";
     case "hierarchicalRole":
@@ -79,6 +80,10 @@ export function reasonText(reason: OfferReason, nowMs: number): string {
     default:
       return unreachable(reason);
   }
+}
+
+export function lackingText(lacking: Amounts): string {
+  return `the agent lacks ${amounts(lacking)} for a task`;
 }
 
 function quotaText({ role, limit, consumed }: ReasonOf<"quotaLimit">): string {
@@ -112,7 +117,7 @@ function heldText(holder: Holder, nowMs: number): string {
   return `${frameworkText(holder)} has held ${resourcesText(holder.resources)} for ${spanText(nowMs - holder.sinceMs)}${offered}`;
 }
 
-function frameworkText({ frameworkName, role }: Pick<Holder, "frameworkName" | "role">): string {
+export function frameworkText({ frameworkName, role }: Pick<Holder, "frameworkName" | "role">): string {
   return `${frameworkName} (${role === hiddenRole ? "hidden role" : `role ${role}`})`;
 }
 
@@ -134,6 +139,7 @@ const summaries: Readonly<Record<ReasonCount["kind"], string>> = {
   incapable: "the free resources require a capability that the framework lacks",
   quotaLimit: "the role's quota limit leaves too few resources for an offer",
   headroom: "held for the quota guarantees of other roles",
+  held: "saved up for a waiting task",
   multiRole: "too old to support MULTI_ROLE frameworks",
   hierarchicalRole: "too old to support hierarchical roles",
   filtered: "recently declined by the framework",
@@ -180,6 +186,8 @@ export function changeText(change: OfferChange, nowMs: number): string {
       return `raise the quota limit of role ${change.role} by ${amounts(change.amounts)}`;
     case "lowerGuarantees":
       return `lower unsatisfied quota guarantees by ${amounts(change.amounts)}`;
+    case "awaitHold":
+      return "wait until the task for which the agent is held has started";
     case "wait": {
       const revive = "make the framework revive offers";
       return change.untilMs - nowMs >= endlessMs ? revive : `wait ${spanText(change.untilMs - nowMs)}, or ${revive}`;
@@ -190,7 +198,7 @@ export function changeText(change: OfferChange, nowMs: number): string {
 }
 
 /** Formats amounts as "cpus 0.5 and mem 64", or as "nothing" if there are none. */
-function amounts(of: Amounts): string {
+export function amounts(of: Amounts): string {
   const parts = Object.entries(of).map(([name, amount]) => `${name} ${amount}`);
   return parts.length === 0 ? "nothing" : parts.join(" and ");
 }

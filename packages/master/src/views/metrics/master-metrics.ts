@@ -1,6 +1,7 @@
 import { seesEverything } from "@mesolite/http-api";
 import { isRevocable, toMillis } from "@mesolite/resources";
 import type { quota } from "@mesolite/wire";
+import { isWaiting } from "../../sharing/review.ts";
 import { type AgentRecord, counterNames, isActive, isConnected, type MasterState } from "../../state/index.ts";
 import type { ApiContext } from "../context.ts";
 import { type RoleUsage, roleUsages } from "../roles.ts";
@@ -29,6 +30,7 @@ function collect(context: ApiContext, sums: Sums, counts: ReadonlyMap<string, nu
   addFrameworks(metrics, state);
   addTasks(metrics, state, counts);
   addResources(metrics, sums);
+  addSharing(metrics, context);
   addRoles(metrics, context, usages);
   addDaemon(metrics, context);
   for (const [name, samples] of context.metrics.timersMs)
@@ -112,6 +114,20 @@ function addResources(metrics: Metrics, sums: Sums): void {
     metrics.set(`allocator/mesos/resources/${name}/total`, (sums.total.get(name) ?? 0) / 1000);
     metrics.set(`allocator/mesos/resources/${name}/offered_or_allocated`, held / 1000);
   }
+}
+
+function addSharing(metrics: Metrics, context: ApiContext): void {
+  const { demands, holds, holdsByAgent, preemptedTasks } = context.state.sharing;
+  let [waiting, heldCpus] = [0, 0];
+  for (const { requests } of demands.values())
+    for (const request of requests) if (!request.isAssumed && isWaiting(context, request)) waiting += request.count;
+  for (const { request, tasks, offerIds } of holds)
+    for (const [agentId, count] of offerIds ? [] : tasks)
+      heldCpus += Math.min(count * (request.amounts.get("cpus") ?? 0), context.allocator.freeAmount(agentId, "cpus"));
+  metrics.set("master/sharing/tasks_preempted", preemptedTasks);
+  metrics.set("master/sharing/tasks_waiting", waiting);
+  metrics.set("master/sharing/agents_held", holdsByAgent.size);
+  metrics.set("master/sharing/cpus_held", heldCpus / 1000);
 }
 
 type Sums = Readonly<Record<"total" | "used" | "offered", Map<string, number>>>;

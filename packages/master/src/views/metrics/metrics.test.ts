@@ -44,7 +44,8 @@ describe("/metrics/snapshot", () => {
     const timers = ["", ...timerSuffixes.map((suffix) => `/${suffix}`)].map(
       (suffix) => `allocator/mesos/allocation_run_ms${suffix}`,
     );
-    const expected = new Set([...metricNames, ...operations, ...timers, "registrar/state_fetch_ms"]);
+    const sharing = ["tasks_preempted", "tasks_waiting", "agents_held", "cpus_held"].map((name) => `master/sharing/${name}`);
+    const expected = new Set([...metricNames, ...sharing, ...operations, ...timers, "registrar/state_fetch_ms"]);
     expect([...names].filter((name) => !expected.has(name))).toEqual([]);
     expect([...expected].filter((name) => !names.has(name))).toEqual([]);
   });

@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { Button } from "../../shared/button.tsx";
+import { SharingPanel } from "../../shared/diagnosis/sharing-panel.tsx";
 import { sentence } from "../../shared/diagnosis/translate.ts";
 import { mib, trim } from "../../shared/format.ts";
 import { changesOf, type AdvisedChange } from "../advised-changes.ts";
@@ -60,6 +61,7 @@ function Reasons({ app, why, queued }: Props & { readonly why: Explanation }): R
       ))}
       {why.agents.length > 0 && <Funnel app={app} why={why} />}
       {note !== undefined && <p>{sentence(note)}</p>}
+      {why.sharing && <SharingPanel sharing={why.sharing} />}
       {fix && <p className="remedy">{failureAdviceText(fix)}</p>}
       {(queued?.delay.timeLeftSeconds ?? 0) > 0 && <LaunchNow app={app} />}
       {advice ? <Fix app={app} advice={advice} /> : <Obstacles why={why} />}

@@ -1,5 +1,15 @@
 /** Marathon's diagnoses, advice and warnings in the UI's language. */
-import type { Advice, AppPlan, Cause, FitChange, MasterProblem, Mismatch, ServiceProblem } from "@mesolite/api";
+import type {
+  Advice,
+  AppPlan,
+  Cause,
+  FitChange,
+  MasterProblem,
+  Mismatch,
+  PlannedPreemption,
+  ServiceProblem,
+} from "@mesolite/api";
+import { preemption } from "../../shared/diagnosis/sharing-zh.ts";
 import { sentence, translate } from "../../shared/diagnosis/translate.ts";
 import { plural } from "../../shared/language.ts";
 import * as zh from "./zh.ts";
@@ -25,6 +35,10 @@ export function failureAdviceText(advice: Extract<Advice, { kind: "mend" }>): st
 
 export function serviceProblemText(problem: ServiceProblem): string {
   return sentence(translate(problem, problem.text, zh.serviceProblem));
+}
+
+export function preemptionText(planned: PlannedPreemption): string {
+  return sentence(translate(planned, planned.text, preemption));
 }
 
 export function warningTexts({ warnings = [], warningDetails }: AppPlan): string[] {

@@ -4,6 +4,7 @@ import { Link, getRouteApi } from "@tanstack/react-router";
 import { type ReactNode, Suspense, lazy, useState } from "react";
 import { MaybeStale } from "../../shared/banner.tsx";
 import { Button } from "../../shared/button.tsx";
+import { SharingPanel } from "../../shared/diagnosis/sharing-panel.tsx";
 import { span } from "../../shared/format.ts";
 import { Problem } from "../../shared/problem.tsx";
 import { Tabs } from "../../shared/tabs.tsx";
@@ -116,6 +117,8 @@ function About({ job, nowMs }: { job: Job; nowMs: number }): ReactNode {
   const { data: why } = useQuery({
     queryKey: ["jobs", job.id, "explain"],
     queryFn: ({ signal }) => marathon.jobs.explain(job.id, { signal }),
+    // No event reports what the master does for a waiting run.
+    refetchInterval: job.activeRuns.length > 0 ? 3000 : false,
   });
   const causes = (why?.causes ?? []).filter(({ kind }) => !omittedCauses.has(kind));
   const settings = [
@@ -138,6 +141,7 @@ function About({ job, nowMs }: { job: Job; nowMs: number }): ReactNode {
       {causes.map((cause) => (
         <CauseDetails key={cause.kind + cause.text} appId={job.id} cause={cause} />
       ))}
+      {why?.sharing && <SharingPanel sharing={why.sharing} />}
     </section>
   );
 }

@@ -6,7 +6,7 @@ import { renderer } from "./translate.ts";
 type ReasonOf<Kind> = Extract<OfferReason, { kind: Kind }>;
 type Holder = ReasonOf<"nothingFree">["holders"][number];
 
-const hiddenRole: HiddenRole = "that is hidden from you";
+export const hiddenRole: HiddenRole = "that is hidden from you";
 /** Mesos treats a decline filter of a year or more as permanent. */
 const permanentMs = 365 * 24 * 3600_000;
 
@@ -44,7 +44,7 @@ function resources(all: Holder["resources"]): string {
   return parts.join("、") || "无";
 }
 
-function framework({ frameworkId, frameworkName, role }: Pick<Holder, "frameworkId" | "frameworkName" | "role">): string {
+export function framework({ frameworkId, frameworkName, role }: Pick<Holder, "frameworkId" | "frameworkName" | "role">): string {
   return `${frameworkId === "" ? "您无权查看的框架" : `框架 ${frameworkName}`}${role === hiddenRole ? "" : `（角色 ${role}）`}`;
 }
 
@@ -85,6 +85,7 @@ const reason = renderer<OfferReason, "kind">("kind", {
   quotaLimit: ({ role, limit, consumed }) =>
     `角色 ${role} 的剩余配额不足以发出邀约（${limit && consumed ? `上限：${amounts(limit)}；已用：${amounts(consumed)}` : "查看具体数值需要 get_quotas 权限"}）`,
   headroom: ({ required }) => `空闲资源需留作其他角色的配额保证（尚缺：${amounts(required)}）`,
+  held: (item) => `主节点正在为${framework(item)}等待中的任务积攒该节点的空闲资源`,
   multiRole: () => "该节点版本过旧，不支持 MULTI_ROLE 框架",
   hierarchicalRole: () => "该节点版本过旧，不支持分层角色",
   filtered: ({ sinceMs }) => `框架在 ${since(sinceMs)}前拒绝了该节点的邀约`,
@@ -95,8 +96,9 @@ const reason = renderer<OfferReason, "kind">("kind", {
   },
 });
 
-export function agentOffers({ reason: item, lost }: AgentOffers): string | undefined {
-  const text = reason(item);
+export function agentOffers({ reason: item, lacking, lost }: AgentOffers): string | undefined {
+  const cause = reason(item);
+  const text = cause && lacking ? `${cause}；该节点还差 ${amounts(lacking)} 才能运行一个任务` : cause;
   return text && lost ? `${text}；该节点已失联，但 --agent_removal_rate_limit 推迟了对它的移除，其任务仍被视为运行中` : text;
 }
 
@@ -109,6 +111,7 @@ const change = renderer<OfferChange, "kind">("kind", {
   agentCapability: ({ capability }) => `将该节点升级到支持 ${capability} 的版本`,
   raiseLimit: (item) => `调高角色 ${item.role} 的配额上限，需增加：${amounts(item.amounts)}`,
   lowerGuarantees: (item) => `调低尚未满足的配额保证，需减少：${amounts(item.amounts)}`,
+  awaitHold: () => "等待该节点为之保留资源的任务启动",
   wait: ({ untilMs }) =>
     `${untilMs - Date.now() >= permanentMs ? "" : `等待 ${span(untilMs - Date.now())}，或`}让框架重新请求邀约（REVIVE）`,
 });
@@ -128,6 +131,7 @@ export const reasonCount = renderer<ReasonCount, "kind">("kind", {
   incapable: () => "框架未声明使用这些空闲资源所需的能力",
   quotaLimit: () => "角色的剩余配额不足以发出邀约",
   headroom: () => "需留作其他角色的配额保证",
+  held: () => "正在为等待中的任务积攒资源",
   multiRole: () => "版本过旧，不支持 MULTI_ROLE 框架",
   hierarchicalRole: () => "版本过旧，不支持分层角色",
   filtered: () => "最近被框架拒绝过",
