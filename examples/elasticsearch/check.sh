@@ -1,6 +1,7 @@
 #!/bin/sh
 # The health check. It passes while this node is in a cluster that has an elected manager and all primary shards.
 # The first success also needs all replicas, so that a rolling update never stops the only current copy of a shard.
+# A restart would not fix a failure, so the definition allows a million of them.
 set -eu
 
 fail() {
