@@ -40,6 +40,7 @@ export function checkSettled(world: World, upToDate: ReadonlySet<string>): void 
   world.clients.machines?.checkSettled();
   const leader = world.leadingMaster;
   if (leader?.master) world.usage.check(leader.master.state, leader.process.nowMs, world.queue.nowMs);
+  if (leader?.master) world.tenants?.checks.checkSettled(leader.master.state);
 }
 
 function agentIdsOf({ agents }: World): ReadonlySet<string> {
@@ -87,8 +88,8 @@ function checkMarathon(world: World, upToDate: ReadonlySet<string>, agentIds: Re
 }
 
 /** Yields the IDs of the live frameworks. The IDs are read from the frameworks, not from the master. */
-function* frameworkIds({ frameworks, keeper, leadingMarathon }: World): Iterable<string> {
-  for (const { frameworkId } of frameworks) if (frameworkId !== undefined) yield frameworkId;
+function* frameworkIds({ frameworks, tenants, keeper, leadingMarathon }: World): Iterable<string> {
+  for (const { frameworkId } of [...frameworks, ...(tenants?.frameworks ?? [])]) if (frameworkId !== undefined) yield frameworkId;
   if (keeper?.frameworkId !== undefined) yield keeper.frameworkId;
   const id = leadingMarathon?.marathon?.state.frameworkId;
   if (id !== undefined) yield id;

@@ -66,9 +66,11 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     world.clients.evacuations?.settle();
     world.clients.jobs?.settle();
     world.clients.batch?.settle();
+    world.tenants?.settle();
     world.run(settleMs - 60_000);
     for (const framework of world.frameworks) framework.stop();
     world.keeper?.stop();
+    world.tenants?.stop();
     for (let leftMs = drainMs; leftMs > 0; leftMs -= 60_000) {
       if (leftMs > 120_000) resolveLostData(world);
       world.run(60_000);

@@ -33,6 +33,7 @@ import { guestRules } from "./workloads/guest.ts";
 import type { GpuDemand } from "./workloads/gpu-demand.ts";
 import { drawClients, type Clients } from "./workloads/operators.ts";
 import { drawFrameworkBehavior, ScriptedFramework } from "./workloads/scripted-framework.ts";
+import { drawSharingFlags, Tenants } from "./workloads/tenants.ts";
 import { VolumeFramework } from "./workloads/volume-framework.ts";
 
 /** The size and configuration of a simulated cluster. */
@@ -76,6 +77,8 @@ export class World {
   readonly frameworks: readonly ScriptedFramework[];
   /** The stateful framework, which only some worlds have. */
   readonly keeper: VolumeFramework | undefined;
+  /** The frameworks that fill the cluster. Only worlds with preemption have them. */
+  readonly tenants: Tenants | undefined;
   readonly marathons: readonly MarathonNode[];
   readonly clients: Clients;
   readonly watch = new InvariantWatch();
@@ -111,6 +114,9 @@ export class World {
       } satisfies Partial<MasterFlags>);
     const hasRules = new Random(seed ^ 0x06a71e5).chance(0.5);
     if (hasRules) this.#masterFlags.acls = guestRules;
+    const sharingRandom = new Random(seed ^ 0x05a21e55);
+    const preempts = sharingRandom.chance(0.15);
+    if (preempts) Object.assign(this.#masterFlags, drawSharingFlags(sharingRandom));
     this.#marathonConfig = drawMarathonConfig(this.random);
     const { queue, random } = this;
     this.trace = new Trace(queue);
@@ -152,7 +158,9 @@ export class World {
     if (this.keeper) this.#followLeader(this.keeper, this.keeper.name);
     for (const marathon of this.marathons) this.#followLeader(marathon, `${marathon.process.name} as a framework`);
     this.clients = drawClients(seed, this, { rulesRandom, hasRules, podsRandom: hasPods ? podsRandom : undefined });
-    const { serviceWatchers } = this.clients;
+    const { serviceWatchers, operators } = this.clients;
+    this.tenants = preempts ? new Tenants(queue, sharingRandom, this.schedulers, operators.master) : undefined;
+    for (const tenant of this.tenants?.frameworks ?? []) this.#followLeader(tenant, tenant.name);
     this.endpoints = serviceWatchers.length > 0 ? new DrainedEndpoints(serviceWatchers) : undefined;
   }
 
@@ -193,6 +201,7 @@ export class World {
     const { keeper } = this;
     if (keeper) this.queue.after(2_000, () => keeper.start());
     const { machines, jobs, whitelister, subscribers } = this.clients;
+    this.tenants?.start();
     machines?.start();
     jobs?.start();
     whitelister?.start();
@@ -335,6 +344,7 @@ export class World {
         if (!node.master) return;
         this.watch.masterStepped(node, node.master, kind, this.clients.operators);
         this.usage.masterStepped(node.master.state, this.queue.nowMs);
+        this.tenants?.checks.stepped(node.master, this.queue.nowMs);
       },
       acts: (node) => {
         this.watch.masterActs(node);

@@ -8,4 +8,5 @@ export * from "./machine.ts";
 export * from "./master-state.ts";
 export * from "./offer.ts";
 export * from "./ring.ts";
+export type { HoldRecord, Preemption } from "./sharing.ts";
 export * from "./task.ts";

@@ -99,6 +99,13 @@ export class MasterOperator {
     this.#request("limit", `quota ${role}`, { type: "UPDATE_QUOTA", update_quota });
   }
 
+  /** Replaces the role's quota with a guarantee, or removes it if `cpus` is 0. */
+  guarantee(role: string, cpus: number): void {
+    if (cpus === 0) return this.#unlimit(role);
+    const update_quota = { quota_configs: [{ role, guarantees: { cpus: { value: cpus } } }], force: true };
+    this.#request("limit", `quota ${role}`, { type: "UPDATE_QUOTA", update_quota });
+  }
+
   #unlimit(role: string): void {
     this.#request("unlimit", `quota ${role}`, { type: "UPDATE_QUOTA", update_quota: { quota_configs: [{ role }] } });
   }
@@ -180,7 +187,7 @@ const scheduleKey = "schedule";
 /** Returns the state that the operator's writes affect. */
 function contentsOf(state: MasterState): Contents {
   const contents = new Map<string, string>();
-  for (const [role, quota] of state.quotas) contents.set(`quota ${role}`, JSON.stringify(quota.limits));
+  for (const [role, quota] of state.quotas) contents.set(`quota ${role}`, JSON.stringify([quota.limits, quota.guarantees]));
   if (state.machines.size > 0) contents.set(scheduleKey, JSON.stringify([...state.machines.values()]));
   for (const [role, weight] of state.weights) contents.set(`weight ${role}`, String(weight));
   for (const agents of [state.agents, state.recoveredAgents, state.unreachableAgents])
