@@ -8,7 +8,7 @@ export function commandsOf(example: string): readonly string[] {
   return [...text.matchAll(/^```sh\n(.*?)^```/gms)].map(([, block = ""]) => block);
 }
 
-/** Downloads the examples' dependencies once per machine, because a playground has no network access. */
+/** Downloads the examples' dependencies once per machine, because a test cluster has no internet access. */
 export async function download(...examples: readonly string[]): Promise<void> {
   const args = [join(repository, "examples/download.mjs"), ...examples];
   const { status, output } = await runProgram(process.execPath, args, { timeoutMs: 900_000 });
