@@ -53,7 +53,7 @@ describe("GET /explain on a full cluster", () => {
       "add an agent with at least cpus 2 and mem 128",
     ]);
     const { agents } = explain(cluster, "role=etl").frameworks[0].roles[0];
-    expect(agents.map(({ changeTexts }) => changeTexts)).toEqual(Array(3).fill(["free cpus 2 on the agent"]));
+    expect(agents.map(({ changeTexts }) => changeTexts)).toEqual(cluster.agents.map(() => ["free cpus 2 on the agent"]));
   });
 
   test("reports nothing while the task fits", () => {
