@@ -29,7 +29,8 @@ async function tasksOf(framework: string): Promise<readonly Task[]> {
   return completed_frameworks.findLast(({ name }: { name: string }) => name === framework).completed_tasks;
 }
 
-test("the three servers start on one cluster", async () => {
+test("the three servers start on one cluster", async (context) => {
+  need(context, "curlAndJq", "openFiles"); // On separate machines, OpenSearch does not start with a lower limit.
   await download("elasticsearch", "hadoop", "cassandra");
   await cluster.type(servers, 1_700_000);
   hasServers = true;
@@ -62,7 +63,8 @@ test("greedy tasks do not starve an MPI job", async () => {
   expect(Number(disturbed)).toBeLessThan(2.5 * Number(alone));
 });
 
-test("the servers were never restarted, and can be removed", async () => {
+test("the servers were never restarted, and can be removed", async (context) => {
+  context.skip(!hasServers, "the servers were not started");
   const { frameworks } = JSON.parse(await cluster.type("curl -s $MESOLITE_MASTER/state"));
   const stopped: readonly Task[] = frameworks[0].completed_tasks;
   expect(stopped.map(({ name }) => name).filter((name) => !/\.(batch|greedy)$/.test(name))).toEqual([]);
