@@ -5,7 +5,7 @@ import {
   instancesOf,
   serverTimeoutMs,
   signalServer,
-  waitForExplanation,
+  waitFor,
   waitForState,
   wipe,
 } from "../../tests/examples/example-app.ts";
@@ -48,6 +48,9 @@ test.for([
   // A node without a quorum still responds, but must not count as healthy.
   for (const number of [1, 2]) await signalServer(cluster, await instanceOf(cluster, app, number), 9200, "STOP");
   await waitForState(cluster, app, 0, "unhealthy");
-  await waitForExplanation(cluster, app, "The node has no elected cluster manager.");
+  // "mesolite explain" shows the failure of only one instance, which may be a paused one.
+  await waitFor(cluster, app, "the health check logs the reason", async () =>
+    (await cluster.type(`mesolite logs --stderr -n 1000 ${app}`)).includes("The node has no elected cluster manager."),
+  );
   expect(await get(0, "/")).toContain('"name" : "node-0"');
 });
