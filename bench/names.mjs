@@ -11,6 +11,7 @@ export const names = [
   "responsiveness",
   "locks",
   "pipeline",
+  "sharing",
   "zookeeper",
   "registry",
   "marathon",

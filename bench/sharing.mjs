@@ -1,0 +1,68 @@
+// Replays one seeded workload (sharing/workload.mjs) on 1,000 simulated agents, with the real master core in virtual time:
+//
+// `static`: every agent is reserved for one role.
+// `drf`: a quota guarantee for the services and DRF for the rest, as in Apache Mesos. The gangs' framework collects offers.
+// `saving`: the same, but the frameworks send REQUEST. This is what the default flags give.
+// `preemption`: the same with --preemptible_roles=backlog,adhoc, which enables preemption and lending.
+//
+// All figures except `longest review` depend only on the seed. The short form covers 20 minutes. --full covers an hour, and
+// includes `saving`.
+//
+//   node bench/sharing.mjs [static] [drf] [saving] [preemption] [--full]
+import { line, runDirectly, sized } from "./measure.mjs";
+import { QueueFramework } from "./sharing/queue-framework.mjs";
+import { Statistics } from "./sharing/statistics.mjs";
+import { graceMs, VirtualCluster } from "./sharing/virtual-cluster.mjs";
+import { agentSize, guarantee, makeWorkload, roles } from "./sharing/workload.mjs";
+
+/** The cluster starts empty, so the first minutes are not measured. */
+const warmUpMs = 300_000;
+
+const policies = {
+  static: { isPartitioned: true },
+  drf: {},
+  saving: { sendsRequests: true },
+  preemption: { sendsRequests: true, flags: { preemptibleRoles: ["backlog", "adhoc"] }, hasTargets: true },
+};
+
+export async function* run({ full = false, words = [] } = {}) {
+  const unknown = words.find((word) => !Object.hasOwn(policies, word));
+  if (unknown) throw new Error(`There is no case "${unknown}". The cases are: ${Object.keys(policies).join(", ")}.`);
+  const shape = { agents: sized(1000, 50), durationMs: sized(full ? 3_600_000 : 1_200_000, 2 * warmUpMs), seed: 1 };
+  for (const name of words.length > 0 ? words : Object.keys(policies).filter((one) => full || one !== "saving")) {
+    const policy = policies[name];
+    const result = replay(policy, shape);
+    const figure = (what, unit, value, mark) =>
+      line({ name: `${name}, ${what}`, unit, rounds: 1, mark: policy.hasTargets ? mark : undefined, figures: [value] });
+    yield figure("utilisation", "percent", 100 * result.utilisation, 90);
+    for (const [role, waitMs] of result.longestWaitMs)
+      yield figure(`longest wait of ${role}`, "s", waitMs / 1000, role === "services" ? graceMs / 1000 + 5 : undefined);
+    yield figure("longest wait within a fair share", "s", result.longestFairWaitMs / 1000);
+    yield figure("starved", "tasks", result.starved, 0);
+    yield figure("preempted", "tasks", result.preempted);
+    yield figure("lost work", "percent", 100 * result.lost, 5);
+    if (policy.sendsRequests) yield figure("longest review", "ms", result.longestReviewMs, 30);
+  }
+}
+
+function replay({ isPartitioned = false, sendsRequests = false, flags = {} }, { agents, durationMs, seed }) {
+  const cluster = new VirtualCluster(flags);
+  const owners = roles.flatMap(({ name, partition }) => Array.from({ length: Math.round(partition * agents) }, () => name));
+  for (const [index, owner] of owners.entries()) cluster.addAgent(index, isPartitioned ? owner : "*");
+  if (!isPartitioned) {
+    const guarantees = Object.fromEntries(
+      Object.entries(agentSize).map(([name, value]) => [name, { value: guarantee * agents * value }]),
+    );
+    cluster.operate({ type: "UPDATE_QUOTA", update_quota: { quota_configs: [{ role: "services", guarantees }] } });
+  }
+  const statistics = new Statistics(cluster, agents);
+  const frameworks = new Map(roles.map((role) => [role.name, new QueueFramework({ cluster, role, statistics, sendsRequests })]));
+  for (const submission of makeWorkload({ agents, durationMs, seed }))
+    cluster.after(submission.atMs, () => frameworks.get(submission.role).submit(submission));
+  cluster.runUntil(warmUpMs);
+  statistics.reset();
+  cluster.runUntil(durationMs);
+  return { ...statistics.finish(), longestReviewMs: cluster.longestReviewMs };
+}
+
+await runDirectly("sharing", import.meta.url, run);
