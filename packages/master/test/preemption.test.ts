@@ -129,6 +129,21 @@ describe("a fair share", () => {
     expect([batch.preempted.length, other.preempted.length]).toEqual([6, 0]);
   });
 
+  test("is claimed on the agents where the request has saved up, although the search samples a large cluster", () => {
+    const cluster = new BusyCluster({ preemptibleRoles: ["batch"] }, 250);
+    cluster.add("batch", { size: "cpus:4;mem:128", tasks: 1, runMs: 1 });
+    cluster.run(3_000);
+    cluster.add("batch", { size: "cpus:4;mem:128", tasks: 250 });
+    cluster.run(3_000);
+    cluster.add("mpi", { size: "cpus:4;mem:128", tasks: 2, request: { gang: true } });
+    const heldAgents = () => [...cluster.world.state.sharing.holdsByAgent].map(([id, hold]) => [id, hold.isPreempting]);
+    cluster.run(3_000);
+    const saving = heldAgents();
+    cluster.run(8_500);
+    expect(saving.map(([, isPreempting]) => isPreempting)).toEqual([false, false]);
+    expect(heldAgents()).toEqual(saving.map(([id]) => [id, true]));
+  });
+
   test("follows the weights, and stops at the quota limit", () => {
     const { cluster } = fullCluster({ weights: { heavy: 2 } });
     const heavy = cluster.add("heavy", { size: small, tasks: 100 });

@@ -110,3 +110,19 @@ test("invalid and excessive requests are ignored with a warning, and the valid o
   expect(cluster.world.state.sharing.demands.get(scheduler.id).requests).toHaveLength(94);
   expect(cluster.world.log).toContainEqual(expect.stringContaining("Ignoring part of a REQUEST call"));
 });
+
+test("a backlog of medium-sized tasks saves up on few agents, and leaves the others to a gang", () => {
+  const cluster = new BusyCluster({}, 0);
+  for (let i = 0; i < 14; i++) cluster.agents.push(cluster.world.newAgent("cpus:20;mem:4096").register());
+  cluster.add("batch", { size: "cpus:0.5;mem:1", tasks: 1, runMs: 1 });
+  cluster.add("batch", { size: "cpus:10;mem:1", tasks: 1, runMs: 1 });
+  cluster.run(5_000);
+  cluster.add("batch", { size: "cpus:10;mem:1", tasks: 28 });
+  cluster.run(3_000);
+  const medium = cluster.add("batch", { size: "cpus:1;mem:1", tasks: 100 });
+  cluster.run(3_000);
+  const gang = cluster.add("mpi", { size: "cpus:20;mem:1", tasks: 4, request: { gang: true } });
+  cluster.run(3_000);
+  const owners = [...cluster.world.state.sharing.holdsByAgent.values()].map(({ request }) => request.frameworkId);
+  expect([medium, gang].map(({ scheduler }) => owners.filter((id) => id === scheduler.id).length)).toEqual([10, 4]);
+});
