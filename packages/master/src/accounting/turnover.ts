@@ -39,7 +39,8 @@ export function recentTurnover({ sharing }: MasterState, role: string, nowMs: nu
 export function isLikelyToFinish(state: MasterState, task: TaskRecord, nowMs: number): boolean {
   const record = recentTurnover(state, task.role, nowMs);
   if (!record || runTimeMs(task, nowMs) > Math.max(minRunTimeMs, 4 * record.longestMs)) return false;
-  if (record.sizes.has(sizeOf(task).join("/"))) return true;
+  const own = sizeOf(task);
+  for (const size of record.sizes.values()) if (size[0] === own[0] && size[1] === own[1]) return true;
   // If the role's tasks come in many sizes, the size says nothing.
   return record.sizes.size === maxSizes && !task.definition.health_check && !task.definition.discovery;
 }

@@ -133,13 +133,12 @@ export function checkHold(turn: Turn, hold: HoldRecord): number {
   if (nowMs >= hold.untilMs || nowMs < hold.checkAtMs) return 0;
   hold.checkAtMs = nowMs + checkIntervalMs;
   const names = [...request.amounts.keys()];
+  const scope = { needsFinishing: !hold.isPreempting, needsCandidates: (): boolean => false };
   let work = 0;
   for (const [agentId, count] of hold.tasks) {
-    const { free, returning, finishing, tasks } = surveyAgent(turn, agentId, names);
+    const { free, returning, finishing, tasks } = surveyAgent(turn, agentId, names, scope);
     work += 1 + tasks;
-    const isEnough = names.every(
-      (name, i) => free[i]! + returning[i]! + (hold.isPreempting ? 0 : finishing[i]!) >= count * request.amounts.get(name)!,
-    );
+    const isEnough = names.every((name, i) => free[i]! + returning[i]! + finishing[i]! >= count * request.amounts.get(name)!);
     if (isEnough && allocator.mayUseAgent(request.frameworkId, request.role, agentId)) continue;
     endHold(turn, hold);
     return work;

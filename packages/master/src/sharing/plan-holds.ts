@@ -1,8 +1,8 @@
 import type { Limits } from "@mesolite/resources";
 import type { Entitlement, HoldRecord, Obstacle, WaitingRequest } from "../state/sharing.ts";
 import type { ClusterView, Shares } from "./shares.ts";
-import { type AgentSurvey, type Candidate, surveyAgent, type Vector } from "./survey.ts";
-import { heldBy, pickVictims } from "./victims.ts";
+import { type AgentSurvey, type Candidate, surveyAgent, type SurveyScope, type Vector } from "./survey.ts";
+import { heldBy, pickVictims, possibleVictimRoles } from "./victims.ts";
 
 /** What to hold on one agent, and whom to preempt there. */
 export interface AgentPlan {
@@ -65,6 +65,10 @@ interface Planning extends HoldSearch {
 /** Like Kubernetes, the search takes the best of a sample of the agents if the cluster is large. */
 const minOptions = 100;
 
+/** A larger sample has younger victims. A preemption looks for this many options per task, as long as that takes little work. */
+const wantedOptionsPerTask = 8;
+const maxSamplingWork = 4_000;
+
 /** Finds the agents on which to hold resources for a request. This function changes no state. */
 export function planHolds(search: HoldSearch): HoldPlan {
   const { request, preemptsFor } = search;
@@ -78,20 +82,44 @@ export function planHolds(search: HoldSearch): HoldPlan {
   const planning: Planning = { ...search, shares, names, size, headroom, ignoresFree, entitlement: "fairShare", work: 1 };
   const obstacle = admit(planning);
   if (obstacle) return { agents: [], obstacle, searched: 0, work: 1 };
+  const scope = surveyScope(planning);
   const options: Option[] = [];
-  let searched = 0;
-  for (const agentId of search.agentIds) {
-    if (planning.work >= search.maxWork || options.length >= Math.max(minOptions, 2 * search.tasks)) break;
-    searched++;
+  const examine = (agentId: string): void => {
     planning.work++;
-    if (!isAvailable(planning, agentId)) continue;
-    const survey = search.surveyOf?.(agentId, names) ?? surveyAgent(search.view, agentId, names);
+    if (!isAvailable(planning, agentId)) return;
+    const survey = search.surveyOf?.(agentId, names) ?? surveyAgent(search.view, agentId, names, scope);
     planning.work += survey.tasks;
     const option = nextOption(planning, survey, undefined);
     if (option) options.push(option);
+  };
+  // The agents on which the request has saved up need the fewest victims, so the sample starts with them.
+  const examined = new Set<string>();
+  for (const agentId of (search.replaced ?? []).flatMap((hold) => [...hold.tasks.keys()])) {
+    if (planning.work >= search.maxWork / 2) break;
+    examined.add(agentId);
+    examine(agentId);
+  }
+  let searched = 0;
+  for (const agentId of search.agentIds) {
+    if (planning.work >= search.maxWork || hasEnoughOptions(planning, options.length)) break;
+    searched++;
+    if (!examined.has(agentId)) examine(agentId);
   }
   const chosen = choose(planning, options.sort(byCost));
   return { ...chosen, searched, work: planning.work };
+}
+
+function hasEnoughOptions({ tasks, preemptsFor, work }: Planning, options: number): boolean {
+  const perTask = preemptsFor.length > 0 && work < maxSamplingWork ? wantedOptionsPerTask : 2;
+  return options >= Math.max(minOptions, perTask * tasks);
+}
+
+function surveyScope({ view, shares, request, entitlement, names, preemptsFor }: Planning): SurveyScope {
+  if (preemptsFor.length === 0) return { needsFinishing: true, needsCandidates: () => false };
+  return {
+    needsFinishing: false,
+    needsCandidates: possibleVictimRoles({ view, shares, role: request.role, entitlement, names }),
+  };
 }
 
 /** Sets the entitlement of the task that was last added to the shares, or returns what prevents holding resources for it. */

@@ -11,11 +11,18 @@ import { Shares } from "./shares.ts";
 import { heldBy } from "./victims.ts";
 
 /** The number of agents and tasks that one slice of a review examines, which takes a few milliseconds. */
-const workPerSlice = 4_000;
+const workPerSlice = 1_500;
 const sliceGapMs = 20;
 
+/** A search cannot be interrupted, so it may exceed the slice. A gang needs all of its agents from one search. */
+const workPerSearch = 3_000;
+const workPerGangSearch = 16_000;
+
+/** The cost of starting a hold on an agent or of killing a task, compared with examining a task. */
+const workPerChange = 10;
+
 /** The most separate tasks that one plan covers. */
-const tasksPerPlan = 200;
+const tasksPerPlan = 50;
 
 /** A search that found nothing is repeated after 1 ms for this much work, so that hopeless requests use little CPU time. */
 const workPerRetryMs = 2;
@@ -193,7 +200,7 @@ function search(
     avoided: turn.state.sharing.demands.get(request.frameworkId)?.backoffs.get(request.key)?.agentIds,
     preemptsFor: entitlements,
     replaced,
-    maxWork: request.isGang ? 4 * workPerSlice : workPerSlice,
+    maxWork: request.isGang ? workPerGangSearch : workPerSearch,
   });
   review.work += plan.work;
   return plan;
@@ -244,6 +251,8 @@ function commit(
       break;
     }
     startHold(turn, request, agents, isPreempting);
+    review.work += workPerChange * (agents.length + victims.length);
+    if (!isPreempting) budget.agents.set(request.role, (budget.agents.get(request.role) ?? 0) + agents.length);
     for (const victim of victims) shares.add(victim.role, heldBy(victim), -1);
     placed += agents.reduce((sum, agent) => sum + agent.tasks, 0);
   }
@@ -258,5 +267,5 @@ function commit(
   }
   request.cursor = (request.cursor + plan.searched) % agentsOf(review, request).length;
   request.searched = 0;
-  if (isPreempting && placed > 0 && placed < uncovered) request.planAtMs = turn.nowMs;
+  if (isPreempting && placed > 0 && placed < uncovered + sumOfTasks(saving)) request.planAtMs = turn.nowMs;
 }

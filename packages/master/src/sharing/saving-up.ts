@@ -8,6 +8,13 @@ import { type ClusterView, type Shares, usedBy } from "./shares.ts";
 /** No new request gets a hold while holds keep this fraction of the cluster idle. */
 const maxIdleShare = 0.1;
 
+/**
+ * The most agents on which one role saves up, as a fraction of all agents but at least `minAgentsPerRole`. An agent has only one
+ * hold, so a backlog of medium-sized tasks would otherwise leave no agents for large tasks and gangs.
+ */
+const maxAgentShare = 0.1;
+const minAgentsPerRole = 10;
+
 /** The state of the cluster that the decisions of one review share. */
 export interface SavingBudget {
   /** The roles that have finished tasks recently. */
@@ -16,13 +23,17 @@ export interface SavingBudget {
   readonly idle: number;
   /** The dominant fraction of the cluster that they wait for. It grows with each new hold. */
   wanted: number;
+  /** By role, the number of agents on which it saves up. It grows with each new hold. */
+  readonly agents: Map<string, number>;
 }
 
 export function savingBudget({ state, allocator, nowMs }: ClusterView, shares: Shares): SavingBudget {
   const turnover = new Map([...state.sharing.turnover].filter(([role]) => recentTurnover(state, role, nowMs)));
   const [idle, wanted] = [new Map<string, number>(), new Map<string, number>()];
+  const agents = new Map<string, number>();
   for (const hold of state.sharing.holds) {
     if (hold.isPreempting || hold.offerIds) continue;
+    agents.set(hold.request.role, (agents.get(hold.request.role) ?? 0) + hold.tasks.size);
     for (const [agentId, amounts] of neededBy(hold))
       for (const [name, millis] of amounts) {
         wanted.set(name, (wanted.get(name) ?? 0) + millis);
@@ -33,6 +44,7 @@ export function savingBudget({ state, allocator, nowMs }: ClusterView, shares: S
   }
   return {
     turnover,
+    agents,
     idle: shares.dominant((name) => idle.get(name) ?? 0),
     wanted: shares.dominant((name) => wanted.get(name) ?? 0),
   };
@@ -55,7 +67,9 @@ export function savingAllowance(
   if (!request.isGang && !needsSeveralToFinish(request, budget)) return undefined;
   const size = shares.dominant((name) => request.amounts.get(name) ?? 0);
   const isFirst = uncovered === request.count;
-  const affordable = Math.max(isFirst ? 1 : 0, Math.floor((maxIdleShare - budget.wanted) / Math.max(size, 1e-9)));
+  const agentsLeft = Math.max(minAgentsPerRole, maxAgentShare * view.state.agents.size) - (budget.agents.get(request.role) ?? 0);
+  const tasksLeft = (maxIdleShare - budget.wanted) / Math.max(size, 1e-9);
+  const affordable = Math.max(isFirst ? 1 : 0, Math.floor(Math.min(agentsLeft, tasksLeft)));
   if (budget.idle >= maxIdleShare || affordable === 0) return "tooManyHolds";
   for (
     let tasks = request.isGang ? uncovered : Math.min(uncovered, affordable);

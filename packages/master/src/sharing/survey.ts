@@ -33,6 +33,15 @@ export interface AgentSurvey {
   readonly tasks: number;
 }
 
+/** The parts of a survey that the caller needs. Reading a task's resources and age is most of a survey's cost. */
+export interface SurveyScope {
+  readonly needsFinishing: boolean;
+  /** Whether to list the candidates of a preemptible role. */
+  readonly needsCandidates: (role: string) => boolean;
+}
+
+const everything: SurveyScope = { needsFinishing: true, needsCandidates: () => true };
+
 /** A framework normally responds to an offer within this time. */
 const offerResponseMs = 2_000;
 
@@ -40,7 +49,12 @@ export function isOverdue(offer: OfferRecord, nowMs: number): boolean {
   return nowMs - offer.madeAtMs >= offerResponseMs;
 }
 
-export function surveyAgent(view: ClusterView, agentId: string, names: readonly string[]): AgentSurvey {
+export function surveyAgent(
+  view: ClusterView,
+  agentId: string,
+  names: readonly string[],
+  scope: SurveyScope = everything,
+): AgentSurvey {
   const { state, allocator, nowMs } = view;
   const { preemptibleRoles } = state.flags;
   const [returning, finishing] = [names.map(() => 0), names.map(() => 0)];
@@ -51,21 +65,29 @@ export function surveyAgent(view: ClusterView, agentId: string, names: readonly 
   }
   const tasks = tasksOnAgent(state, agentId);
   const candidates: Candidate[] = [];
-  for (const { members, executor } of groupsOf(view, agentId, tasks)) {
-    const holders = executor ? [...members, executor] : members;
+  const isFinishing = (task: TaskRecord): boolean => isLikelyToFinish(state, task, nowMs);
+  for (const group of groupsOf(view, agentId, tasks)) {
+    const { members } = group;
+    const running = members.every(isKept) ? members : members.filter(isKept);
+    const first = running[0];
+    if (!first) {
+      addGroupTo(returning, names, group);
+      continue;
+    }
+    if (scope.needsFinishing && running.every(isFinishing)) addGroupTo(finishing, names, group);
+    if (!scope.needsCandidates(first.role) || !isWithinRoles(first.role, preemptibleRoles) || hasVolume(view, members)) continue;
     const amounts = names.map(() => 0);
-    for (const { resources } of holders) addResourcesTo(amounts, names, resources);
-    const running = members.filter((task) => task.kill === undefined && task.state !== "TASK_KILLING");
-    const [first] = running;
-    if (!first) addVector(returning, amounts);
-    else if (running.every((task) => isLikelyToFinish(state, task, nowMs))) addVector(finishing, amounts);
-    if (first && isWithinRoles(first.role, preemptibleRoles) && !hasVolume(view, members))
-      candidates.push({ tasks: running, role: first.role, amounts, runTimeMs: runTimeMs(first, nowMs) });
+    addGroupTo(amounts, names, group);
+    candidates.push({ tasks: running, role: first.role, amounts, runTimeMs: runTimeMs(first, nowMs) });
   }
   // Among tasks of the same age, the one that was launched last comes first.
   candidates.reverse().sort((a, b) => a.runTimeMs - b.runTimeMs);
   const free = names.map((name) => allocator.freeAmount(agentId, name));
   return { agentId, free, returning, finishing, candidates, tasks: tasks.length };
+}
+
+function isKept(task: TaskRecord): boolean {
+  return task.kill === undefined && task.state !== "TASK_KILLING";
 }
 
 interface TaskGroup {
@@ -81,7 +103,7 @@ function groupsOf({ state }: ClusterView, agentId: string, tasks: readonly TaskR
   const groups = [...byExecutor.values()];
   for (const task of tasks) {
     if (isTerminal(task.state)) continue;
-    const group = task.executorId === "" ? undefined : byExecutor.get(`${task.frameworkId}/${task.executorId}`);
+    const group = byExecutor.size === 0 ? undefined : byExecutor.get(`${task.frameworkId}/${task.executorId}`);
     if (group) group.members.push(task);
     else groups.push({ members: [task] });
   }
@@ -103,6 +125,7 @@ function addResourcesTo(sum: number[], names: readonly string[], resources: Reso
   }
 }
 
-function addVector(sum: number[], amounts: Vector): void {
-  for (const [i, millis] of amounts.entries()) sum[i]! += millis;
+function addGroupTo(sum: number[], names: readonly string[], { members, executor }: TaskGroup): void {
+  for (const { resources } of members) addResourcesTo(sum, names, resources);
+  if (executor) addResourcesTo(sum, names, executor.resources);
 }

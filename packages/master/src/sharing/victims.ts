@@ -29,9 +29,13 @@ export function pickVictims(
   candidates: readonly Candidate[],
   shortfall: Vector,
 ): readonly Candidate[] | undefined {
+  if (candidates.length === 0) return shortfall.some((millis) => millis > 0) ? undefined : [];
   const shares = search.shares.fork();
   const short = search.names.filter((_, i) => shortfall[i]! > 0);
-  let left = candidates.filter(({ role }) => role !== search.role && !isReversal(search, role, short));
+  const roles = [...new Set(candidates.map(({ role }) => role))].filter(
+    (role) => role !== search.role && !isReversal(search, role, short),
+  );
+  let left = candidates.filter(({ role }) => roles.includes(role));
   let missing = shortfall;
   const victims: Candidate[] = [];
   while (missing.some((millis) => millis > 0)) {
@@ -52,6 +56,15 @@ export function pickVictims(
     }
   }
   return withoutUnneeded(victims, missing);
+}
+
+/** Returns a test that rejects the roles from which `pickVictims` would take no task on any agent. */
+export function possibleVictimRoles(search: VictimSearch): (role: string) => boolean {
+  const known = new Map<string, boolean>();
+  return (role) => {
+    if (!known.has(role)) known.set(role, role !== search.role && mayGiveWay(search, search.shares, role, []));
+    return known.get(role) === true;
+  };
 }
 
 /** Returns all scalars of the candidate's tasks. */

@@ -34,7 +34,7 @@ export interface WaitingRequest {
  * - quotaLimit: the tasks would exceed the role's limit.
  * - headroom: they would take resources that must stay free for the guarantees of other roles.
  * - notItsTurn: others with a lower share go first.
- * - tooManyHolds: holds already keep too much of the cluster idle.
+ * - tooManyHolds: holds already keep too much of the cluster idle, or the role saves up on too many agents.
  * - preemptionDelay: --preemption_delay has not elapsed yet.
  * - rateLimit: --preemption_rate_limit delays the preemption.
  * - nothingToFree: not enough tasks are likely to finish or may be preempted.
