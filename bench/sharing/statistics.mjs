@@ -41,7 +41,8 @@ export class Statistics {
   queued(tasks) {
     this.#advance();
     for (const task of tasks) this.#addDemand(task, 1);
-    const isFair = this.#demand.get(tasks[0].role) <= fairShare * this.#cpus;
+    // The initial backlog is submitted in one instant, so its first jobs only appear to be within the fair share.
+    const isFair = this.#clock.nowMs > 0 && this.#demand.get(tasks[0].role) <= fairShare * this.#cpus;
     for (const task of tasks) this.#waiting.add(Object.assign(task, { queuedAtMs: this.#clock.nowMs, isFair }));
   }
 
