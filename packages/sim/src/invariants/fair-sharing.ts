@@ -14,7 +14,7 @@ export class FairSharing {
   #expected: { readonly role: string; readonly victimRole: string } | undefined;
   /** By master state, since when the expected guarantee could have been met. */
   readonly #unmetSinceMs = new WeakMap<MasterState, number>();
-  /** The last time at which a preemption was under way, or a new leader was waiting for its agents. */
+  /** The last time at which a preemption was in progress, or a new leader was waiting for its agents. */
   #excusedAtMs = 0;
 
   /** From now on, a waiting task of `role` that is within its guarantee must start if tasks of `victimRole` can give way. */
@@ -40,10 +40,10 @@ export class FairSharing {
     if (!this.#isGuaranteeUnmet(master)) return void this.#unmetSinceMs.delete(state);
     const sinceMs = this.#unmetSinceMs.get(state) ?? nowMs;
     this.#unmetSinceMs.set(state, sinceMs);
-    const isUnderWay = [...holds].some(
+    const isInProgress = [...holds].some(
       (hold) => hold.request.role === this.#expected?.role && (hold.isPreempting || hold.offerIds),
     );
-    if (isUnderWay || state.recoveredAgents.size > 0) this.#excusedAtMs = nowMs;
+    if (isInProgress || state.recoveredAgents.size > 0) this.#excusedAtMs = nowMs;
     if (nowMs - sinceMs > maxWaitMs.untilLaunch || nowMs - Math.max(sinceMs, this.#excusedAtMs) > maxWaitMs.untilPreemption)
       fail(`the guarantee of role ${this.#expected?.role} has been unmet for too long`);
   }
