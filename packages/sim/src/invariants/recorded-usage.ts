@@ -3,7 +3,6 @@ import { type MasterState, snapshotLedger, usageFlushIntervalMs } from "@mesolit
 import type { Resources } from "@mesolite/resources";
 import { isTerminal } from "@mesolite/wire";
 import { Violation } from "../violation.ts";
-import { amounts } from "./amounts.ts";
 
 /** The time from the first to the last moment at which any master or agent considered a task or an executor alive. */
 interface Lifetime {
@@ -176,8 +175,9 @@ interface Holder {
   readonly resources?: Resources | undefined;
 }
 
+/** Includes revocable CPUs, because the ledger records them too. */
 function cpusOf({ resources = [] }: Holder): number {
-  return amounts(resources).cpus / 1000;
+  return resources.reduce((sum, { name, scalar }) => sum + (name === "cpus" ? (scalar?.value ?? 0) : 0), 0);
 }
 
 /** CPU milliseconds by framework ID. */
