@@ -262,7 +262,8 @@ const form = (fields: Readonly<Record<string, string>>): string => new URLSearch
 /** The query and body for endpoints that need more than a path. */
 const requests: Readonly<Record<string, (ids: Ids) => readonly [query: string, body?: string]>> = {
   "/explain": ({ framework }) => [`?framework_id=${framework}`],
-  "/prospects": ({ framework }) => [`?framework_id=${framework}&role=${role}`],
+  "GET /prospects": ({ framework }) => [`?framework_id=${framework}&role=${role}`],
+  "POST /prospects": ({ framework }) => [`?framework_id=${framework}`, JSON.stringify({ requests: [] })],
   "/usage": () => ["?group_by=framework"],
   "/tasks": () => ["?limit=-1"],
   "PUT /weights": () => ["", JSON.stringify([{ role, weight: 2 }])],
@@ -291,7 +292,7 @@ const agentRequests: typeof requests = {
 };
 
 /** In this cluster, these lists contain nothing that could be hidden. */
-const empty = new Set(["GET_EXECUTORS", "GET_OPERATIONS", "/prospects", "GET_AGENT", "GET_CONTAINERS"]);
+const empty = new Set(["GET_EXECUTORS", "GET_OPERATIONS", "GET /prospects", "GET_AGENT", "GET_CONTAINERS"]);
 
 describe.each([
   ["master", "Master permissions", payloads, requests, masterRoutes],
@@ -337,7 +338,7 @@ describe.each([
         // Metrics are not filtered for clients that may read them.
         if (!target.includes("METRICS")) expect(without.text).not.toContain(secret);
       }
-      const isRead = hides || /GET|^\/prospects|^\/(explain|flags|files|agents|containers|monitor)/.test(target);
+      const isRead = hides || /GET|\/prospects|^\/(explain|flags|files|agents|containers|monitor)/.test(target);
       const served = await requestTarget(target, `ann${way}`, isRead ? ids : missingIds);
       expect([401, 403]).not.toContain(served.status);
       if (hides && refusedFor.length === 0 && !empty.has(target)) expect(served.text).toContain(secret);
