@@ -18,7 +18,9 @@ let hasServers = false;
 beforeEach(async (context) => {
   need(context, "netns", "maven", "mpi", "jdk", "pip", "cgroupV1");
   installSpark();
-  cluster = await (opened ??= openExampleCluster("together", { masterFlags: ["--preemptible_roles=spark,batch"] }));
+  cluster = await (opened ??= openExampleCluster("together", {
+    masterFlags: ["--preemptible_roles=spark,batch", "--preemption_delay=10secs"],
+  }));
 }, 1_800_000);
 
 afterAll(async () => (await opened)?.close());

@@ -65,6 +65,9 @@ interface Planning extends HoldSearch {
 /** Like Kubernetes, the search takes the best of a sample of the agents if the cluster is large. */
 const minOptions = 100;
 
+/** What it is assumed to cost to start a victim again. */
+const restartMs = 10_000;
+
 /** A larger sample has younger victims. A preemption looks for this many options per task, as long as that takes little work. */
 const wantedOptionsPerTask = 8;
 const maxSamplingWork = 4_000;
@@ -199,7 +202,13 @@ function nextOption(planning: Planning, survey: AgentSurvey, planned: AgentPlan 
   planning.work += 1 + 2 * (victims?.length ?? 1) + candidates.length / 4;
   if (!victims) return undefined;
   const count = victims.reduce((sum, victim) => sum + victim.tasks.length, 0);
-  return { survey, planned, victims, cost: [avoided, count, victims.reduce((sum, victim) => sum + victim.runTimeMs, 0)] };
+  const lost = victims.reduce((sum, victim) => sum + lostWork(victim, size), 0);
+  return { survey, planned, victims, cost: [avoided, Math.round(lost), count] };
+}
+
+/** The victim's run time and the time to restart it, weighted by its size relative to the waiting task. */
+function lostWork({ amounts, runTimeMs }: Candidate, size: Vector): number {
+  return (runTimeMs + restartMs) * Math.max(...amounts.map((millis, i) => millis / size[i]!));
 }
 
 function byCost(a: Option, b: Option): number {

@@ -28,7 +28,7 @@ export const masterCoreFlags = {
   preemptionDelayMs: flag(
     "preemption_delay",
     "duration",
-    "10secs",
+    "30secs",
     "Time that a role below its fair share waits before tasks are preempted for it. A guarantee does not wait",
     { meaning: notNegative },
   ),

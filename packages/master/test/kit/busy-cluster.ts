@@ -95,7 +95,7 @@ export class BusyCluster {
   readonly #killedAtMs = new Map<string, number>();
 
   constructor(flags: Partial<MasterFlags> = {}, agents = 3) {
-    this.world = new World(flags);
+    this.world = new World({ preemptionDelayMs: 10_000, ...flags });
     this.agents = Array.from({ length: agents }, () => this.world.newAgent("cpus:4;mem:4096;ports:[31000-32000]").register());
   }
 
