@@ -326,10 +326,10 @@ export class FakeCluster {
   }
 
   /** Explains an app as if the master had reported this capacity. */
-  explainWith(appId: string, capacity: ClusterCapacity, sharing?: RoleSharing): HttpResponse["json"] {
+  explainWith(id: string, capacity: ClusterCapacity, sharing?: RoleSharing, route = "/v2/apps"): HttpResponse["json"] {
     const offers = { role: "*", text: "", share: 0, roleShare: 0, summary: [], agents: [] };
     this.#clusterFacts = { master: { offers, capacity, sharing, atMs: this.nowMs } };
-    const { json } = this.http("GET", `/v2/apps/${appId}/explain`);
+    const { json } = this.http("GET", `${route}/${id}/explain`);
     this.#clusterFacts = {};
     return json;
   }

@@ -1,5 +1,5 @@
 /** Explanations and plans on a full cluster. The master's part is given. */
-import type { PredictedLaunch, PreemptionQuery, RoleSharing } from "@mesolite/api";
+import type { ClusterCapacity, PredictedLaunch, PreemptionQuery, RoleSharing } from "@mesolite/api";
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
@@ -84,5 +84,40 @@ describe("the explanation of a waiting app", () => {
 
   it("suggests only waiting while the master makes room", () => {
     expect(explained([{ kind: "awaitHold", text: "" }]).help).toMatchObject([{ kind: "wait", code: "awaitHold" }]);
+  });
+});
+
+describe("the explanation of a waiting job", () => {
+  /** Starts the job on three agents that have 2, 2 and 4 free CPUs. */
+  function explained(fields: object, cpus: number, more: Partial<ClusterCapacity> = {}): Json {
+    const c = cluster(3);
+    c.http("POST", "/v2/apps", sleepApp("/web", 2, { cpus: 2, constraints: [["hostname", "UNIQUE"]] }));
+    c.advance(20_000);
+    c.http("POST", "/v1/jobs", { id: "j", ...fields, run: { cmd: "work", cpus, mem: 32 } });
+    c.http("POST", "/v1/jobs/j/runs");
+    c.advance(20_000);
+    const agents = c.agents.map(({ id: agentId, hostname }) => ({ agentId, hostname, total: { cpus: 4, mem: 4096 } }));
+    return c.explainWith("j", { largeEnough: 3, agents, ...more }, undefined, "/v1/jobs");
+  }
+
+  it("suggests nothing to a gang that makes room for only one task", () => {
+    const { causes, agents, help } = explained({ parallelism: 3, gang: true }, 4);
+    expect(causes[0]).toMatchObject({ kind: "gangWaiting", fitting: 1 });
+    expect([help, agents.map(({ patch }: Json) => patch)]).toEqual([[], [undefined, undefined]]);
+  });
+
+  it("does not call the job an app, and does not suggest scaling it", () => {
+    expect(explained({ parallelism: 20 }, 1).help).toMatchObject([{ code: "freeResources" }]);
+    expect(explained({}, 5).help[0].text).toMatch(/^lower cpus from 5 to 4: a new run then fits on /);
+  });
+
+  it("reports the revocable CPUs only if the job may use them", () => {
+    const text = (fields: object, more = {}): string | undefined =>
+      explained({ parallelism: 20, ...fields }, 1, more).causes.find(({ kind }: Json) => kind === "revocableCpus")?.text;
+    expect(text({})).toBeUndefined();
+    expect(text({ revocable: true })).toMatch(/no agent has any.*--resource_estimator/);
+    expect(text({ revocable: true }, { revocableCpus: { total: 3, free: 0.9, largest: 0.5 } })).toBe(
+      "the job may use revocable CPUs: a task needs 1, and the agents have 0.9 of 3 free, at most 0.5 on one agent",
+    );
   });
 });

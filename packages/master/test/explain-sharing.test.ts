@@ -106,6 +106,7 @@ describe("GET /explain on a full cluster", () => {
       "no framework is subscribed to role night",
       "the unused guarantee of role night keeps cpus 4 from other roles",
     ]);
+    expect(sharingOf(cluster, "role=night").remedies).toMatchObject([{ kind: "lowerGuarantees", amounts: { cpus: 4 } }]);
     expect(sharingOf(cluster, "role=web")).toMatchObject({
       facts: [{ kind: "idleGuarantee", role: "night" }, { kind: "notHeld" }],
       remedies: [
@@ -114,6 +115,42 @@ describe("GET /explain on a full cluster", () => {
       ],
     });
     expect(send(cluster, "GET /explain?role=day").status).toBe(404);
+  });
+
+  test("suggests agents for all tasks of a gang that lack room", () => {
+    const cluster = new BusyCluster();
+    cluster.add("web", { size: "cpus:2;mem:128", tasks: 2, request: { max_per_agent: 1 } });
+    cluster.run(3_000);
+    cluster.add("mpi", { size: "cpus:4;mem:128", tasks: 3, request: { gang: true } });
+    cluster.run(3_000);
+    expect(texts(sharingOf(cluster, "role=mpi").remedies).slice(-2)).toEqual([
+      "scale down web-work (role web)",
+      "add agents with room for 2 more tasks of the gang, each of which needs cpus 4 and mem 128",
+    ]);
+  });
+
+  test("does not suggest scaling down the waiting framework, or a framework that holds too little", () => {
+    const cluster = new BusyCluster();
+    cluster.add("web", { size: small, tasks: 1 });
+    cluster.run(2_000);
+    cluster.add("batch", { size: small, tasks: 20 });
+    cluster.run(8_000);
+    const scaled = (query: string) => sharingOf(cluster, query).remedies.filter(({ kind }) => kind === "stopTasks");
+    expect(scaled("role=batch")).toMatchObject([{ role: "web" }]);
+    expect(scaled("role=batch&cpus=2")).toEqual([]);
+  });
+
+  test("suggests preemption, not a lower guarantee, to a role that has only a quota", () => {
+    const remedies = (flags: Partial<MasterFlags>, batchGuarantee?: number) => {
+      const { cluster } = fullCluster(flags);
+      cluster.setQuota("web", { guarantee: 4 });
+      if (batchGuarantee) cluster.setQuota("batch", { guarantee: batchGuarantee });
+      return sharingOf(cluster, "role=web").remedies;
+    };
+    const addAgent = { kind: "addAgent", amounts: { cpus: 4 } };
+    expect(remedies({})).toMatchObject([{ kind: "enablePreemption", roles: ["batch"] }, addAgent]);
+    expect(remedies({}, 13)).toMatchObject([addAgent]);
+    expect(remedies(preemptible)).toEqual([]);
   });
 
   test("follows a preemption from its delay to its victim", () => {

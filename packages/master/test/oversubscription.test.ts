@@ -1,5 +1,7 @@
 import type { ExecutorInfo, Offer, Resource, TaskInfo } from "@mesolite/wire";
 import { describe, expect, test } from "vitest";
+import { replyOf, textOf } from "./ask.ts";
+import { contextOf, requestOf } from "./cluster.ts";
 import type { FakeAgent } from "./kit/fake-agent.ts";
 import { resources, taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
@@ -40,6 +42,21 @@ describe("an agent's estimate of revocable resources", () => {
     expect(framework.eventTypes).not.toContain("RESCIND");
     report(agent, cpus(1.9));
     expect(framework.eventTypes.at(-1)).toBe("RESCIND");
+  });
+
+  test("is reported by /explain, where offered CPUs count as free", () => {
+    const { world, agent, framework } = cluster();
+    const reported = (): unknown => {
+      const context = contextOf(world.state, { nowMs: world.nowMs, allocator: world.master.allocator });
+      const { body } = replyOf(requestOf(`GET /explain?framework_id=${framework.id}&cpus=1`), context);
+      return JSON.parse(textOf(body)).room.revocableCpus;
+    };
+    expect(reported()).toEqual({ total: 2, free: 2, largest: 2 });
+    const offer = framework.lastOffer;
+    framework.accept([offer], [{ type: "LAUNCH", launch: { task_infos: [revocableTask(offer, "a", 0.5)] } }], 60);
+    expect(reported()).toEqual({ total: 2, free: 1.5, largest: 1.5 });
+    report(agent);
+    expect(reported()).toBeUndefined();
   });
 
   test("may fall below what tasks use, and only the difference is offered afterwards", () => {

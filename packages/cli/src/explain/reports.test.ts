@@ -164,3 +164,21 @@ it("shows the addresses and traffic problems of an app, with and without causes"
   );
   expect(appReport({ ...app, ...traffic }, nowMs).endsWith(ending)).toBe(true);
 });
+
+it("suggests preemption first, and says that the changes to an agent fit only one task of a gang", () => {
+  const remedies = [
+    { kind: "enablePreemption", text: "preempt" },
+    { kind: "addAgent", text: "add" },
+  ];
+  const explanation = {
+    appId: "j",
+    headline: "j",
+    causes: [{ kind: "gangWaiting", text: "waits" }],
+    agents: [{ agentId: "S0", host: "a", mismatches: [], changes: [{ text: "free 2 cpus" }] }],
+    help: [{ code: "freeResources", text: "free" }],
+    sharing: { facts: [], remedies },
+  };
+  const report = appReport(explanation, 0);
+  expect(report).toContain("Suggestions\n  - preempt\n  - free\n  - add\n");
+  expect(report).toContain("To make one task of the gang fit: free 2 cpus");
+});

@@ -22,7 +22,7 @@ const web = {
   waiting: 1,
   causes: [{ kind: "offersDoNotFit", text: "Marathon receives offers, but none of them fits" }],
   agents: [{ host: "node-b", mismatches: [{ text: "1 cpus short" }] }],
-  help: [{ text: "free 1 cpus on node-b" }],
+  help: [{ code: "freeResources", text: "free 1 cpus on node-b" }],
 } as const;
 const restart = { actions: [{ action: "RestartApplication", app: "/web" }] };
 const waits = { ...nothing, steps: [restart], apps: [web] };
@@ -100,6 +100,7 @@ test("formats the plan report", () => {
     node-b: 1 cpus short
   Suggestions
   - free 1 cpus on node-b
+  While instances wait, "mesolite explain /web" shows whether a quota guarantee or preemption would make room.
 
 Steps, in order
   1. remove /old

@@ -25,6 +25,12 @@ test("renders diagnoses and advice in Chinese from their parameters", () => {
   expect(masterProblemText(text, { code: "notRegistered", problem: text })).toBe("Marathon 尚未注册到主节点");
 });
 
+test("renders the revocable CPUs of a waiting job in Chinese", () => {
+  const none = { kind: "revocableCpus", wanted: 1, total: 0, free: 0, largest: 0, text };
+  expect(causeText(none)).toContain("--resource_estimator");
+  expect(causeText({ ...none, total: 3, free: 0.9, largest: 0.5 })).toContain("共有 3 核，其中空闲 0.9 核");
+});
+
 test("renders the problems of a service in Chinese", () => {
   expect(serviceProblemText({ code: "noServingInstance", states: { starting: 2, unhealthy: 1 }, text })).toBe(
     "没有可以接收流量的实例：2 个实例正在启动，1 个实例不健康。",
