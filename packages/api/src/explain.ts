@@ -5,7 +5,7 @@
  */
 import { evacuationMethod, evacuationStatus } from "./evacuations.ts";
 import { amountsSchema, textSchema as text } from "./explain-fields.ts";
-import { agentOffersSchema, agentSizeSchema, roleOffersSchema } from "./offer-explanation.ts";
+import { agentOffersSchema, agentSizeSchema, revocableCpusFields, roleOffersSchema } from "./offer-explanation.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, number, object, record, string, union } from "./schema.ts";
 import { serviceAddressSchema, serviceProblemSchema } from "./service-status.ts";
 import { drainWaitFields } from "./services.ts";
@@ -492,6 +492,10 @@ export const causeSchema = union(
         text,
       },
       "A gang waits until all its tasks fit at the same time.",
+    ),
+    object(
+      { kind: literal("revocableCpus"), wanted, ...revocableCpusFields, text },
+      "The waiting job may also use revocable CPUs. The other fields show how many are available.",
     ),
     object(
       {

@@ -235,6 +235,12 @@ export const agentSizeSchema = object(
 ).named("AgentSize");
 export type AgentSize = Infer<typeof agentSizeSchema>;
 
+export const revocableCpusFields = {
+  total: number("The revocable CPUs of all agents, including those in use."),
+  free: number("The revocable CPUs that no task uses."),
+  largest: number("The largest number of free revocable CPUs on a single agent."),
+};
+
 const clusterCapacitySchema = object(
   {
     largeEnough: integer("The number of agents whose total resources are enough for the task."),
@@ -242,6 +248,7 @@ const clusterCapacitySchema = object(
       .describe("The agent that is closest to being large enough for the task. Present only if no agent is large enough.")
       .optional(),
     agents: array(agentSizeSchema, "The agents that the request asked about. Agents that are not registered are omitted."),
+    revocableCpus: object(revocableCpusFields, "The cluster's revocable CPUs. Absent if no agent has any.").optional(),
     limitLeft: amountsSchema.describe("The resources that the role can still use before it reaches its quota limit.").optional(),
     headroomLeft: amountsSchema
       .describe(

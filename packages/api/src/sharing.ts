@@ -150,8 +150,16 @@ const sharingRemedySchema = union(
     object({ kind: literal("lowerGuarantees"), role, amounts, text }, "Lower the guarantee of this role."),
     object({ kind: literal("raiseLimit"), role, amounts, text }, "Raise the role's quota limit."),
     object({ kind: literal("offerTimeout"), ...frameworkFields, text }, "Set --offer_timeout, so that unused offers return."),
-    object({ kind: literal("stopTasks"), ...frameworkFields, amounts, text }, "Scale down the largest holder."),
-    object({ kind: literal("addAgent"), amounts, text }, "Add an agent."),
+    object({ kind: literal("stopTasks"), ...frameworkFields, amounts, text }, "Scale down the largest other holder."),
+    object(
+      {
+        kind: literal("addAgent"),
+        amounts,
+        tasks: integer("How many tasks of a gang lack room. Each needs `amounts`. Absent if one is enough.").optional(),
+        text,
+      },
+      "Add an agent, or several agents for a gang.",
+    ),
   ],
   "An action that would give the role more resources.",
 ).named("SharingRemedy");

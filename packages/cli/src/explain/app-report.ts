@@ -17,7 +17,8 @@ export function appReport(explanation: Explanation, nowMs: number): string {
   if (sharing?.facts.length) lines.push("", ...sharingLines(sharing));
   const suggestions = suggestionsOf(explanation);
   if (suggestions.length > 0) lines.push("", "Suggestions", ...suggestions.flatMap(bullet));
-  if (agents.length > 0) lines.push("", "Offers that did not fit, closest match first", ...misfitLines(agents, nowMs));
+  const aim = causes.some(({ kind }) => kind === "gangWaiting") ? "To make one task of the gang fit" : "To make it fit";
+  if (agents.length > 0) lines.push("", "Offers that did not fit, closest match first", ...misfitLines(agents, aim, nowMs));
   const rest = role && withoutMisfits(role, agents);
   if (rest !== undefined) lines.push("", `Offer status on the master for role ${rest.role}`, ...roleLines(rest));
   if (master !== undefined && "problem" in master)
@@ -25,10 +26,15 @@ export function appReport(explanation: Explanation, nowMs: number): string {
   return joined([...lines, ...traffic]);
 }
 
-/** If Marathon and the master suggest the same kind of action, the master's text is shown, because it names the role. */
+/**
+ * If Marathon and the master suggest the same kind of action, the master's text is shown, because it names the role. Preemption
+ * comes first, because it also makes room for later instances.
+ */
 function suggestionsOf({ help = [], sharing }: Explanation): string[] {
   const remedies = sharing?.remedies ?? [];
-  return [...help.filter(({ code }) => !remedies.some(({ kind }) => kind === code)), ...remedies].map(({ text }) => text);
+  const preemption = remedies.filter(({ kind }) => kind === "enablePreemption" || kind === "raiseGuarantee");
+  const advice = help.filter(({ code }) => !remedies.some(({ kind }) => kind === code));
+  return [...preemption, ...advice, ...remedies.filter((remedy) => !preemption.includes(remedy))].map(({ text }) => text);
 }
 
 function trafficLines({ addresses = [], trafficProblems = [] }: Explanation): string[] {
@@ -78,7 +84,7 @@ function waiting({ scheduled, waitingSinceMs, causes }: Explanation, nowMs: numb
   return `, ${scheduled} waiting ${isLooking ? "for an offer" : "to be launched"}${since}`;
 }
 
-function misfitLines(agents: readonly UnmatchedAgent[], nowMs: number): string[] {
+function misfitLines(agents: readonly UnmatchedAgent[], aim: string, nowMs: number): string[] {
   const shown = agents.slice(0, maxAgents).flatMap((agent) => {
     const { host, agentId, atMs = nowMs, mismatches, changes } = agent;
     return [
@@ -87,7 +93,7 @@ function misfitLines(agents: readonly UnmatchedAgent[], nowMs: number): string[]
         ...tooBig(agent),
       ]),
       ...toDo(
-        "To make it fit",
+        aim,
         changes.map(({ text }) => text),
       ),
     ];

@@ -42,7 +42,14 @@ function appLines(app: AppPlan): string[] {
       .slice(0, maxShown)
       .map(({ host, mismatches }) => `    ${host}: ${mismatches.map(({ text }) => text).join("; ")}`),
     ...(help.length > 0 ? ["  Suggestions", ...help.map(({ text }) => `  - ${text}`)] : []),
+    ...sharingHint(app),
   ];
+}
+
+/** A dry run does not know who holds the missing resources. `explain` does, once the instances are waiting. */
+function sharingHint({ id, help = [] }: AppPlan): string[] {
+  if (!help.some(({ code }) => code === "freeResources" || code === "scaleDown")) return [];
+  return [`  While instances wait, "mesolite explain ${id}" shows whether a quota guarantee or preemption would make room.`];
 }
 
 function canaryLines({ id, canary }: AppPlan): string[] {

@@ -87,6 +87,16 @@ export function adviceOnFullCluster(help: readonly Advice[], sharing: RoleSharin
   return useful.length > 0 || !added ? useful : [render({ kind: "addAgent", code: "addAgent", amounts: added.amounts })];
 }
 
+/**
+ * Adapts an app's advice to a job run, which cannot be scaled. Advice that is derived from a single task or offer does not make
+ * room for a whole gang, so a gang relies on the master's remedies.
+ */
+export function adviceForRun(help: readonly Advice[], isGang: boolean): Advice[] {
+  return help
+    .filter(({ kind, code }) => (isGang ? kind === "wait" || kind === "mend" : code !== "scaleDown"))
+    .map((advice) => ({ ...advice, text: adviceText(advice, true) }));
+}
+
 function render(advice: AdviceData): Advice {
   return { ...advice, text: adviceText(advice) };
 }

@@ -49,6 +49,7 @@ export function diagnoseJob(state: MarathonState, job: Job, nowMs: number, mayVi
     appId: id,
     jobId: id,
     runId: run.id,
+    revocable: spec.revocable,
     headline: jobHeadline(id, { id: run.id, isWaiting: isWaiting(state, shown), ageMs, activeRuns: active.length }),
     causes: [...runCauses(state, shown, diagnosis.causes, nowMs, mayView), ...skipped],
   };

@@ -23,6 +23,8 @@ import { parseUnknownField } from "./uncoded-text.ts";
 export interface Diagnosis extends Omit<Explanation, "causes" | "agents" | "help" | "master" | "sharing" | "waitsForOffers"> {
   /** Present while the app waits for offers. */
   readonly largestApps?: LargestApps | undefined;
+  /** Set for a job run that may use revocable CPUs. */
+  readonly revocable?: true | undefined;
   readonly causes: readonly CauseData[];
   readonly agents: readonly AgentMismatch[];
 }

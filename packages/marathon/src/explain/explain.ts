@@ -1,5 +1,5 @@
 import type { Amounts, ClusterCapacity, Explanation, UnmatchedAgent } from "@mesolite/api";
-import { adviceFor, adviceOnFullCluster, adviceToGetOffers } from "./advice.ts";
+import { adviceFor, adviceForRun, adviceOnFullCluster, adviceToGetOffers } from "./advice.ts";
 import { appSharing } from "./app-sharing.ts";
 import { type CauseData, isOfferCause, type QuotaLack } from "./causes.ts";
 import { agentToLookUp, type ClusterFacts, taskToLookUp } from "./cluster-facts.ts";
@@ -17,6 +17,10 @@ export function explain(diagnosis: Diagnosis, facts: ClusterFacts, nowMs: number
   const { master } = facts;
   const known = master && "offers" in master ? master : undefined;
   const causes = diagnosis.causes.map((cause) => withFacts(cause, facts));
+  if (diagnosis.revocable && waitsForOffers && known?.capacity) {
+    const { total = 0, free = 0, largest = 0 } = known.capacity.revocableCpus ?? {};
+    causes.push({ kind: "revocableCpus", wanted: diagnosis.needs.cpus ?? 0, total, free, largest });
+  }
   // If nothing is free, the guarantees of other roles are not what blocks the app.
   const isFull = known?.sharing?.facts.some(({ kind }) => kind === "shortage") === true;
   const capacity = known?.capacity && isFull ? { ...known.capacity, headroomLeft: {} } : known?.capacity;
@@ -24,11 +28,15 @@ export function explain(diagnosis: Diagnosis, facts: ClusterFacts, nowMs: number
   const lacksOffers = known && placement.help.length === 0 && causes.some(({ kind }) => kind === "noOffers");
   const reported = master && ("offers" in master ? master.offers : renderMasterProblem(master));
   const sharing = waitsForOffers ? appSharing(diagnosis, known?.sharing) : undefined;
-  const { largestApps: _, ...shown } = diagnosis;
+  const help = adviceOnFullCluster(lacksOffers ? adviceToGetOffers(diagnosis.needs, known) : placement.help, sharing);
+  const isGang = causes.some((cause) => cause.kind === "gangWaiting" && cause.size > 1);
+  const { largestApps: _, revocable: __, ...shown } = diagnosis;
   return {
     ...shown,
     ...placement,
-    help: adviceOnFullCluster(lacksOffers ? adviceToGetOffers(diagnosis.needs, known) : placement.help, sharing),
+    // The patches ignore the agents on which members of a gang already fit.
+    ...(isGang && { agents: placement.agents.map((agent) => ({ ...agent, patch: undefined })) }),
+    help: diagnosis.jobId === undefined ? help : adviceForRun(help, isGang),
     sharing,
     master: explainsEveryAgent(causes) ? undefined : reported,
     waitsForOffers,

@@ -110,6 +110,8 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return queueText(cause);
     case "gangWaiting":
       return `the gang starts when all its ${count(cause.size, "task")} fit at the same time${cause.fitting === undefined ? "" : `; the last offers had room for ${cause.fitting}`}`;
+    case "revocableCpus":
+      return revocableText(cause);
     case "ranksStopping":
       return `a task of the run has terminated early, so Marathon is killing the remaining ${count(cause.instances, "task")}. ${cause.restarts ? "The gang then restarts as a whole" : "The run then fails"}`;
     case "runTooLarge":
@@ -225,6 +227,13 @@ function queueText({ position, priority, runs }: CauseOf<"queuedBehind">): strin
   const more = position - 1 - runs.length;
   const ahead = [...named, ...(more > 0 ? [count(more, "other run")] : [])].join(", ");
   return `the run has priority ${priority} and is number ${position} in the queue, behind ${ahead}`;
+}
+
+function revocableText({ wanted, total, free, largest }: CauseOf<"revocableCpus">): string {
+  if (total === 0)
+    return "the job may use revocable CPUs, but no agent has any. An agent offers them only if it runs with --resource_estimator=usage and its tasks leave CPUs idle";
+  const others = largest >= wanted ? ". A task also needs regular memory and its other resources on the same agent" : "";
+  return `the job may use revocable CPUs: a task needs ${wanted}, and the agents have ${free} of ${total} free, at most ${largest} on one agent${others}`;
 }
 
 function runTooLargeText({ needs, size, capacity }: CauseOf<"runTooLarge">): string {
@@ -380,7 +389,8 @@ const delayEnds = {
   declineFilter: "the declined resources are then offered again",
 } as const;
 
-export function adviceText(advice: WithoutText<Advice>): string {
+/** @param isJob whether the advice is for a job. Changing a job does not affect its active runs. */
+export function adviceText(advice: WithoutText<Advice>, isJob = false): string {
   switch (advice.code) {
     case "launchDelay":
     case "reviveInterval":
@@ -394,7 +404,7 @@ export function adviceText(advice: WithoutText<Advice>): string {
       return failureAdvice[advice.failure];
     case "changeApp": {
       const parts = advice.changes.map((change) => (change.kind === "scalar" ? lowerText(change, advice.patch) : change.text));
-      return `${parts.join("; and ")}: the app then fits on ${advice.host}`;
+      return `${parts.join("; and ")}: ${isJob ? "a new run" : "the app"} then fits on ${advice.host}`;
     }
     case "scaleDown":
       return `scale the app to ${advice.instances}: there is no capacity for more instances`;

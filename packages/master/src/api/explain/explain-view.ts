@@ -28,7 +28,7 @@ import {
   summaryText,
   unbanText,
 } from "./messages.ts";
-import { capacityFor } from "./capacity.ts";
+import { capacityFor, revocableCpus } from "./capacity.ts";
 import { preemptedFacts } from "./request-facts.ts";
 import { explainSharing, type SharingResult } from "./role-sharing.ts";
 import { renderSharing } from "./sharing-messages.ts";
@@ -81,7 +81,11 @@ export function explainView({ query }: ApiRequest, context: ApiContext): ApiResu
     return textReply(404, `No framework is subscribed to role ${role ?? ""}`);
   const requestedIds = (query.get("agents") ?? "").split(",").slice(0, maxAgents);
   const room = wanted && {
-    room: { ...capacityFor(wanted, state.agents, requestedIds), ...quotaLeft(context, frameworkId, role) },
+    room: {
+      ...capacityFor(wanted, state.agents, requestedIds),
+      revocableCpus: revocableCpus(context),
+      ...quotaLeft(context, frameworkId, role),
+    },
   };
   const roles = role === undefined ? pairs.map((pair) => pair.role) : [role];
   const subject = { frameworkId, requestName: query.get("request"), wanted };

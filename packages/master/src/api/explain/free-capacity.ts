@@ -31,6 +31,8 @@ export interface FreeCapacity {
   readonly agentIds: readonly string[];
   /** The resources of which too little is free. Empty if the tasks fit. */
   readonly scarce: readonly string[];
+  /** The number of tasks that fit now. */
+  readonly fitting: number;
   readonly free: Quantities;
   readonly largest: Quantities;
   /** What the agent that is closest to having room lacks for one task. */
@@ -70,6 +72,7 @@ export function freeCapacity(context: ApiContext, need: Need): FreeCapacity {
     agentIds,
     // If each resource is sufficient by itself, they are free on different agents.
     scarce: fitting >= need.tasks || agentIds.length === 0 ? [] : short.length > 0 ? short : names,
+    fitting,
     free: named(free),
     largest: named(largest),
     leastLacking: lacking(closest.amounts),

@@ -92,9 +92,38 @@ function idleRoleFindings(query: SharingQuery, need: Need, capacity: FreeCapacit
   const facts: FactData[] = isParent ? [] : [{ kind: "noFramework", role }];
   if (unmet.size === 0) return { facts, remedies: [] };
   facts.push(idleGuaranteeFact(query, role, unmet));
-  if (capacity.scarce.length > 0)
-    facts.push(shortageFact(need, capacity), ...holderFacts(query, holdingsOf(query, capacity.scarce), capacity));
-  return { facts, remedies: [{ kind: "lowerGuarantees", role, amounts: quantitiesToNumbers(unmet) }] };
+  const { scarce } = capacity;
+  const holdings = scarce.length > 0 ? holdingsOf(query, scarce) : [];
+  if (scarce.length > 0) facts.push(shortageFact(need, capacity), ...holderFacts(query, holdings, capacity));
+  // A lower guarantee frees nothing of a resource that is already used up.
+  const idle = new Map([...unmet].filter(([name]) => !scarce.includes(name)));
+  const remedies = guaranteeRemedies(query, only(scarce, unmet), holdings);
+  if (idle.size > 0) remedies.push({ kind: "lowerGuarantees", role, amounts: quantitiesToNumbers(idle) });
+  return { facts, remedies };
+}
+
+/**
+ * Returns what would let a role without frameworks reach its guarantee on a full cluster. Empty if preemptible roles already hold
+ * enough. The role has no tasks for which the master could search victims, so only the totals are compared.
+ */
+function guaranteeRemedies(query: SharingQuery, unmet: Quantities, holdings: readonly Holding[]): RemedyData[] {
+  const { context, role } = query;
+  const isPreemptible = (one: Holding): boolean => isWithinRoles(one.role, context.state.flags.preemptibleRoles);
+  const others = holdings
+    .slice(0, maxTriedHolders)
+    .filter((one) => !isWithinRoles(one.role, [role]) && context.viewer.may("view_roles", one.role))
+    .filter((one) => !isWithinGuarantee(query, one))
+    .sort((a, b) => Number(isPreemptible(b)) - Number(isPreemptible(a)));
+  const roles = new Set<string>();
+  let lacking = unmet;
+  for (const one of others) {
+    if (![...lacking.keys()].some((name) => one.amounts.has(name))) continue;
+    if (!isPreemptible(one)) roles.add(one.role);
+    lacking = positive([...lacking].map(([name, millis]) => [name, millis - (one.amounts.get(name) ?? 0)]));
+  }
+  const addAgent: RemedyData = { kind: "addAgent", amounts: quantitiesToNumbers(unmet) };
+  if (lacking.size > 0) return [addAgent];
+  return roles.size > 0 ? [{ kind: "enablePreemption", roles: [...roles] }, addAgent] : [];
 }
 
 function waitingFindings(query: SharingQuery, need: Need, capacity: FreeCapacity, requests: readonly WaitingRequest[]): Findings {
@@ -103,7 +132,12 @@ function waitingFindings(query: SharingQuery, need: Need, capacity: FreeCapacity
   const silent = waiting.filter(({ id }) => context.state.sharing.demands.get(id)?.isExplicit !== true);
   if (requests.length + silent.length === 0 && !wanted) return { facts: [], remedies: [] };
   const { scarce, agentIds } = capacity;
-  const addAgent: RemedyData = { kind: "addAgent", amounts: quantitiesToNumbers(need.amounts) };
+  const unplaced = need.tasks - capacity.fitting;
+  const addAgent: RemedyData = {
+    kind: "addAgent",
+    amounts: quantitiesToNumbers(need.amounts),
+    ...(unplaced > 1 && { tasks: unplaced }),
+  };
   if (scarce.length > 0 && need.isKnown && !fitsEmptyAgents(context, need, agentIds))
     return { facts: [{ kind: "tooLarge", needs: addAgent.amounts, tasks: need.tasks }], remedies: [addAgent] };
   const limit = limitRemedies(query, need);
@@ -173,7 +207,14 @@ function preemptionRemedies(query: SharingQuery, need: Need, holdings: readonly 
 function holderRemedies(query: SharingQuery, need: Need, capacity: FreeCapacity, holdings: readonly Holding[]): RemedyData[] {
   const { context } = query;
   const hoarder = holdings.find(({ offered, frameworkId }) => offered.size > 0 && frameworkId !== need.frameworkId);
-  const [largest] = holdings;
+  // Scaling down helps only if the holder is not the waiting framework itself, and holds at least what is missing.
+  const missing = (name: string): number =>
+    Math.max(capacity.leastLacking.get(name) ?? 0, need.tasks * (need.amounts.get(name) ?? 0) - (capacity.free.get(name) ?? 0));
+  const largest = holdings.find(
+    ({ frameworkId, role, amounts }) =>
+      (frameworkId !== need.frameworkId || role !== need.role) &&
+      capacity.scarce.every((name) => (amounts.get(name) ?? 0) >= missing(name)),
+  );
   const remedies: RemedyData[] = hoarder ? [{ kind: "offerTimeout", ...visibleNames(context, hoarder) }] : [];
   const amounts = need.isKnown && need.tasks === 1 ? quantitiesToNumbers(capacity.leastLacking) : {};
   if (largest && largest !== hoarder) remedies.push({ kind: "stopTasks", ...visibleNames(context, largest), amounts });

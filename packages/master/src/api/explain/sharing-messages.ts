@@ -95,7 +95,7 @@ function obstacleText({ obstacle, canPreempt, leftMs = 0 }: FactOf<"notHeld">): 
     case "notItsTurn":
       return "roles or frameworks with a lower share go first";
     case "tooManyHolds":
-      return "other holds already keep too much of the cluster idle";
+      return "other holds already keep too much of the cluster idle, or the role has reached its limit: it saves up on at most a tenth of the agents, or on 10 agents in a small cluster";
     case "rateLimit":
       return "--preemption_rate_limit delays the next preemption";
     case "nothingToFree":
@@ -130,6 +130,8 @@ function remedyText(remedy: RemedyData): string {
     case "stopTasks":
       return `scale down ${frameworkText(remedy)}${Object.keys(remedy.amounts).length > 0 ? `: the closest agent lacks ${amounts(remedy.amounts)}` : ""}`;
     case "addAgent":
+      if (remedy.tasks !== undefined)
+        return `add agents with room for ${remedy.tasks} more tasks of the gang, each of which needs ${amounts(remedy.amounts)}`;
       return `add an agent${Object.keys(remedy.amounts).length > 0 ? ` with at least ${amounts(remedy.amounts)}` : ""}`;
     default:
       return unreachable(remedy);

@@ -224,6 +224,10 @@ export const cause = renderer<Cause, "kind">("kind", {
   },
   gangWaiting: ({ size, fitting }) =>
     `该任务组要等全部 ${size} 个任务能同时放下时才启动${fitting === undefined ? "" : `，最近的资源邀约只能容纳 ${fitting} 个`}`,
+  revocableCpus: ({ wanted, total, free, largest }) =>
+    total === 0
+      ? "该作业可以使用可撤销 CPU，但目前没有节点提供。节点须以 --resource_estimator=usage 启动，且其上的任务有闲置的 CPU，才会提供可撤销 CPU"
+      : `该作业可以使用可撤销 CPU：每个任务需要 ${wanted} 核；各节点共有 ${total} 核，其中空闲 ${free} 核，单个节点最多空闲 ${largest} 核${largest >= wanted ? "。任务还需要同一节点上的常规内存等其他资源" : ""}`,
   ranksStopping: ({ instances, restarts }) =>
     `本次运行有任务提前退出，Marathon 正在终止其余 ${instances} 个任务，${restarts ? "随后整组重启" : "随后本次运行将失败"}`,
   runTooLarge: ({ needs, size, capacity }) =>

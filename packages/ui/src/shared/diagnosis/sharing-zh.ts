@@ -33,7 +33,8 @@ function obstacle({ obstacle: code, canPreempt, leftMs = 0 }: FactOf<"notHeld">)
     quotaLimit: "该角色将超出配额上限",
     headroom: "这些资源需留作其他角色的配额保证",
     notItsTurn: "份额更低的角色或框架排在前面",
-    tooManyHolds: "为其他任务保留而闲置的资源已经过多",
+    tooManyHolds:
+      "为其他任务保留而闲置的资源已经过多，或该角色已达到上限：一个角色最多在十分之一的节点上积攒资源（小集群中为 10 个节点）",
     rateLimit: "--preemption_rate_limit 推迟了下一次抢占",
     nothingToFree: `预计会结束的任务不够多，${preemption}`,
     backoff: `上次保留的资源未能用于启动任务，${span(leftMs)}后再次尝试`,
@@ -91,7 +92,10 @@ export const remedy = renderer<SharingRemedy, "kind">("kind", {
   offerTimeout: (item) => `设置主节点的 --offer_timeout，使${framework(item)}无法长期持有不使用的邀约`,
   stopTasks: (item) =>
     `缩减${framework(item)}的任务${isEmpty(item.amounts) ? "" : `：最接近要求的节点还差 ${amounts(item.amounts)}`}`,
-  addAgent: (item) => `添加一个节点${isEmpty(item.amounts) ? "" : `，至少具备 ${amounts(item.amounts)}`}`,
+  addAgent: (item) =>
+    item.tasks !== undefined
+      ? `添加节点，以容纳任务组中其余 ${item.tasks} 个任务，每个任务需要 ${amounts(item.amounts)}`
+      : `添加一个节点${isEmpty(item.amounts) ? "" : `，至少具备 ${amounts(item.amounts)}`}`,
 });
 
 export function preemption(item: PlannedPreemption): string {
