@@ -56,7 +56,7 @@ test("a large app and a gang start beside a stream of small tasks", { tags: ["sl
   await send("POST", "/v1/jobs", { id: "gang", priority: 1, parallelism: 2, gang: true, run });
   expect(await cli("job", "run", "gang")).toMatch(/The run succeeded .* --rank 0[^]*exit 0$/);
   expect(await cli("logs", "gang", "--rank", "1")).toMatch(/^1 of 2 on ([^,]+),(?!\1\n)[^,]+\n/);
-  expect(await cli("job", "stream")).toMatch(/ \d+ running, \d+ of 1000 done /);
+  expect(await cli("job", "stream")).toMatch(/ \d+ running, \d+ waiting, \d+ of 1000 done /);
   await send("DELETE", "/v1/jobs/stream?stopCurrentJobRuns=true");
 });
 

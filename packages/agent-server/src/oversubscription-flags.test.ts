@@ -1,16 +1,18 @@
 import { createLogger, parseStoutFlags } from "@mesolite/runtime";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { agentFlags } from "./flags.ts";
 import { builtInModules, modulesFlag } from "./modules-flag.ts";
 import { oversubscriptionFlags } from "./oversubscription-flags.ts";
 
 const { resource_estimator: fixed, qos_controller: load } = builtInModules;
 
+const warn = vi.fn<(message: string) => void>();
+
 function configOf(...given: readonly string[]) {
   const argv = ["--master=127.0.0.1:5050", "--work_dir=/unused", ...given];
   const outcome = parseStoutFlags({ program: "mesos-agent", specs: agentFlags, argv, env: {}, readFile: () => "", version: "" });
   if (outcome.kind !== "flags") throw new Error(JSON.stringify(outcome));
-  const log = createLogger({ program: "mesos-agent", quiet: true });
+  const log = { ...createLogger({ program: "mesos-agent", quiet: true }), warn };
   return oversubscriptionFlags(outcome.flags, modulesFlag(outcome.flags, log), log);
 }
 
@@ -25,6 +27,13 @@ function modules(declared: Readonly<Record<string, Readonly<Record<string, strin
 test("oversubscription is off by default, and with native modules", () => {
   expect(configOf()).toBeUndefined();
   expect(configOf("--resource_estimator=com_example_Estimator", "--qos_controller=com_example_Controller")).toBeUndefined();
+});
+
+test("an unknown estimator does not prevent the start, and the warning lists the valid values", () => {
+  expect(configOf("--resource_estimator=usge")).toBeUndefined();
+  expect(warn).toHaveBeenLastCalledWith(
+    expect.stringMatching(`=usge: unknown estimator, .* The valid values are "usage" and "${fixed}"`),
+  );
 });
 
 test("one flag enables the usage estimator", () => {
@@ -53,6 +62,7 @@ test.each([
   [[`--qos_controller=${load}`, modules({ [load]: { load_threshold_15min: "high" } })], "expected a non-negative number"],
   [["--resource_estimator=usage", "--oversubscribed_resources_interval=0secs"], "expected at least 100ms"],
   [["--resource_estimator=usage", "--revocable_cpu_margin=20"], "a fraction from 0.05 to 0.95"],
+  [["--revocable_cpu_margin=20"], "a fraction from 0.05 to 0.95"],
 ])("rejects %j", (argv, message) => {
   expect(() => configOf(...argv)).toThrow(message);
 });

@@ -269,6 +269,27 @@ describe("a run that is larger than the cluster", () => {
     expect(c.http("POST", "/v1/jobs/g/runs").status).toBe(201);
   });
 
+  it("names the constraints that limit a gang", () => {
+    const c = cluster(3);
+    const unique = { attribute: "hostname", operator: "UNIQUE" };
+    const twoEach = { attribute: "hostname", operator: "MAX_PER", value: "2" };
+    const anyHost = { attribute: "hostname", operator: "LIKE", value: ".*" };
+    const refusal = (id: string, cpus: number, ...constraints: Fields[]): string =>
+      start(c, id, { parallelism: 4, gang: true }, { cpus, placement: { constraints } }).json.message;
+    expect(refusal("a", 1, anyHost, twoEach, unique)).toContain(
+      "but with the constraint hostname UNIQUE, the empty cluster would have room for only 3. Lower parallelism, change the constraints, or add agents",
+    );
+    expect(causes(c, "a")).toContainEqual(expect.objectContaining({ constraints: [["hostname", "UNIQUE"]] }));
+    const oneHost = { attribute: "hostname", operator: "IS", value: c.agents[0]?.hostname };
+    expect(refusal("b", 1, anyHost, twoEach, oneHost)).toContain(
+      `with the constraints hostname MAX_PER 2 and hostname IS ${oneHost.value}, the empty cluster would have room for only 2`,
+    );
+    // Each agent has room for only one such task, so the constraint is not the cause.
+    expect(refusal("c", 3, unique)).toContain(
+      "but the empty cluster would have room for only 3. Lower parallelism, request less",
+    );
+  });
+
   it("waits if the size is unknown or a schedule started it, and requests nothing", () => {
     const empty = new FakeCluster([]).start();
     empty.advance(2_000);
@@ -285,6 +306,18 @@ describe("a run that is larger than the cluster", () => {
     const { json } = cluster().http("POST", "/v1/jobs", { id: "g", parallelism: 129, gang: true, run: { cmd: "work" } });
     expect(json.details).toEqual([{ path: "/parallelism", errors: ["must be at most 128 for a gang"] }]);
   });
+});
+
+it.each([
+  [{ priority: 5_000 }, "/priority", "must be from -1000 to 1000"],
+  [{ priority: -1e30 }, "/priority", "must be from -1000 to 1000"],
+  [{ parallelism: 0 }, "/parallelism", "must be from 1 to 1000"],
+  [{ parallelism: 1_001 }, "/parallelism", "must be from 1 to 1000"],
+  [{ parallelism: 2.5 }, "/parallelism", "error.expected.int"],
+  [{ run: { cmd: "work", cpus: -1 } }, "/run/cpus", "error.min"],
+])("a job with %j is rejected", (fields, path, error) => {
+  const { status, json } = cluster().http("POST", "/v1/jobs", { id: "j", run: { cmd: "work" }, ...fields });
+  expect([status, json.details]).toEqual([422, [{ path, errors: [error] }]]);
 });
 
 describe.each(["TASK_KILLED", "TASK_GONE", "TASK_LOST", "TASK_FAILED", "TASK_FINISHED"] as const)(

@@ -71,6 +71,14 @@ r0   succeeded  1 h ago   30 s      1      node-a  Command exited with status 3
   );
 });
 
+test.each([
+  [{ ranks: { total: 12, running: 8, succeeded: 1 } }, "8 running, 3 waiting, 1 of 12 done"],
+  [{ ranks: { total: 12, running: 8, succeeded: 4 } }, "8 running, 4 of 12 done"],
+  [{ ranks: { total: 12, running: 8, succeeded: 1 }, isStopping: true as const }, "8 running, 1 of 12 done"],
+])("a parallel run with %j shows %s", (fields, text) => {
+  expect(jobReport(job("fill", { activeRuns: [{ ...active, ...fields }] }), nowMs)).toContain(`  ${text}  `);
+});
+
 /**
  * Runs a job command against a mock Marathon whose responses are keyed by method and path below /v1/jobs.
  * @returns the requests, the output and the exit status
