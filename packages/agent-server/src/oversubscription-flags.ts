@@ -31,11 +31,14 @@ export function oversubscriptionFlags(
 function estimatorOf(flags: AgentServerFlags, modules: readonly Module[], log: Logger): ResourceEstimator | undefined {
   const name = flags.resource_estimator;
   const fixed = builtInModules.resource_estimator;
-  if (name === "usage") return { kind: "usage", margin: flags.revocable_cpu_margin, hostCpus: availableParallelism() };
+  // Reading the flag validates it, so an invalid margin is reported before the operator enables the estimator.
+  const margin = flags.revocable_cpu_margin;
+  if (name === "usage") return { kind: "usage", margin, hostCpus: availableParallelism() };
   if (name === fixed) return fixedEstimator(moduleNamed(modules, name));
+  // Earlier releases accepted and ignored any value, so an unknown one must not prevent the start.
   if (name)
     log.warn(
-      `--resource_estimator=${name}: native modules are not supported, so nothing is oversubscribed. Use usage or ${fixed}`,
+      `--resource_estimator=${name}: unknown estimator, so nothing is oversubscribed. The valid values are "usage" and "${fixed}". Native modules are not supported`,
     );
   return undefined;
 }

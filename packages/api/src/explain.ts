@@ -512,6 +512,7 @@ export const causeSchema = union(
         needs: amountsSchema.describe("The resources that one task needs."),
         size: integer("The number of tasks that must run at the same time."),
         capacity: integer("How many of these tasks the cluster could run if it were empty."),
+        constraints: array(constraint, "The constraints that reduce `capacity` for a gang, if any.").optional(),
         text,
       },
       "The run cannot start until the cluster grows.",

@@ -160,8 +160,10 @@ const run = object(
 /** The maximum number of schedules per job. A crontab usually has fewer than ten entries for one program. */
 const maxSchedules = 10;
 
-/** The maximum number of tasks of a run. Marathon examines all of them whenever one changes, which then takes a millisecond. */
-const maxParallelism = 1_000;
+export const priorityRange = { min: -1_000, max: 1_000 } as const;
+
+/** The number of tasks of a run. Marathon examines all of them whenever one changes, which takes a millisecond at the maximum. */
+export const parallelismRange = { min: 1, max: 1_000 } as const;
 
 export const jobFields = object(
   {
@@ -179,14 +181,14 @@ export const jobFields = object(
       .max(maxSchedules)
       .default([]),
     priority: integer("Waiting runs start in order of priority, highest first, and then in order of age. Mesolite only.")
-      .min(-1_000)
-      .max(1_000)
+      .min(priorityRange.min)
+      .max(priorityRange.max)
       .optional("0"),
     parallelism: integer(
       "The number of tasks of each run. Each task has a rank, and the run succeeds when all ranks have. Mesolite only.",
     )
-      .min(1)
-      .max(maxParallelism)
+      .min(parallelismRange.min)
+      .max(parallelismRange.max)
       .optional("1"),
     gang: boolean(
       "Whether all tasks of a run start together or not at all. If one of them fails, the others are killed. Mesolite only.",

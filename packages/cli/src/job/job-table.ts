@@ -82,8 +82,13 @@ function activeRow(run: JobRun, nowMs: number): string[] {
   // After a preemption, the last tasks of a gang are those that Marathon killed, and their messages explain nothing.
   const before =
     (ranks && tasks.findLast(({ isPreempted }) => isPreempted)) ?? tasks.findLast(({ message }) => message !== undefined);
-  const count = ranks ? `${ranks.running} running, ${ranks.succeeded} of ${ranks.total} done` : String(tasks.length);
+  const count = ranks ? progressText(ranks, isStopping === true) : String(tasks.length);
   return [id, state, agoText(createdAt, nowMs), "-", count, tasks.at(-1)?.host ?? "-", exitText(before) ?? "-"];
+}
+
+function progressText({ total, running, succeeded }: NonNullable<JobRun["ranks"]>, isStopping: boolean): string {
+  const waiting = isStopping ? 0 : total - running - succeeded;
+  return `${running} running, ${waiting > 0 ? `${waiting} waiting, ` : ""}${succeeded} of ${total} done`;
 }
 
 function exitText(task: JobRunTask | undefined): string | undefined {

@@ -31,9 +31,7 @@ export async function logs(name: string, options: LogsOptions): Promise<void> {
   const target = rank === undefined ? named : withRank(named, rank);
   const all = presentTasks(tasks, target);
   if (rank !== undefined && all.length === 0 && options.follow !== true)
-    throw new CommandError(
-      `${named.name} has no task with rank ${rank}. Only jobs with parallelism or gang have ranks, from 0 upwards`,
-    );
+    throw new CommandError(`${named.name} has no task with rank ${rank}. ${ranksText(named, tasks, rank)}`);
   const present = all.slice(0, maxTasks);
   if (all.length > maxTasks)
     note(`showing only ${maxTasks} of ${all.length} instances; specify a task to see another one ("mesolite ps" lists them)`);
@@ -50,7 +48,9 @@ export async function logs(name: string, options: LogsOptions): Promise<void> {
   // Print these notes last, so that a long log does not scroll them out of view.
   for (const task of present) if (task.hasEnded) note(endText(task, Date.now()));
   if (options.follow !== true) {
-    if (isSilent) note(nothingText(target, present, options) + beforeText(target, tasks));
+    // If the printed task has terminated, the note above has already given the reason.
+    const before = present.some(({ hasEnded }) => hasEnded) ? "" : beforeText(target, tasks);
+    if (isSilent) note(nothingText(target, present, options) + before);
     return;
   }
   if (present.length === 0)
@@ -78,6 +78,15 @@ async function appWithoutTasks(name: string, { marathon, follow }: LogsOptions, 
   }
   if (follow !== true) throw none(`${appId} has not had any tasks yet. Run "mesolite explain ${appId}" to see why`);
   return { kind: "app", name: appId, includes: ({ app }) => app === appId };
+}
+
+/** Explains why the target has no task with the `wanted` rank. */
+function ranksText({ includes }: Target, tasks: readonly Task[], wanted: number): string {
+  const ranks = tasks.flatMap((task) => (includes(task) ? (task.rank ?? []) : [])).toSorted((a, b) => a - b);
+  const [lowest, highest] = [ranks[0], ranks.at(-1)];
+  if (highest === undefined) return "Only jobs with parallelism or gang have ranks, from 0 upwards";
+  if (wanted < highest) return "The task has not started yet, or the master no longer lists it";
+  return lowest === highest ? `Its only rank with a task is ${highest}` : `Its tasks have ranks ${lowest} to ${highest}`;
 }
 
 /**

@@ -236,10 +236,14 @@ function revocableText({ wanted, total, free, largest }: CauseOf<"revocableCpus"
   return `the job may use revocable CPUs: a task needs ${wanted}, and the agents have ${free} of ${total} free, at most ${largest} on one agent${others}`;
 }
 
-function runTooLargeText({ needs, size, capacity }: CauseOf<"runTooLarge">): string {
+function runTooLargeText({ needs, size, capacity, constraints }: CauseOf<"runTooLarge">): string {
   if (capacity === 0)
     return `a task needs ${amountsText(needs)}, and no agent that the constraints allow is that large. Request less, change the constraints, or add an agent`;
-  return `the gang needs ${size} tasks with ${amountsText(needs)} each, but the empty cluster would have room for only ${capacity}. Lower parallelism, request less, or add agents`;
+  const gang = `the gang needs ${size} tasks with ${amountsText(needs)} each`;
+  const limit = `the empty cluster would have room for only ${capacity}`;
+  if (!constraints) return `${gang}, but ${limit}. Lower parallelism, request less, or add agents`;
+  const named = constraints.map((constraint) => constraint.join(" ")).join(" and ");
+  return `${gang}, but with the ${constraints.length > 1 ? "constraints" : "constraint"} ${named}, ${limit}. Lower parallelism, change the constraints, or add agents`;
 }
 
 function skippedText(agoMs: number, reason: string): string {

@@ -1,5 +1,6 @@
 import type { Amounts, JobDefinition as Job } from "@mesolite/api";
 import { clusterCapacity, instanceAmounts } from "../matching/agent-capacity.ts";
+import type { App } from "../runspec/app/app.ts";
 import { hasRanks, jobPath, runSpecOf } from "../runspec/job/run-spec.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
@@ -8,6 +9,7 @@ export interface RunTooLarge {
   readonly needs: Amounts;
   readonly size: number;
   readonly capacity: number;
+  readonly constraints?: App["constraints"];
 }
 
 /**
@@ -20,5 +22,26 @@ export function checkRunSize({ agents, config, root, homeRegion }: MarathonState
   const capacity = clusterCapacity(agents, spec, homeRegion);
   if (capacity === undefined) return "unknown";
   const size = job.gang ? spec.instances : 1;
-  return capacity < size ? { kind: "runTooLarge", needs: instanceAmounts(spec), size, capacity } : undefined;
+  if (capacity >= size) return undefined;
+  const capacityWith = (constraints: App["constraints"]): number =>
+    clusterCapacity(agents, { ...spec, constraints }, homeRegion) ?? 0;
+  const constraints = capacity > 0 ? limitingConstraints(spec.constraints, size, capacityWith) : [];
+  return { kind: "runTooLarge", needs: instanceAmounts(spec), size, capacity, ...(constraints.length > 0 && { constraints }) };
+}
+
+/**
+ * Returns the constraints that reduce the cluster's capacity for a gang. If some of them prevent the start by themselves, returns
+ * only those.
+ */
+function limitingConstraints(
+  constraints: App["constraints"],
+  size: number,
+  capacityWith: (constraints: App["constraints"]) => number,
+): App["constraints"] {
+  const unconstrained = capacityWith([]);
+  const limiting = constraints
+    .map((constraint) => ({ constraint, capacity: capacityWith([constraint]) }))
+    .filter(({ capacity }) => capacity < unconstrained);
+  const decisive = limiting.filter(({ capacity }) => capacity < size);
+  return (decisive.length > 0 ? decisive : limiting).map(({ constraint }) => constraint);
 }

@@ -2,7 +2,9 @@ import {
   type AnySchema,
   type JobDefinition as Job,
   jobFields,
+  parallelismRange,
   type Parsed,
+  priorityRange,
   type ScheduleDefinition as Schedule,
   scheduleFields,
 } from "@mesolite/api";
@@ -17,12 +19,26 @@ import { cronScheduleProblem } from "./cron-schedule.ts";
 
 /** Parses a job and checks all rules that do not depend on other jobs. */
 export function readJob(value: unknown, config: MarathonConfig, nowMs: number): Result<Job, Refused> {
-  return checked(jobFields, value, (job) => [
+  const read = checked(jobFields, value, (job) => [
     ...scheduleViolations(job, nowMs),
     ...dependencyViolations(job),
     ...gangViolations(job),
     ...runViolations(job, config, nowMs),
   ]);
+  return read.ok ? read : err({ ...read.error, violations: read.error.violations.map(withRange) });
+}
+
+/** Metronome does not have these fields, so its clients do not match on their error codes. */
+const ranges = new Map<string, { readonly min: number; readonly max: number }>([
+  ["/priority", priorityRange],
+  ["/parallelism", parallelismRange],
+]);
+
+/** Replaces the codes `error.min` and `error.max` with a message that names the allowed range. */
+function withRange(found: Violation): Violation {
+  const range = ranges.get(found.path);
+  if (!range || !found.errors.some((error) => error === "error.min" || error === "error.max")) return found;
+  return violation(found.path, `must be from ${range.min} to ${range.max}`);
 }
 
 export function readSchedule(value: unknown, nowMs: number): Result<Schedule, Refused> {

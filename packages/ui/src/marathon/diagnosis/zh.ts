@@ -230,10 +230,11 @@ export const cause = renderer<Cause, "kind">("kind", {
       : `该作业可以使用可撤销 CPU：每个任务需要 ${wanted} 核；各节点共有 ${total} 核，其中空闲 ${free} 核，单个节点最多空闲 ${largest} 核${largest >= wanted ? "。任务还需要同一节点上的常规内存等其他资源" : ""}`,
   ranksStopping: ({ instances, restarts }) =>
     `本次运行有任务提前退出，Marathon 正在终止其余 ${instances} 个任务，${restarts ? "随后整组重启" : "随后本次运行将失败"}`,
-  runTooLarge: ({ needs, size, capacity }) =>
-    capacity === 0
-      ? `每个任务需要 ${amounts(needs)}，但符合约束的节点都不够大。请减少资源需求、修改约束或添加节点`
-      : `该任务组有 ${size} 个任务，每个需要 ${amounts(needs)}，但集群即使完全空闲也只能容纳 ${capacity} 个。请降低 parallelism、减少资源需求或添加节点`,
+  runTooLarge: ({ needs, size, capacity, constraints }) => {
+    if (capacity === 0) return `每个任务需要 ${amounts(needs)}，但符合约束的节点都不够大。请减少资源需求、修改约束或添加节点`;
+    const limited = constraints ? `受约束 ${constraints.map((constraint) => constraint.join(" ")).join("、")} 的限制，` : "";
+    return `该任务组有 ${size} 个任务，每个需要 ${amounts(needs)}，但${limited}集群即使完全空闲也只能容纳 ${capacity} 个。请降低 parallelism、${constraints ? "修改约束" : "减少资源需求"}或添加节点`;
+  },
   missed: ({ agoMs }) => skipped(agoMs, "直到 startingDeadlineSeconds 到期，Marathon 都没有选出领导者"),
   forbidden: ({ agoMs }) => skipped(agoMs, "上一次运行尚未结束，而定时计划禁止并发运行"),
   tooMany: ({ agoMs, maxRuns }) => skipped(agoMs, `该作业已有 ${maxRuns} 次运行尚未结束`),
