@@ -1,9 +1,10 @@
 import { attempt, bestEffort, marathonAt } from "../cluster/request.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
-import { shortId, type Task } from "../cluster/task.ts";
+import { shortId } from "../cluster/task.ts";
 import { CommandError } from "../report.ts";
 import { presentTasks, type Target, targetOf, withRank } from "./find-tasks.ts";
 import { follow, maxTasks } from "./follow.ts";
+import { noOutputText, ranksText } from "./messages.ts";
 import { endText, note } from "./note.ts";
 import { closeTask, type LogChoice, openTask, printTail } from "./task-logs.ts";
 
@@ -48,9 +49,7 @@ export async function logs(name: string, options: LogsOptions): Promise<void> {
   // Print these notes last, so that a long log does not scroll them out of view.
   for (const task of present) if (task.hasEnded) note(endText(task, Date.now()));
   if (options.follow !== true) {
-    // If the printed task has terminated, the note above has already given the reason.
-    const before = present.some(({ hasEnded }) => hasEnded) ? "" : beforeText(target, tasks);
-    if (isSilent) note(nothingText(target, present, options) + before);
+    if (isSilent) note(noOutputText(target, present, tasks, options));
     return;
   }
   if (present.length === 0)
@@ -78,29 +77,4 @@ async function appWithoutTasks(name: string, { marathon, follow }: LogsOptions, 
   }
   if (follow !== true) throw none(`${appId} has not had any tasks yet. Run "mesolite explain ${appId}" to see why`);
   return { kind: "app", name: appId, includes: ({ app }) => app === appId };
-}
-
-/** Explains why the target has no task with the `wanted` rank. */
-function ranksText({ includes }: Target, tasks: readonly Task[], wanted: number): string {
-  const ranks = tasks.flatMap((task) => (includes(task) ? (task.rank ?? []) : [])).toSorted((a, b) => a - b);
-  const [lowest, highest] = [ranks[0], ranks.at(-1)];
-  if (highest === undefined) return "Only jobs with parallelism or gang have ranks, from 0 upwards";
-  if (wanted < highest) return "The task has not started yet, or the master no longer lists it";
-  return lowest === highest ? `Its only rank with a task is ${highest}` : `Its tasks have ranks ${lowest} to ${highest}`;
-}
-
-/**
- * Returns a hint that tells the user how to see the previous task's log. In a crash loop, the current task has usually just
- * started, and the cause of the crash is in the previous task's log.
- */
-function beforeText({ kind, includes }: Target, tasks: readonly Task[]): string {
-  const ended = tasks.filter((task) => task.hasEnded && includes(task)).toSorted((a, b) => b.sinceMs - a.sinceMs);
-  const [last] = kind === "task" ? [] : ended;
-  return last ? `. The previous task ${endText(last, Date.now())}. Run "mesolite logs ${shortId(last)}" to see its output` : "";
-}
-
-function nothingText({ name }: Target, [task]: readonly Task[], { stdout, stderr }: LogsOptions): string {
-  const what = stdout === stderr ? "nothing" : `nothing to ${stderr ? "stderr" : "stdout"}`;
-  if (task?.state === "staging" || task?.state === "starting") return `${name} is starting and has printed ${what} so far`;
-  return `${name} has printed ${what}${task?.hasEnded ? "" : " so far; use -f to wait for output"}`;
 }
