@@ -95,6 +95,8 @@ describe("GET /explain on a full cluster", () => {
     cluster.run(3_000);
     expect(sharingOf(cluster, "role=spark").facts.map(({ kind }) => kind)).toEqual(["shortage", "holder", "noRequest"]);
     expect(sharingOf(cluster, "role=huge")).toMatchObject({ facts: [{ kind: "tooLarge" }], remedies: [{ kind: "addAgent" }] });
+    // Freeing resources cannot help such a task.
+    expect(send(cluster, "GET /explain?role=huge").text).not.toContain(`"lacking"`);
   });
 
   test("knows a role that has only a quota, and names it to the roles that it blocks", () => {

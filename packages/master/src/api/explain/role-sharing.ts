@@ -36,7 +36,8 @@ export function explainSharing(query: SharingQuery): SharingResult {
   const isShort = capacity.scarce.length > 0;
   const found =
     frameworks.length === 0 ? idleRoleFindings(query, need, capacity) : waitingFindings(query, need, capacity, requests);
-  const isBlocked = found.remedies.length > 0 && !found.facts.some(({ kind }) => kind === "tooLarge");
+  const isTooLarge = found.facts.some(({ kind }) => kind === "tooLarge");
+  const isBlocked = found.remedies.length > 0 && !isTooLarge;
   const progress = requests.flatMap((request, i) =>
     holds[i]!.length > 0 || !isBlocked ? holds[i]! : obstacleFact(query, request),
   );
@@ -50,7 +51,7 @@ export function explainSharing(query: SharingQuery): SharingResult {
   const facts = [...ownQuotaFacts(query), ...found.facts, ...progress, ...preempted];
   return {
     sharing: renderSharing(role, { facts, remedies: isMakingRoom ? [{ kind: "awaitHold" }] : found.remedies }),
-    lackingOn: isShort ? capacity.lackingOn : undefined,
+    lackingOn: isShort && !isTooLarge ? capacity.lackingOn : undefined,
   };
 }
 
