@@ -9,6 +9,7 @@ import { checkOnePerAgent } from "./invariants/covered-agents.ts";
 import { SafeEvacuations } from "./invariants/evacuations.ts";
 import { checkExecutors } from "./invariants/executor-invariants.ts";
 import { checkReservations, isHeldAgain } from "./invariants/kept-volumes.ts";
+import type { RunningTask } from "./containers/scripted-host.ts";
 import { checkOfferBans } from "./invariants/offer-bans.ts";
 import { OperationHistory } from "./invariants/operation-history.ts";
 import { checkExclusiveClaims } from "./invariants/exclusive-claims.ts";
@@ -69,7 +70,10 @@ export class InvariantWatch {
       if (node.agent) checkGpuAssignments(node.process.name, node.agent.state, access);
     }
     this.history.checkGone(node.host.tasks());
-    const machines = all.map(({ hostname, host }) => ({ name: hostname, alive: host.tasks() }));
+    // After a restore, Marathon may launch an instance under the ID of a task that still runs on a disconnected agent.
+    const distinct = (task: RunningTask, name: string): RunningTask =>
+      this.history.isReusable(task.taskId) ? { ...task, taskId: `${task.taskId} on ${name}` } : task;
+    const machines = all.map(({ hostname: name, host }) => ({ name, alive: host.tasks().map((task) => distinct(task, name)) }));
     checkOnce(machines, this.#removedFrameworks);
   }
 
