@@ -134,11 +134,16 @@ function admit(planning: Planning): Obstacle | undefined {
   return preemptsFor.length === 0 || preemptsFor.includes(planning.entitlement) ? undefined : "preemptionDelay";
 }
 
-/** An agent has at most one hold. A hold that only waits for tasks to finish yields to a preemption and to a guarantee. */
+/**
+ * An agent has at most one hold. A hold that only waits for tasks to finish yields to a preemption and to a guarantee. A preemption
+ * for a fair share yields to one for a guarantee.
+ */
 function isAvailable({ view, request, replaced, preemptsFor, entitlement }: Planning, agentId: string): boolean {
   const hold = view.state.sharing.holdsByAgent.get(agentId);
   if (hold && replaced?.includes(hold) !== true) {
-    if (hold.isPreempting || hold.isClosed || hold.offerIds || hold.request === request) return false;
+    if (hold.isClosed || hold.offerIds || hold.request === request) return false;
+    const outranks = preemptsFor.length > 0 && entitlement === "guarantee" && hold.entitlement === "fairShare";
+    if (hold.isPreempting && !outranks) return false;
     if (preemptsFor.length === 0 && (entitlement !== "guarantee" || hold.entitlement === "guarantee")) return false;
     if (hold.entitlement === "guarantee" && entitlement !== "guarantee") return false;
   }
