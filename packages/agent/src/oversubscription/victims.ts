@@ -87,6 +87,7 @@ export function evict(turn: Turn, { executor, runs }: Victim, message: string): 
   const custom = executor?.kind === "custom" && findExecutor(state, executor.frameworkId, executor.executorId);
   if (!custom) return;
   const config = configOfExecutor(state.config, custom.info);
-  const graces = runs.map((run) => killGraceMs(config, run.task.info, undefined));
+  // An executor that has requested a grace period gets no more than that.
+  const graces = custom.info.shutdown_grace_period ? [] : runs.map((run) => killGraceMs(config, run.task.info, undefined));
   terminateCustom(turn, custom, "requested", Math.max(config.executorShutdownGracePeriodMs, ...graces));
 }
