@@ -82,7 +82,8 @@ export function relocationOf({ state, nowMs }: ReadContext, app: App, evacuation
   // long as the app keeps its minimum. An instance whose health is still unknown is protected like one that is serving.
   let replaced = stayingServing + stoppable.length - app.instances;
   const stop: Instance[] = [];
-  for (const instance of stoppable.toSorted((a, b) => Number(serves(a)) - Number(serves(b)))) {
+  const worth = (instance: Instance): number => (serves(instance) ? 2 : isDown(instance) ? 0 : 1);
+  for (const instance of stoppable.toSorted((a, b) => worth(a) - worth(b))) {
     const servingAfter = serving - Number(serves(instance));
     const isSpare = !isProgressing && (isDown(instance) || servingAfter >= minHealthy);
     if (replaced-- <= 0 && !isSpare) break;
