@@ -58,7 +58,7 @@ export function allocatedTo(pool: Pool, frameworkId: string, role: string): Quan
   return pool.names.quantitiesOf(client === undefined ? [] : pool.clients.allocated.row(client));
 }
 
-/** What a framework is offered or allocated in one role. */
+/** The resources that are offered or allocated to a framework in one role. */
 export interface ClientAllocation {
   readonly frameworkId: string;
   readonly role: string;

@@ -181,7 +181,7 @@ export interface PreemptionQuery {
     readonly maxPerAgent?: number | undefined;
     readonly agentIds: readonly string[];
   }[];
-  /** What the change allocates without preemption, by agent ID and by role. Negative amounts are freed. */
+  /** The amounts that the change allocates without preemption, by agent ID and by role. Negative amounts are freed. */
   readonly usedByAgent?: Readonly<Record<string, Amounts>> | undefined;
   readonly usedByRole?: Readonly<Record<string, Amounts>> | undefined;
   /** The framework's tasks that the change stops. They cannot also be preempted. */

@@ -9,7 +9,7 @@ export interface SubmitOptions extends RequestOptions {
   readonly role?: string | undefined;
 }
 
-/** What the queue needs from its scheduler. */
+/** The part of the scheduler that the queue uses. */
 export interface QueueConnection {
   readonly roles: readonly string[];
   isSubscribed(): boolean;
@@ -28,7 +28,7 @@ export class TaskQueue {
   readonly #unconfirmed = new Map<string, TaskInfo>();
   /** The gang of each unconfirmed task that has one. */
   readonly #gangs = new Map<string, readonly TaskInfo[]>();
-  /** What the master has been sent in this subscription. */
+  /** The suppressed roles and the requests that were sent to the master in this subscription. */
   readonly #suppressed = new Set<string>();
   #sentRequests: string | undefined;
   /** Roles with new tasks, which may fit offers that were declined earlier. */

@@ -1,6 +1,6 @@
 import type { Amounts } from "@mesolite/api";
 
-/** What a simulated deployment has allocated so far. Negative amounts were freed. */
+/** The allocations of a simulated deployment so far. Negative amounts were freed. */
 export interface Ledger {
   readonly usedByAgent: Map<string, Record<string, number>>;
   readonly usedByRole: Map<string, Record<string, number>>;

@@ -4,7 +4,7 @@ import type { ClusterView, Shares } from "./shares.ts";
 import { type AgentSurvey, type Candidate, surveyAgent, type SurveyScope, type Vector } from "./survey.ts";
 import { heldBy, pickVictims, possibleVictimRoles } from "./victims.ts";
 
-/** What to hold on one agent, and whom to preempt there. */
+/** The planned hold and its victims on one agent. */
 export interface AgentPlan {
   readonly agentId: string;
   readonly tasks: number;
@@ -65,7 +65,7 @@ interface Planning extends HoldSearch {
 /** Like Kubernetes, the search takes the best of a sample of the agents if the cluster is large. */
 const minOptions = 100;
 
-/** What it is assumed to cost to start a victim again. */
+/** The assumed time to restart a victim. */
 const restartMs = 10_000;
 
 /** A larger sample has younger victims. A preemption looks for this many options per task, as long as that takes little work. */

@@ -16,7 +16,7 @@ import { type Entitlement, heldTasks } from "../state/sharing.ts";
 /** The read-only part of the allocator that decisions about holds and preemption use. */
 export type AllocatorFigures = Pick<Allocator, "roleAccount" | "sharedTotals" | "allocatedTo" | "freeAmount" | "mayUseAgent">;
 
-/** What decisions about holds and preemption read. They change none of it. */
+/** The read-only input of decisions about holds and preemption. */
 export interface ClusterView {
   readonly state: MasterState;
   readonly allocator: AllocatorFigures;

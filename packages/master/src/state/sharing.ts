@@ -56,7 +56,7 @@ export interface RequestBackoff {
   readonly agentIds: ReadonlySet<string>;
 }
 
-/** What the master knows about the demand of one framework. It is discarded when the framework disconnects. */
+/** The known demand of one framework. It is discarded when the framework disconnects. */
 export interface FrameworkDemand {
   /** The stream ID or driver pid of the subscription. */
   readonly address: string;

@@ -1,7 +1,7 @@
 import type { Environment, Gpu } from "@mesolite/base";
 import type { BindMount, Device } from "../../launch-plan.ts";
 
-/** What a container needs in order to use a device, as in a spec of the Container Device Interface (CDI). */
+/** The container edits that give access to a device, as in a spec of the Container Device Interface (CDI). */
 export interface ContainerEdits {
   readonly nodes: readonly Device[];
   readonly mounts: readonly BindMount[];

@@ -26,7 +26,7 @@ export interface Need {
   readonly agentIds: ReadonlySet<string> | undefined;
 }
 
-/** What is free on the agents that the tasks can use. Amounts are in thousandths. */
+/** The free resources on the agents that the tasks can use. Amounts are in thousandths. */
 export interface FreeCapacity {
   readonly agentIds: readonly string[];
   /** The resources of which too little is free. Empty if the tasks fit. */
@@ -35,7 +35,7 @@ export interface FreeCapacity {
   readonly fitting: number;
   readonly free: Quantities;
   readonly largest: Quantities;
-  /** What the agent that is closest to having room lacks for one task. */
+  /** The smallest shortfall of any agent for one task. */
   readonly leastLacking: Quantities;
   /** The unused reservations of other roles, by role. */
   readonly reserved: ReadonlyMap<string, Quantities>;

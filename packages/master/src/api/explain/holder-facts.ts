@@ -7,7 +7,7 @@ import { visibleNames, visibleRole } from "./visible-names.ts";
 const maxHolders = 5;
 const maxReservations = 3;
 
-/** What a framework has of the scarce resources in one role. */
+/** A framework's allocation of the scarce resources in one role. */
 export interface Holding {
   readonly frameworkId: string;
   readonly role: string;
