@@ -226,6 +226,27 @@ describe.each([
     expect([numbered(), onAgents(c).sort()]).toEqual([before, all]);
   });
 
+  it("does not reuse a task ID when it discovers the volume of a crashing app twice", () => {
+    const c = cluster(1);
+    c.http("POST", "/v2/apps", sleepApp("/other", 0));
+    const copy = new Map(c.store);
+    const launched: string[] = [];
+    const outcome = c.outcome;
+    for (let round = 0; round < 3; round++) {
+      c.outcome = ({ task_id }) => (launched.push(task_id.value), ["TASK_RUNNING", "TASK_FAILED"]);
+      c.http("POST", "/v2/apps", resident("/db", 1, { backoffSeconds: 2, backoffFactor: 1 }));
+      c.advance(60_000);
+      c.outcome = outcome;
+      c.http("PUT", "/v2/apps/db?force=true", { instances: 0 });
+      c.advance(10_000);
+      replaceStore(c, restored(c, copy));
+      c.advance(60_000);
+    }
+    expect(onAgents(c)).toHaveLength(1);
+    expect(launched.length).toBeGreaterThan(20);
+    expect(launched).toEqual([...new Set(launched)]);
+  });
+
   it("reports a volume that was deleted after the backup as missing, and restarts the app when the missing volume is deleted", () => {
     const c = cluster(3);
     c.http("POST", "/v2/apps", resident("/db"));
