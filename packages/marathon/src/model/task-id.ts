@@ -39,7 +39,7 @@ export function instanceIdOfTask(taskId: string): string | undefined {
 
 /** Returns 0 for a task id without an incarnation. */
 export function incarnationOf(taskId: string): number {
-  return Number(/\.(\d{1,9})$/.exec(taskId)?.[1] ?? 0);
+  return Number(/\.(\d{1,12})$/.exec(taskId)?.[1] ?? 0);
 }
 
 /** Extracts the app ID from an instance ID or a task ID: "a_b.instance-..." -> "/a/b". */

@@ -64,9 +64,9 @@ export function discoverVolumes(turn: Turn, held: HeldResources, agent: AgentInf
   const complete = known?.agent.agentId === agent.agentId ? known.volumes.filter(({ sizeMiB }) => sizeMiB !== undefined) : [];
   if (volumesExcept(unowned, complete).length === 0) return;
   const record = { instanceId, appId: appIdOfTask(instanceId), frameworkId, role, agent, volumes: unowned, sinceMs: turn.nowMs };
-  // The number of the last incarnation is unknown. Use the current time in minutes, which is certainly larger, so that the next
-  // task does not reuse an earlier task ID.
-  const incarnation = Math.floor(turn.nowMs / 60_000);
+  // The number of the last incarnation is unknown. Use the current time in seconds, so that the next task does not reuse an earlier
+  // task ID. A coarser unit would not do, because a crashing app counts on from the number of an earlier discovery.
+  const incarnation = Math.floor(turn.nowMs / 1_000);
   retain(turn, { ...record, reason: "discovered", number, incarnation, stoppedAtMs: 0 });
 }
 
