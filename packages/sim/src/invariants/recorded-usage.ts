@@ -7,6 +7,7 @@ import { Violation } from "../violation.ts";
 /** The time from the first to the last moment at which any master or agent considered a task or an executor alive. */
 interface Lifetime {
   readonly frameworkId: string;
+  readonly agentId: string;
   cpus: number;
   readonly fromMs: number;
   untilMs: number;
@@ -154,6 +155,10 @@ export class RecordedUsage {
         if (untilMs === undefined) countedUntilMs.set(lifetime, isStored ? storedUntilMs : sinceMs);
         else countedUntilMs.delete(lifetime);
       }
+      // The time without a leader is not counted for an agent that was marked unreachable before it reregistered.
+      const held = new Set(term.spans.map(({ lifetime }) => lifetime));
+      for (const lifetime of countedUntilMs.keys())
+        if (!held.has(lifetime) && !term.awaitedAgents.has(lifetime.agentId)) countedUntilMs.delete(lifetime);
     }
     return certain;
   }
@@ -161,7 +166,14 @@ export class RecordedUsage {
   #lifetimeOf(kind: string, holder: Holder, nowMs: number): Lifetime {
     const { frameworkId, agentId, id } = holder;
     const key = `${kind} ${agentId} ${frameworkId} ${id}`;
-    const lifetime = this.#lifetimes.get(key) ?? { frameworkId, cpus: 0, fromMs: nowMs, untilMs: nowMs, wasRecovered: false };
+    const lifetime = this.#lifetimes.get(key) ?? {
+      frameworkId,
+      agentId,
+      cpus: 0,
+      fromMs: nowMs,
+      untilMs: nowMs,
+      wasRecovered: false,
+    };
     lifetime.cpus = Math.max(lifetime.cpus, cpusOf(holder));
     this.#lifetimes.set(key, lifetime);
     return lifetime;
