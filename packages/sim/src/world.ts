@@ -131,6 +131,9 @@ export class World {
     const { gpuDemand } = shape;
     const machines = gpuDemand ? [...shape.agents, gpuDemand.machine] : shape.agents;
     this.agents = machines.map((agent, index) => this.#machine(agent, index, shape.requiresAuthentication));
+    // Revocable tasks are evicted only on full agents, so in odd seeds their framework also takes half of the regular CPUs.
+    const borrows = (index: number): boolean => this.#usageRandom !== undefined && index === 0;
+    const totalCpus = Math.ceil(machines.reduce((sum, { cpus }) => sum + cpus, 0));
     this.frameworks = Array.from(
       { length: shape.frameworks },
       (_, i) =>
@@ -139,8 +142,8 @@ export class World {
           random,
           streams: shape.onDrivers ? this.#newDriver(i) : this.schedulers,
           name: `batch-${i}`,
-          wanted: 2 + random.int(4),
-          behavior: { ...drawFrameworkBehavior(random), borrows: this.#usageRandom !== undefined && i === 0 },
+          wanted: 2 + random.int(4) + (borrows(i) && seed % 2 === 1 ? totalCpus : 0),
+          behavior: { ...drawFrameworkBehavior(random), borrows: borrows(i) },
           gpuDemand,
         }),
     );

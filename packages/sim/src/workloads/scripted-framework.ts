@@ -10,7 +10,7 @@ import { executorSize, type LaunchKind, launchKinds, launchOperation, onRevocabl
 
 const cpus = 0.5;
 const memMiB = 64;
-const maxBorrowingTasks = 6;
+const minBorrowingTasks = 6;
 
 /** The behavior of a simulated scheduler. */
 export interface FrameworkBehavior {
@@ -264,7 +264,7 @@ export class ScriptedFramework implements SchedulerClient {
     const own = kind === "commands" ? { cpus: 0, memMiB: 0 } : executorSize;
     const isRevocable = scalar(offer, "cpus", true) >= own.cpus + cpus;
     const launchable = Math.min(
-      this.#wanted + (isRevocable ? maxBorrowingTasks : 0) - this.#live(),
+      this.#wanted + (isRevocable ? Math.max(minBorrowingTasks, this.#wanted) : 0) - this.#live(),
       Math.floor((scalar(offer, "cpus", isRevocable) - own.cpus) / cpus),
       Math.floor((scalar(offer, "mem") - own.memMiB) / memMiB),
     );
