@@ -6,9 +6,9 @@
 // `preemption`: the same with --preemptible_roles=backlog,adhoc, which enables preemption and lending.
 //
 // All figures except `longest review` depend only on the seed. The short form covers 20 minutes. --full covers an hour, and
-// includes `saving`.
+// includes `saving`. --seed selects another workload of the same kind, and --delay sets --preemption_delay in seconds.
 //
-//   node bench/sharing.mjs [static] [drf] [saving] [preemption] [--full]
+//   node bench/sharing.mjs [static] [drf] [saving] [preemption] [--full] [--seed=N] [--delay=SECONDS]
 import { line, runDirectly, sized } from "./measure.mjs";
 import { QueueFramework } from "./sharing/queue-framework.mjs";
 import { Statistics } from "./sharing/statistics.mjs";
@@ -18,17 +18,31 @@ import { agentSize, guarantee, makeWorkload, roles } from "./sharing/workload.mj
 /** The cluster starts empty, so the first minutes are not measured. */
 const warmUpMs = 300_000;
 
+/** Returns the value of `--NAME=N`, or undefined if the option is absent. */
+function wholeNumberOption(name) {
+  const given = process.argv.findLast((argument) => argument.split("=")[0] === `--${name}`);
+  if (given === undefined) return undefined;
+  if (!/^[^=]+=\d{1,9}$/.test(given)) throw new Error(`${given} is not valid. Give a whole number, as in --${name}=10.`);
+  return Number(given.split("=")[1]);
+}
+
+const [workloadSeed = 1, delaySeconds] = ["seed", "delay"].map(wholeNumberOption);
+const preemptionFlags = {
+  preemptibleRoles: ["backlog", "adhoc"],
+  ...(delaySeconds === undefined ? {} : { preemptionDelayMs: 1000 * delaySeconds }),
+};
+
 const policies = {
   static: { isPartitioned: true },
   drf: {},
   saving: { sendsRequests: true },
-  preemption: { sendsRequests: true, flags: { preemptibleRoles: ["backlog", "adhoc"] }, hasTargets: true },
+  preemption: { sendsRequests: true, flags: preemptionFlags, hasTargets: true },
 };
 
 export async function* run({ full = false, words = [] } = {}) {
   const unknown = words.find((word) => !Object.hasOwn(policies, word));
   if (unknown) throw new Error(`There is no case "${unknown}". The cases are: ${Object.keys(policies).join(", ")}.`);
-  const shape = { agents: sized(1000, 50), durationMs: sized(full ? 3_600_000 : 1_200_000, 2 * warmUpMs), seed: 1 };
+  const shape = { agents: sized(1000, 50), durationMs: sized(full ? 3_600_000 : 1_200_000, 2 * warmUpMs), seed: workloadSeed };
   for (const name of words.length > 0 ? words : Object.keys(policies).filter((one) => full || one !== "saving")) {
     const policy = policies[name];
     const result = replay(policy, shape);
