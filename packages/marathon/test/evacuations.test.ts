@@ -125,6 +125,25 @@ describe("an evacuation", () => {
     expect(hosts(c)).toEqual(["1", "2"]);
   });
 
+  it.each([0, 1])("stops the unhealthy instance %i before the instance whose health is still unknown", (unhealthy) => {
+    const commandCheck = { protocol: "COMMAND", command: { value: "true" }, maxConsecutiveFailures: 0 };
+    const c = clusterWith(1, sleepApp("/a", 2, { healthChecks: [commandCheck] }));
+    // An evacuation waits for the deployment, so the tasks without a health result are launched after it.
+    const firstTasks = [...c.tasks.keys()];
+    for (const id of firstTasks) c.update(id, "TASK_RUNNING", { healthy: true });
+    c.advance(20_000);
+    for (const id of firstTasks) c.update(id, "TASK_FAILED");
+    c.advance(20_000);
+    const oldTasks = c.running("/a").map(({ info }) => info.task_id.value);
+    c.update(oldTasks[unhealthy]!, "TASK_RUNNING", { healthy: false });
+    c.agents.push(agents(2)[1]!);
+    c.http("PUT", path);
+    c.advance(6_000);
+    c.update([...c.tasks.keys()].at(-1)!, "TASK_RUNNING", { healthy: true });
+    c.advance(1_000);
+    expect(c.calls.flatMap(({ kill }) => kill?.task_id.value ?? [])).toEqual([oldTasks[unhealthy]]);
+  });
+
   it("lets the replacement take the old instance's place in a constraint, and removes the replacement if it is cancelled", () => {
     const attributes = [{ name: "rack", type: "TEXT" as const, text: { value: "r" } }];
     const c = new FakeCluster(agents(2).map((agent) => ({ ...agent, attributes }))).start();

@@ -104,6 +104,21 @@ describe("a quota guarantee", () => {
     expect(cluster.running(web)).toBe(8);
   });
 
+  test("does not wait for a slow victim of another role's fair share on the same agent", () => {
+    const cluster = new BusyCluster({ preemptibleRoles: ["batch"] }, 1);
+    cluster.add("batch", { size: small, tasks: 4 });
+    cluster.run(3_000);
+    cluster.graceMs = Infinity;
+    cluster.add("other", { size: small, tasks: 1 });
+    cluster.run(12_000);
+    const holds = () => [...cluster.world.state.sharing.holds].map((hold) => [hold.request.role, hold.victims.length]);
+    expect(holds()).toEqual([["other", 1]]);
+    cluster.setQuota("etl", { guarantee: 2 });
+    cluster.add("etl", { size: "cpus:2;mem:128", tasks: 1 });
+    cluster.run(3_000);
+    expect(holds()).toEqual([["etl", 1]]);
+  });
+
   test("is met after a master failover in the middle of the preemption", () => {
     const { cluster, batch } = fullCluster();
     cluster.setQuota("etl", { guarantee: 3 });

@@ -219,6 +219,32 @@ describe("an executor with revocable CPUs", () => {
     for (const id of ["a", "b"])
       expect(machine.last(id)).toMatchObject({ state: "TASK_KILLED", reason: "REASON_CONTAINER_PREEMPTED" });
   });
+
+  it.each([
+    ["the executor's shutdown grace period, if it has one", { nanoseconds: 9e9 }, 9],
+    ["the task's grace period otherwise", undefined, 30],
+  ])("is killed after %s", (_, shutdown_grace_period, graceSeconds) => {
+    const machine = new Machine().owner("web", 4).pass(300);
+    machine.run({
+      ...borrowing("a", 1),
+      command: undefined,
+      kill_policy: { grace_period: { nanoseconds: 30e9 } },
+      executor: { ...executor, command: { value: "e" }, shutdown_grace_period },
+    });
+    machine.containerStarted("e");
+    machine.feed({
+      kind: "executorSubscribed",
+      frameworkId: "f-1",
+      executorId: "e",
+      connection: { kind: "stream", streamId: "s" },
+      unacknowledgedTasks: [],
+      unacknowledgedUpdates: [],
+    });
+    machine.busy.set("web", 4);
+    expect(machine.pass(6).evicted).toEqual(["a"]);
+    expect(machine.pass(graceSeconds - 3).of("killContainer")).toEqual([]);
+    expect(machine.pass(3).of("killContainer")).toMatchObject([{ signal: "SIGKILL" }]);
+  });
 });
 
 it("the load controller evicts all revocable tasks and withholds the fixed estimate while the load is too high", () => {
