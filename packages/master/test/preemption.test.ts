@@ -246,6 +246,51 @@ describe("a framework that sends no REQUEST", () => {
     expect([cluster.running(spark), batch.preempted.length]).toEqual([6, 6]);
   });
 
+  test.each([
+    { tasks: 2, cpus: 1 },
+    { tasks: 1, cpus: 2 },
+    { tasks: 1, cpus: 3 },
+  ])("takes one task's worth more than its $tasks tasks of $cpus CPUs need, to find out that it is done", ({ tasks, cpus }) => {
+    const { cluster, batch } = fullCluster();
+    const spark = cluster.add("spark", { size: `cpus:${cpus};mem:1408`, tasks, requests: false });
+    cluster.run(200_000);
+    expect([cluster.running(spark), batch.preempted.length]).toEqual([tasks, (tasks + 1) * cpus]);
+  });
+
+  test.each([2, 3, 4])("gets its fair share for tasks of %i CPUs, and no task is preempted in vain", (cpus) => {
+    const { cluster, batch } = fullCluster();
+    const spark = cluster.add("spark", { size: `cpus:${cpus};mem:1408`, tasks: 100, requests: false });
+    cluster.run(60_000);
+    const tasks = Math.floor(6 / cpus);
+    expect([cluster.running(spark), batch.preempted.length]).toEqual([tasks, tasks * cpus]);
+  });
+
+  test("causes no further preemption once it leaves room for another task in an accepted offer", () => {
+    const { cluster, batch } = fullCluster({}, { size: "cpus:4;mem:128" });
+    const spark = cluster.add("spark", { size: small, tasks: 2, requests: false });
+    cluster.run(200_000);
+    expect([cluster.running(spark), batch.preempted.length]).toEqual([2, 1]);
+  });
+
+  test("gets its fair share even if it launches only one task per offer", () => {
+    const { cluster } = fullCluster({}, { size: "cpus:2;mem:128" });
+    const slow = cluster.add("slow", { size: small, tasks: 100, requests: false, request: { max_per_agent: 1 } });
+    cluster.run(400_000);
+    expect(cluster.running(slow)).toBeGreaterThanOrEqual(6);
+  });
+
+  test("gets its fair share although it has declined more CPUs with too little memory", () => {
+    const cluster = new BusyCluster({ preemptibleRoles: ["batch"] });
+    cluster.add("web", { size: "cpus:1;mem:4000", tasks: 1 });
+    cluster.run(3_000);
+    const batch = cluster.add("batch", { size: "cpus:1;mem:128", tasks: 8 });
+    cluster.run(3_000);
+    const spark = cluster.add("spark", { size: "cpus:2;mem:1408", tasks: 1, requests: false });
+    cluster.run(60_000);
+    expect(cluster.running(spark)).toBe(1);
+    expect(batch.preempted.length).toBeLessThanOrEqual(4);
+  });
+
   test("causes no preemption if it has declined such offers, and one if it never had the chance", () => {
     const cluster = new BusyCluster({ preemptibleRoles: ["batch"] });
     cluster.add("early", { size: small, tasks: 0, requests: false });
