@@ -1,6 +1,7 @@
 import { isShared, subtractResources } from "@mesolite/resources";
 import type { Offer_Operation, Resource } from "@mesolite/wire";
 import { type DeclineFilter, declineFilterOf, discardOffer, addOffer, takeOffer } from "../accounting/offers.ts";
+import { noteLeftover } from "../sharing/assumed-demand.ts";
 import type { AcceptedOffers, Accept } from "../state/accept.ts";
 import { sliceOf } from "../state/flags.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
@@ -42,6 +43,7 @@ export function applyAccept(
     addOffer(turn, { ...first, resources: accepted.remaining, accepted: true });
     return { ...rest, isHeld: true };
   }
+  if (accept.operations.every(isLaunch)) noteLeftover(turn, accepted);
   recoverRemaining(turn, accept, accepted, accepted.remaining !== remaining);
   return undefined;
 }

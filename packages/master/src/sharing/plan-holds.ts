@@ -25,7 +25,7 @@ export interface HoldSearch {
   readonly avoided?: ReadonlySet<string> | undefined;
   /** The entitlements for which tasks may be preempted. If there are none, the plan waits for tasks to finish instead. */
   readonly preemptsFor: readonly Entitlement[];
-  /** Holds that the plan replaces. */
+  /** Holds that the plan replaces. Their agents are searched first. */
   readonly replaced?: readonly HoldRecord[];
   /** The search stops after it has examined about this many agents and tasks. */
   readonly maxWork: number;

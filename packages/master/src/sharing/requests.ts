@@ -11,7 +11,9 @@ const maxAgentIds = 1_000;
 const maxResourceNames = 16;
 const maxNameLength = 256;
 const maxGangTasks = 2_000;
-const maxAssumedTasks = 64;
+
+/** Calls that arrive within this time count as the response to one OFFERS event. */
+const sameResponseMs = 500;
 
 /** Ordinary allocation gets this much time to serve a new request. It is also the interval between reviews. */
 export const reviewIntervalMs = 1_000;
@@ -112,7 +114,7 @@ export function demandOf({ state }: Turn, framework: FrameworkRecord): Framework
 
 export function signsOf({ signs }: FrameworkDemand, role: string): DemandSigns {
   let known = signs.get(role);
-  if (!known) signs.set(role, (known = { count: 1, halvings: 0 }));
+  if (!known) signs.set(role, (known = { declined: [], launchesAfterLeftover: false, launched: 0, halvings: 0 }));
   return known;
 }
 
@@ -132,10 +134,8 @@ export function noteLaunch(
   const resources = tasks.flatMap((task) => task.resources ?? []);
   const own = quantitiesOf(resources);
   const whole = executor ? quantitiesOf([...resources, ...(executor.resources ?? [])]) : own;
-  if (!demand.isExplicit) {
-    const lastTask = plainAmounts([...resources, ...(executor?.resources ?? [])]);
-    Object.assign(signsOf(demand, role), { lastTask, declined: undefined });
-  }
+  if (!demand.isExplicit)
+    noteLastTask(signsOf(demand, role), plainAmounts([...resources, ...(executor?.resources ?? [])]), nowMs);
   const covers = (request: WaitingRequest): boolean =>
     request.frameworkId === frameworkId &&
     request.role === role &&
@@ -151,7 +151,19 @@ export function noteLaunch(
   used.launched++;
   demand.backoffs.delete(request.key);
   const signs = demand.signs.get(role);
-  if (signs) signs.count = Math.min(maxAssumedTasks, signs.count + 1);
+  if (signs) signs.launched++;
+}
+
+/**
+ * A launch disproves the earlier evidence that the framework has enough. The evidence of the last moments stays, because a
+ * framework responds to the offers of one event in any order.
+ */
+function noteLastTask(signs: DemandSigns, amounts: Quantities, nowMs: number): void {
+  signs.lastTask = amounts;
+  signs.declined = signs.declined.filter(({ atMs }) => nowMs - atMs < sameResponseMs);
+  if (signs.leftoverAtMs === undefined || nowMs - signs.leftoverAtMs < sameResponseMs) return;
+  signs.leftoverAtMs = undefined;
+  signs.launchesAfterLeftover = true;
 }
 
 /** Makes sure that the requests and holds are reviewed after at most `delayMs`. */

@@ -72,11 +72,15 @@ export interface FrameworkDemand {
 export interface DemandSigns {
   /** The size of the last task that the framework launched in the role. */
   lastTask?: Quantities | undefined;
-  /** The largest offer that the framework has declined since it last launched a task or revived offers. */
-  declined?: { readonly amounts: Quantities; readonly atMs: number } | undefined;
-  /** How many tasks to ask for next. It grows with each task that the framework launches on held resources. */
-  count: number;
-  /** How often the guessed task size has been halved because no agent could be freed for it. */
+  /** The largest offers that the framework has declined since it last launched a task or revived offers. None contains another. */
+  declined: readonly { readonly amounts: Quantities; readonly atMs: number }[];
+  /** When the framework last accepted an offer and left enough of it for another task. */
+  leftoverAtMs?: number | undefined;
+  /** Whether the framework has launched more tasks after such an offer. Its leftovers then say nothing about its demand. */
+  launchesAfterLeftover: boolean;
+  /** The number of tasks that the framework has launched on held resources since it last appeared to have enough. */
+  launched: number;
+  /** How often the growth of the guessed task size has been halved because no agent could be freed for it. */
   halvings: number;
 }
 
