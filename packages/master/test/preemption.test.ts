@@ -159,6 +159,30 @@ describe("a fair share", () => {
     expect(heldAgents()).toEqual(saving.map(([id]) => [id, true]));
   });
 
+  test("is claimed after three times --preemption_delay, even if a trickle of launches keeps restarting the delay", () => {
+    const cluster = new BusyCluster({ preemptibleRoles: ["batch"] });
+    const batch = cluster.add("batch", { size: small, tasks: 11 });
+    cluster.run(3_000);
+    const other = cluster.add("other", { size: small, tasks: 100, runMs: 1_000 });
+    cluster.run(29_000);
+    expect([other.waiting < 97, batch.preempted.length]).toEqual([true, 0]);
+    cluster.run(6_000);
+    expect(batch.preempted.length).toBeGreaterThanOrEqual(5);
+  });
+
+  test("is not claimed while the waiting tasks change often enough, although some task always waits", () => {
+    const cluster = new BusyCluster({ preemptibleRoles: ["batch"] });
+    const batch = cluster.add("batch", { size: small, tasks: 11 });
+    cluster.run(3_000);
+    const other = cluster.add("other", { size: small, tasks: 3, runMs: 1_000 });
+    for (let second = 0; second < 90; second++) {
+      cluster.run(1_000);
+      other.waiting = 2;
+      other.sendRequest();
+    }
+    expect(batch.preempted).toEqual([]);
+  });
+
   test("follows the weights, and stops at the quota limit", () => {
     const { cluster } = fullCluster({ weights: { heavy: 2 } });
     const heavy = cluster.add("heavy", { size: small, tasks: 100 });
