@@ -9,6 +9,9 @@ import type { ClusterView } from "./shares.ts";
 
 const maxRecorded = 1_000;
 
+/** The longest wait of a task before it may preempt for a fair share, as a multiple of --preemption_delay. */
+const maxDelays = 3;
+
 /** How long a new leader waits for the agents in its registry. The shares are incomplete until they have reregistered. */
 const recoveryWaitMs = 60_000;
 
@@ -16,7 +19,29 @@ const recoveryWaitMs = 60_000;
 export function preemptsFor({ state, nowMs }: ClusterView, request: WaitingRequest): readonly Entitlement[] {
   const { flags, recoveredAgents, electedAtMs } = state;
   if (flags.preemptibleRoles.length === 0 || (recoveredAgents.size > 0 && nowMs < electedAtMs + recoveryWaitMs)) return [];
-  return nowMs - request.progressAtMs >= flags.preemptionDelayMs ? ["guarantee", "fairShare"] : ["guarantee"];
+  return nowMs >= fairShareDueAtMs(flags, request) ? ["guarantee", "fairShare"] : ["guarantee"];
+}
+
+/**
+ * Returns the time from which the request may preempt for a fair share. Each launch that needs no preemption restarts the delay.
+ * That has a limit, because a trickle of launches would otherwise starve the tasks at the end of a long queue.
+ */
+export function fairShareDueAtMs({ preemptionDelayMs }: MasterFlags, request: WaitingRequest): number {
+  const dueAtMs = request.progressAtMs + preemptionDelayMs;
+  return request.isAssumed ? dueAtMs : Math.min(dueAtMs, oldestArrivalMs(request) + maxDelays * preemptionDelayMs);
+}
+
+function oldestArrivalMs({ arrivals, count, sinceMs }: WaitingRequest): number {
+  let newer = 0;
+  return arrivals.find((arrival) => (newer += arrival.count) >= count)?.atMs ?? sinceMs;
+}
+
+/** Records that tasks have been added to a request. Close arrivals are merged, and overdue ones are forgotten. */
+export function noteArrival({ state, nowMs }: ClusterView, request: WaitingRequest, count: number): void {
+  const { preemptionDelayMs } = state.flags;
+  const [last, ...earlier] = request.arrivals.filter(({ atMs }) => nowMs - atMs < maxDelays * preemptionDelayMs);
+  if (last && nowMs - last.atMs < preemptionDelayMs / 4) request.arrivals = [{ ...last, count: last.count + count }, ...earlier];
+  else request.arrivals = [{ atMs: nowMs, count }, ...(last ? [last, ...earlier] : [])];
 }
 
 /**

@@ -5,6 +5,7 @@ import { addressOf, type FrameworkRecord } from "../state/framework.ts";
 import type { DemandSigns, FrameworkDemand, WaitingRequest } from "../state/sharing.ts";
 import { count, log, setTimer, type Turn } from "../turn.ts";
 import { endHold } from "./holds.ts";
+import { noteArrival } from "./preempt.ts";
 
 const maxRequests = 100;
 const maxAgentIds = 1_000;
@@ -24,6 +25,7 @@ export function setRequests(turn: Turn, framework: FrameworkRecord, given: reado
   if (turn.state.flags.revision === undefined) return;
   const demand = demandOf(turn, framework);
   const before = new Map(demand.requests.map((request) => [request.key, request]));
+  const countsBefore = new Map(demand.requests.map((request) => [request, request.count]));
   const requests = new Map<string, WaitingRequest>();
   let problem = given.length > maxRequests ? `only the first ${maxRequests} entries count` : undefined;
   for (const entry of given.slice(0, maxRequests)) {
@@ -43,6 +45,10 @@ export function setRequests(turn: Turn, framework: FrameworkRecord, given: reado
   demand.isExplicit = true;
   demand.signs.clear();
   demand.requests = [...requests.values()];
+  for (const request of demand.requests) {
+    const added = request.count - (countsBefore.get(request) ?? 0);
+    if (added > 0) noteArrival(turn, request, added);
+  }
   for (const hold of turn.state.sharing.holds)
     if (hold.request.frameworkId === framework.id && !hold.offerIds && requests.get(hold.request.key) !== hold.request)
       endHold(turn, hold);
@@ -91,6 +97,7 @@ export function newRequest(
     agentIds: undefined,
     maxPerAgent: Infinity,
     progressAtMs: sinceMs,
+    arrivals: [],
     planAtMs: sinceMs + reviewIntervalMs,
     cursor: 0,
     searched: 0,

@@ -20,6 +20,8 @@ export interface WaitingRequest {
   maxPerAgent: number;
   /** The time of the last launch that needed no preemption, or else `sinceMs`. The preemption delay starts then. */
   progressAtMs: number;
+  /** When the latest tasks were added to `count`, newest first. Tasks are assumed to launch in the order of their arrival. */
+  arrivals: readonly { readonly atMs: number; readonly count: number }[];
   /** The earliest time of the next attempt to find agents. */
   planAtMs: number;
   /** The position in the list of agents at which the next search starts, and how many agents have been searched in vain. */

@@ -4,6 +4,7 @@ import { isTerminal } from "@mesolite/wire";
 import { findTask } from "../../accounting/tasks.ts";
 import { neededBy } from "../../sharing/holds.ts";
 import { type AgentPlan, planHolds } from "../../sharing/plan-holds.ts";
+import { fairShareDueAtMs } from "../../sharing/preempt.ts";
 import { reviewIntervalMs } from "../../sharing/requests.ts";
 import type { ClusterView } from "../../sharing/shares.ts";
 import { heldTasks, type HoldRecord, type Preemption, type WaitingRequest } from "../../state/sharing.ts";
@@ -83,7 +84,7 @@ export function obstacleFact(query: SharingQuery, request: WaitingRequest): Fact
   const plans = request.obstacle === "rateLimit" ? [] : predictPreemption(query, context, needOf(request));
   if (!plans[0]) return { ...notHeld, obstacle: obstacleOf(query, request) };
   const { entitlement } = plans[0];
-  const dueAtMs = entitlement === "guarantee" ? request.planAtMs : request.progressAtMs + flags.preemptionDelayMs;
+  const dueAtMs = entitlement === "guarantee" ? request.planAtMs : fairShareDueAtMs(flags, request);
   const victims = plans.flatMap((plan) => plan.victims.flatMap((victim) => victim.tasks));
   return {
     kind: "preemptionDue",
