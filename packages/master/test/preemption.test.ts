@@ -119,6 +119,25 @@ describe("a quota guarantee", () => {
     expect(holds()).toEqual([["etl", 1]]);
   });
 
+  test("is met for a gang whose few suitable agents are found in different slices of the search", () => {
+    const cluster = new BusyCluster({ preemptibleRoles: ["batch"] }, 0);
+    for (let i = 0; i < 60; i++)
+      cluster.agents.push(cluster.world.newAgent(`cpus:4;mem:${i % 29 === 0 ? 8192 : 4096}`).register());
+    const batch = cluster.add("batch", { size: "cpus:0.1;mem:32", tasks: 2400 });
+    cluster.run(2_000);
+    cluster.setQuota("mpi", { guarantee: 3 });
+    const mpi = cluster.add("mpi", { size: "cpus:1;mem:5000", tasks: 3, request: { gang: true } });
+    const [request] = cluster.world.state.sharing.demands.get(mpi.scheduler.id)!.requests;
+    const found = new Set<number | undefined>();
+    for (let elapsedMs = 0; elapsedMs < 2_100; elapsedMs += 10) {
+      cluster.world.advance(10);
+      found.add(request.gangSearch?.suitable.size);
+    }
+    expect([...found]).toEqual([undefined, 2, 3]);
+    cluster.run(cluster.graceMs + 2_900);
+    expect([cluster.running(mpi), batch.preempted.length]).toEqual([3, 30]);
+  });
+
   test("is met after a master failover in the middle of the preemption", () => {
     const { cluster, batch } = fullCluster();
     cluster.setQuota("etl", { guarantee: 3 });

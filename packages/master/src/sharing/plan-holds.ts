@@ -1,5 +1,5 @@
 import type { Limits } from "@mesolite/resources";
-import type { Entitlement, HoldRecord, Obstacle, WaitingRequest } from "../state/sharing.ts";
+import type { Entitlement, GangSearch, HoldRecord, Obstacle, WaitingRequest } from "../state/sharing.ts";
 import type { ClusterView, Shares } from "./shares.ts";
 import { type AgentSurvey, type Candidate, surveyAgent, type SurveyScope, type Vector } from "./survey.ts";
 import { heldBy, pickVictims, possibleVictimRoles } from "./victims.ts";
@@ -29,6 +29,11 @@ export interface HoldSearch {
   readonly replaced?: readonly HoldRecord[];
   /** The search stops after it has examined about this many agents and tasks. */
   readonly maxWork: number;
+  /**
+   * Makes this call one slice of a longer search, which examines about `maxWork` new agents and tasks. `agentIds` must omit the
+   * agents that the earlier slices have searched.
+   */
+  readonly slice?: { readonly earlier: GangSearch; readonly maxWork: number } | undefined;
   /** Replaces `surveyAgent`, so that a prediction can plan on a hypothetical cluster. */
   readonly surveyOf?: (agentId: string, names: readonly string[]) => AgentSurvey;
 }
@@ -40,6 +45,8 @@ export interface HoldPlan {
   /** The number of agents that were searched. */
   readonly searched: number;
   readonly work: number;
+  /** Set if the search needs another slice: the suitable agents that it has found so far. */
+  readonly suitable?: ReadonlySet<string>;
 }
 
 /** A way to make room for one more task on an agent. */
@@ -87,7 +94,12 @@ export function planHolds(search: HoldSearch): HoldPlan {
   if (obstacle) return { agents: [], obstacle, searched: 0, work: 1 };
   const scope = surveyScope(planning);
   const options: Option[] = [];
+  const examined = new Set<string>();
+  const { slice } = search;
+  const earlier = slice?.earlier.suitable ?? new Set<string>();
   const examine = (agentId: string): void => {
+    if (examined.has(agentId)) return;
+    examined.add(agentId);
     planning.work++;
     if (!isAvailable(planning, agentId)) return;
     const survey = search.surveyOf?.(agentId, names) ?? surveyAgent(search.view, agentId, names, scope);
@@ -95,26 +107,35 @@ export function planHolds(search: HoldSearch): HoldPlan {
     const option = nextOption(planning, survey, undefined);
     if (option) options.push(option);
   };
+  const examineAll = (agentIds: Iterable<string>, maxWork: number): void => {
+    for (const agentId of agentIds) if (planning.work < maxWork) examine(agentId);
+  };
   // The agents on which the request has saved up need the fewest victims, so the sample starts with them.
-  const examined = new Set<string>();
-  for (const agentId of (search.replaced ?? []).flatMap((hold) => [...hold.tasks.keys()])) {
-    if (planning.work >= search.maxWork / 2) break;
-    examined.add(agentId);
-    examine(agentId);
-  }
-  let searched = 0;
+  const savedUp = (search.replaced ?? []).flatMap((hold) => [...hold.tasks.keys()]);
+  const maxWork = slice?.maxWork ?? search.maxWork;
+  if (!slice?.earlier.searched) examineAll(savedUp, maxWork / 2);
+  let [searched, isCutShort] = [0, false];
   for (const agentId of search.agentIds) {
-    if (planning.work >= search.maxWork || hasEnoughOptions(planning, options.length)) break;
+    if (hasEnoughOptions(planning, earlier.size + options.length)) break;
+    if ((isCutShort = planning.work >= maxWork)) break;
     searched++;
-    if (!examined.has(agentId)) examine(agentId);
+    if (!earlier.has(agentId)) examine(agentId);
+  }
+  if (slice) {
+    // The agents from earlier slices may have changed, so they are examined again. That gets a slice of its own.
+    if (isCutShort || (earlier.size > 0 && searched > 0)) {
+      const suitable = new Set([...earlier, ...options.map(({ survey }) => survey.agentId)]);
+      return { agents: [], obstacle: undefined, searched, work: planning.work, suitable };
+    }
+    examineAll([...savedUp, ...earlier], search.maxWork);
   }
   const chosen = choose(planning, options.sort(byCost));
   return { ...chosen, searched, work: planning.work };
 }
 
-function hasEnoughOptions({ tasks, preemptsFor, work }: Planning, options: number): boolean {
-  const perTask = preemptsFor.length > 0 && work < maxSamplingWork ? wantedOptionsPerTask : 2;
-  return options >= Math.max(minOptions, perTask * tasks);
+function hasEnoughOptions({ tasks, preemptsFor, work, slice }: Planning, options: number): boolean {
+  const isCheap = (slice?.earlier.work ?? 0) + work < maxSamplingWork;
+  return options >= Math.max(minOptions, (preemptsFor.length > 0 && isCheap ? wantedOptionsPerTask : 2) * tasks);
 }
 
 function surveyScope({ view, shares, request, entitlement, names, preemptsFor }: Planning): SurveyScope {

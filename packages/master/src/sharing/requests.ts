@@ -48,6 +48,10 @@ export function setRequests(turn: Turn, framework: FrameworkRecord, given: reado
   for (const request of demand.requests) {
     const added = request.count - (countsBefore.get(request) ?? 0);
     if (added > 0) noteArrival(turn, request, added);
+    // A search in progress must not keep agents that the request no longer allows.
+    const { agentIds, gangSearch } = request;
+    if (agentIds && gangSearch)
+      request.gangSearch = { ...gangSearch, suitable: new Set([...gangSearch.suitable].filter((id) => agentIds.has(id))) };
   }
   for (const hold of turn.state.sharing.holds)
     if (hold.request.frameworkId === framework.id && !hold.offerIds && requests.get(hold.request.key) !== hold.request)

@@ -1,5 +1,5 @@
 import { addressOf } from "../state/framework.ts";
-import { type Entitlement, heldTasks, type HoldRecord, type WaitingRequest } from "../state/sharing.ts";
+import { type Entitlement, type GangSearch, heldTasks, type HoldRecord, type WaitingRequest } from "../state/sharing.ts";
 import type { Turn } from "../turn.ts";
 import { assumeDemand } from "./assumed-demand.ts";
 import { checkHold, endHold, offerCompleteHolds, rescindOverdueOffers, startHold } from "./holds.ts";
@@ -14,9 +14,12 @@ import { heldBy } from "./victims.ts";
 const workPerSlice = 1_500;
 const sliceGapMs = 20;
 
-/** A search cannot be interrupted, so it may exceed the slice. A gang needs all of its agents from one search. */
+/** A search cannot be interrupted, so it may exceed the slice. */
 const workPerSearch = 3_000;
-const workPerGangSearch = 16_000;
+
+/** A gang's search collects suitable agents over several slices, and then plans on all of them in one step. */
+const workPerGangSlice = 2_000;
+const workPerGangPlan = 16_000;
 
 /** The cost of starting a hold on an agent or of killing a task, compared with examining a task. */
 const workPerChange = 10;
@@ -26,6 +29,8 @@ const tasksPerPlan = 50;
 
 /** A search that found nothing is repeated after 1 ms for this much work, so that hopeless requests use little CPU time. */
 const workPerRetryMs = 2;
+
+const noAgents: ReadonlySet<string> = new Set();
 
 interface Review {
   readonly turn: Turn;
@@ -152,74 +157,87 @@ function serve(review: Review, request: WaitingRequest, known: readonly HoldReco
   const holds = known.filter((hold) => turn.state.sharing.holds.has(hold));
   const saving = holds.filter((hold) => !hold.isPreempting && !hold.isClosed && !hold.offerIds);
   const uncovered = request.count - sumOfTasks(holds);
-  const workBefore = review.work;
+  const { gangSearch: resumed, obstacle: lastObstacle } = request;
+  const continueLater = (): void => void Object.assign(request, { planAtMs: turn.nowMs, obstacle: lastObstacle });
   review.work += 1 + budget.turnover.size;
   request.planAtMs = turn.nowMs + reviewIntervalMs;
   request.obstacle = undefined;
+  request.gangSearch = undefined;
   if (request.isGang && holds.length > saving.length) return;
   const entitlements = preemptsFor(turn, request);
   const unpreempted = uncovered + sumOfTasks(saving);
   const plans: HoldPlan[] = [];
-  if (entitlements.length > 0 && unpreempted > 0) {
-    const plan = search(review, request, unpreempted, entitlements, saving);
+  if (entitlements.length > 0 && unpreempted > 0 && resumed?.isPreempting !== false) {
+    const plan = search(review, request, unpreempted, entitlements, saving, resumed);
+    if (!plan) return continueLater();
     plans.push(plan);
     if (plan.agents.length > 0) return commit(review, request, plan, true, saving, uncovered);
     request.obstacle = plan.obstacle;
   }
   const allowance = uncovered > 0 ? savingAllowance(turn, shares, budget, request, uncovered) : undefined;
   if (typeof allowance === "number") {
-    const plan = search(review, request, allowance, [], []);
+    const plan = search(review, request, allowance, [], [], resumed);
+    if (!plan) return continueLater();
     plans.push(plan);
     if (plan.agents.length > 0) return commit(review, request, plan, false, [], uncovered);
     request.obstacle = plan.obstacle;
   } else
     request.obstacle = request.obstacle === "nothingToFree" ? (allowance ?? request.obstacle) : (request.obstacle ?? allowance);
-  retryLater(review, request, plans, review.work - workBefore);
+  retryLater(review, request, plans);
 }
 
 function sumOfTasks(holds: readonly HoldRecord[]): number {
   return holds.reduce((sum, hold) => sum + heldTasks(hold), 0);
 }
 
+/** @returns undefined if the search for a gang needs another slice. Its progress is then in `request.gangSearch`. */
 function search(
   review: Review,
   request: WaitingRequest,
   tasks: number,
   entitlements: readonly Entitlement[],
   replaced: readonly HoldRecord[],
-): HoldPlan {
+  resumed: GangSearch | undefined,
+): HoldPlan | undefined {
   const { turn } = review;
   const shares = review.shares.fork();
   shares.add(request.role, request.amounts, -sumOfTasks(replaced));
+  const isPreempting = entitlements.length > 0;
+  const earlier = resumed?.isPreempting === isPreempting ? resumed : { isPreempting, suitable: noAgents, searched: 0, work: 0 };
   const plan = planHolds({
     view: turn,
     shares,
     request,
     tasks: request.isGang ? tasks : Math.min(tasks, tasksPerPlan),
-    agentIds: rotated(agentsOf(review, request), request.cursor),
+    agentIds: rotated(agentsOf(review, request), request.cursor, earlier.searched),
     avoided: turn.state.sharing.demands.get(request.frameworkId)?.backoffs.get(request.key)?.agentIds,
     preemptsFor: entitlements,
     replaced,
-    maxWork: request.isGang ? workPerGangSearch : workPerSearch,
+    maxWork: request.isGang ? workPerGangPlan : workPerSearch,
+    slice: request.isGang ? { earlier, maxWork: workPerGangSlice } : undefined,
   });
   review.work += plan.work;
-  return plan;
+  const total = { searched: earlier.searched + plan.searched, work: earlier.work + plan.work };
+  if (!plan.suitable) return { ...plan, ...total };
+  request.gangSearch = { isPreempting, suitable: plan.suitable, ...total };
+  return undefined;
 }
 
 function agentsOf(review: Review, request: WaitingRequest): readonly string[] {
   return request.agentIds ? [...request.agentIds] : review.agentIds;
 }
 
-function* rotated(ids: readonly string[], first: number): Iterable<string> {
-  for (let i = 0; i < ids.length; i++) yield ids[(first + i) % ids.length]!;
+function* rotated(ids: readonly string[], first: number, skipped: number): Iterable<string> {
+  for (let i = skipped; i < ids.length; i++) yield ids[(first + i) % ids.length]!;
 }
 
 /** A search that ran out of time continues in the next slice, until it has covered all agents. */
-function retryLater(review: Review, request: WaitingRequest, plans: readonly HoldPlan[], work: number): void {
+function retryLater(review: Review, request: WaitingRequest, plans: readonly HoldPlan[]): void {
   const searches = plans.map(({ searched }) => searched).filter((searched) => searched > 0);
   if (searches.length === 0) return;
   const [searched, agents] = [Math.min(...searches), agentsOf(review, request).length];
-  request.cursor = (request.cursor + searched) % agents;
+  const work = plans.reduce((sum, plan) => sum + plan.work, 0);
+  request.cursor = (request.cursor + searched) % Math.max(1, agents);
   request.searched = request.searched + searched < agents ? request.searched + searched : 0;
   const delayMs = request.searched > 0 ? 0 : Math.max(reviewIntervalMs, ((work / searched) * agents) / workPerRetryMs);
   request.planAtMs = review.turn.nowMs + Math.min(delayMs, 30_000);

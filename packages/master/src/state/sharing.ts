@@ -29,6 +29,19 @@ export interface WaitingRequest {
   searched: number;
   /** Why the last attempt found no agents. */
   obstacle: Obstacle | undefined;
+  /** The search for a gang's agents, while it continues over several slices of a review. */
+  gangSearch?: GangSearch | undefined;
+}
+
+/** The progress of a search for a gang's agents. */
+export interface GangSearch {
+  readonly isPreempting: boolean;
+  /** The agents that could make room for a member when they were examined. */
+  readonly suitable: ReadonlySet<string>;
+  /** The number of agents that have been searched, starting at the request's cursor. */
+  readonly searched: number;
+  /** The number of agents and tasks that have been examined. */
+  readonly work: number;
 }
 
 /**

@@ -87,7 +87,7 @@ export class Work {
 /** A cluster whose agents run, finish and kill tasks by themselves. */
 export class BusyCluster {
   readonly world: World;
-  readonly agents: readonly FakeAgent[];
+  readonly agents: FakeAgent[];
   readonly works: Work[] = [];
   /** The time that a task takes to exit after it is killed. */
   graceMs = 2_000;
