@@ -178,12 +178,12 @@ describe("a fair share", () => {
     expect(heldAgents()).toEqual(saving.map(([id]) => [id, true]));
   });
 
-  test("is claimed after three times --preemption_delay, even if a trickle of launches keeps restarting the delay", () => {
+  test("is claimed 2 minutes after --preemption_delay, even if a trickle of launches keeps restarting the delay", () => {
     const cluster = new BusyCluster({ preemptibleRoles: ["batch"] });
     const batch = cluster.add("batch", { size: small, tasks: 11 });
     cluster.run(3_000);
     const other = cluster.add("other", { size: small, tasks: 100, runMs: 1_000 });
-    cluster.run(29_000);
+    cluster.run(129_000);
     expect([other.waiting < 97, batch.preempted.length]).toEqual([true, 0]);
     cluster.run(6_000);
     expect(batch.preempted.length).toBeGreaterThanOrEqual(5);
@@ -194,7 +194,7 @@ describe("a fair share", () => {
     const batch = cluster.add("batch", { size: small, tasks: 11 });
     cluster.run(3_000);
     const other = cluster.add("other", { size: small, tasks: 3, runMs: 1_000 });
-    for (let second = 0; second < 90; second++) {
+    for (let second = 0; second < 150; second++) {
       cluster.run(1_000);
       other.waiting = 2;
       other.sendRequest();

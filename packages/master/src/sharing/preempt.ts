@@ -9,8 +9,15 @@ import type { ClusterView } from "./shares.ts";
 
 const maxRecorded = 1_000;
 
-/** The longest wait of a task before it may preempt for a fair share, as a multiple of --preemption_delay. */
-const maxDelays = 3;
+/**
+ * The most by which launches extend --preemption_delay for a waiting task. A lower limit preempts for queues that would soon have
+ * drained by themselves.
+ */
+const maxPostponementMs = 120_000;
+
+/** The tasks that are added to a request within this time count as one arrival. */
+const arrivalWindowMs = 10_000;
+const maxArrivals = 100;
 
 /** How long a new leader waits for the agents in its registry. The shares are incomplete until they have reregistered. */
 const recoveryWaitMs = 60_000;
@@ -27,8 +34,8 @@ export function preemptsFor({ state, nowMs }: ClusterView, request: WaitingReque
  * That has a limit, because a trickle of launches would otherwise starve the tasks at the end of a long queue.
  */
 export function fairShareDueAtMs({ preemptionDelayMs }: MasterFlags, request: WaitingRequest): number {
-  const dueAtMs = request.progressAtMs + preemptionDelayMs;
-  return request.isAssumed ? dueAtMs : Math.min(dueAtMs, oldestArrivalMs(request) + maxDelays * preemptionDelayMs);
+  const latestStartMs = request.isAssumed ? Infinity : oldestArrivalMs(request) + maxPostponementMs;
+  return Math.min(request.progressAtMs, latestStartMs) + preemptionDelayMs;
 }
 
 function oldestArrivalMs({ arrivals, count, sinceMs }: WaitingRequest): number {
@@ -36,12 +43,13 @@ function oldestArrivalMs({ arrivals, count, sinceMs }: WaitingRequest): number {
   return arrivals.find((arrival) => (newer += arrival.count) >= count)?.atMs ?? sinceMs;
 }
 
-/** Records that tasks have been added to a request. Close arrivals are merged, and overdue ones are forgotten. */
-export function noteArrival({ state, nowMs }: ClusterView, request: WaitingRequest, count: number): void {
-  const { preemptionDelayMs } = state.flags;
-  const [last, ...earlier] = request.arrivals.filter(({ atMs }) => nowMs - atMs < maxDelays * preemptionDelayMs);
-  if (last && nowMs - last.atMs < preemptionDelayMs / 4) request.arrivals = [{ ...last, count: last.count + count }, ...earlier];
-  else request.arrivals = [{ atMs: nowMs, count }, ...(last ? [last, ...earlier] : [])];
+/** Records that tasks have been added to a request. */
+export function noteArrival(request: WaitingRequest, count: number, nowMs: number): void {
+  const [last, ...earlier] = request.arrivals;
+  request.arrivals =
+    last && nowMs - last.atMs < arrivalWindowMs
+      ? [{ ...last, count: last.count + count }, ...earlier]
+      : [{ atMs: nowMs, count }, ...request.arrivals].slice(0, maxArrivals);
 }
 
 /**

@@ -47,7 +47,7 @@ export function setRequests(turn: Turn, framework: FrameworkRecord, given: reado
   demand.requests = [...requests.values()];
   for (const request of demand.requests) {
     const added = request.count - (countsBefore.get(request) ?? 0);
-    if (added > 0) noteArrival(turn, request, added);
+    if (added > 0) noteArrival(request, added, turn.nowMs);
     // A search in progress must not keep agents that the request no longer allows.
     const { agentIds, gangSearch } = request;
     if (agentIds && gangSearch)
