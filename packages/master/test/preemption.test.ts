@@ -119,6 +119,17 @@ describe("a quota guarantee", () => {
     expect(holds()).toEqual([["etl", 1]]);
   });
 
+  test("leaves another role's preemption alone if it can use another agent", () => {
+    const { cluster } = fullCluster();
+    cluster.graceMs = 10_000;
+    const mpi = cluster.add("mpi", { size: "cpus:2;mem:128", tasks: 2, request: { gang: true, max_per_agent: 1 } });
+    cluster.run(12_000);
+    cluster.setQuota("etl", { guarantee: 1 });
+    const etl = cluster.add("etl", { size: small, tasks: 1 });
+    cluster.run(cluster.graceMs + 5_000);
+    expect([cluster.running(etl), cluster.running(mpi), cluster.world.state.sharing.preemptedTasks]).toEqual([1, 2, 5]);
+  });
+
   test("is met for a gang whose few suitable agents are found in different slices of the search", () => {
     const cluster = new BusyCluster({ preemptibleRoles: ["batch"] }, 0);
     for (let i = 0; i < 60; i++)
