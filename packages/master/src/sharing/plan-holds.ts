@@ -216,7 +216,10 @@ function nextOption(planning: Planning, survey: AgentSurvey, planned: AgentPlan 
     const available = (planning.ignoresFree ? 0 : survey.free[i]!) + survey.returning[i]!;
     return tasks * millis - available - taken.reduce((sum, { amounts }) => sum + amounts[i]!, 0);
   });
-  const avoided = planning.avoided?.has(survey.agentId) === true ? 1 : 0;
+  // Displacing a preemption looks cheap, because its victims are already exiting, but it wastes them on all agents of that hold.
+  const hold = view.state.sharing.holdsByAgent.get(survey.agentId);
+  const displaces = hold?.isPreempting === true && planning.replaced?.includes(hold) !== true;
+  const avoided = displaces || planning.avoided?.has(survey.agentId) === true ? 1 : 0;
   if (planning.preemptsFor.length === 0) {
     if (shortfall.some((millis, i) => millis > survey.finishing[i]!)) return undefined;
     // The smaller the part of its batch tasks that must finish, the sooner the agent has room.
