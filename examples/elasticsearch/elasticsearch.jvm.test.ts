@@ -10,6 +10,7 @@ import {
   wipe,
 } from "../../tests/examples/example-app.ts";
 import { openExampleCluster } from "../../tests/examples/example-cluster.ts";
+import { expectBootstrapChecksToPass, openSearchNetwork } from "../../tests/examples/opensearch.ts";
 import { commandsOf, download } from "../../tests/examples/readme.ts";
 import { need } from "../../tests/support/needs.ts";
 
@@ -21,10 +22,8 @@ test.for([
   { where: "one machine", isLocal: true },
 ])("the README's commands work on $where, and the index survives failures", async ({ isLocal }, context) => {
   need(context, "netns", "maven", "curlAndJq");
-  // OpenSearch enforces this limit unless it listens on a loopback address.
-  if (!isLocal) need(context, "openFiles");
   await download("elasticsearch");
-  const cluster = await openExampleCluster("elasticsearch", { isLocal });
+  const cluster = await openExampleCluster("elasticsearch", { isLocal, network: openSearchNetwork() });
   onTestFinished(() => cluster.close(), serverTimeoutMs);
   const get = async (number: number, path: string): Promise<string> =>
     cluster.type(`curl -sSf '${(await instanceOf(cluster, app, number)).ipAddress}:9200${path}'`, serverTimeoutMs);
@@ -32,6 +31,7 @@ test.for([
   const [deploy = "", search = "", update = ""] = commandsOf("elasticsearch");
   expect(await cluster.type(deploy + search, serverTimeoutMs)).toContain('"title" : "Pride and Prejudice"');
   expect(new Set((await instancesOf(cluster, app)).map(({ host }) => host)).size).toBe(3);
+  await expectBootstrapChecksToPass(cluster);
 
   await cluster.crash();
   await waitForState(cluster, app, 0, "serving");

@@ -56,6 +56,7 @@ function subnetOf(ip) {
   return isLoopback(ip) ? "127.0.0.0/8" : `${ip}/31`;
 }
 
+/** `mesolite up` uses 127.0.0.x. Other parts of 127.0.0.0/8 can be routed between machines, with `route_localnet`. */
 function isLoopback(ip) {
-  return ip.startsWith("127.");
+  return ip.startsWith("127.0.");
 }

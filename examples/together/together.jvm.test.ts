@@ -1,6 +1,7 @@
 /** Runs the README's sections in order, on one cluster of separate machines. */
 import { afterAll, beforeEach, expect, test } from "vitest";
 import { type ExampleCluster, openExampleCluster } from "../../tests/examples/example-cluster.ts";
+import { expectBootstrapChecksToPass, openSearchNetwork } from "../../tests/examples/opensearch.ts";
 import { commandsOf, download } from "../../tests/examples/readme.ts";
 import { installSpark } from "../../tests/jvm/spark.ts";
 import { need } from "../../tests/support/needs.ts";
@@ -19,6 +20,7 @@ beforeEach(async (context) => {
   need(context, "netns", "maven", "mpi", "jdk", "pip", "cgroupV1");
   installSpark();
   cluster = await (opened ??= openExampleCluster("together", {
+    network: openSearchNetwork(),
     masterFlags: ["--preemptible_roles=spark,batch", "--preemption_delay=10secs"],
   }));
 }, 1_800_000);
@@ -32,10 +34,11 @@ async function tasksOf(framework: string): Promise<readonly Task[]> {
 }
 
 test("the three servers start on one cluster", async (context) => {
-  need(context, "curlAndJq", "openFiles"); // On separate machines, OpenSearch does not start with a lower limit.
+  need(context, "curlAndJq");
   await download("elasticsearch", "hadoop", "cassandra");
   await cluster.type(servers, 1_700_000);
   hasServers = true;
+  await expectBootstrapChecksToPass(cluster);
 });
 
 test("a Spark job gives way to an MPI gang, and finishes afterwards", async () => {

@@ -1,8 +1,9 @@
 // @module-tag slow
 import { expect, onTestFinished, test } from "vitest";
-import { has, need } from "../support/needs.ts";
+import { need } from "../support/needs.ts";
 import { serverTimeoutMs, waitForExplanation } from "./example-app.ts";
 import { openExampleCluster } from "./example-cluster.ts";
+import { expectBootstrapChecksToPass, openSearchNetwork } from "./opensearch.ts";
 import { commandsOf, download } from "./readme.ts";
 
 const options = { timeout: 1_800_000 };
@@ -10,13 +11,13 @@ const options = { timeout: 1_800_000 };
 test("three OpenSearch nodes form a cluster, and indexed documents can be searched", options, async (context) => {
   need(context, "netns", "maven", "curlAndJq");
   await download("elasticsearch");
-  // With a low limit on open files, OpenSearch starts only on a loopback address.
-  const cluster = await openExampleCluster("elasticsearch", { isLocal: !has("openFiles") });
+  const cluster = await openExampleCluster("elasticsearch", { network: openSearchNetwork() });
   onTestFinished(() => cluster.close(), serverTimeoutMs);
   const [deploy, search] = commandsOf("elasticsearch");
   const output = await cluster.type(`${deploy}${search}\ncurl -s "$es/_cat/health?h=node.total"`, serverTimeoutMs);
   expect(output).toMatch(/"title" : "(Emma|Pride and Prejudice)"[^]*"title" : "(Emma|Pride and Prejudice)"/);
   expect(output.trimEnd()).toMatch(/\n3$/);
+  await expectBootstrapChecksToPass(cluster);
 });
 
 test("on separate machines with a low limit on open files, explain shows the limit and the remedy", options, async (context) => {

@@ -35,15 +35,20 @@ export interface ExampleClusterOptions {
   readonly isLocal?: boolean;
   /** With `isLocal`, starts the daemons in place of `mesolite up`. Agents must use `cgroupsRoot` as a prefix of their own. */
   readonly startLocal?: (machine: Machine, cgroupsRoot: string) => Promise<readonly Program[]>;
+  /** The first three bytes of the machines' addresses. The default is `192.168.150`. */
+  readonly network?: string;
   readonly masterFlags?: readonly string[];
   readonly agentFlags?: readonly string[];
   readonly marathonFlags?: readonly string[];
 }
 
-const agentIps = ["192.168.150.11", "192.168.150.12", "192.168.150.13"];
-const submitterIp = "192.168.150.20";
-const master = `${agentIps[0]}:5050`;
-const marathon = `http://${agentIps[0]}:8080`;
+interface Addresses {
+  readonly agentIps: readonly string[];
+  readonly submitterIp: string;
+  readonly master: string;
+  readonly marathon: string;
+}
+
 /** Every machine has Node and the package below this prefix, in the layout of `npm install --global`. */
 const prefix = "/run/npm";
 const packageDirectory = `${prefix}/lib/node_modules/mesolite`;
@@ -53,6 +58,8 @@ const cgroupMount = "/sys/fs/cgroup";
 export async function openExampleCluster(example: string, options: ExampleClusterOptions = {}): Promise<ExampleCluster> {
   const scratch = scratchDir(`example-${example}`);
   const cgroup = `mesolite-test-${randomBytes(4).toString("hex")}`;
+  const addresses = addressesIn(options.network ?? "192.168.150");
+  const { master, marathon } = addresses;
   let machines: Machines | undefined;
   const close = async (): Promise<void> => {
     await machines?.remove();
@@ -61,7 +68,7 @@ export async function openExampleCluster(example: string, options: ExampleCluste
     scratch.remove();
   };
   try {
-    machines = await addExampleMachines(scratch.path, options.isLocal ? [] : agentIps);
+    machines = await addExampleMachines(scratch.path, options.isLocal ? { ...addresses, agentIps: [] } : addresses);
     const submitter = machines.all.at(-1) as Machine;
     const agents = options.isLocal ? [submitter] : machines.all.slice(0, -1);
     const directory = `${submitter.home}/${example}`;
@@ -69,8 +76,8 @@ export async function openExampleCluster(example: string, options: ExampleCluste
     if (!options.isLocal) for (const agent of agents) startDaemon(agent, "dns", dnsFlags);
     const launch = async (): Promise<readonly Program[]> => {
       if (options.isLocal) return (options.startLocal ?? startUp)(submitter, `${cgroup}-local`);
-      const started = startDaemons(agents, cgroup, options);
-      await waitUntilReady(agents);
+      const started = startDaemons(agents, master, cgroup, options);
+      await waitUntilReady(agents, addresses);
       return started;
     };
     let daemons = await launch();
@@ -92,7 +99,16 @@ export async function openExampleCluster(example: string, options: ExampleCluste
   }
 }
 
-async function addExampleMachines(directory: string, ips: readonly string[]): Promise<Machines> {
+function addressesIn(network: string): Addresses {
+  return {
+    agentIps: [11, 12, 13].map((host) => `${network}.${host}`),
+    submitterIp: `${network}.20`,
+    master: `${network}.11:5050`,
+    marathon: `http://${network}.11:8080`,
+  };
+}
+
+async function addExampleMachines(directory: string, { agentIps, submitterIp, master, marathon }: Addresses): Promise<Machines> {
   const cache = join(homedir(), ".cache/mesolite-examples");
   mkdirSync(cache, { recursive: true });
   const mounts = {
@@ -101,19 +117,26 @@ async function addExampleMachines(directory: string, ips: readonly string[]): Pr
   };
   const env = { PATH: `${packageDirectory}/bin:${prefix}/bin:${process.env["PATH"]}` };
   const addresses: Record<string, string> =
-    ips.length > 0 ? { MESOLITE_MASTER: `http://${master}`, MESOLITE_MARATHON: marathon } : {};
+    agentIps.length > 0 ? { MESOLITE_MASTER: `http://${master}`, MESOLITE_MARATHON: marathon } : {};
+  // Spark replaces a loopback address with the address of another interface, which would be docker0.
+  const spark: Record<string, string> = submitterIp.startsWith("127.") ? { SPARK_LOCAL_IP: submitterIp } : {};
   return addMachines(directory, [
-    ...ips.map((ip, index) => ({ name: `agent${index + 1}`, ip, mounts, env })),
+    ...agentIps.map((ip, index) => ({ name: `agent${index + 1}`, ip, mounts, env })),
     {
       name: "submitter",
       ip: submitterIp,
       mounts: { ...mounts, "/home/submitter/.cache/mesolite-examples": cache },
-      env: { ...env, ...addresses, npm_config_prefix: prefix },
+      env: { ...env, ...addresses, ...spark, npm_config_prefix: prefix },
     },
   ]);
 }
 
-function startDaemons(agents: readonly Machine[], cgroup: string, options: ExampleClusterOptions): readonly Program[] {
+function startDaemons(
+  agents: readonly Machine[],
+  master: string,
+  cgroup: string,
+  options: ExampleClusterOptions,
+): readonly Program[] {
   const first = agents[0] as Machine;
   const { masterFlags = [], agentFlags = [], marathonFlags = [] } = options;
   const hasCgroups = existsSync(`${cgroupMount}/memory`);
@@ -145,7 +168,7 @@ export function startDaemon(machine: Machine, name: string, flags: readonly stri
   return machine.start(`exec mesolite ${name} ${flags.map((flag) => `'${flag}'`).join(" ")} >> ${name}.log 2>&1`);
 }
 
-async function waitUntilReady(agents: readonly Machine[]): Promise<void> {
+async function waitUntilReady(agents: readonly Machine[], { master, marathon }: Addresses): Promise<void> {
   const ready = [
     "[ -e /run/mesolite/dns/resolv.conf ]",
     `curl -sf ${master}/slaves | grep -o '"active":true' | grep -c . | grep -qx ${agents.length}`,

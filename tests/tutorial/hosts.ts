@@ -20,7 +20,10 @@ export interface Hosts {
   remove(): void;
 }
 
-/** Needs root and iproute2. All addresses must be in one /24 network, which exists only inside the namespaces. */
+/**
+ * Needs root and iproute2. All addresses must be in one /24 network, which exists only inside the namespaces. It may be a part of
+ * 127.0.0.0/8 outside 127.0.0.0/16.
+ */
 export function addHosts(ips: readonly string[]): Hosts {
   const id = randomBytes(3).toString("hex");
   const bridge = `mlt-${id}-net`;
@@ -43,7 +46,8 @@ export function addHosts(ips: readonly string[]): Hosts {
       // Both ends of the veth pair are created inside the namespaces, so they never appear on the host.
       ip("-n", netns, "link", "add", "eth0", "type", "veth", "peer", "name", `h${index}`, "netns", bridge);
       ip("-n", bridge, "link", "set", `h${index}`, "master", "br0", "up");
-      ip("-n", netns, "addr", "add", `${address}/24`, "dev", "eth0");
+      if (address.startsWith("127.")) routeLoopbackRange(netns);
+      ip("-n", netns, "addr", "add", `${address}/24`, "dev", "eth0", "scope", "global");
       ip("-n", netns, "link", "set", "eth0", "up");
       return host(address, netns, (up) => ip("-n", bridge, "link", "set", `h${index}`, up ? "up" : "down"));
     });
@@ -52,6 +56,13 @@ export function addHosts(ips: readonly string[]): Hosts {
     remove();
     throw error;
   }
+}
+
+/** Lets eth0 carry addresses in 127.0.0.0/8. Only 127.0.0.0/16 stays local to the host. */
+function routeLoopbackRange(netns: string): void {
+  ip("-n", netns, "addr", "del", "127.0.0.1/8", "dev", "lo");
+  ip("-n", netns, "addr", "add", "127.0.0.1/16", "dev", "lo");
+  ip("netns", "exec", netns, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/conf/eth0/route_localnet");
 }
 
 function host(address: string, netns: string, setLink: (up: boolean) => void): Host {
