@@ -15,7 +15,7 @@ const packages = readdirSync(join(root, "packages"));
 /** The layers, lowest first. An import within one layer must be listed in `sideways`. */
 const layers = [
   ["base", "api", "wire", "resources", "http-api", "allocator"],
-  ["master", "agent", "marathon"],
+  ["master", "agent", "marathon", "membership"],
   ["runtime", "net", "coordination", "zookeeper", "containers"],
   ["client", "service"],
   packages.filter((name) => name.endsWith("-server")),

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "./prepare.mjs";
 
-const cores = ["allocator", "master", "agent", "marathon"];
+const cores = ["allocator", "master", "agent", "marathon", "membership"];
 const forbidden = [
   [/\bDate\.now\b|\bnew Date\(\s*\)/, "reads the clock: use the step's `nowMs`"],
   [/\bMath\.random\b/, "unseeded randomness: use base's Random, seeded by the first event"],

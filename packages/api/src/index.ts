@@ -24,6 +24,7 @@ export * from "./job-definition.ts";
 
 export * from "./apps.ts";
 export * from "./certificates.ts";
+export * from "./cluster.ts";
 export * from "./deployments.ts";
 export * from "./evacuations.ts";
 export * from "./events.ts";

@@ -1,0 +1,131 @@
+/** The cluster API, which the member daemons of a cluster from `mesolite init` serve below /v2/cluster. */
+import { array, boolean, enumOf, type Infer, integer, object, string } from "./schema.ts";
+
+const machineRole = enumOf(["master", "agent"], "A master machine also runs a master, Marathon and ZooKeeper.");
+export type MachineRole = Infer<typeof machineRole>;
+
+const portsSchema = object(
+  {
+    cluster: integer("The port of the cluster API."),
+    agent: integer("The agent's port."),
+    master: integer("The master's port."),
+    marathon: integer("Marathon's HTTPS port."),
+    zookeeper: integer("ZooKeeper's TLS port for clients."),
+    zookeeperQuorum: integer("ZooKeeper's replication port."),
+    zookeeperElection: integer("ZooKeeper's election port."),
+  },
+  "The ports of a machine's daemons. An agent machine uses only the first two.",
+);
+export type MachinePorts = Infer<typeof portsSchema>;
+
+export const machineSchema = object(
+  {
+    id: string("A random ID. A machine that is set up again under the same name gets a new one."),
+    name: string("The unique name, which is also the agent's host name."),
+    role: machineRole,
+    ip: string("The address at which other machines reach this one."),
+    ports: portsSchema,
+    zookeeperId: integer("The server ID of a master in the managed ensemble. IDs are never reused.").optional(),
+    state: enumOf(["joining", "member"], "A machine is joining until it reports that its daemons are running."),
+    joinedAtMs: integer("The time of the join request, in milliseconds since the epoch."),
+  },
+  "A machine of the cluster.",
+);
+export type Machine = Infer<typeof machineSchema>;
+
+export const userSchema = object(
+  {
+    name: string("The user name, which is the principal in ACLs and logs."),
+    role: enumOf(["admin", "deployer", "viewer"], "The user's role."),
+    groups: array(string(), "The groups in which a deployer may change apps, such as /shop."),
+    runAs: array(string(), "The Unix users as which the tasks of those groups may run."),
+  },
+  "A user account.",
+);
+export type User = Infer<typeof userSchema>;
+
+export const newUserSchema = userSchema.extend({ password: string("The generated password. It is returned only once.") });
+export type NewUser = Infer<typeof newUserSchema>;
+
+export const joinTokenSchema = object(
+  {
+    id: string("The public part of the token, by which it is listed and revoked."),
+    role: machineRole,
+    expiresAtMs: integer("The expiry time, in milliseconds since the epoch."),
+    createdBy: string("The principal that created the token."),
+  },
+  "A join token, without its secret.",
+);
+export type JoinTokenInfo = Infer<typeof joinTokenSchema>;
+
+export const newJoinTokenSchema = joinTokenSchema.extend({
+  token: string("The argument of `mesolite join`. It is returned only once."),
+});
+export type NewJoinToken = Infer<typeof newJoinTokenSchema>;
+
+export const clusterAddressesSchema = object(
+  {
+    clusterId: string("The random ID of the cluster."),
+    name: string("The name of the cluster."),
+    cluster: array(string(), "The URLs of the cluster API on the master machines."),
+    marathon: array(string(), "The URLs of all Marathon instances."),
+    master: array(string(), "The URLs of all masters."),
+    zookeeper: string("The zk:// address of the masters, without credentials."),
+  },
+  "The addresses that a client needs.",
+);
+export type ClusterAddresses = Infer<typeof clusterAddressesSchema>;
+
+const componentSchema = object(
+  {
+    name: enumOf(["zookeeper", "master", "marathon", "agent", "dns", "proxy"], "The daemon."),
+    isRunning: boolean("Whether its process is running."),
+    restarts: integer("How often it has been restarted after a failure."),
+    lastError: string("The reason for its last failure.").optional(),
+  },
+  "A daemon on a machine.",
+);
+export type ComponentStatus = Infer<typeof componentSchema>;
+export type ComponentName = ComponentStatus["name"];
+
+export const machineReportSchema = object(
+  {
+    version: string("The version of the Mesolite package that the machine runs."),
+    gitSha: string("The commit from which that package was built.").optional(),
+    certificateExpiresAtMs: integer("The expiry time of the machine's certificate, in milliseconds since the epoch."),
+    nowMs: integer("The time on the machine's clock, in milliseconds since the epoch."),
+    components: array(componentSchema, "The machine's daemons."),
+    zookeeper: enumOf(["leader", "follower", "observer", "down"], "The state of the machine's ZooKeeper server.").optional(),
+  },
+  "The state of a machine, as its member daemon reports it.",
+);
+export type MachineReport = Infer<typeof machineReportSchema>;
+
+export const clusterStatusSchema = object(
+  {
+    clusterId: string("The random ID of the cluster."),
+    name: string("The name of the cluster."),
+    machines: array(
+      machineSchema.extend({ report: machineReportSchema.describe("Absent if the machine does not respond.").optional() }),
+      "All machines.",
+    ),
+    masterLeader: string("The name of the machine with the leading master.").optional(),
+    marathonLeader: string("The name of the machine with the leading Marathon.").optional(),
+    quorum: object(
+      {
+        isManaged: boolean("False if the cluster uses an existing ZooKeeper ensemble."),
+        hasQuorum: boolean("Whether ZooKeeper accepts writes."),
+        voters: integer("The number of voting servers.").optional(),
+        available: integer("The number of voting servers that are in the quorum.").optional(),
+      },
+      "The state of ZooKeeper.",
+    ),
+    caExpiresAtMs: integer("The expiry time of the CA certificate, in milliseconds since the epoch."),
+    warnings: array(
+      object({ code: string("The kind of problem."), text: string("The problem and its remedy.") }),
+      "Problems that need an operator.",
+    ),
+  },
+  "The state of the cluster.",
+);
+export type ClusterStatus = Infer<typeof clusterStatusSchema>;

@@ -1,0 +1,8 @@
+/** How to run one of a machine's daemons. */
+export interface ProcessSpec {
+  /** An absolute path. */
+  readonly command: string;
+  /** Other users of the machine can see the arguments and a unit's variables, so secrets belong in files. */
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+}

@@ -1,0 +1,3 @@
+export { defaultMachineDir, type Layout, layoutOf } from "./machine/layout.ts";
+export type { ClusterKeys, MachineConfig } from "./machine/machine-config.ts";
+export { derivedKey, derivedPassword } from "./machine/derived-secrets.ts";

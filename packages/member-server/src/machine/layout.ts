@@ -1,0 +1,63 @@
+import { join } from "node:path";
+import type { ComponentName } from "@mesolite/api";
+
+export const defaultMachineDir = "/var/lib/mesolite/machine";
+
+export type Layout = ReturnType<typeof layoutOf>;
+
+/** The files in a machine's directory. Only their owner can read the files in `private` and `config`. */
+export function layoutOf(dir: string) {
+  const secret = (name: string): string => join(dir, "private", name);
+  const config = (name: string): string => join(dir, "config", name);
+  return {
+    dir,
+    /** The `MachineConfig`. `init` and `join` write it last, so a directory with this file is set up completely. */
+    machine: secret("machine.json"),
+    /** The machine's private key, which never leaves it. */
+    key: secret("machine.key"),
+    /** The `ClusterKeys`. Only on masters. */
+    clusterKeys: secret("cluster-keys.json"),
+    /** The last `MachineView`. */
+    view: secret("view.json"),
+    /** The last `ClusterState`. Only on masters. */
+    state: secret("state.json"),
+    /** The content for an empty ZooKeeper. `init` writes it, and the member daemon deletes it when ZooKeeper has stored it. */
+    seed: secret("seed.json"),
+    /** The CLI's context on this machine. */
+    context: secret("context.json"),
+    /** The cluster's CA certificate. Everybody can read it, because tasks and frameworks need it. */
+    ca: join(dir, "ca.pem"),
+
+    // The member daemon keeps the files below up to date, and the other daemons reload them.
+    certificate: config("machine.pem"),
+    /** The certificate and the key in one file, for Marathon. */
+    keystore: config("keystore.pem"),
+    /** `PRINCIPAL SECRET` of this machine. */
+    credential: config("credential"),
+    /** The credentials that the master accepts. */
+    masterCredentials: config("master-credentials.json"),
+    /** The hashed credentials that the agent and Marathon accept. */
+    httpCredentials: config("http-credentials.json"),
+    acls: config("acls.json"),
+    /** The masters' zk:// address without a password, for the agent and the DNS server. */
+    zk: config("zk"),
+    /** The same address with the password, for the master and for Marathon's `--master`. Only on masters. */
+    zkOfMaster: config("zk-master"),
+    /** The address of Marathon's state, with the password. Only on masters. */
+    zkOfMarathon: config("zk-marathon"),
+    /** The URLs of all Marathon instances, separated by commas. */
+    marathons: config("marathons"),
+    /** Marathon's password for the master. Only on masters. */
+    marathonSecret: config("marathon-secret"),
+    /** The key that encrypts Marathon's secrets. Only on masters. */
+    secretKey: config("secret.key"),
+    /** The key of the agent's executor tokens. */
+    executorKey: config("executor.key"),
+
+    /** Scheduled backups. Only on masters. */
+    backups: join(dir, "backups"),
+    logs: join(dir, "log"),
+    /** The work directory of a daemon. */
+    workDir: (component: ComponentName): string => join(dir, component),
+  } as const;
+}

@@ -1,0 +1,24 @@
+import type { ComponentName, Machine } from "@mesolite/api";
+
+/** The settings of this machine. */
+export interface MachineConfig extends Pick<Machine, "id" | "name" | "role" | "ip" | "ports" | "zookeeperId"> {
+  readonly format: 1;
+  readonly clusterId: string;
+  /** The password of the machine's principal. */
+  readonly secret: string;
+  /** Whether systemd or the member daemon restarts the other daemons. */
+  readonly supervisor: "systemd" | "foreground";
+  /** The operator's flags for each daemon. They override the flags that Mesolite sets. */
+  readonly flags: Readonly<Partial<Record<ComponentName | "member", readonly string[]>>>;
+}
+
+/** The keys that all master machines share. */
+export interface ClusterKeys {
+  readonly ca: { readonly certificate: string; readonly key: string };
+  /** Signs only the certificates of ZooKeeper's quorum, so that an agent's certificate cannot join the ensemble. */
+  readonly quorumCa: { readonly certificate: string; readonly key: string };
+  /** 32 random bytes in base64. The passwords of machines, Marathon and ZooKeeper, and the secret key, are derived from them. */
+  readonly rootKey: string;
+  /** `USER:PASSWORD` for an existing ZooKeeper ensemble, if the operator gave one. */
+  readonly externalZooKeeperLogin?: string;
+}

@@ -1,0 +1,62 @@
+import type { JoinTokenInfo, Machine, MachinePorts, User } from "@mesolite/api";
+
+export const defaultPorts: MachinePorts = {
+  cluster: 8444,
+  agent: 5051,
+  master: 5050,
+  marathon: 8443,
+  zookeeper: 2281,
+  zookeeperQuorum: 2888,
+  zookeeperElection: 3888,
+};
+
+/** The cluster's machines, users and join tokens. It is one document in ZooKeeper, and contains no secret in plain text. */
+export interface ClusterState {
+  readonly format: 1;
+  /** Grows with every change, also across a restore, so that a machine can recognize a stale copy. */
+  readonly revision: number;
+  readonly clusterId: string;
+  readonly name: string;
+  /** The `zk://HOSTS/PATH` of an existing ensemble, without credentials. Absent if the masters run ZooKeeper themselves. */
+  readonly externalZooKeeper?: string;
+  readonly nextZooKeeperId: number;
+  readonly machines: readonly MachineRecord[];
+  /** The IDs of removed machines. A machine that finds its ID here stops its daemons. */
+  readonly removedIds: readonly string[];
+  readonly users: readonly UserRecord[];
+  readonly joinTokens: readonly JoinTokenRecord[];
+}
+
+export interface MachineRecord extends Machine {
+  /** The SHA-256 hash of the machine's public key. Certificates are issued only for this key. */
+  readonly keySha256: string;
+}
+
+export interface UserRecord extends User {
+  /** Passwords are generated with 128 random bits or more, so a fast hash is enough. In hexadecimal. */
+  readonly passwordSha256: string;
+}
+
+export interface JoinTokenRecord extends JoinTokenInfo {
+  readonly secretSha256: string;
+}
+
+/** The part of the state that every machine keeps on disk, and from which it writes its daemons' configuration files. */
+export interface MachineView extends Pick<ClusterState, "revision" | "clusterId" | "name" | "externalZooKeeper" | "users"> {
+  /** All master machines, including those that are still joining. */
+  readonly masters: readonly Machine[];
+  /** The password hashes of Marathon and of the masters' local administrators, by principal. Agents accept these too. */
+  readonly serviceHashes: Readonly<Record<string, string>>;
+}
+
+/** The principal with which a machine's member daemon, agent, DNS server and proxy authenticate. */
+export function machinePrincipal(name: string): string {
+  return `machine/${name}`;
+}
+
+/** The administrator's principal that root uses on a master machine. */
+export function rootPrincipal(name: string): string {
+  return `root@${name}`;
+}
+
+export const marathonPrincipal = "marathon";
