@@ -102,9 +102,9 @@ test("trims the line break of a secret file, and warns if other users can read t
 test("reads HTTP credentials from the command line, a file, or both", () => {
   const file = join(dir, "people");
   writeFileSync(file, "ann s3cret\nbob other\n", { mode: 0o600 });
-  const principals = (...argv: string[]) => [...(optionsOf(...argv).credentials?.principals.keys() ?? [])];
+  const principals = (...argv: string[]) => [...(optionsOf(...argv).credentials?.principals.current.keys() ?? [])];
   expect(principals("--http_credentials", "web:a:b")).toEqual(["web"]);
-  expect(principals("--http_credentials", "web:pw", "--http_credentials_file", file)).toEqual(["web", "ann", "bob"]);
+  expect(principals("--http_credentials", "web:pw", "--http_credentials_file", file)).toEqual(["ann", "bob", "web"]);
   expect(() => principals("--http_credentials", "ann:pw", "--http_credentials_file", file)).toThrow(
     /"ann" is also defined in --http_cred/,
   );

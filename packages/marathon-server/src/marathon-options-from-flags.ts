@@ -10,6 +10,7 @@ import {
   canOthersRead,
   coordinationAddress,
   credentialsFlag,
+  derivedFrom,
   isCoordinationUrl,
   makeDir,
   exposureWarning,
@@ -169,10 +170,11 @@ function credentialsOf(flags: MarathonServerFlags, log: Logger): MarathonOptions
   const colon = text?.indexOf(":") ?? 0;
   if (text !== undefined && colon < 1) throw new StartError("marathon: --http_credentials: expected user:password", invalidFlag);
   const own: Credentials = new Map(text === undefined ? [] : [[text.slice(0, colon), text.slice(colon + 1)]]);
-  const duplicate = [...own.keys()].find((user) => listed?.has(user));
+  const duplicate = [...own.keys()].find((user) => listed?.current.has(user));
   if (duplicate !== undefined)
     throw new StartError(`marathon: --http_credentials: "${duplicate}" is also defined in --http_credentials_file`, invalidFlag);
-  return { principals: new Map([...own, ...(listed ?? [])]), principalOf, realm: flags.http_realm };
+  const principals = listed ? derivedFrom(listed, (current) => new Map([...current, ...own])) : { current: own };
+  return { principals, principalOf, realm: flags.http_realm };
 }
 
 /** @param dataDir set only for a standalone Marathon, which generates a key in that directory if --secret_key_file is not set */

@@ -2,7 +2,7 @@ import type { Credential, Credentials, AuthConfig } from "@mesolite/http-api";
 import type { MarathonConfig } from "@mesolite/marathon";
 import type { IdentityFiles } from "@mesolite/net";
 import type { Logger } from "@mesolite/runtime";
-import type { SecretBox, CoordinationOptions } from "@mesolite/service";
+import type { SecretBox, CoordinationOptions, Reloading } from "@mesolite/service";
 import type { AcmeOptions } from "./certificates/acme-options.ts";
 import type { MarathonServerFlags } from "./flags.ts";
 
@@ -42,7 +42,7 @@ export interface MarathonOptions {
   readonly masterCredential?: Credential | undefined;
   /** If set, every request needs the name and password of one of these principals, or a token. */
   readonly credentials?:
-    | { readonly principals: Credentials; readonly principalOf?: AuthConfig["principalOf"]; readonly realm: string }
+    | { readonly principals: Reloading<Credentials>; readonly principalOf?: AuthConfig["principalOf"]; readonly realm: string }
     | undefined;
   /** The principals that may fetch the keys of certificates if authentication is enabled and there are no ACLs. */
   readonly proxyPrincipals: readonly string[];

@@ -87,12 +87,12 @@ describe("credentials", () => {
     const text = file("text", "ann s3cret\r\nbob other\r\n");
     const json = file("json", Buffer.from('\ufeff{"credentials":[{"principal":"ann","secret":"s3cret"}]}', "utf16le"));
     const options = await optionsOf(`--credentials=${text}`, "--authenticate_agents", "--authentication_v0_timeout=3secs");
-    expect(options.credentials?.get("bob")).toBe("other");
+    expect(options.credentials?.current.get("bob")).toBe("other");
     expect(options.core).toMatchObject({
       mustAuthenticate: { agents: true, frameworks: false },
       authenticationTimeoutMs: 3_000,
     });
-    expect((await optionsOf(`--credentials=file://${json}`)).credentials?.get("ann")).toBe("s3cret");
+    expect((await optionsOf(`--credentials=file://${json}`)).credentials?.current.get("ann")).toBe("s3cret");
     expect(JSON.stringify([options.core, [...options.flagTexts]])).not.toContain("s3cret");
   });
 

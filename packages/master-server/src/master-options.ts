@@ -1,7 +1,7 @@
 import type { Credentials, AuthConfig } from "@mesolite/http-api";
 import type { MasterFlags } from "@mesolite/master";
 import type { Logger } from "@mesolite/runtime";
-import type { CoordinationOptions } from "@mesolite/service";
+import type { CoordinationOptions, Reloading } from "@mesolite/service";
 import type { DomainInfo } from "@mesolite/wire";
 import type { MasterServerFlags } from "./flags.ts";
 
@@ -30,7 +30,7 @@ export interface MasterOptions {
   readonly flags?: MasterServerFlags;
   readonly core: MasterFlags;
   /** The credentials that agents and scheduler drivers may authenticate with. */
-  readonly credentials?: Credentials | undefined;
+  readonly credentials?: Reloading<Credentials> | undefined;
   /**
    * The path of the agent whitelist, a file of hostnames. The master offers only the listed agents. If the path is absent or "*",
    * it offers all agents.

@@ -27,6 +27,7 @@ import {
   hostOfPid,
   PendingReplies,
   readAuthenticatee,
+  type Reloading,
   type Term,
   type TermStart,
   type ThrottledLog,
@@ -43,7 +44,7 @@ export interface MasterTermParts extends TermStart {
   readonly masterInfo: MasterInfo;
   readonly flags: MasterFlags;
   /** The credentials that agents and scheduler drivers may authenticate with. */
-  readonly credentials?: Credentials | undefined;
+  readonly credentials?: Reloading<Credentials> | undefined;
   /**
    * The path of the agent whitelist, a file of hostnames. The master offers only the listed agents. If the path is absent or "*",
    * it offers all agents.
@@ -89,7 +90,7 @@ export class MasterTerm implements Term {
       log: parts.log,
     });
     this.#authentication = new AuthenticationServer({
-      secrets: { credentials: parts.credentials ?? new Map(), hmacMd5 },
+      secrets: { credentials: { get: (principal) => parts.credentials?.current.get(principal) }, hmacMd5 },
       // The challenge has the same format as in Cyrus SASL.
       newChallenge: () => new TextEncoder().encode(`<${randomUUID()}.${Date.now()}@mesolite>`),
       send: (from, to, message) => node.send(from, to, message.name, encodeInternal(message)),

@@ -73,7 +73,7 @@ export function withExecutorAuthentication(
   const allowsOperatorApi = authenticators.length === 0 || authenticators.includes("jwt");
   return {
     realms: new Set([...(auth?.realms ?? []), ...executorRealms]),
-    secrets: auth?.secrets ?? new Map(),
+    secrets: auth?.secrets ?? { accepts: () => false },
     tokens: { realms: new Set([...executorRealms, ...(allowsOperatorApi ? (["readwrite"] as const) : [])]), read: tokens.read },
     principalOf: auth?.principalOf,
     refusal: auth?.refusal ?? challengesOf("agent"),

@@ -182,15 +182,15 @@ function pathOf(args: readonly string[], flag: string): string | undefined {
 }
 
 /**
- * Returns the credential of the principal `name`, or the first credential if there is no such principal. Returns undefined if the
- * file is invalid; the master reports that error.
+ * Returns the credential of the principal `name`, or the first credential if there is no such principal. Hashed entries are
+ * skipped. Returns undefined if the file is invalid; the master reports that error.
  */
 function credentialOf(name: string, path: string): Credential | undefined {
   try {
     const credentials = parseCredentials(readTextFile(path));
-    const all = credentials.ok ? [...credentials.value] : [];
+    const all = credentials.ok ? [...credentials.value].filter(([, secret]) => typeof secret === "string") : [];
     const [principal, secret] = all.find(([principal]) => principal === name) ?? all[0] ?? [];
-    return principal === undefined || secret === undefined ? undefined : { principal, secret };
+    return principal === undefined || typeof secret !== "string" ? undefined : { principal, secret };
   } catch {
     return undefined;
   }

@@ -28,11 +28,29 @@ export interface ExecutorTokenConfig {
   readonly read: (token: string) => Result<ExecutorIdentity>;
 }
 
-/** Secrets by principal, as bytes for comparison with those in a request. */
-export type Secrets = ReadonlyMap<string, Uint8Array>;
+/** Checks passwords. */
+export interface Secrets {
+  readonly accepts: (principal: string, secret: Uint8Array) => boolean;
+}
 
-export function secretsOf(credentials: Credentials): Secrets {
-  return new Map([...credentials].map(([principal, secret]) => [principal, encodeUtf8(secret)]));
+/** @param sha256 returns a hash in lowercase hexadecimal. Without it, hashed credentials match no password */
+export function secretsOf(credentials: Credentials, sha256?: (secret: Uint8Array) => string): Secrets {
+  const known = new Map(
+    [...credentials].map(([principal, secret]) => {
+      const isHashed = typeof secret !== "string";
+      return [principal, { isHashed, bytes: encodeUtf8(isHashed ? secret.sha256 : secret) }];
+    }),
+  );
+  const hasHashes = [...known.values()].some(({ isHashed }) => isHashed);
+  return {
+    accepts(principal, secret) {
+      // The work is the same for an unknown principal, so that the response time does not reveal which principals exist.
+      const hash = hasHashes && sha256 ? encodeUtf8(sha256(secret)) : undefined;
+      const expected = known.get(principal);
+      const given = expected?.isHashed ? hash : secret;
+      return given !== undefined && constantTimeEqual(given, expected?.bytes ?? dummySecret) && expected !== undefined;
+    },
+  };
 }
 
 export interface Refused {
@@ -96,10 +114,7 @@ function logIn({ secrets, principalOf }: AuthConfig, authorization: string | und
   const login = parseBasicLogin(authorization);
   if (login === undefined) return rejected;
   const { principal, secret } = login;
-  const expected = secrets.get(principal);
-  // Compare against a dummy secret if the principal is unknown, so that the response time does not reveal which principals exist.
-  const matches = constantTimeEqual(secret, expected ?? dummySecret);
-  if (matches && expected !== undefined) return { kind: "admitted", principal, by: "password" };
+  if (secrets.accepts(principal, secret)) return { kind: "admitted", principal, by: "password" };
   const token = principalOf && decodeUtf8(secret);
   if (principalOf && token !== undefined && looksLikeToken.test(token)) return admitPrincipal(principalOf(token), principal);
   return { kind: "refused", named: principal };

@@ -1,5 +1,5 @@
 /** `app_policies` in the ACL file restricts what the apps, pods and jobs of a group may use on an agent. */
-import { type AclRule, type Acls, type AppPolicy, coversApp, decide } from "./decide.ts";
+import { type AclRule, type Acls, type AppPolicy, coversApp, coversPrincipal, decide } from "./decide.ts";
 
 /** Returns the first policy that covers an ID, and its 1-based position in the file. An ID without a policy is unrestricted. */
 export function appPolicyOf(
@@ -42,7 +42,7 @@ export function limitedGroups(acls: Acls): readonly string[] {
   const patterns = [...new Set([...namesIn("objects"), "/%"])].filter((pattern) => pattern !== "/");
   const found = new Set<string>();
   for (const principal of new Set([...namesIn("principals"), undefined])) {
-    const own = ({ principals }: AclRule): boolean => typeof principals === "string" || principals.includes(principal ?? "");
+    const own = ({ principals }: AclRule): boolean => coversPrincipal(principals, principal);
     const ownAcls = { ...acls, rules: { create_apps: create_apps.filter(own), update_apps: update_apps.filter(own) } };
     const allowed = patterns.filter((object) =>
       (["create_apps", "update_apps"] as const).some((action) => decide(ownAcls, { principal, action, object }).isAllowed),

@@ -6,18 +6,29 @@ export interface Credential {
   readonly secret: string;
 }
 
+/** The SHA-256 hash of a secret, in lowercase hexadecimal. It can verify an HTTP password, but not a CRAM-MD5 response. */
+export interface HashedSecret {
+  readonly sha256: string;
+}
+
 /** Secrets by principal. */
-export type Credentials = ReadonlyMap<string, string>;
+export type Credentials = ReadonlyMap<string, string | HashedSecret>;
+
+interface Entry {
+  readonly principal: string;
+  readonly secret: string | HashedSecret;
+}
 
 /**
  * Parses a credentials file: `{"credentials": [{"principal": …, "secret": …}]}`, or one `PRINCIPAL SECRET` line per principal.
+ * A JSON entry may have `secret_sha256` instead of `secret`.
  * @returns the credentials, or an error message that never contains a secret
  */
 export function parseCredentials(text: string): Result<Credentials> {
   const entries = looksLikeJson(text) ? credentialsOfJson(text) : credentialsOfLines(text);
   if (!entries.ok) return entries;
   if (entries.value.length === 0) return err("no credentials found");
-  const secrets = new Map<string, string>();
+  const secrets = new Map<string, Entry["secret"]>();
   for (const { principal, secret } of entries.value) {
     // Reject duplicates, because different programs could disagree on which entry applies.
     if (secrets.has(principal)) return err(`duplicate principal "${principal}"`);
@@ -32,6 +43,7 @@ export function parseCredential(text: string): Result<Credential> {
   if (!all.ok) return all;
   const [[principal, secret] = ["", ""], ...others] = all.value;
   if (others.length > 0) return err(`expected one credential, found ${all.value.size}`);
+  if (typeof secret !== "string") return err('a client needs the "secret" itself, not "secret_sha256"');
   return ok({ principal, secret });
 }
 
@@ -39,18 +51,27 @@ function looksLikeJson(text: string): boolean {
   return /^\s*[{[]/.test(text);
 }
 
-function credentialsOfJson(text: string): Result<readonly Credential[]> {
+function credentialsOfJson(text: string): Result<readonly Entry[]> {
   const parsed = parseJsonText(text, { isSecret: true });
   if (!parsed.ok) return err(parsed.error);
   const listed = memberOf(parsed.value, "credentials") ?? parsed.value;
-  const found: Credential[] = [];
+  const found: Entry[] = [];
   for (const [index, one] of (Array.isArray(listed) ? listed : [listed]).entries()) {
-    const [principal, secret] = [memberOf(one, "principal"), memberOf(one, "secret")];
+    const principal = memberOf(one, "principal");
     if (typeof principal !== "string" || principal === "") return err(`credential ${index + 1} has no string field "principal"`);
-    if (typeof secret !== "string") return err(`the credential of "${principal}" has no string field "secret"`);
-    found.push({ principal, secret });
+    const secret = secretOf(one);
+    if (!secret.ok) return err(`the credential of "${principal}" ${secret.error}`);
+    found.push({ principal, secret: secret.value });
   }
   return ok(found);
+}
+
+function secretOf(entry: unknown): Result<Entry["secret"]> {
+  const [secret, hash] = [memberOf(entry, "secret"), memberOf(entry, "secret_sha256")];
+  if (hash === undefined) return typeof secret === "string" ? ok(secret) : err('has no string field "secret"');
+  if (secret !== undefined) return err('has both "secret" and "secret_sha256"');
+  const isHash = typeof hash === "string" && /^[0-9a-f]{64}$/i.test(hash);
+  return isHash ? ok({ sha256: hash.toLowerCase() }) : err('has an invalid "secret_sha256": expected 64 hexadecimal digits');
 }
 
 function memberOf(value: unknown, name: string): unknown {

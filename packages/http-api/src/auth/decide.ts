@@ -62,7 +62,7 @@ export function decide({ rules, permissive }: Acls, { principal, action, object 
   const { kind, needsRule } = aclActions[action];
   const named = kind === "whole" ? undefined : object;
   for (const [rule, { principals, objects }] of (rules[action] ?? []).entries())
-    if (matches(principals, principal, "name") && matches(objects, named, kind))
+    if (coversPrincipal(principals, principal) && matches(objects, named, kind))
       return { isAllowed: principals !== "NONE" && objects !== "NONE", rule };
   return { isAllowed: permissive && !needsRule };
 }
@@ -73,7 +73,7 @@ export function decide({ rules, permissive }: Acls, { principal, action, object 
  */
 export function allowsAll({ rules, permissive }: Acls, principal: string | undefined, action: AclAction): boolean {
   for (const { principals, objects } of rules[action] ?? []) {
-    if (!matches(principals, principal, "name")) continue;
+    if (!coversPrincipal(principals, principal)) continue;
     if (principals === "NONE" || objects === "NONE") return false;
     if (objects === "ANY") return true;
   }
@@ -83,7 +83,7 @@ export function allowsAll({ rules, permissive }: Acls, principal: string | undef
 /** Whether the action may be allowed on at least one object. If not, individual objects need not be checked. */
 export function allowsSome({ rules, permissive }: Acls, principal: string | undefined, action: AclAction): boolean {
   for (const { principals, objects } of rules[action] ?? []) {
-    if (!matches(principals, principal, "name")) continue;
+    if (!coversPrincipal(principals, principal)) continue;
     if (principals !== "NONE" && objects !== "NONE" && objects.length > 0) return true;
     if (typeof objects === "string") return false;
   }
@@ -104,6 +104,15 @@ export function denialMessage({ principal, action, object }: AclRequest): string
 /** Whether a list of IDs and patterns such as `/eng/%` covers an ID. */
 export function coversApp(apps: readonly string[], id: string): boolean {
   return matches(apps, id, "app");
+}
+
+/** The only pattern for principals. It lets the ACLs of a cluster from `mesolite init` stay the same when a machine joins. */
+const allMachines = "machine/%";
+
+/** Whether a rule applies to a principal. */
+export function coversPrincipal(principals: AclEntity, principal: string | undefined): boolean {
+  if (matches(principals, principal, "name")) return true;
+  return principal !== undefined && isBelow(principal, allMachines) && principals.includes(allMachines);
 }
 
 function matches(entity: AclEntity, name: string | undefined, kind: AclObjects["kind"]): boolean {

@@ -1,4 +1,5 @@
-import { challenge, type AuthConfig, tokenHint, type Realm, secretsOf } from "@mesolite/http-api";
+import { challenge, type AuthConfig, tokenHint, type Realm } from "@mesolite/http-api";
+import { reloadingSecrets } from "@mesolite/service";
 import type { MarathonOptions } from "../marathon-options.ts";
 
 /** Marathon has a single authentication realm for its whole API. */
@@ -11,7 +12,7 @@ export function marathonAuthConfig(credentials: MarathonOptions["credentials"]):
   const message = `Marathon requires a user name and password, as in \`curl -u NAME:PASSWORD\`${principalOf ? tokenHint : ""}\n`;
   return {
     realms: new Set([wholeApi]),
-    secrets: secretsOf(principals),
+    secrets: reloadingSecrets(principals),
     principalOf,
     refusal: (_, refused) => challenge(realm, message, refused),
   };

@@ -15,7 +15,7 @@ afterEach(async () => {
 
 /** Sends the CORS preflight that a page from `origin` needs before it may send an Authorization header. */
 async function preflight(allowOrigins: readonly string[], origin: string): Promise<Response> {
-  const options = { ...usual, allowOrigins, credentials: { principals: new Map([["u", "p"]]), realm: "r" } };
+  const options = { ...usual, allowOrigins, credentials: { principals: { current: new Map([["u", "p"]]) }, realm: "r" } };
   const authenticator = new HttpAuthenticator(marathonAuthConfig(options.credentials), silentLog);
   server = createServer(marathonHttp({ options, authenticator } as unknown as MarathonHttpParts));
   await new Promise<void>((resolve) => server?.listen(0, "127.0.0.1", resolve));

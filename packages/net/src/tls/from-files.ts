@@ -11,11 +11,10 @@ export interface FromFilesOptions<T> {
   /** @throws if the files are invalid */
   readonly make: () => T;
   readonly log: FileLog;
+  /** The files are checked at most this often, and only when the value is read. Default: 1 s. */
+  readonly checkIntervalMs?: number;
   readonly nowMs?: () => number;
 }
-
-/** The files are checked at most this often, and only when the value is read. */
-const checkIntervalMs = 1_000;
 
 /**
  * A value that is loaded from files and reloaded when they change. While the new files are invalid, the old value stays in use.
@@ -42,7 +41,7 @@ export class FromFiles<T> {
 
   get current(): T {
     const nowMs = this.#nowMs();
-    if (nowMs - this.#checkedMs >= checkIntervalMs) {
+    if (nowMs - this.#checkedMs >= (this.#options.checkIntervalMs ?? 1_000)) {
       this.#checkedMs = nowMs;
       this.#reloadIfChanged();
     }

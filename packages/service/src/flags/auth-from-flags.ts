@@ -1,5 +1,7 @@
-import { type Credentials, type AuthConfig, type Realm, challengesOf, secretsOf } from "@mesolite/http-api";
+import { type Credentials, type AuthConfig, type Realm, challengesOf } from "@mesolite/http-api";
 import type { Log } from "@mesolite/runtime";
+import type { Reloading } from "../auth/reloading.ts";
+import { reloadingSecrets } from "../auth/reloading-secrets.ts";
 import { missingCredentials } from "./credentials-flag.ts";
 import { StartError } from "../lifecycle/daemon.ts";
 
@@ -48,7 +50,7 @@ const programs = {
 export function authConfigFromFlags(
   program: keyof typeof programs,
   flags: HttpAuthFlags,
-  credentials: Credentials | undefined,
+  credentials: Reloading<Credentials> | undefined,
   principalOf: AuthConfig["principalOf"],
   log: Log,
 ): AuthConfig | undefined {
@@ -71,7 +73,7 @@ export function authConfigFromFlags(
     throw new StartError(missingCredentials(program, first.flag, source));
   return {
     realms: new Set(enabled.map(({ realm }) => realm)),
-    secrets: secretsOf(credentials ?? new Map()),
+    secrets: reloadingSecrets(credentials ?? { current: new Map() }),
     principalOf,
     refusal: challengesOf(program, principalOf !== undefined),
   };

@@ -2,24 +2,28 @@ import { statSync } from "node:fs";
 import type { Result } from "@mesolite/base";
 import { type Credential, type Credentials, parseCredential, parseCredentials } from "@mesolite/http-api";
 import type { Log } from "@mesolite/runtime";
+import { type Reloading, reloadingFile } from "../auth/reloading.ts";
 import { StartError } from "../lifecycle/daemon.ts";
 import { readSecretFile } from "../secrets/read-secret-file.ts";
 
 /**
- * Reads the credentials file that a flag specifies, or returns undefined if the flag is not set.
+ * Reads the credentials file that a flag specifies, and reloads it when it changes. Returns undefined if the flag is not set.
  * @throws StartError with a message that never contains a secret
  */
 export function credentialsFlag<Name extends string>(
   program: string,
   name: Name,
   flags: Readonly<Record<NoInfer<Name>, string | undefined>>,
-  log: Pick<Log, "warn">,
+  log: Log,
   exitStatus?: number,
-): Credentials | undefined {
-  return secretsIn(program, name, flags[name], log, parseCredentials, "one line PRINCIPAL SECRET per principal", exitStatus);
+): Reloading<Credentials> | undefined {
+  const given = flags[name];
+  if (given === undefined) return undefined;
+  const expected = "one line PRINCIPAL SECRET per principal";
+  return reloadingFile(pathOf(given), () => secretsIn(program, name, given, log, parseCredentials, expected, exitStatus), log);
 }
 
-/** Like `credentialsFlag`, but for a file with this program's own single credential. */
+/** Like `credentialsFlag`, but for a file with this program's own single credential, which is read only once. */
 export function credentialFlag<Name extends string>(
   program: string,
   name: Name,
@@ -27,20 +31,25 @@ export function credentialFlag<Name extends string>(
   log: Pick<Log, "warn">,
   exitStatus?: number,
 ): Credential | undefined {
-  return secretsIn(program, name, flags[name], log, parseCredential, "one line PRINCIPAL SECRET", exitStatus);
+  const given = flags[name];
+  if (given === undefined) return undefined;
+  return secretsIn(program, name, given, log, parseCredential, "one line PRINCIPAL SECRET", exitStatus);
+}
+
+function pathOf(given: string): string {
+  return given.replace(/^file:\/\//, "");
 }
 
 function secretsIn<T>(
   program: string,
   name: string,
-  given: string | undefined,
+  given: string,
   log: Pick<Log, "warn">,
   parse: (text: string) => Result<T>,
   expected: string,
   exitStatus?: number,
-): T | undefined {
-  if (given === undefined) return undefined;
-  const path = given.replace(/^file:\/\//, "");
+): T {
+  const path = pathOf(given);
   const flagError = (problem: string): StartError =>
     new StartError(`${program}: --${name}=${given}: ${problem}. Expected a file with ${expected}, or JSON`, exitStatus);
   let text: string;

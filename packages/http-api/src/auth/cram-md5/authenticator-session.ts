@@ -26,7 +26,7 @@ export interface AuthenticatorStep {
 
 /** The inputs for verifying the peer's response. */
 export interface Secrets {
-  readonly credentials: Credentials;
+  readonly credentials: Pick<Credentials, "get">;
   readonly hmacMd5: HmacMd5;
 }
 
@@ -77,7 +77,8 @@ function verify(given: Uint8Array, response: Uint8Array, { credentials, hmacMd5 
   const end = text.lastIndexOf(" ");
   if (end < 0) return fail("The response does not consist of a principal and a digest");
   const principal = text.slice(0, end);
-  const secret = credentials.get(principal);
+  const listed = credentials.get(principal);
+  const secret = typeof listed === "string" ? listed : undefined; // A hash cannot verify the digest.
   // Compute the digest even for an unknown principal, so that timing does not reveal which principals exist.
   const matches = sameDigest(hmacMd5(secret ?? "", given), text.slice(end + 1));
   if (secret === undefined || !matches) {
