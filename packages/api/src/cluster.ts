@@ -4,7 +4,7 @@ import { array, boolean, enumOf, type Infer, integer, object, string } from "./s
 const machineRole = enumOf(["master", "agent"], "A master machine also runs a master, Marathon and ZooKeeper.");
 export type MachineRole = Infer<typeof machineRole>;
 
-const portsSchema = object(
+export const portsSchema = object(
   {
     cluster: integer("The port of the cluster API."),
     agent: integer("The agent's port."),
@@ -28,6 +28,7 @@ export const machineSchema = object(
     zookeeperId: integer("The server ID of a master in the managed ensemble. IDs are never reused.").optional(),
     state: enumOf(["joining", "member"], "A machine is joining until it reports that its daemons are running."),
     joinedAtMs: integer("The time of the join request, in milliseconds since the epoch."),
+    agentId: string("The ID with which the machine's agent last registered at the master.").optional(),
   },
   "A machine of the cluster.",
 );
@@ -57,6 +58,15 @@ export const joinTokenSchema = object(
   "A join token, without its secret.",
 );
 export type JoinTokenInfo = Infer<typeof joinTokenSchema>;
+
+export const joinTokenRequestSchema = object({
+  role: machineRole,
+  lifetimeSeconds: integer("How long the token is valid. The default is 24 hours, and the maximum is one year.")
+    .min(1)
+    .max(366 * 86_400)
+    .optional(),
+});
+export type JoinTokenRequest = Infer<typeof joinTokenRequestSchema>;
 
 export const newJoinTokenSchema = joinTokenSchema.extend({
   token: string("The argument of `mesolite join`. It is returned only once."),
@@ -88,14 +98,21 @@ const componentSchema = object(
 export type ComponentStatus = Infer<typeof componentSchema>;
 export type ComponentName = ComponentStatus["name"];
 
+const warningSchema = object({ code: string("The kind of problem."), text: string("The problem and its remedy.") });
+export type ClusterWarning = Infer<typeof warningSchema>;
+
 export const machineReportSchema = object(
   {
     version: string("The version of the Mesolite package that the machine runs."),
     gitSha: string("The commit from which that package was built.").optional(),
+    protocol: integer("The version of the protocol between member daemons."),
+    machineId: string("The ID of the machine."),
+    isReady: boolean("Whether the machine has joined, and the member daemon has started all daemons."),
     certificateExpiresAtMs: integer("The expiry time of the machine's certificate, in milliseconds since the epoch."),
     nowMs: integer("The time on the machine's clock, in milliseconds since the epoch."),
     components: array(componentSchema, "The machine's daemons."),
     zookeeper: enumOf(["leader", "follower", "observer", "down"], "The state of the machine's ZooKeeper server.").optional(),
+    warnings: array(warningSchema, "Problems that the member daemon has found on this machine."),
   },
   "The state of a machine, as its member daemon reports it.",
 );
@@ -121,11 +138,66 @@ export const clusterStatusSchema = object(
       "The state of ZooKeeper.",
     ),
     caExpiresAtMs: integer("The expiry time of the CA certificate, in milliseconds since the epoch."),
-    warnings: array(
-      object({ code: string("The kind of problem."), text: string("The problem and its remedy.") }),
-      "Problems that need an operator.",
-    ),
+    warnings: array(warningSchema, "Problems that need an operator."),
   },
   "The state of the cluster.",
 );
 export type ClusterStatus = Infer<typeof clusterStatusSchema>;
+
+export const whoamiSchema = object(
+  {
+    principal: string("The authenticated principal."),
+    role: enumOf(["admin", "deployer", "viewer", "machine"], "The role. Machines and Marathon have the role `machine`."),
+    groups: array(string(), "The groups in which a deployer may change apps."),
+  },
+  "The caller's identity.",
+);
+export type Whoami = Infer<typeof whoamiSchema>;
+
+export const removalSchema = object(
+  {
+    removed: array(machineSchema, "The machines that were removed."),
+    warnings: array(warningSchema, "Steps that have not finished yet, or that the operator must take."),
+  },
+  "The result of a removal or a recovery.",
+);
+export type Removal = Infer<typeof removalSchema>;
+
+/** The error codes of the cluster API and of joining, with their HTTP statuses. A released code is never renamed or removed. */
+export const clusterErrorStatuses = {
+  badRequest: 400,
+  invalidJson: 400,
+  invalidParameter: 400,
+  invalidField: 400,
+  unauthenticated: 401,
+  forbidden: 403,
+  notFound: 404,
+  alreadyExists: 409,
+  conflict: 409,
+  tooManyRequests: 429,
+  internalError: 500,
+  unavailable: 503,
+  noQuorum: 503,
+  notMaster: 421,
+  limitReached: 409,
+
+  invalidJoinToken: 403,
+  joinTokenExpired: 403,
+  joinTokenRevoked: 403,
+  joinTokenRole: 403,
+  joinTokenNotFound: 404,
+  caMismatch: 400,
+  invalidKey: 400,
+  clockSkew: 400,
+  versionTooOld: 400,
+  nameInUse: 409,
+  ipInUse: 409,
+
+  machineNotFound: 404,
+  machineRemoved: 410,
+  machineResponds: 409,
+  lastMaster: 409,
+  quorumAtRisk: 409,
+  hasQuorum: 409,
+} as const;
+export type ClusterErrorCode = keyof typeof clusterErrorStatuses;

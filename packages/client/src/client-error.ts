@@ -1,7 +1,7 @@
-import type { ApiError, Violation } from "@mesolite/api";
+import type { ApiError, ClusterErrorCode, Violation } from "@mesolite/api";
 import { type ErrorCode, errorCodeOf } from "@mesolite/api/errors";
 
-export type Service = "marathon" | "master" | "agent";
+export type Service = "marathon" | "master" | "agent" | "cluster";
 
 /**
  * The error codes of Marathon's API, plus codes for failures that the client itself detects. For an error from the master, the
@@ -9,6 +9,8 @@ export type Service = "marathon" | "master" | "agent";
  */
 export type ClientErrorCode =
   | ErrorCode
+  /** The codes of the cluster API. */
+  | ClusterErrorCode
   /** The connection could not be established, or it was lost. */
   | "unreachable"
   | "timeout"

@@ -23,6 +23,8 @@ export interface ClusterState {
   readonly machines: readonly MachineRecord[];
   /** The IDs of removed machines. A machine that finds its ID here stops its daemons. */
   readonly removedIds: readonly string[];
+  /** The agents of removed machines that the master has not marked as gone yet. */
+  readonly goneAgentIds?: readonly string[];
   readonly users: readonly UserRecord[];
   readonly joinTokens: readonly JoinTokenRecord[];
 }
@@ -39,6 +41,8 @@ export interface UserRecord extends User {
 
 export interface JoinTokenRecord extends JoinTokenInfo {
   readonly secretSha256: string;
+  /** Revoked and expired tokens are kept for a while, so that `join` can report why it was rejected. */
+  readonly isRevoked?: boolean;
 }
 
 /** The part of the state that every machine keeps on disk, and from which it writes its daemons' configuration files. */

@@ -1,4 +1,4 @@
-export type { AuditLog } from "./audit/audit-log.ts";
+export { AuditLog } from "./audit/audit-log.ts";
 export { endpointRule } from "./auth/endpoint-rules.ts";
 export { exposureWarning, disabledAuthFlags } from "./auth/exposure-warning.ts";
 export { disabledEndpoints, firewall, guards } from "./auth/firewall.ts";

@@ -10,6 +10,8 @@ export interface MachineConfig extends Pick<Machine, "id" | "name" | "role" | "i
   readonly supervisor: "systemd" | "foreground";
   /** The operator's flags for each daemon. They override the flags that Mesolite sets. */
   readonly flags: Readonly<Partial<Record<ComponentName | "member", readonly string[]>>>;
+  /** Set when the member daemon learns that the cluster has removed this machine. It then starts no daemon. */
+  readonly isRemoved?: boolean;
 }
 
 /** The keys that all master machines share. */

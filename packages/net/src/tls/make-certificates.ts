@@ -1,5 +1,5 @@
 /**
- * Generates a CA and certificates for development clusters and tests. Node cannot create certificates, so this file needs a
+ * Generates a CA and certificates for clusters and tests. Node cannot create certificates, so this file needs a
  * third-party library. The file is loaded only on demand, so that no other code depends on that library.
  */
 import {
@@ -53,6 +53,8 @@ export interface KeyPair {
 export interface CertificateOptions {
   /** A display name. The certificate is only valid for `hosts`. */
   readonly name: string;
+  /** The subject's organizational unit (OU). */
+  readonly unit?: string | undefined;
   readonly from: Date;
   readonly until: Date;
   /** Default: RSA, which the default ciphers of libmesos require. EC keys are much faster to generate. */
@@ -60,30 +62,44 @@ export interface CertificateOptions {
 }
 
 const commonName = "2.5.4.3";
+const organizationalUnit = "2.5.4.11";
 const ecdsaWithSha256 = "1.2.840.10045.4.3.2";
 const sha256WithRsa = "1.2.840.113549.1.1.11";
 
 /** Creates a CA that can sign certificates but not intermediate CAs. */
 export function makeCa(options: CertificateOptions): KeyPair {
+  const { privateKey, publicKey } = generateKeys(options);
   const usage = KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign;
-  return make(options, undefined, [
+  const certificate = make(options, publicKey, { key: pemOf(privateKey) }, [
     extension(id_ce_basicConstraints, new BasicConstraints({ cA: true, pathLenConstraint: 0 }), true),
     extension(id_ce_keyUsage, new KeyUsage(usage), true),
   ]);
+  return { certificate, key: pemOf(privateKey) };
 }
 
 /**
- * Creates a certificate for both server and client authentication.
+ * Creates a key and a certificate for both server and client authentication. Generating an RSA key blocks the event loop, so
+ * daemons use {@link signCertificate}.
  * @param options `hosts` lists the server's names and addresses
  */
 export function makeCertificate(
   authority: KeyPair,
   options: CertificateOptions & { readonly hosts: readonly string[] },
 ): KeyPair {
-  const names = options.hosts.map((host) => new GeneralName(isIP(host) === 0 ? { dNSName: host } : { iPAddress: host }));
+  const { privateKey, publicKey } = generateKeys(options);
+  return { certificate: signCertificate(authority, { ...options, publicKey }), key: pemOf(privateKey) };
+}
+
+/** Like {@link makeCertificate}, but for an existing key. Returns the certificate in PEM format. */
+export function signCertificate(
+  authority: KeyPair,
+  options: Omit<CertificateOptions, "keyType"> & { readonly hosts: readonly string[]; readonly publicKey: KeyObject },
+): string {
+  const { hosts, publicKey } = options;
+  const names = hosts.map((host) => new GeneralName(isIP(host) === 0 ? { dNSName: host } : { iPAddress: host }));
   // The first ciphers in the default list of libmesos use RSA key exchange, which needs keyEncipherment.
-  const usage = KeyUsageFlags.digitalSignature | (options.keyType === "ec" ? 0 : KeyUsageFlags.keyEncipherment);
-  return make(options, authority, [
+  const usage = KeyUsageFlags.digitalSignature | (publicKey.asymmetricKeyType === "rsa" ? KeyUsageFlags.keyEncipherment : 0);
+  return make(options, publicKey, authority, [
     extension(id_ce_basicConstraints, new BasicConstraints({ cA: false }), true),
     extension(id_ce_keyUsage, new KeyUsage(usage), true),
     extension(id_ce_extKeyUsage, new ExtendedKeyUsage([id_kp_serverAuth, id_kp_clientAuth])),
@@ -91,26 +107,35 @@ export function makeCertificate(
   ]);
 }
 
-/** @param signer if absent, the certificate is self-signed */
+function generateKeys({ keyType }: CertificateOptions): { readonly privateKey: KeyObject; readonly publicKey: KeyObject } {
+  return keyType === "ec"
+    ? generateKeyPairSync("ec", { namedCurve: "P-256" })
+    : generateKeyPairSync("rsa", { modulusLength: 2048 });
+}
+
+function pemOf(privateKey: KeyObject): string {
+  return privateKey.export({ type: "pkcs8", format: "pem" }) as string;
+}
+
+/** @param signer has no certificate if the new certificate is self-signed */
 function make(
-  { name, from, until, keyType }: CertificateOptions,
-  signer: KeyPair | undefined,
+  { name, unit, from, until }: CertificateOptions,
+  publicKey: KeyObject,
+  signer: { readonly key: string; readonly certificate?: string },
   extensions: readonly Extension[],
-): KeyPair {
-  const { privateKey, publicKey } =
-    keyType === "ec" ? generateKeyPairSync("ec", { namedCurve: "P-256" }) : generateKeyPairSync("rsa", { modulusLength: 2048 });
-  const signingKey = signer ? createPrivateKey(signer.key) : privateKey;
-  const subjectPublicKeyInfo = AsnConvert.parse(publicKey.export({ type: "spki", format: "der" }), SubjectPublicKeyInfo);
+): string {
+  const signingKey = createPrivateKey(signer.key);
+  const subjectPublicKeyInfo = publicInfoOf(publicKey);
   const ownId = idOf(subjectPublicKeyInfo);
-  const signerId = signer ? idOf(publicInfoOf(signer)) : ownId;
+  const signerId = idOf(publicInfoOf(createPublicKey(signingKey)));
   const signature = signatureAlgorithmOf(signingKey);
   const tbsCertificate = new TBSCertificate({
     version: 2, // The value 2 means X.509 version 3.
     serialNumber: serialNumber(),
     signature,
-    issuer: signer ? subjectOf(signer) : named(name),
+    issuer: signer.certificate === undefined ? named(name, unit) : subjectOf(signer.certificate),
     validity: new Validity({ notBefore: from, notAfter: until }),
-    subject: named(name),
+    subject: named(name, unit),
     subjectPublicKeyInfo,
     extensions: new Extensions([
       ...extensions,
@@ -120,10 +145,7 @@ function make(
   });
   const signed = sign("sha256", Buffer.from(AsnConvert.serialize(tbsCertificate)), signingKey);
   const certificate = new Certificate({ tbsCertificate, signatureAlgorithm: signature, signatureValue: bytesOf(signed) });
-  return {
-    certificate: pem("CERTIFICATE", AsnConvert.serialize(certificate)),
-    key: privateKey.export({ type: "pkcs8", format: "pem" }) as string,
-  };
+  return pem("CERTIFICATE", AsnConvert.serialize(certificate));
 }
 
 /**
@@ -140,19 +162,18 @@ function extension(extnID: string, value: object, critical = false): Extension {
   return new Extension({ extnID, critical, extnValue: new OctetString(AsnConvert.serialize(value)) });
 }
 
-function named(text: string): Name {
-  const value = new AttributeValue({ utf8String: text });
-  return new Name([new RelativeDistinguishedName([new AttributeTypeAndValue({ type: commonName, value })])]);
+function named(name: string, unit: string | undefined): Name {
+  const part = (type: string, text: string): RelativeDistinguishedName =>
+    new RelativeDistinguishedName([new AttributeTypeAndValue({ type, value: new AttributeValue({ utf8String: text }) })]);
+  return new Name([...(unit === undefined ? [] : [part(organizationalUnit, unit)]), part(commonName, name)]);
 }
 
-function parsed({ certificate }: KeyPair): TBSCertificate {
-  return AsnConvert.parse(new X509Certificate(certificate).raw, Certificate).tbsCertificate;
+function subjectOf(certificate: string): Name {
+  return AsnConvert.parse(new X509Certificate(certificate).raw, Certificate).tbsCertificate.subject;
 }
 
-const subjectOf = (pair: KeyPair): Name => parsed(pair).subject;
-
-function publicInfoOf({ key }: KeyPair): SubjectPublicKeyInfo {
-  return AsnConvert.parse(createPublicKey(key).export({ type: "spki", format: "der" }), SubjectPublicKeyInfo);
+function publicInfoOf(publicKey: KeyObject): SubjectPublicKeyInfo {
+  return AsnConvert.parse(publicKey.export({ type: "spki", format: "der" }), SubjectPublicKeyInfo);
 }
 
 /**

@@ -1,0 +1,69 @@
+/** HTTPS requests to the machines of a cluster. They depend only on the cluster's CA, and not on the process's TLS settings. */
+import { X509Certificate } from "node:crypto";
+import type { IncomingMessage } from "node:http";
+import { type Agent, request, type RequestOptions } from "node:https";
+import { checkServerIdentity, type PeerCertificate } from "node:tls";
+import { clusterApiPath, type Transport } from "@mesolite/client";
+import { masterUnit } from "./certificates.ts";
+
+export interface ClusterTransportOptions {
+  /** The only trusted CA, in PEM format. */
+  readonly ca: string;
+  /** Whether agent machines are accepted as servers. By default, nothing is sent unless the certificate is a master's. */
+  readonly allowsAgents?: boolean;
+  /** The source address of the connections. */
+  readonly localAddress?: string;
+  /** Keeps connections open. It must not be shared with a transport that has other options. */
+  readonly agent?: Agent;
+}
+
+export function clusterTransport({ ca, allowsAgents = false, localAddress, agent }: ClusterTransportOptions): Transport {
+  const check = (host: string, certificate: PeerCertificate): Error | undefined =>
+    checkServerIdentity(host, certificate) ??
+    (allowsAgents || certificate.subject.OU === masterUnit
+      ? undefined
+      : Object.assign(new Error("the server's certificate is not that of a master"), { name: "TlsProblem" }));
+  const tls = { ca, localAddress, agent: agent ?? false, rejectUnauthorized: true, checkServerIdentity: check };
+  return async ({ method, url, headers, body, signal }) => {
+    const response = await send(url, { ...tls, method, headers, signal }, body);
+    return {
+      status: response.statusCode ?? 0,
+      headers: Object.fromEntries(Object.entries(response.headers).map(([name, value]) => [name, value?.toString()])),
+      body: response,
+    };
+  };
+}
+
+const maxCaLength = 16 * 1024;
+
+/**
+ * Downloads a cluster's CA certificate without verifying the server. The caller must compare its hash with a trusted one.
+ * @returns exactly one certificate in PEM format, and the time on the server's clock, which is NaN if the server sent none
+ */
+export async function fetchCa(url: string, timeoutMs = 5_000): Promise<{ readonly ca: string; readonly serverNowMs: number }> {
+  const options = { agent: false, rejectUnauthorized: false, signal: AbortSignal.timeout(timeoutMs) };
+  const response = await send(`${url}${clusterApiPath}/ca`, options);
+  let text = "";
+  for await (const chunk of response) {
+    text += String(chunk);
+    if (text.length > maxCaLength) break;
+  }
+  try {
+    // Parsing drops any further certificates, which the hash would not cover.
+    return { ca: new X509Certificate(text).toString(), serverNowMs: Date.parse(response.headers.date ?? "") };
+  } catch {
+    throw new Error(`the server returned no CA certificate (HTTP status ${response.statusCode})`);
+  }
+}
+
+function send(url: string, options: RequestOptions, body?: string): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    const sent = request(url, options, (response) => resolve(response.on("error", () => {}))); // Readers of the body still get the error.
+    sent.on("error", (error) => {
+      // The client recognizes a failed verification by this name, and then knows that it can retry a write on another server.
+      const isUnverified = Boolean((sent.socket as { authorizationError?: unknown } | null)?.authorizationError);
+      reject(isUnverified ? Object.assign(error, { name: "TlsProblem" }) : error);
+    });
+    sent.end(body);
+  });
+}

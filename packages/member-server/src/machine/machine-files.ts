@@ -1,0 +1,134 @@
+/** Reads and writes the files in a machine's directory. */
+import { randomUUID } from "node:crypto";
+import { chmod, mkdir, open, readFile, rename, rm } from "node:fs/promises";
+import { dirname } from "node:path";
+import { type AnySchema, machineSchema } from "@mesolite/api";
+import { array, boolean, enumOf, literal, object, record, string } from "@mesolite/api/schema";
+import { parseJsonText, type Result } from "@mesolite/base";
+import { type DiskLock, LockHeldError, nodeDisk } from "@mesolite/coordination";
+import { validate } from "@mesolite/membership";
+import { makeDirectory, StartError } from "@mesolite/runtime";
+import type { Layout } from "./layout.ts";
+import type { ClusterKeys, MachineConfig } from "./machine-config.ts";
+
+const { id, name, role, ip, ports, zookeeperId } = machineSchema.fields;
+const configSchema = object({
+  format: literal(1),
+  id,
+  name,
+  role,
+  ip,
+  ports,
+  zookeeperId,
+  clusterId: string(),
+  secret: string(),
+  supervisor: enumOf(["systemd", "foreground"]),
+  flags: record(array(string())),
+  isRemoved: boolean().optional(),
+});
+
+const keyPairSchema = object({ certificate: string(), key: string() });
+export const clusterKeysSchema = object({
+  ca: keyPairSchema,
+  quorumCa: keyPairSchema,
+  rootKey: string().min(44),
+  externalZooKeeperLogin: string().optional(),
+});
+
+/** Creates the machine's directory, and the subdirectories that only its owner can read. */
+export async function makeMachineDirectories(layout: Layout): Promise<void> {
+  makeDirectory(layout.dir);
+  makeDirectory(layout.logs);
+  for (const directory of [dirname(layout.machine), dirname(layout.credential)]) {
+    await mkdir(directory, { recursive: true, mode: 0o700 });
+    await chmod(directory, 0o700);
+  }
+}
+
+/** Replaces a file atomically and durably. By default, only the owner can read it. */
+export async function writeFileAtomically(path: string, content: string | Uint8Array, mode = 0o600): Promise<void> {
+  const draft = `${path}.${randomUUID()}.draft`;
+  try {
+    const file = await open(draft, "wx", mode);
+    try {
+      await file.chmod(mode); // The umask may have removed permissions.
+      await file.writeFile(content);
+      await file.sync();
+    } finally {
+      await file.close();
+    }
+    await rename(draft, path);
+  } catch (error) {
+    await rm(draft, { force: true });
+    throw error;
+  }
+  await nodeDisk().syncDir(dirname(path));
+}
+
+/** Leaves a file alone if it already has the content, so that no daemon reloads it needlessly. */
+export async function writeIfChanged(path: string, content: string | Uint8Array, mode?: number): Promise<void> {
+  const before = await nodeDisk().readFile(path);
+  if (before === undefined || !Buffer.from(content).equals(before)) await writeFileAtomically(path, content, mode);
+}
+
+export function writeJson(path: string, value: unknown): Promise<void> {
+  return writeIfChanged(path, `${JSON.stringify(value)}\n`);
+}
+
+export async function readTextIfExists(path: string): Promise<string | undefined> {
+  try {
+    return await readFile(path, "utf8");
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
+    throw new StartError(`Cannot read ${path}: ${(error as Error).message}`);
+  }
+}
+
+/**
+ * @returns undefined if the file does not exist
+ * @throws StartError if the file is unreadable or invalid
+ */
+export async function readJsonFile<T>(path: string, check: (value: unknown) => Result<T>): Promise<T | undefined> {
+  const text = await readTextIfExists(path);
+  if (text === undefined) return undefined;
+  const parsed = parseJsonText(text, { isSecret: true });
+  const checked = parsed.ok ? check(parsed.value) : parsed;
+  if (!checked.ok) throw new StartError(`${path} is damaged, or is from a newer version of Mesolite: ${checked.error}`);
+  return checked.value;
+}
+
+/** @returns undefined if neither `init` nor `join` has finished in this directory */
+export function readMachineConfig(layout: Layout): Promise<MachineConfig | undefined> {
+  return readJsonFile(layout.machine, checkerOf<MachineConfig>(configSchema));
+}
+
+export function writeMachineConfig(layout: Layout, config: MachineConfig): Promise<void> {
+  return writeJson(layout.machine, config);
+}
+
+export function readClusterKeys(layout: Layout): Promise<ClusterKeys | undefined> {
+  return readJsonFile(layout.clusterKeys, checkerOf<ClusterKeys>(clusterKeysSchema));
+}
+
+function checkerOf<T>(schema: AnySchema): (value: unknown) => Result<T> {
+  return (value) => validate(schema, value) as Result<T>;
+}
+
+/** @throws StartError if the content is undefined, because a machine that is set up must have the file */
+export function required<T>(path: string, content: T | undefined): T {
+  if (content === undefined) throw new StartError(`${path} is missing. Run \`mesolite leave\`, and then join the cluster again`);
+  return content;
+}
+
+/**
+ * @param problem the error message if the lock is held
+ * @throws StartError `directoryInUse`
+ */
+export async function lockDirectory(directory: string, problem: string): Promise<DiskLock> {
+  try {
+    return await nodeDisk().lock(directory);
+  } catch (error) {
+    if (error instanceof LockHeldError) throw new StartError(`${problem} (process ${error.pid})`, 1, "directoryInUse");
+    throw error;
+  }
+}
