@@ -55,6 +55,12 @@ export const masterMetrics: MetricGroups = {
       "gauge",
       "Registered agents whose resources are offered, and agents that are disconnected or deactivated.",
     ],
+    ["master/slaves_missing", "gauge", "Agents that do not respond or have not reregistered, but are not marked unreachable."],
+    [
+      "master/slave_removals_paused",
+      "gauge",
+      "1 while `--agent_removal_pause_threshold` keeps agents from being marked unreachable.",
+    ],
     ["master/slaves_unreachable", "gauge", "Agents that are marked unreachable."],
     ["master/slave_registrations", "counter", "Registrations of new agents."],
     ["master/slave_reregistrations", "counter", "Reregistrations of known agents."],

@@ -1,6 +1,6 @@
 /** The flags of `mesos-master`. Names, aliases and defaults are those of Mesos 1.12. This module must not load daemon code. */
 import { parseDurationMs } from "@mesolite/base";
-import { masterCoreFlags } from "@mesolite/master/core-flags";
+import { masterCoreFlags, percentage } from "@mesolite/master/core-flags";
 import {
   coreFlagTable,
   flag,
@@ -19,15 +19,6 @@ import { ignoredFlags } from "./ignored-flags.ts";
  * segment must be large enough for the largest single write.
  */
 const minRecordBytes = 4 * 2 ** 20;
-
-/** Converts "25%" to 0.25. */
-const percentage: FlagMeaning<string, number> = {
-  expected: "a percentage such as 25%",
-  convert: (text) => {
-    const percent = Number(/^(\d+(?:\.\d+)?)%$/.exec(text)?.[1]);
-    return percent <= 100 ? percent / 100 : undefined;
-  },
-};
 
 /** Converts a rate to the interval between removals. As in Apache Mesos, "2/3hrs" is one agent every 90 minutes, not two at a time. */
 const removalIntervalMs: FlagMeaning<string, number> = {
@@ -136,8 +127,8 @@ export const masterFlags = [
     "agent_reregister_timeout",
     "duration",
     "10mins",
-    "Time within which agents must reregister after a master failover before they are marked unreachable",
-    { alias: ["slave_reregister_timeout"], meaning: inRange(600_000, Infinity, "at least 10mins") },
+    "Time within which agents must reregister after a master failover or a disconnect before they are marked unreachable",
+    { alias: ["slave_reregister_timeout"], meaning: inRange(1_000, Infinity, "at least 1secs") },
   ),
   flag(
     "recovery_agent_removal_limit",

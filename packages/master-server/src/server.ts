@@ -1,5 +1,5 @@
 import { isAuthenticationSession, viewersOf } from "@mesolite/http-api";
-import { type ApiContext, Master, type MasterMessage, masterMessageNames } from "@mesolite/master";
+import { type ApiContext, Master, type MasterMessage, masterMessageNames, messageReceived, probeSender } from "@mesolite/master";
 import { attachedFiles, clusterUrl, type LibprocessNode, readMasterInfo, staticFiles } from "@mesolite/net";
 import { mesosVersion, nodeEnv } from "@mesolite/runtime";
 import {
@@ -115,9 +115,9 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
   });
   const node = await server.listenLibprocess<MasterMessage>(options, {
     listener,
-    isProcess: (id) => id === "master" || id.startsWith("slave-observer("),
+    isProcess: (id) => id === "master" || id === probeSender || id.startsWith("slave-observer("),
     messageNames,
-    onMessage: (from, message) => void term()?.runner.dispatch({ kind: "messageReceived", from, message }),
+    onMessage: (from, message, to) => void term()?.runner.dispatch(messageReceived(from, message, to)),
     isAuthenticationProcess: isAuthenticationSession,
     onAuthenticationMessage: (message) => term()?.onAuthenticationMessage(message),
     onLinkBroken: (pid) => term()?.runner.dispatchFact({ kind: "linkBroken", pid }),

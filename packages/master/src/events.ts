@@ -84,6 +84,8 @@ export type MasterTimerEvent =
   /** The requests of frameworks, and the holds for them, are due for a review. */
   | { readonly kind: "sharingDue" }
   | { readonly kind: "pingDue"; readonly agentId: string; readonly observer: number }
+  /** One of the `slices` of a probe round is due. */
+  | { readonly kind: "probeDue"; readonly slice: number; readonly slices: number }
   | { readonly kind: "agentReregisterTimedOut"; readonly agentId: string }
   | { readonly kind: "recoveredAgentsTimedOut" }
   | { readonly kind: "migrationWindowEnded" }

@@ -3,6 +3,7 @@ import { assert, type Core, Random, unreachable } from "@mesolite/base";
 import { isOutstanding } from "./accounting/offers.ts";
 import { completeDrains } from "./agents/drain.ts";
 import { pingDue, pongReceived } from "./agents/ping.ts";
+import { agentResponded, probeAgents } from "./agents/probe.ts";
 import { recoveredAgentsTimedOut } from "./agents/recovered-agents.ts";
 import { declareUnreachable, removeNext } from "./agents/removal-rate.ts";
 import { unregisterAgent } from "./agents/remove.ts";
@@ -117,6 +118,8 @@ function handle(turn: Turn, event: MasterEvent): void {
       return reviewRequests(turn);
     case "pingDue":
       return pingDue(turn, event.agentId, event.observer);
+    case "probeDue":
+      return probeAgents(turn, event);
     case "agentReregisterTimedOut":
       return reregisterTimedOut(turn, event.agentId);
     case "recoveredAgentsTimedOut":
@@ -187,6 +190,7 @@ function receive(turn: Turn, event: MessageReceived): void {
     case "mesos.internal.ExecutorToFrameworkMessage":
       return messageFromExecutor(turn, message.body);
     case "mesos.internal.PongSlaveMessage":
+      if (event.isProbeReply) return agentResponded(turn, turn.state.agentsByPid.get(from) ?? "");
       return pongReceived(turn, from, message.body);
     default:
       return receiveFromDriver(turn, from, message);

@@ -1,3 +1,4 @@
+import { startProbing } from "./agents/probe.ts";
 import type { Started } from "./events.ts";
 import { pauseForRecovery } from "./offers/allocator-recovery.ts";
 import { allocatorQuota } from "./operator-calls/update-quota.ts";
@@ -27,6 +28,7 @@ export function start(turn: Turn, event: Started): void {
   setTimer(turn, event.flags.allocationIntervalMs, { kind: "allocationDue", batch: true });
   setTimer(turn, event.flags.registryGcIntervalMs, { kind: "registryGcDue" });
   if (event.flags.preemptibleRoles.length > 0) scheduleReview(turn, reviewIntervalMs);
+  startProbing(turn);
   const expected = state.recoveredAgents.size;
   if (expected > 0) setTimer(turn, event.flags.agentReregisterTimeoutMs, { kind: "recoveredAgentsTimedOut" });
   log(

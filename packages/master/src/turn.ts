@@ -45,6 +45,7 @@ export function timerId(event: MasterTimerEvent): string {
       return `reregister/${event.agentId}`;
     case "recoveredAgentsTimedOut":
     case "migrationWindowEnded":
+    case "probeDue":
     case "removalDue":
     case "sharingDue":
     case "allocatorRecoveryTimedOut":

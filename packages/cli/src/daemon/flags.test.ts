@@ -290,7 +290,7 @@ describe("Marathon-style flags", () => {
 });
 
 test.each([
-  ["master", masterFlags, 78 + 14],
+  ["master", masterFlags, 78 + 16],
   ["agent", agentFlags, 170 + 10],
   ["execute", executeFlags, 31 + 2],
   ["marathon", marathonFlags, 156 + 15],

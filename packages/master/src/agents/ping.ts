@@ -1,6 +1,7 @@
 import type { internal } from "@mesolite/wire";
 import { patchAgent } from "../accounting/agents.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
+import { agentResponded } from "./probe.ts";
 import { cancelRemoval, declareUnreachable } from "./removal-rate.ts";
 import { syncAgent } from "./sync.ts";
 
@@ -33,6 +34,7 @@ export function pongReceived(turn: Turn, from: string, { disk_full = false }: in
   if (!observer) return;
   observer.waiting = false;
   observer.missed = 0;
+  agentResponded(turn, agentId);
   cancelRemoval(turn, agentId, "silent");
   recordDiskState(turn, agentId, disk_full);
 }

@@ -13,22 +13,25 @@ const sliceSize = 200;
 /**
  * Called when --agent_reregister_timeout has passed since the election. Agents that are in the registry but have not reregistered
  * are marked unreachable. If more agents are missing than --recovery_agent_removal_limit allows, the master exits instead. In
- * that case the fault probably lies with the master, for example because it is partitioned from the network.
+ * that case the fault probably lies with the master, for example because it is partitioned from the network. With
+ * --agent_removal_pause_threshold, the master keeps running and pauses the removals.
  */
 export function recoveredAgentsTimedOut(turn: Turn): void {
   const { state } = turn;
   const missing = state.recoveredAgents.size;
   if (missing === 0) return;
   const limit = state.flags.recoveryAgentRemovalLimit;
-  if (missing > limit * state.recoveredAgentCount) {
+  const mayPause = state.flags.agentRemovalPauseThreshold !== undefined;
+  if (!mayPause && missing > limit * state.recoveredAgentCount) {
     const message =
       `${missing} of ${state.recoveredAgentCount} agents in the registry did not reregister in time. This is more than ` +
       `--recovery_agent_removal_limit=${limit * 100}% allows. Check that agents can reach this master, or raise the limit`;
     turn.effects.push({ kind: "exit", message });
     return;
   }
-  const isImmediate = state.flags.agentRemovalIntervalMs === undefined;
-  const next = isImmediate ? "now" : "one at a time (--agent_removal_rate_limit)";
+  const isImmediate = state.flags.agentRemovalIntervalMs === undefined && !mayPause;
+  const limited = mayPause ? "unless too many are missing" : "one at a time (--agent_removal_rate_limit)";
+  const next = isImmediate ? "now" : limited;
   log(turn, "warn", `${missing} agents in the registry did not reregister in time; marking them unreachable ${next}`);
   if (isImmediate) return markNextUnreachable(turn);
   const because = "the agent did not reregister in time after a master failover";

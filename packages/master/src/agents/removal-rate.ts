@@ -1,16 +1,21 @@
 import type { Removal } from "../state/agent.ts";
 import { count, log, setTimer, type Turn } from "../turn.ts";
+import { updateRemovalPause } from "./removal-pause.ts";
 import { markRecoveredUnreachable, markUnreachable } from "./unreachable.ts";
 
 // Implements --agent_removal_rate_limit. When many agents appear lost at the same time, a network problem is the likely cause.
 // They are therefore marked unreachable one at a time, and an agent that responds before its scheduled removal keeps its tasks.
 
-/** Marks an agent unreachable, either immediately or when the rate limit allows. */
+/** The interval at which a pause of removals is reviewed. */
+const pauseReviewIntervalMs = 1_000;
+
+/** Marks an agent unreachable, either immediately or when the rate limit and --agent_removal_pause_threshold allow. */
 export function declareUnreachable(turn: Turn, agentId: string, removal: Removal): void {
   const { removals, flags } = turn.state;
   if (removals.has(agentId)) return;
   count(turn, "slave_unreachable_scheduled");
-  if (flags.agentRemovalIntervalMs === undefined) return complete(turn, agentId, removal);
+  const isImmediate = flags.agentRemovalIntervalMs === undefined && flags.agentRemovalPauseThreshold === undefined;
+  if (isImmediate) return complete(turn, agentId, removal);
   removals.set(agentId, removal);
   if (removals.size === 1) wakeForNext(turn);
 }
@@ -31,6 +36,7 @@ export function cancelRemoval(turn: Turn, agentId: string, kind?: Removal["kind"
 /** Performs the next scheduled removal. */
 export function removeNext(turn: Turn): void {
   const { state, nowMs } = turn;
+  if (updateRemovalPause(turn)) return setTimer(turn, pauseReviewIntervalMs, { kind: "removalDue" });
   const [next] = state.removals;
   if (!next) return;
   const [agentId, removal] = next;

@@ -30,11 +30,21 @@ export const masterMessageNames: readonly MasterMessage["name"][] = [
   ...driverMessageNames,
 ];
 
+/** The libprocess ID from which the master sends probes, and at which it receives their replies. */
+export const probeSender = "agent-probe";
+
 export interface MessageReceived {
   readonly kind: "messageReceived";
   /** The sender's pid: `slave(1)@10.0.0.1:5051`. */
   readonly from: string;
   readonly message: MasterMessage;
+  /** Set if the message was addressed to {@link probeSender}. */
+  readonly isProbeReply?: true;
+}
+
+/** @param to the libprocess ID of the recipient */
+export function messageReceived(from: string, message: MasterMessage, to: string): MessageReceived {
+  return { kind: "messageReceived", from, message, ...(to === probeSender && { isProbeReply: true }) };
 }
 
 export interface LinkBroken {

@@ -4,6 +4,7 @@ import { isStaleReport, patchAgent } from "../accounting/agents.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
 import { type AgentDescription, describeAgent } from "../agents/describe.ts";
 import { sendDrain } from "../agents/drain.ts";
+import { agentResponded } from "../agents/probe.ts";
 import { cancelRemoval } from "../agents/removal-rate.ts";
 import { syncAgent } from "../agents/sync.ts";
 import { rejectUnauthenticatedAgent } from "../authentication/admission.ts";
@@ -100,6 +101,7 @@ function updateKnown(turn: Turn, from: string, known: AgentRecord, description: 
   const observer = state.observers.get(known.id);
   if (observer) Object.assign(observer, { waiting: false, missed: 0 });
   clearTimer(turn, { kind: "agentReregisterTimedOut", agentId: known.id });
+  agentResponded(turn, known.id);
   cancelRemoval(turn, known.id);
   turn.effects.push({ kind: "link", to: from });
   const attributes = (agent: AgentDescription): string => JSON.stringify(advertisedInfo(agent).attributes ?? []);

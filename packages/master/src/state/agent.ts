@@ -83,6 +83,8 @@ export interface AgentRecord extends AgentActivity, AgentAdminState {
   readonly mayIgnoreVolumes?: true | undefined;
   /** Whether the agent's disk is full, according to its last ping response. */
   readonly isDiskFull?: true | undefined;
+  /** When the master reported the agent as missing. Absent while the agent responds. See `agents/probe.ts`. */
+  readonly missingSinceMs?: number | undefined;
   /**
    * The provisional ID given to a new agent that registered at the same address while this agent was disconnected. An agent that
    * reregisters with that ID replaces this agent.
@@ -98,6 +100,8 @@ export interface AgentObserver {
   waiting: boolean;
   /** The number of consecutive missed pings. */
   missed: number;
+  /** The number of probe rounds since the agent last responded. Absent before the first round. */
+  silentRounds?: number;
 }
 
 /** True when the allocator may offer the agent's resources. */
@@ -137,6 +141,15 @@ export interface Removal {
   readonly kind: "silent" | "away";
   /** For example, "the agent did not respond to 5 pings". */
   readonly because: string;
+}
+
+/** The state of --agent_removal_pause_threshold while it keeps the master from marking agents unreachable. */
+export interface RemovalPause {
+  readonly missing: number;
+  /** The number of agents that are registered, or are expected to reregister after a failover. */
+  readonly total: number;
+  /** When the pause ends. Absent while too many agents are missing. */
+  readonly resumesAtMs?: number;
 }
 
 /** Converts a drain to its protobuf form. */

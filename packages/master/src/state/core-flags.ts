@@ -17,7 +17,29 @@ const taskRate: FlagMeaning<string, { readonly tasks: number; readonly periodMs:
   },
 };
 
+/** Converts "25%" to 0.25. */
+export const percentage: FlagMeaning<string, number> = {
+  expected: "a percentage such as 25%",
+  convert: (text) => {
+    const percent = Number(/^(\d+(?:\.\d+)?)%$/.exec(text)?.[1]);
+    return percent <= 100 ? percent / 100 : undefined;
+  },
+};
+
 export const masterCoreFlags = {
+  agentRemovalPauseThreshold: flag(
+    "agent_removal_pause_threshold",
+    "string",
+    undefined,
+    "While more than this percentage of the agents, and more than one agent, is missing, no agent is marked unreachable. Overrides --recovery_agent_removal_limit",
+    { meaning: percentage },
+  ),
+  probesAgents: flag(
+    "probe_agents",
+    "bool",
+    "true",
+    "Send an additional ping to an agent that has been silent for 7 seconds, and report the agent as missing if it does not respond. This does not affect when an agent is marked unreachable",
+  ),
   preemptibleRoles: flag(
     "preemptible_roles",
     "list",

@@ -1,6 +1,6 @@
 import type { InverseOffer, MasterInfo, Operation, quota, scheduler } from "@mesolite/wire";
 import type { AcceptQueue } from "./accept.ts";
-import type { AgentObserver, AgentRecord, GoneAgent, RecoveredAgent, Removal, UnreachableAgent } from "./agent.ts";
+import type { AgentObserver, AgentRecord, GoneAgent, RecoveredAgent, Removal, RemovalPause, UnreachableAgent } from "./agent.ts";
 import { type MasterCounters, newCounters } from "./counters.ts";
 import type { ExecutorRecord } from "./executor.ts";
 import { defaultMasterFlags, type MasterFlags } from "./flags.ts";
@@ -123,6 +123,7 @@ export interface MasterState {
   /** The queue of agents to be marked unreachable; see --agent_removal_rate_limit. */
   readonly removals: Map<string, Removal>;
   nextRemovalAtMs: number;
+  removalPause?: RemovalPause | undefined;
   /** The hosts whose agents are offered. If absent, all agents are. */
   whitelist?: ReadonlySet<string> | undefined;
 

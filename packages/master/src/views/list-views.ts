@@ -1,5 +1,6 @@
 import { arrayParts } from "@mesolite/http-api";
 import { snapshotFrameworks } from "../snapshots/cluster-snapshot.ts";
+import { missingAgents, removalPauseText } from "../state/missing-agents.ts";
 import type { ApiContext } from "./context.ts";
 import { agentFullMembers, agentReservationMembers, agentMembers } from "./json/agent-json.ts";
 import { frameworksParts, recoveredAgentJson } from "./state-view.ts";
@@ -8,8 +9,10 @@ type Query = ReadonlyMap<string, string>;
 
 /**
  * GET /slaves: agents with their full resources and totals. `?slave_id=` selects one, and `?view=reservations` omits most fields.
+ * `?view=missing` returns only the missing agents.
  */
 export function slavesParts(context: ApiContext, query: Query): Generator<string, void, undefined> {
+  if (query.get("view") === "missing") return missingParts(context);
   const wanted = query.get("slave_id");
   const picked = <T extends { readonly id: string }>(records: Iterable<T>): T[] =>
     [...records].filter((record) => wanted === undefined || record.id === wanted);
@@ -27,6 +30,18 @@ export function slavesParts(context: ApiContext, query: Query): Generator<string
     yield ',"recovered_slaves":';
     yield* arrayParts(recovered, recoveredAgentJson);
     yield "}";
+  })();
+}
+
+/** Marathon polls this view every second, so its size must not depend on the number of healthy agents. */
+function missingParts({ state, nowMs }: ApiContext): Generator<string, void, undefined> {
+  const missing = missingAgents(state);
+  const { removalPause: pause } = state;
+  const paused = pause && { missing: pause.missing, total: pause.total, text: removalPauseText(pause, nowMs) };
+  return (function* () {
+    yield '{"missing_agents":';
+    yield* arrayParts(missing, ({ id, hostname, sinceMs }) => JSON.stringify({ id, hostname, missing_since: sinceMs / 1_000 }));
+    yield paused ? `,"removal_pause":${JSON.stringify(paused)}}` : "}";
   })();
 }
 

@@ -1,5 +1,5 @@
 import { hexText, must, toVersion4Uuid } from "@mesolite/base";
-import type { AgentBoundMessage, MasterMessage } from "@mesolite/master";
+import { type AgentBoundMessage, type MasterMessage, messageReceived, probeSender } from "@mesolite/master";
 import {
   checkpointedOf,
   convertResources,
@@ -40,6 +40,7 @@ export const agentCapabilities = [
 export class FakeAgent {
   id: string | undefined;
   answersPings = true;
+  probes = 0;
   /** The reservations and volumes that the master told it to checkpoint. */
   checkpointed: readonly Resource[] = [];
   /** The number of operations and checkpoint messages that it has applied. */
@@ -167,15 +168,15 @@ export class FakeAgent {
     this.open.set(key, { framework_id, agent_id, info, latest_status, uuid });
   }
 
+  pong(to = "master"): void {
+    this.world.step(messageReceived(this.pid, { name: "mesos.internal.PongSlaveMessage", body: {} }, to));
+  }
+
   receive(message: AgentBoundMessage, from: string | undefined): void {
     if (message.name === "mesos.internal.PingSlaveMessage") {
-      this.pings.push({ from, connected: message.body.connected });
-      if (this.answersPings)
-        this.world.step({
-          kind: "messageReceived",
-          from: this.pid,
-          message: { name: "mesos.internal.PongSlaveMessage", body: {} },
-        });
+      if (from === probeSender) this.probes++;
+      else this.pings.push({ from, connected: message.body.connected });
+      if (this.answersPings) this.pong(from);
       return;
     }
     this.received.push(message);

@@ -18,7 +18,8 @@ export interface LibprocessHandlers<Message> {
   readonly isProcess: (id: string) => boolean;
   /** The messages that the core handles. Others are logged and dropped. */
   readonly messageNames: ReadonlySet<string>;
-  readonly onMessage: (from: string, message: Message) => void;
+  /** @param to the libprocess ID of the recipient */
+  readonly onMessage: (from: string, message: Message, to: string) => void;
   readonly isAuthenticationProcess: (id: string) => boolean;
   readonly onAuthenticationMessage: (message: LibprocessMessage) => void;
   readonly onLinkBroken: (pid: string) => void;
@@ -42,7 +43,7 @@ export function openDaemonNode<Message extends NamedMessage>(
       const { from, to, name, body } = message;
       if (handlers.isAuthenticationProcess(to)) return handlers.onAuthenticationMessage(message);
       const decoded = decodeInternal<Message>(handlers.messageNames, name, body);
-      if ("message" in decoded) handlers.onMessage(from, decoded.message);
+      if ("message" in decoded) handlers.onMessage(from, decoded.message, to);
       else peerLog.write(hostOfPid(from), `Dropped a message from ${from}: ${decoded.dropped}`);
     },
     onLinkBroken: handlers.onLinkBroken,

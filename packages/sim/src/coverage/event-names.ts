@@ -120,6 +120,7 @@ export const masterEvents = all<
   operatorCall: true,
   operatorStreamClosed: true,
   operatorSubscribed: true,
+  probeDue: true,
   pingDue: true,
   reconcile: true,
   reconcileAll: true,

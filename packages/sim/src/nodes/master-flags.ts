@@ -19,6 +19,7 @@ const pingTimeoutMs = 82_000;
 export function drawMasterFlags(random: Random): Partial<MasterFlags> {
   return {
     filterGpuResources: false, // Offer GPUs to every framework, so that GPU accounting is exercised.
+    probesAgents: false, // Only the clusters of `drawRemovalPause` send probes.
     agentReregisterTimeoutMs: random.pick([
       30_000,
       30_000,

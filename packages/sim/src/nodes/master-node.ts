@@ -7,6 +7,7 @@ import {
   type MasterEvent,
   type MasterFlags,
   type MasterMessage,
+  messageReceived,
   visibleEvent,
   subscribedRecord,
 } from "@mesolite/master";
@@ -104,7 +105,7 @@ export class MasterNode {
       receive: (from, message, to) => {
         const id = to.slice(0, to.indexOf("@"));
         if (isAuthenticationSession(id)) this.#authentication.receive(from, id, message as AuthenticateeMessage);
-        else this.process.deliver({ kind: "messageReceived", from, message: message as MasterMessage });
+        else this.process.deliver(messageReceived(from, message as MasterMessage, id));
       },
       linkBroken: (pid) => this.process.deliver({ kind: "linkBroken", pid }),
     });

@@ -289,7 +289,11 @@ function agentResponse(
   const agent = state.agents.get(agentId);
   const responseReason = reasonResponse(state, viewer, agentId, reason);
   const removal = state.removals.get(agentId);
-  const lost = removal && { kind: removal.kind, because: removal.because, text: lostText(removal.because) };
+  const lost = removal && {
+    kind: removal.kind,
+    because: removal.because,
+    text: lostText(removal.because, state.removalPause !== undefined),
+  };
   // On a full cluster, an offer of the remaining resources does not help, and neither does waiting for its filter to expire.
   const isLeftover = reason.kind === "filtered" || reason.kind === "wouldBeOffered";
   const missing = isLeftover && !state.sharing.holdsByAgent.has(agentId) ? lackingOn?.(agentId) : undefined;

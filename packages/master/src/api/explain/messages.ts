@@ -32,8 +32,8 @@ export function unbanText(ban: OfferBan): string {
   return bans[ban].change;
 }
 
-export function lostText(because: string): string {
-  return `${because}, but --agent_removal_rate_limit delays its removal. Its tasks still count as running`;
+export function lostText(because: string, isPaused: boolean): string {
+  return `${because}, but ${isPaused ? "--agent_removal_pause_threshold" : "--agent_removal_rate_limit"} delays its removal. Its tasks still count as running`;
 }
 
 export function throttledText(messages: number, { perSecond, principal }: Throttle["limit"]): string {

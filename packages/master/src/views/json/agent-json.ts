@@ -33,6 +33,7 @@ function writeAgentMembers(agent: AgentRecord, viewer: Viewer): string {
   json += `,"reserved_resources":{${reserved.join(",")}}`;
   json += `,"unreserved_resources":${resourcesJson(agent.total.filter(isUnreserved))}`;
   json += `,"active":${isActive(agent)},"deactivated":${agent.deactivated},"version":${quote(agent.version)}`;
+  if (agent.missingSinceMs !== undefined) json += `,"missing_since":${seconds(agent.missingSinceMs)}`;
   return `${json},"capabilities":${quoteAll(agent.capabilities)}${drainMembers(agent.drain)}`;
 }
 

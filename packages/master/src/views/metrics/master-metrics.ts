@@ -3,6 +3,7 @@ import { isRevocable, toMillis } from "@mesolite/resources";
 import type { quota } from "@mesolite/wire";
 import { isWaiting } from "../../sharing/review.ts";
 import { type AgentRecord, counterNames, isActive, isConnected, type MasterState } from "../../state/index.ts";
+import { missingAgents } from "../../state/missing-agents.ts";
 import type { ApiContext } from "../context.ts";
 import { type RoleUsage, roleUsages } from "../roles.ts";
 import { countStates, type MetricEntry } from "./entry.ts";
@@ -57,6 +58,8 @@ function addAgents(metrics: Metrics, state: MasterState): void {
   metrics.set("master/slaves_active", active);
   metrics.set("master/slaves_inactive", state.agents.size - active);
   metrics.set("master/slaves_unreachable", state.unreachableAgents.size);
+  metrics.set("master/slaves_missing", missingAgents(state).length);
+  metrics.set("master/slave_removals_paused", state.removalPause ? 1 : 0);
 }
 
 function addFrameworks(metrics: Metrics, state: MasterState): void {

@@ -45,7 +45,8 @@ describe("/metrics/snapshot", () => {
       (suffix) => `allocator/mesos/allocation_run_ms${suffix}`,
     );
     const sharing = ["tasks_preempted", "tasks_waiting", "agents_held", "cpus_held"].map((name) => `master/sharing/${name}`);
-    const expected = new Set([...metricNames, ...sharing, ...operations, ...timers, "registrar/state_fetch_ms"]);
+    const missing = ["master/slaves_missing", "master/slave_removals_paused"];
+    const expected = new Set([...metricNames, ...sharing, ...missing, ...operations, ...timers, "registrar/state_fetch_ms"]);
     expect([...names].filter((name) => !expected.has(name))).toEqual([]);
     expect([...expected].filter((name) => !names.has(name))).toEqual([]);
   });
