@@ -101,7 +101,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
     auditLog: flags.audit_log,
     isolation: {
       isolation: flags.isSet("isolation") ? flags.isolation : undefined,
-      defaultIsolation: flags.enforce_container_disk_quota ? "cgroups/cpu,cgroups/mem,disk/du" : "cgroups/cpu,cgroups/mem",
+      defaultIsolation: defaultIsolationOf(flags),
       hierarchy: flags.cgroups_hierarchy,
       root: flags.cgroups_root,
       cpus: Math.min(scalarTotal(info.resources ?? [], "cpus") ?? 0, availableParallelism()),
@@ -252,6 +252,12 @@ function ioLimitOf(flags: AgentServerFlags, workDir: string): string | undefined
   const limit = ioLimit(text, workDir);
   if (!limit.ok) throw new StartError(`agent: --cgroups_io_limit=${text}: ${limit.error}`);
   return limit.value;
+}
+
+/** A flag that configures an isolator adds that isolator to the defaults. */
+function defaultIsolationOf(flags: AgentServerFlags): string {
+  const pids = flags.isSet("cgroups_pids_limit") ? ["cgroups/pids"] : [];
+  return ["cgroups/cpu", "cgroups/mem", ...pids, ...(flags.enforce_container_disk_quota ? ["disk/du"] : [])].join(",");
 }
 
 function pidsLimitOf(flags: AgentServerFlags): number {

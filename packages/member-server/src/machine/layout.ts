@@ -57,6 +57,10 @@ export function layoutOf(dir: string) {
     /** Scheduled backups. Only on masters. */
     backups: join(dir, "backups"),
     logs: join(dir, "log"),
+    /** The files that matter only while the daemons or their tasks are running. */
+    run: join(dir, "run"),
+    /** Identifies the running process of a daemon, or of an `init`, `join` or `leave` command. */
+    pidFile: (name: ComponentName | "member" | "setup"): string => join(dir, "run", `${name}.pid`),
     /** The work directory of a daemon. */
     workDir: (component: ComponentName): string => join(dir, component),
   } as const;

@@ -8,6 +8,8 @@ export interface MachineConfig extends Pick<Machine, "id" | "name" | "role" | "i
   readonly secret: string;
   /** Whether systemd or the member daemon restarts the other daemons. */
   readonly supervisor: "systemd" | "foreground";
+  /** Whether a Docker Engine responded when `init` or `join` last ran. */
+  readonly hasDocker?: boolean;
   /** The operator's flags for each daemon. They override the flags that Mesolite sets. */
   readonly flags: Readonly<Partial<Record<ComponentName | "member", readonly string[]>>>;
   /** Set when the member daemon learns that the cluster has removed this machine. It then starts no daemon. */

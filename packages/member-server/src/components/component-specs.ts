@@ -1,0 +1,215 @@
+/**
+ * The command lines of a machine's daemons. Mesolite's settings are environment variables and the operator's flags are arguments,
+ * so the operator's flags take precedence. Tasks do not inherit the agent's environment.
+ */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { ComponentName } from "@mesolite/api";
+import { type MachineView, marathonPrincipal } from "@mesolite/membership";
+import { releasedFile } from "@mesolite/service";
+import { defaultMachineDir, type Layout } from "../machine/layout.ts";
+import type { MachineConfig } from "../machine/machine-config.ts";
+import { operatorFlag } from "./operator-flags.ts";
+import type { ProcessSpec } from "./process-spec.ts";
+
+export type ServiceComponent = Exclude<ComponentName, "zookeeper">;
+export type ComponentSpecs = Readonly<Record<ServiceComponent, ProcessSpec>>;
+
+interface Machine {
+  readonly layout: Layout;
+  readonly config: MachineConfig;
+}
+
+/** Flag values by name. An undefined value leaves the daemon's default. */
+type Settings = Readonly<Record<string, string | number | true | undefined>>;
+
+/** Returns the specs of all daemons. An agent machine runs only `agent`, `dns` and `proxy`. Reads `layout.view`. */
+export function componentSpecs(machine: Machine): ComponentSpecs {
+  const { layout, config } = machine;
+  const view = JSON.parse(readFileSync(layout.view, "utf8")) as MachineView;
+  const zookeeper: Settings = { zk_ssl_ca_file: view.externalZooKeeper === undefined ? layout.ca : undefined };
+  const spec = (name: ServiceComponent, settings: Settings): ProcessSpec => ({
+    ...mesoliteCommand(name, ...argumentsOf(name, config)),
+    env: { ...tlsVariables(layout), ...asVariables(name === "marathon" ? "MARATHON" : "MESOS", settings) },
+  });
+  return {
+    master: spec("master", { ...masterSettings(machine), ...zookeeper, cluster: view.name }),
+    marathon: spec("marathon", { ...marathonSettings(machine), ...zookeeper }),
+    dns: spec("dns", { ...dnsSettings(machine), ...zookeeper }),
+    proxy: spec("proxy", proxySettings(machine)),
+    agent: spec("agent", { ...agentSettings(machine), ...zookeeper }),
+  };
+}
+
+/** Runs `mesolite` from the installed package, with the Node.js that runs this process. */
+export function mesoliteCommand(...args: readonly string[]): Pick<ProcessSpec, "command" | "args"> {
+  return { command: process.execPath, args: [releasedFile("mesolite.js"), ...args] };
+}
+
+/** Whether the address is in 127.0.0.0/8. Several machines with such addresses can share one host. */
+export function isLoopback(ip: string): boolean {
+  return ip.startsWith("127.");
+}
+
+/** The address of the ports that have no authentication, and so must not be reachable from other hosts. */
+export function localAddressOf(ip: string): string {
+  return isLoopback(ip) ? ip : "127.0.0.1";
+}
+
+export function proxyAddressOf(ip: string): string {
+  return isLoopback(ip) ? ip : "0.0.0.0";
+}
+
+/** The operator's `--attributes` add to the machine's name instead of replacing it. */
+function argumentsOf(name: ServiceComponent, config: MachineConfig): readonly string[] {
+  const given = config.flags[name] ?? [];
+  if (name !== "agent") return given;
+  const attributes = [`machine:${config.name}`, operatorFlag(config.flags, "agent", "attributes")].filter(Boolean).join(";");
+  return [...given.filter((word) => !/^--attributes=/i.test(word)), `--attributes=${attributes}`];
+}
+
+function asVariables(prefix: string, settings: Settings): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(settings).flatMap(([name, value]) =>
+      value === undefined ? [] : [[`${prefix}_${name.toUpperCase()}`, String(value)]],
+    ),
+  );
+}
+
+function tlsVariables(layout: Layout): Record<string, string> {
+  return asVariables("LIBPROCESS_SSL", {
+    enabled: true,
+    cert_file: layout.certificate,
+    key_file: layout.key,
+    ca_file: layout.ca,
+    verify_server_cert: true,
+    verify_ipadd: true,
+    hostname_validation_scheme: "openssl",
+  });
+}
+
+/** Every daemon advertises the IP address as its host name, because other machines may be unable to resolve the name. */
+function mesosSettings(name: "master" | "agent", { layout, config }: Machine): Settings {
+  return {
+    ip: config.ip,
+    hostname: config.ip,
+    port: config.ports[name],
+    work_dir: layout.workDir(name),
+    log_dir: layout.logs,
+    audit_log: join(layout.logs, `${name}-audit.log`),
+    acls: layout.acls,
+    authenticate_http_readonly: true,
+    authenticate_http_readwrite: true,
+  };
+}
+
+function masterSettings(machine: Machine): Settings {
+  const { layout } = machine;
+  return {
+    ...mesosSettings("master", machine),
+    zk: `file://${layout.zkOfMaster}`,
+    credentials: layout.masterCredentials,
+    authenticate_agents: true,
+    authenticate_frameworks: true,
+    authenticate_http_frameworks: true,
+    http_framework_authenticators: "basic",
+    // With these values, the instances of a dead machine are replaced within a minute, also if that machine had the leader.
+    agent_ping_timeout: "5secs",
+    max_agent_ping_timeouts: 5,
+    agent_reregister_timeout: "20secs",
+    agent_removal_pause_threshold: "40%",
+    agent_removal_rate_limit: "1/5secs",
+    allocator_recovery_timeout: "30secs",
+  };
+}
+
+function marathonSettings({ layout, config }: Machine): Settings {
+  const { ip, ports } = config;
+  return {
+    hostname: ip,
+    https_address: ip,
+    https_port: ports.marathon,
+    disable_http: true,
+    ssl_keystore_path: layout.keystore,
+    master: `file://${layout.zkOfMaster}`,
+    zk: `file://${layout.zkOfMarathon}`,
+    data_dir: layout.workDir("marathon"),
+    http_credentials_file: layout.httpCredentials,
+    acls: layout.acls,
+    audit_log: join(layout.logs, "marathon-audit.log"),
+    mesos_authentication_principal: marathonPrincipal,
+    mesos_authentication_secret_file: layout.marathonSecret,
+    secret_key_file: layout.secretKey,
+    cluster_api: `https://${ip}:${ports.cluster}`,
+    reconciliation_initial_delay: 2_000,
+    min_revive_offers_interval: 1_000,
+    task_lost_expunge_initial_delay: 10_000,
+    task_lost_expunge_interval: 5_000,
+  };
+}
+
+function agentSettings(machine: Machine): Settings {
+  const { layout, config } = machine;
+  const isDefault = usesHostDefaults(machine);
+  return {
+    ...mesosSettings("agent", machine),
+    master: `file://${layout.zk}`,
+    credential: layout.credential,
+    http_credentials: layout.httpCredentials,
+    jwt_secret_key: layout.executorKey,
+    authenticate_http_executors: true,
+    containerizers: config.hasDocker ? "mesos,docker" : "mesos",
+    // These two flags add disk/du and cgroups/pids to the default isolators, which the agent uses where the host supports them.
+    enforce_container_disk_quota: true,
+    cgroups_pids_limit: "15%",
+    cgroups_root: isDefault ? undefined : cgroupsRootOf(config),
+    runtime_dir: isDefault ? undefined : layout.run,
+    resolver_dir: resolverDirOf(machine),
+    fetcher_cache_dir: join(layout.dir, "fetch"),
+    systemd_enable_support: String(config.supervisor === "systemd"),
+    // The operator changes resources and attributes by running `init` or `join` again.
+    reconfiguration_policy: "any",
+    authentication_timeout_max: "10secs",
+  };
+}
+
+function dnsSettings(machine: Machine): Settings {
+  const { layout, config } = machine;
+  return {
+    ip: config.ip,
+    http_ip: localAddressOf(config.ip),
+    master: `file://${layout.zk}`,
+    credential: layout.credential,
+    marathon: `file://${layout.marathons}`,
+    marathon_credential: layout.credential,
+    work_dir: layout.workDir("dns"),
+    resolver_dir: resolverDirOf(machine),
+    // Machines that share a host's routes need separate ranges. `mesolite up` skips the ranges that are in use.
+    vip_range: isLoopback(config.ip) ? `198.19.${config.ip.split(".")[3]}.0/24` : undefined,
+  };
+}
+
+function proxySettings({ layout, config }: Machine): Settings {
+  return {
+    ip: proxyAddressOf(config.ip),
+    hostname: config.ip,
+    admin_ip: localAddressOf(config.ip),
+    marathon: `file://${layout.marathons}`,
+    marathon_credential: layout.credential,
+    work_dir: layout.workDir("proxy"),
+  };
+}
+
+/** The parent cgroup of the tasks of a machine that may share its host with others. */
+export function cgroupsRootOf({ id }: Pick<MachineConfig, "id">): string {
+  return `mesolite-${id.slice(0, 8)}`;
+}
+
+/** A host has one set of units and one default directory, so such a machine can use the daemons' default paths and cgroup. */
+function usesHostDefaults({ layout, config }: Machine): boolean {
+  return config.supervisor === "systemd" || layout.dir === defaultMachineDir;
+}
+
+function resolverDirOf(machine: Machine): string | undefined {
+  return usesHostDefaults(machine) ? undefined : join(machine.layout.run, "dns");
+}

@@ -1,0 +1,132 @@
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ComponentName, ComponentStatus } from "@mesolite/api";
+import { makeDirectory } from "@mesolite/runtime";
+import { OutageLog, releasedFile } from "@mesolite/service";
+import type { ProcessSpec } from "./process-spec.ts";
+import { killTasksTimeoutMs, type Runner, type RunnerOptions, serialQueue } from "./runner.ts";
+import { type Systemd, unitOf, unitText } from "./systemd.ts";
+
+const pollIntervalMs = 3_000;
+
+/** Runs each daemon as a systemd unit. A daemon is restarted only if its unit or the installed package has changed. */
+export class SystemdRunner implements Runner {
+  readonly #options: RunnerOptions;
+  readonly #systemd: Systemd;
+  readonly #build: string;
+  readonly #enqueue = serialQueue();
+  readonly #outage: OutageLog;
+  readonly #timer: NodeJS.Timeout;
+  /** The fingerprint with which this runner has started each unit. */
+  readonly #started = new Map<ComponentName, string>();
+  readonly #stopped = new Set<ComponentName>();
+  readonly #statuses = new Map<ComponentName, ComponentStatus>();
+  #isPolling = false;
+
+  /** @param build identifies the installed package */
+  constructor(options: RunnerOptions, systemd: Systemd, build = readFileSync(releasedFile("build.json"), "utf8")) {
+    this.#options = options;
+    this.#systemd = systemd;
+    this.#build = build;
+    this.#outage = new OutageLog((message) => options.log.warn(message));
+    this.#timer = setInterval(() => void this.#pollUnlessBusy(), pollIntervalMs).unref();
+  }
+
+  ensure(name: ComponentName, spec: ProcessSpec): Promise<void> {
+    return this.#enqueue(async () => {
+      const [unit, text] = [unitOf(name), unitText(name, spec)];
+      // ZooKeeper is not part of the package, so an upgrade does not restart it.
+      const build = name === "zookeeper" ? "" : this.#build;
+      const fingerprint = createHash("sha256").update(text).update(build).digest("hex");
+      if (this.#started.get(name) === fingerprint) return;
+      this.#stopped.delete(name);
+      const record = this.#recordOf(name);
+      const isCurrent = readOrEmpty(record) === fingerprint && readOrEmpty(this.#systemd.pathOf(unit)) === text;
+      try {
+        if (!isCurrent) {
+          this.#options.log.info(`Installing and starting ${unit}`);
+          await this.#systemd.install(unit, text);
+        }
+        await this.#systemd.run(isCurrent ? "start" : "restart", unit);
+        // Written last, so that the next member daemon repeats an interrupted restart.
+        makeDirectory(this.#options.layout.run);
+        writeFileSync(record, fingerprint);
+        this.#started.set(name, fingerprint);
+        this.#outage.clear();
+        this.#statuses.set(name, { name, isRunning: true, restarts: 0 });
+      } catch (error) {
+        const lastError = (error as Error).message;
+        this.#outage.report(lastError);
+        this.#statuses.set(name, { name, isRunning: false, restarts: (this.#statuses.get(name)?.restarts ?? 0) + 1, lastError });
+      }
+    });
+  }
+
+  stop(name: ComponentName): Promise<void> {
+    return this.#enqueue(async () => {
+      if (this.#stopped.has(name)) return;
+      if (existsSync(this.#systemd.pathOf(unitOf(name)))) await this.#systemd.run("stop", unitOf(name));
+      rmSync(this.#recordOf(name), { force: true });
+      this.#started.delete(name);
+      this.#statuses.delete(name);
+      this.#stopped.add(name);
+    });
+  }
+
+  async stopAgentAndTasks(): Promise<void> {
+    const unit = unitOf("agent");
+    const mainPid = async (): Promise<string> => (await this.#systemd.show([unit], ["MainPID"])).get(unit)?.get("MainPID") ?? "0";
+    await this.#enqueue(async () => {
+      const pid = await mainPid();
+      if (pid === "0") return;
+      await this.#systemd.run("kill", "--kill-who=main", "--signal=SIGUSR1", unit);
+      const deadlineMs = performance.now() + killTasksTimeoutMs;
+      while ((await mainPid()) === pid && performance.now() < deadlineMs) await sleep(250);
+    });
+    await this.stop("agent");
+  }
+
+  status(): ComponentStatus[] {
+    return [...this.#statuses.values()];
+  }
+
+  close(): Promise<void> {
+    clearInterval(this.#timer);
+    return this.#enqueue(async () => this.#outage.clear());
+  }
+
+  /** Updates the result of `status` from systemd. */
+  async poll(): Promise<void> {
+    const names = [...this.#started.keys()];
+    if (names.length === 0) return;
+    const units = await this.#systemd.show(names.map(unitOf), ["SubState", "NRestarts", "Result", "ExecMainStatus"]);
+    for (const name of names.filter((each) => this.#started.has(each))) {
+      const unit = units.get(unitOf(name));
+      const [isRunning, restarts] = [unit?.get("SubState") === "running", Number(unit?.get("NRestarts")) || 0];
+      // systemd forgets the result when the unit runs again.
+      const result = unit?.get("Result") ?? "success";
+      const failure = result === "success" ? "has exited" : `has failed (${result}, status ${unit?.get("ExecMainStatus")})`;
+      const previous = this.#statuses.get(name)?.lastError;
+      const isNew = result !== "success" || (previous === undefined && (restarts > 0 || !isRunning));
+      const lastError = isNew ? `${failure}; see journalctl -u ${unitOf(name)}` : previous;
+      this.#statuses.set(name, { name, isRunning, restarts, ...(lastError !== undefined && { lastError }) });
+    }
+  }
+
+  async #pollUnlessBusy(): Promise<void> {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
+    await this.poll().catch((error: Error) => this.#options.log.debug(error.message));
+    this.#isPolling = false;
+  }
+
+  #recordOf(name: ComponentName): string {
+    return join(this.#options.layout.run, `${name}.started`);
+  }
+}
+
+function readOrEmpty(path: string): string {
+  return existsSync(path) ? readFileSync(path, "utf8") : "";
+}
