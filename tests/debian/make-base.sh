@@ -9,6 +9,10 @@ trap 'rm -rf --one-file-system root' EXIT
 debootstrap --variant=minbase --include=systemd,systemd-sysv,dbus,udev,iproute2,nftables,linux-image-cloud-amd64 bookworm root > debootstrap.log
 in_root() { env -i PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin chroot root "$@" > /dev/null; }
 
+# The installation of Java needs /proc, which debootstrap has unmounted by now.
+unshare --mount sh -c 'mount -t proc proc root/proc && exec env -i PATH=/usr/bin:/bin:/usr/sbin:/sbin DEBIAN_FRONTEND=noninteractive \
+  chroot root apt-get install --yes --no-install-recommends zookeeper' >> debootstrap.log 2>&1
+
 install "$2" root/usr/local/bin/node
 mkdir -p root/usr/local/lib/node_modules
 cp -r "$3" root/usr/local/lib/node_modules/npm
