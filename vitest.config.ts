@@ -1,7 +1,13 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { availableParallelism, tmpdir } from "node:os";
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import type { Vite } from "vitest/node";
+
+// Tests, and the commands that they start, must not use the developer's contexts.
+process.env["XDG_CONFIG_HOME"] = join(tmpdir(), `mesolite-test-config-${process.pid}`);
+delete process.env["MESOLITE_CONTEXT"];
+process.once("exit", () => rmSync(join(tmpdir(), `mesolite-test-config-${process.pid}`), { recursive: true, force: true }));
 
 // Package imports resolve to the sources, so tests need no build after an edit.
 const resolve = { conditions: ["source"] };

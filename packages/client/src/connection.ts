@@ -20,6 +20,15 @@ export interface ClientOptions {
   /** Added to every request except GET requests, for example a CSRF header. */
   readonly writeHeaders?: Readonly<Record<string, string>> | undefined;
   readonly transport?: Transport | undefined;
+  /** Chooses the server for each request, instead of trying the URLs in order. */
+  readonly locator?: ServerLocator | undefined;
+}
+
+export interface ServerLocator {
+  /** Returns the base URL of the server for the next attempt. It may contain credentials. */
+  locate(): Promise<string>;
+  /** Decides whether to repeat a request after a transient error. It is called only if repeating the request is safe. */
+  shouldRetry(error: ClientError, retries: number): Promise<boolean>;
 }
 
 export interface CallOptions {
@@ -123,6 +132,16 @@ export class Connection {
     if (/\/\.\.(\/|\?|$)|\/\.?$/.test(path)) {
       const context = { service: this.#service, server: preferred.url, url: preferred.url + target };
       throw new ClientError("invalidParameter", `${path}: an ID must not be empty or ".", or contain ".."`, context);
+    }
+    const { locator } = this.#options;
+    // oxlint-disable-next-line no-unmodified-loop-condition -- with a locator, the loop returns or throws.
+    for (let retries = 0; locator; retries++) {
+      try {
+        return await read(await this.#followRedirects(parseServer(await locator.locate()), method, target, options));
+      } catch (error) {
+        const isSafe = error instanceof ClientError && error.isTransient && (error.isUnsent || isReadOnly(method, options));
+        if (!isSafe || !(await locator.shouldRetry(error, retries))) throw error;
+      }
     }
     const errors: ClientError[] = [];
     for (const server of [preferred, ...this.#servers.filter(({ url }) => url !== preferred.url)]) {

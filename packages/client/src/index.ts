@@ -4,7 +4,7 @@
  */
 export { ClientError, type ClientErrorCode, codeOfResponse } from "./client-error.ts";
 export { ClusterClient, clusterApiPath } from "./cluster-client.ts";
-export type { CallOptions, ClientOptions, Connection, RequestOptions } from "./connection.ts";
+export type { CallOptions, ClientOptions, Connection, RequestOptions, ServerLocator } from "./connection.ts";
 export type { StreamItem, StreamOptions } from "./event-stream.ts";
 export * from "./marathon-client.ts";
 export * from "./mesos-client.ts";

@@ -83,6 +83,12 @@ export const marathonFlags = [
     undefined,
     "Directory for artifacts uploaded to /v2/artifacts, as file:///DIRECTORY. Uploads are disabled if this flag is not set",
   ),
+  flag(
+    "cluster_api",
+    "address",
+    undefined,
+    "URL of this machine's member daemon, to which requests for /v2/cluster are forwarded. mesolite init and join set this flag",
+  ),
 
   // Security
   flag(

@@ -81,6 +81,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
     },
     maxRequests: flags.http_max_concurrent_requests,
     artifactStore: artifactStoreOf(flags, log),
+    clusterApi: clusterApiOf(flags),
     gzip: flags.http_compression,
     credentials,
     proxyPrincipals: flags.proxy_principals.split(",").map((principal) => principal.trim()),
@@ -107,6 +108,12 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
 function withAcls(config: MarathonConfig, acls: Acls | undefined): MarathonConfig {
   if (!acls || limitedGroups(acls).length === 0) return { ...config, acls };
   return { ...config, acls, info: { ...config.info, marathon: { ...config.info.marathon, acls_limit_groups: true } } };
+}
+
+function clusterApiOf({ cluster_api: url }: MarathonServerFlags): string | undefined {
+  if (url === undefined) return undefined;
+  if (/^https?:\/\/[^/@]+\/?$/.test(url) && URL.canParse(url)) return new URL(url).origin;
+  throw new StartError("marathon: --cluster_api: expected https://HOST:PORT, without a path or credentials", invalidFlag);
 }
 
 function callbacksOf(flags: MarathonServerFlags): MarathonOptions["callbacks"] {
@@ -328,6 +335,7 @@ function infoOf(flags: MarathonServerFlags, info: MarathonConfig["info"], zk: st
     marathon: {
       ...info.marathon,
       mesos_heartbeat_failure_threshold: flags.mesos_heartbeat_failure_threshold,
+      ...(flags.cluster_api === undefined ? {} : { cluster_api: true }),
       ...(leaderUi === undefined ? {} : { mesos_leader_ui_url: leaderUi }),
       ...(origins === undefined ? {} : { access_control_allow_origin: origins.split(",").map((origin) => origin.trim()) }),
     },

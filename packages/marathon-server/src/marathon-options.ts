@@ -37,6 +37,8 @@ export interface MarathonOptions {
   readonly maxRequests?: number | undefined;
   /** The directory of uploaded artifacts. Uploads are disabled if absent. */
   readonly artifactStore?: string | undefined;
+  /** The origin of the member daemon that serves /v2/cluster. */
+  readonly clusterApi?: string | undefined;
   readonly gzip: boolean;
   /** Marathon's credential for the master and agents. */
   readonly masterCredential?: Credential | undefined;

@@ -3,6 +3,7 @@ import type { MarathonConfig } from "@mesolite/marathon";
 import { clusterTls, writeResponse } from "@mesolite/net";
 import { type Daemon, LeaderProxy, type Leadership, type ServerContext, startServer } from "@mesolite/service";
 import { exitStatus } from "./exit-status.ts";
+import { ClusterApiProxy, isClusterApiRequest } from "./http/cluster-api-proxy.ts";
 import { limitRequests } from "./http/limit-requests.ts";
 import { type MarathonListeners, openListeners } from "./http/listeners.ts";
 import { marathonAuthConfig, wholeApi } from "./auth/marathon-auth.ts";
@@ -59,7 +60,9 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
   });
   const own = (): RequestListener | undefined => leadership.term?.listener;
   const plainOptions = { gzip: false, headers: {}, onBug: (): void => {} };
+  const clusterApi = new ClusterApiProxy(options.clusterApi, server.tls);
   const handleRequest: RequestListener = (request, response) => {
+    if (isClusterApiRequest(request)) return clusterApi.listener(request, response);
     const leading = own();
     if (leading) return leading(request, response);
     // Authenticate on the standby before forwarding. The leader cannot throttle password guessing per client, because all

@@ -1,6 +1,10 @@
 import { clusterUrl } from "@mesolite/net";
 import { type Command, Option } from "commander";
 import { CommandError, report } from "../report.ts";
+import { applyContext, matchingUrls } from "../contexts/apply-context.ts";
+import { type ContextOptions, type SelectedContext, selectContext } from "../contexts/select-context.ts";
+import { writeErr } from "../terminal/print.ts";
+import { type ServerGroupOptions, useServerGroup } from "./server-group.ts";
 import { marathonAt, optional } from "./request.ts";
 import { type Login, loginByToken, withLogin } from "./credentials.ts";
 
@@ -17,11 +21,14 @@ interface TypedLogin {
   readonly token?: string;
 }
 
-/** Adds `--marathon`, `--master` and the authentication options to a command that contacts a cluster. */
+/** Adds `--marathon`, `--master`, `--context`, `--dir` and the authentication options to a command that contacts a cluster. */
 export function addAddresses(command: Command): Command {
   return command
     .addOption(
-      new Option("--marathon <url>", "URL of Marathon; may include credentials, as in http://NAME:PASSWORD@HOST:PORT")
+      new Option(
+        "--marathon <url>",
+        "URL of Marathon, a comma-separated list, or zk://…; a URL may include credentials, as in http://NAME:PASSWORD@HOST:PORT",
+      )
         .default("127.0.0.1:8080", '"http://127.0.0.1:8080"')
         .env("MESOLITE_MARATHON")
         .argParser(plain),
@@ -29,7 +36,7 @@ export function addAddresses(command: Command): Command {
     .addOption(
       new Option(
         "--master <url>",
-        "URL of the Mesos master. If you set only --marathon, the default is the master that Marathon uses",
+        "URL of the Mesos master, a comma-separated list, or zk://…. If you set only --marathon, the default is the master that Marathon uses",
       )
         .default("127.0.0.1:5050", '"http://127.0.0.1:5050"')
         .env("MESOLITE_MASTER")
@@ -47,20 +54,98 @@ export function addAddresses(command: Command): Command {
         "MESOLITE_TOKEN",
       ),
     )
-    .hook("preAction", (_, action) =>
-      report(async () => {
-        const isTyped = ["principal", "secret"].some((name) => action.getOptionValueSource(name) === "cli");
-        const login = loginOf(action.opts(), isTyped && action.getOptionValueSource("token") !== "cli");
-        const logIn = (option: keyof Addresses): void => {
-          const source = action.getOptionValueSource(option);
-          const address = action.getOptionValue(option) as string;
-          action.setOptionValueWithSource(option, withLogin(address && withScheme[option](address), login), source);
-        };
-        logIn("marathon");
-        await findMaster(action);
-        logIn("master");
-      }),
-    );
+    .addOption(
+      new Option("--context <name>", "use this context instead of the current one; see mesolite context --help").env(
+        "MESOLITE_CONTEXT",
+      ),
+    )
+    .option("--dir <path>", "use the cluster of the machine that init or join set up in this directory")
+    .hook("preAction", (_, action) => report(() => resolveAddresses(action)));
+}
+
+/** The cluster that a command contacts. */
+export interface Target {
+  /** Absent if the addresses come from flags, variables or the defaults. */
+  readonly selected?: SelectedContext | undefined;
+  /** The URL of the cluster API, with credentials. Marathon's URL if no other is known, because Marathon forwards to it. */
+  readonly clusterApi: string;
+}
+
+const targets = new WeakMap<Command, Target>();
+
+/** @param command a command with `addAddresses` whose action is running */
+export function targetOf(command: Command): Target {
+  const target = targets.get(command);
+  if (target === undefined) throw new Error(`the command ${command.name()} has no addresses`);
+  return target;
+}
+
+const kinds = ["marathon", "master"] as const;
+
+/** Replaces the values of `--marathon` and `--master` with URLs that contain the credentials. */
+async function resolveAddresses(action: Command): Promise<void> {
+  const isTyped = (name: string): boolean => action.getOptionValueSource(name) === "cli";
+  const login = loginOf(action.opts(), (isTyped("principal") || isTyped("secret")) && !isTyped("token"));
+  const valueOf = (kind: keyof Addresses): string => action.getOptionValue(kind) as string;
+  const set = (kind: keyof Addresses, url: string): void =>
+    void action.setOptionValueWithSource(kind, url, action.getOptionValueSource(kind));
+  const given = kinds.filter((kind) => action.getOptionValueSource(kind) !== "default");
+  const { context, dir } = action.opts<ContextOptions>();
+  const selected = contextFor({ context: isTyped("dir") && !isTyped("context") ? undefined : context, dir }, given.length > 0);
+  const matches = new Map(given.map((kind) => [kind, selected && matchingUrls(selected.context, kind, valueOf(kind))]));
+  const foreign = given.find((kind) => matches.get(kind) === undefined);
+  if (selected && foreign === undefined) {
+    const urlFor = applyContext(selected, login);
+    for (const kind of kinds) set(kind, urlFor(kind, matches.get(kind)));
+    targets.set(action, { selected, clusterApi: urlFor("cluster", matches.get("marathon")) });
+    return;
+  }
+  // An address of another cluster disables the whole context, so its credentials cannot leak and two clusters are never mixed.
+  if (foreign !== undefined && !isTyped(foreign) && (isTyped("context") || isTyped("dir")))
+    writeErr(`Warning: MESOLITE_${foreign.toUpperCase()} is set, so --${isTyped("context") ? "context" : "dir"} is ignored\n`);
+  const marathons = await serversOf("marathon", valueOf("marathon"), login);
+  set("marathon", urlOf(marathons));
+  // The default address could belong to an unrelated master on this machine.
+  const usesMarathonsMaster = given.includes("marathon") && !given.includes("master");
+  const master = usesMarathonsMaster ? await masterOf(valueOf("marathon")) : valueOf("master");
+  const masters = await serversOf("master", master, login);
+  if (usesMarathonsMaster && master !== "" && isGroup(marathons)) {
+    const discover = async (): Promise<readonly string[]> => {
+      const current = await masterOf(valueOf("marathon")).catch(() => "");
+      return current === "" ? [] : [withLogin(current, login)];
+    };
+    set("master", urlOf({ ...masters, discover }));
+  } else set("master", urlOf(masters));
+  targets.set(action, { clusterApi: urlOf({ ...marathons, kind: "cluster" }) });
+}
+
+/** @param hasAddress whether a flag or variable gives an address. A broken current context must not fail such a command */
+function contextFor(options: ContextOptions, hasAddress: boolean): SelectedContext | undefined {
+  try {
+    return selectContext(options);
+  } catch (error) {
+    if (error instanceof CommandError && hasAddress && !options.context && options.dir === undefined) return undefined;
+    throw error;
+  }
+}
+
+/** Parses one address, a comma-separated list, or a zk:// address. */
+async function serversOf(kind: keyof Addresses, value: string, login: Login | undefined): Promise<ServerGroupOptions> {
+  const toUrl = (address: string): string => withLogin(address && withScheme[kind](plain(address)), login);
+  return { kind, urls: splitAddresses(value).map(toUrl) };
+}
+
+/** Splits a list at its commas, except for those in a password. An empty value is one empty address. */
+function splitAddresses(value: string): readonly string[] {
+  return value.match(/(?:https?:\/\/[^/@]*@)?[^,\s]+/g) ?? [""];
+}
+
+function isGroup({ urls, discover }: ServerGroupOptions): boolean {
+  return urls.length > 1 || discover !== undefined;
+}
+
+function urlOf(servers: ServerGroupOptions): string {
+  return isGroup(servers) ? useServerGroup(servers) : (servers.urls[0] ?? "");
 }
 
 /**
@@ -74,16 +159,6 @@ function loginOf({ principal, secret, token }: TypedLogin, isPasswordTyped: bool
   throw new CommandError(
     `--${principal === undefined ? "principal" : "secret"} is missing: --principal and --secret must be used together`,
   );
-}
-
-/**
- * Sets `--master` if the user gave only `--marathon`. The value is the master that Marathon is connected to, because the default
- * address could belong to an unrelated master on this machine.
- */
-async function findMaster(command: Command): Promise<void> {
-  const isDefault = (option: keyof Addresses): boolean => command.getOptionValueSource(option) === "default";
-  if (isDefault("marathon") || !isDefault("master")) return;
-  command.setOptionValue("master", await masterOf(command.getOptionValue("marathon") as string));
 }
 
 /**

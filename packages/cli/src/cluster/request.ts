@@ -7,13 +7,14 @@ import { AgentClient, ClientError, codeOfResponse, MarathonClient, MasterClient 
 import { nodeTransport } from "@mesolite/client/node";
 import { CommandError } from "../report.ts";
 import { problemText } from "./error-text.ts";
+import { serverGroupOf } from "./server-group.ts";
 
 export function marathonAt(url: string, timeoutMs?: number): MarathonClient {
-  return new MarathonClient({ url, timeoutMs, transport: nodeTransport });
+  return new MarathonClient({ url, timeoutMs, transport: nodeTransport, locator: serverGroupOf("marathon", url) });
 }
 
 export function masterAt(url: string, timeoutMs?: number): MasterClient {
-  return new MasterClient({ url, timeoutMs, transport: nodeTransport });
+  return new MasterClient({ url, timeoutMs, transport: nodeTransport, locator: serverGroupOf("master", url) });
 }
 
 export function agentAt(url: string, timeoutMs?: number): AgentClient {

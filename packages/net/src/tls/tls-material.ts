@@ -84,7 +84,8 @@ function without(versions: readonly TlsVersion[]): number {
  * Returns the trusted CAs. With cluster TLS enabled and CAs configured, only those are trusted. Otherwise the system's CAs are
  * trusted too.
  */
-function trusted({ isEnabled, caFile, caDir }: TlsSettings): string[] {
+function trusted({ isEnabled, caFile, caDir, caPem }: TlsSettings): string[] {
+  if (caPem !== undefined) return [caPem];
   const named: string[] = [];
   if (caFile !== undefined) {
     const bytes = readNamed(caFile);

@@ -19,6 +19,8 @@ export interface TlsSettings {
   /** The trusted CAs, as a file or a directory. If neither is set, the system's CAs are used. */
   readonly caFile: NamedFile | undefined;
   readonly caDir: NamedFile | undefined;
+  /** CA certificates in PEM format. If set, no other CA is trusted. */
+  readonly caPem?: string | undefined;
   readonly verifiesServers: boolean;
   /** Whether clients must present a certificate. */
   readonly requiresCertificates: boolean;

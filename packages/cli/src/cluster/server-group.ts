@@ -1,0 +1,199 @@
+/**
+ * Failover between the servers of a context, a comma-separated list or a zk:// address. Before a request, the servers are probed
+ * concurrently, so a machine that drops packets costs a fraction of a second, and a write is sent only to a server that works.
+ */
+import { connect } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ClientError, ServerLocator } from "@mesolite/client";
+import { isTlsProblem, openUrl } from "@mesolite/net";
+import { writeErr } from "../terminal/print.ts";
+import { splitLogin, withLogin } from "./credentials.ts";
+
+export type ServerKind = "marathon" | "master" | "cluster";
+
+export interface ServerGroupOptions {
+  readonly kind: ServerKind;
+  /** At least one URL, in the order of preference. Each may contain credentials. */
+  readonly urls: readonly string[];
+  /** Returns further URLs to try if none of the known ones works. */
+  readonly discover?: (() => Promise<readonly string[]>) | undefined;
+  /** Called when the group has changed to a server that works. */
+  readonly onLocated?: ((url: string) => void) | undefined;
+  readonly electionTimeoutMs?: number | undefined;
+}
+
+/** The head start of each server over the next one. */
+const staggerMs = 250;
+const probeTimeoutMs = 3_000;
+/** An election after a machine has failed takes ZooKeeper's session timeout, 10 s by default, and a few seconds more. */
+const defaultElectionTimeoutMs = 30_000;
+const retryDelayMs = 400;
+/** The time for which the result of a search is reused. */
+const reuseMs = 1_000;
+const maxRetries = 3;
+
+/** A standby Marathon forwards /ping to the leader, so a response shows that both work. */
+const probePaths: Readonly<Record<ServerKind, string>> = { marathon: "/ping", master: "/redirect", cluster: "/v2/cluster/ca" };
+
+/** `leaderless`: the server is running, but has no leader that responds. */
+type Probe = { readonly url: string } | "leaderless" | "down";
+
+export class ServerGroup implements ServerLocator {
+  readonly #options: ServerGroupOptions;
+  #urls: readonly string[];
+  #search: Promise<string> | undefined;
+  #expiresAtMs = 0;
+  /** The server that the last search found. */
+  #found: string | undefined;
+
+  constructor(options: ServerGroupOptions) {
+    this.#options = options;
+    this.#urls = options.urls;
+  }
+
+  /** If no server works, this returns one anyway, so that the request fails with that server's error. */
+  locate(): Promise<string> {
+    if (this.#search === undefined || performance.now() >= this.#expiresAtMs) {
+      this.#expiresAtMs = Number.POSITIVE_INFINITY;
+      this.#search = this.#find().finally(() => (this.#expiresAtMs = performance.now() + reuseMs));
+    }
+    return this.#search;
+  }
+
+  async shouldRetry({ code, status }: ClientError, retries: number): Promise<boolean> {
+    // A 503 from the cluster API means that there is no quorum, which is the same on every server.
+    const isLeaderError = this.#options.kind !== "cluster" && status >= 500;
+    if (this.#found === undefined || !(status === 0 || isLeaderError)) return false;
+    if (retries >= (code === "timeout" ? 1 : maxRetries)) return false;
+    await sleep(retryDelayMs);
+    if (this.#expiresAtMs !== Number.POSITIVE_INFINITY) this.#expiresAtMs = 0;
+    return true;
+  }
+
+  async #find(): Promise<string> {
+    const { kind, discover, onLocated, electionTimeoutMs = defaultElectionTimeoutMs } = this.#options;
+    const deadlineMs = performance.now() + electionTimeoutMs;
+    for (let round = 0; ; round++) {
+      const { url, running } = await probeAll(kind, this.#urls);
+      if (url !== undefined) {
+        this.#urls = [...new Set([url, ...this.#urls])];
+        if (url !== this.#found) onLocated?.(url);
+        this.#found = url;
+        return url;
+      }
+      const discovered = ((await discover?.()) ?? []).filter((each) => !this.#urls.includes(each));
+      this.#urls = [...discovered, ...this.#urls];
+      // With discovery, only the former leader may be known, so an election looks as if all servers were down.
+      const mayRecover = running !== undefined || discover !== undefined;
+      if (!mayRecover || performance.now() >= deadlineMs) {
+        this.#found = undefined;
+        return running ?? this.#urls[0] ?? "";
+      }
+      if (round === 1) writeErr(`Waiting for ${waitingFor[kind]}...\n`);
+      if (discovered.length === 0) await sleep(retryDelayMs);
+    }
+  }
+}
+
+const waitingFor: Readonly<Record<ServerKind, string>> = {
+  marathon: "a leading Marathon",
+  master: "a leading master",
+  cluster: "the cluster API",
+};
+
+/** Returns the first server that works, or else one that is running. A probe that fails starts the next one immediately. */
+async function probeAll(kind: ServerKind, urls: readonly string[]): Promise<{ url?: string; running?: string | undefined }> {
+  const finished = new AbortController();
+  const { signal } = finished;
+  let running: string | undefined;
+  try {
+    return await new Promise((resolve) => {
+      const probes: Promise<void>[] = [];
+      const startAll = async (): Promise<void> => {
+        for (const url of urls) {
+          if (signal.aborted) return;
+          const probed = probe(kind, url, signal).then((result) => {
+            if (result === "leaderless") running ??= url;
+            if (typeof result !== "object") return;
+            finished.abort();
+            resolve(result);
+          });
+          probes.push(probed);
+          await Promise.race([probed, sleep(staggerMs, undefined, { ref: false })]);
+        }
+        await Promise.all(probes);
+        resolve({ running });
+      };
+      void startAll();
+    });
+  } finally {
+    finished.abort();
+  }
+}
+
+async function probe(kind: ServerKind, url: string, signal: AbortSignal): Promise<Probe> {
+  const response = await head(url + probePaths[kind], signal);
+  if (response === "timeout") return kind === "marathon" && (await isListening(url, signal)) ? "leaderless" : "down";
+  if (response === "failed") return "down";
+  const { status, location } = response;
+  if (status >= 500) return "leaderless";
+  if (kind !== "master" || location === undefined) return { url };
+  const { address, login } = splitLogin(url);
+  if (!URL.canParse(location, address)) return "down";
+  const leader = new URL(location, address);
+  // Credentials for an HTTPS server are never sent to a plain one.
+  if (leader.origin === new URL(address).origin || leader.protocol !== new URL(address).protocol) return { url };
+  const health = await head(`${leader.origin}/health`, signal);
+  return typeof health === "object" && health.status < 500 ? { url: withLogin(leader.origin, login) } : "leaderless";
+}
+
+type Head = { readonly status: number; readonly location: string | undefined } | "timeout" | "failed";
+
+async function head(url: string, finished: AbortSignal): Promise<Head> {
+  const request = new AbortController();
+  const abort = (): void => request.abort();
+  const timer = setTimeout(abort, probeTimeoutMs);
+  finished.addEventListener("abort", abort);
+  try {
+    const response = await openUrl(url, { signal: request.signal, maxRedirects: 0 });
+    response.on("error", () => {}).destroy();
+    return { status: response.statusCode ?? 0, location: response.headers.location };
+  } catch (error) {
+    return request.signal.aborted && !finished.aborted && !isTlsProblem(error) ? "timeout" : "failed";
+  } finally {
+    clearTimeout(timer);
+    finished.removeEventListener("abort", abort);
+  }
+}
+
+/** Distinguishes a standby that is waiting for its leader from a machine that drops packets. */
+function isListening(url: string, signal: AbortSignal): Promise<boolean> {
+  const { hostname, port, protocol } = new URL(url);
+  const to = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || (protocol === "https:" ? 443 : 80)) };
+  return new Promise((resolve) => {
+    const socket = connect({ ...to, signal, timeout: 2 * staggerMs });
+    const finish = (isConnected: boolean): void => {
+      socket.destroy();
+      resolve(isConnected);
+    };
+    socket.once("connect", () => finish(true)).once("timeout", () => finish(false));
+    socket.on("error", () => finish(false));
+  });
+}
+
+const groups = new Map<string, ServerGroup>();
+
+/**
+ * Makes the clients for the first URL fail over to the other ones. Commands can therefore pass one URL around.
+ * @returns that URL
+ */
+export function useServerGroup(options: ServerGroupOptions): string {
+  const [url = ""] = options.urls;
+  groups.set(`${options.kind} ${url}`, new ServerGroup(options));
+  return url;
+}
+
+/** @param url a result of `useServerGroup`, or the URL of a single server */
+export function serverGroupOf(kind: ServerKind, url: string): ServerGroup | undefined {
+  return groups.get(`${kind} ${url}`);
+}

@@ -1,0 +1,140 @@
+/** The user's contexts.json. All access is synchronous, so that a command that exits cannot interrupt an update. */
+import { mkdirSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { dirname, isAbsolute, join } from "node:path";
+import { CommandError } from "../report.ts";
+import { contextProblem, isObject, type StoredContext } from "./context.ts";
+
+export interface ContextFile {
+  /** The name of a context in `contexts`, or of a built-in one. */
+  readonly current?: string | undefined;
+  readonly contexts: ReadonlyMap<string, StoredContext>;
+}
+
+const format = 1;
+/** An update takes milliseconds, so an older lock was left by a process that was killed. */
+const staleLockMs = 2_000;
+const lockPollMs = 10;
+
+/** Returns undefined if the environment names no directory, as in a system service. */
+export function contextFilePath({ XDG_CONFIG_HOME: config, HOME: home } = process.env): string | undefined {
+  const directory = config && isAbsolute(config) ? config : home && join(home, ".config");
+  return directory ? join(directory, "mesolite", "contexts.json") : undefined;
+}
+
+/** @throws CommandError if the file exists but is unreadable or invalid */
+export function readContextFile(): ContextFile {
+  const path = contextFilePath();
+  if (path === undefined) return { contexts: new Map() };
+  let text: string;
+  try {
+    text = readFileSync(path, "utf8");
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    // After `su` or `sudo -u`, HOME may be another user's directory, which this user cannot search.
+    if (code === "ENOENT" || code === "ENOTDIR" || (code === "EACCES" && !isVisible(path))) return { contexts: new Map() };
+    throw new CommandError(`Cannot read the contexts in ${path}: ${message}`);
+  }
+  return parse(text, path);
+}
+
+function isVisible(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}
+
+function parse(text: string, path: string): ContextFile {
+  const invalid = (problem: string): CommandError =>
+    new CommandError(`${path} is invalid: ${problem}. Fix the file, or delete it and run "mesolite login" again`);
+  let file: unknown;
+  try {
+    file = JSON.parse(text);
+  } catch {
+    throw invalid("it is not valid JSON"); // The parser's message could quote a password.
+  }
+  if (!isObject(file) || !isObject(file["contexts"])) throw invalid('expected an object with the field "contexts"');
+  const { current, contexts, format: found = format } = file;
+  if (found !== format) throw new CommandError(`${path} was written by a newer release of Mesolite. Upgrade this installation`);
+  if (current !== undefined && typeof current !== "string") throw invalid('"current" must be a string');
+  for (const [name, context] of Object.entries(contexts)) {
+    const isReference = isObject(context) && typeof context["machineDir"] === "string";
+    const problem = isReference ? undefined : contextProblem(context);
+    if (problem !== undefined) throw invalid(`context "${name}": ${problem}`);
+  }
+  return { current, contexts: new Map(Object.entries(contexts as Record<string, StoredContext>)) };
+}
+
+/**
+ * Replaces the file atomically with `change` of its latest content. Only its owner can read it.
+ * @throws CommandError
+ */
+export function updateContextFile(change: (file: ContextFile) => ContextFile): void {
+  const path = contextFilePath();
+  if (path === undefined) throw new CommandError("Cannot save the context: set HOME or XDG_CONFIG_HOME");
+  try {
+    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+    withLock(`${path}.lock`, () => {
+      const { current, contexts } = change(readContextFile());
+      const text = JSON.stringify({ format, current, contexts: Object.fromEntries(contexts) }, undefined, 2);
+      replace(isVisible(path) ? realpathSync(path) : path, `${text}\n`);
+    });
+  } catch (error) {
+    if (error instanceof CommandError) throw error;
+    throw new CommandError(`Cannot write ${path}: ${(error as Error).message}`);
+  }
+}
+
+function replace(path: string, text: string): void {
+  const temporary = `${path}.${process.pid}.tmp`;
+  try {
+    rmSync(temporary, { force: true });
+    writeFileSync(temporary, text, { mode: 0o600, flag: "wx", flush: true });
+    renameSync(temporary, path);
+  } finally {
+    rmSync(temporary, { force: true });
+  }
+}
+
+function withLock(lock: string, run: () => void): void {
+  for (let waitedMs = 0; !tryLock(lock) && waitedMs < staleLockMs; waitedMs += lockPollMs)
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, lockPollMs);
+  try {
+    run();
+  } finally {
+    rmSync(lock, { force: true });
+  }
+}
+
+function tryLock(lock: string): boolean {
+  try {
+    writeFileSync(lock, "", { flag: "wx" });
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EEXIST") return false;
+    throw error;
+  }
+}
+
+/** Returns the file with a context added or replaced. */
+export function withContext(file: ContextFile, name: string, context: StoredContext): ContextFile {
+  return { ...file, contexts: new Map(file.contexts).set(name, context) };
+}
+
+/** Returns the file without a context. If that was the current context, there is none afterwards. */
+export function withoutContext({ current, contexts }: ContextFile, name: string): ContextFile {
+  return { current: current === name ? undefined : current, contexts: new Map([...contexts].filter(([each]) => each !== name)) };
+}
+
+/** Converts the name of a cluster or host to a context name for which `isTaken` is false. */
+export function freeName(wanted: string, isTaken: (name: string) => boolean): string {
+  const base =
+    wanted
+      .replace(/[^\w.-]+/g, "-")
+      .replace(/^\W+/, "")
+      .slice(0, 60) || "cluster";
+  let name = base;
+  for (let number = 2; isTaken(name); number++) name = `${base}-${number}`;
+  return name;
+}

@@ -1,0 +1,88 @@
+/** Keeps a stored context up to date while commands use it. A failure here never fails the command. */
+import { displayUrl, fetchText } from "@mesolite/net";
+import { withLogin } from "../cluster/credentials.ts";
+import { CommandError } from "../report.ts";
+import { type Context, contextProblem, loginOfContext } from "./context.ts";
+import { readContextFile, updateContextFile, withContext } from "./context-file.ts";
+import type { SelectedContext } from "./select-context.ts";
+
+/** The longest time by which the request for the addresses can delay the exit of a command. */
+const refreshTimeoutMs = 1_500;
+
+/** Returns the callback for a server that responded. The next command tries that machine first, and knows all current masters. */
+export function contextUpdater({ name, context, machineDir }: SelectedContext): (url: string) => void {
+  let isRefreshed = context.clusterId === undefined;
+  return (url) => {
+    if (machineDir !== undefined) return;
+    const server = displayUrl(url);
+    if (isRefreshed) return save(name, context, (stored) => preferring(stored, server, context));
+    isRefreshed = true;
+    save(name, context, (stored) => preferring(stored, server, context));
+    void fetchAddresses(context, server).then((addresses) => {
+      if (addresses) save(name, context, (stored) => withAddresses(stored, addresses));
+    });
+  };
+}
+
+type Addresses = Pick<Context, "marathon" | "master" | "cluster" | "zookeeper">;
+
+async function fetchAddresses(context: Context, server: string): Promise<Addresses | undefined> {
+  const isOnSameHost = (url: string): boolean => new URL(url).hostname === new URL(server).hostname;
+  const url = context.loginUrl ?? context.marathon.find(isOnSameHost) ?? context.marathon[0] ?? "";
+  try {
+    const { status, text } = await fetchText(`${withLogin(url, loginOfContext(context))}/v2/cluster/addresses`, {
+      deadlineMs: refreshTimeoutMs,
+      maxBytes: 100_000,
+      maxRedirects: 0,
+    });
+    const found = JSON.parse(text) as Context;
+    return status === 200 && contextProblem(found) === undefined && found.clusterId === context.clusterId ? found : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Replaces the addresses. Those that remain keep their order. */
+function withAddresses(stored: Context, { marathon, master, cluster = [], zookeeper }: Addresses): Context {
+  const merged = (old: readonly string[], urls: readonly string[]): readonly string[] => [
+    ...new Set([...old.filter((url) => urls.includes(url)), ...urls]),
+  ];
+  return {
+    ...stored,
+    marathon: merged(stored.marathon, marathon),
+    master: merged(stored.master, master),
+    cluster: merged(stored.cluster ?? [], cluster),
+    zookeeper,
+  };
+}
+
+/** Moves `server` to the front of its list. A leader that the master redirected to is added if there is no cluster API to ask. */
+function preferring(stored: Context, server: string, { clusterId }: Context): Context {
+  const first = (urls: readonly string[]): readonly string[] => [server, ...urls.filter((url) => url !== server)];
+  if (stored.marathon.includes(server)) return { ...stored, marathon: first(stored.marathon) };
+  if (stored.cluster?.includes(server)) return { ...stored, cluster: first(stored.cluster) };
+  const isMaster = clusterId === undefined || stored.master.includes(server);
+  return isMaster ? { ...stored, master: first(stored.master).slice(0, maxMasters) } : stored;
+}
+
+const maxMasters = 9;
+
+function save(name: string, used: Context, change: (stored: Context) => Context): void {
+  // Another command may have removed the context, or logged in to another cluster under its name.
+  const changed = (stored: ReturnType<typeof read>): Context | undefined => {
+    if (stored === undefined || "machineDir" in stored) return undefined;
+    if (stored.clusterId !== used.clusterId || !stored.marathon.some((url) => used.marathon.includes(url))) return undefined;
+    const next = change(stored);
+    return JSON.stringify(next) === JSON.stringify(stored) ? undefined : next;
+  };
+  const read = () => readContextFile().contexts.get(name);
+  try {
+    if (changed(read()) === undefined) return;
+    updateContextFile((file) => {
+      const next = changed(file.contexts.get(name));
+      return next ? withContext(file, name, next) : file;
+    });
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error; // A read-only file is allowed.
+  }
+}
