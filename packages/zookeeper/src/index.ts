@@ -10,6 +10,13 @@ export type {
 export { ZooKeeper } from "./client/zookeeper.ts";
 export { isZooKeeperError, type ServerErrorCode, ZooKeeperError, type ZooKeeperErrorCode } from "./errors.ts";
 export { type Acl, creatorAcl, digestAcl, openAcl, readAcl } from "./protocol/acl.ts";
+export {
+  type EnsembleConfig,
+  type EnsembleServer,
+  formatEnsembleServer,
+  parseEnsembleConfig,
+} from "./protocol/ensemble-config.ts";
+export { encodeEmptySnapshot } from "./protocol/empty-snapshot.ts";
 export type { SessionKey } from "./protocol/handshake.ts";
 export { type CreateMode, permission } from "./protocol/numbers.ts";
 export type { ChangeResult } from "./protocol/operation.ts";

@@ -2,12 +2,20 @@ import { randomBytes } from "node:crypto";
 import { unreachable } from "@mesolite/base";
 import { ZooKeeperError } from "../errors.ts";
 import { type Acl, openAcl } from "../protocol/acl.ts";
+import {
+  configPath,
+  type EnsembleConfig,
+  type EnsembleServer,
+  formatEnsembleServer,
+  parseEnsembleConfig,
+} from "../protocol/ensemble-config.ts";
 import type { SessionKey } from "../protocol/handshake.ts";
 import type { Answer, Answers, Change, ChangeResult, Operation } from "../protocol/operation.ts";
 import type { Stat } from "../protocol/stat.ts";
 import type { WatchEvent } from "../protocol/watch-event.ts";
 import { answerChallenge } from "../sasl/digest-md5.ts";
 import type { SessionState } from "../session/messages.ts";
+import type { ServerAddress } from "../session/server-list.ts";
 import { parseZooKeeperAddress, type ZooKeeperAddress } from "./address.ts";
 import { Driver } from "./driver.ts";
 import {
@@ -215,6 +223,33 @@ export class ZooKeeper {
     if (changes.length === 0) return [];
     const results = await this.#submit({ kind: "multi", changes: changes.map((change) => this.#toServer(change)) }, options);
     return results.map((result) => (result.kind === "create" ? { ...result, path: this.#chroot.toClient(result.path) } : result));
+  }
+
+  /** Returns the ensemble's configuration as the connected server knows it. Call `sync` first to get the latest one. */
+  async getConfig(options: RequestOptions = {}): Promise<EnsembleConfig> {
+    const { data } = await this.#submit({ kind: "getData", path: configPath, watch: false }, options);
+    return parseEnsembleConfig(new TextDecoder().decode(data));
+  }
+
+  /**
+   * Replaces the ensemble's servers. The servers need `reconfigEnabled=true`, and the client must be the superuser or have write
+   * permission on /zookeeper/config. Fails with "NewConfigNoQuorum" unless a majority of the new voters follow the leader.
+   * @param version if given, the request fails with "BadVersion" unless the current configuration has this version
+   */
+  async reconfig(servers: readonly EnsembleServer[], version = -1n, options: RequestOptions = {}): Promise<EnsembleConfig> {
+    const members = servers.map(formatEnsembleServer).join(",");
+    const { data } = await this.#submit({ kind: "reconfig", members, version }, options);
+    return parseEnsembleConfig(new TextDecoder().decode(data));
+  }
+
+  /**
+   * Replaces the list of servers and keeps the session. An established connection stays open, and the next connection uses the
+   * new list.
+   * @throws ZooKeeperError BadArguments if the list is empty
+   */
+  setServers(servers: readonly ServerAddress[]): void {
+    if (servers.length === 0) throw new ZooKeeperError("BadArguments", "a ZooKeeper address needs at least one server");
+    this.#driver.feed({ kind: "serversChanged", servers });
   }
 
   /**

@@ -44,6 +44,7 @@ function decodeBody(operation: Operation, reader: JuteReader): Answer {
     case "exists":
       return readStat(reader);
     case "getData":
+    case "reconfig":
       return { data: reader.buffer(), stat: readStat(reader) };
     case "getChildren":
       return reader.list(() => reader.text());

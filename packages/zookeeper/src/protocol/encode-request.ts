@@ -40,6 +40,11 @@ function writeBody(writer: JuteWriter, operation: Operation): void {
       return writer.int(operation.version);
     case "multi":
       return writeMulti(writer, operation.changes);
+    case "reconfig":
+      writer.int(-1); // No joining servers.
+      writer.int(-1); // No leaving servers.
+      writer.text(operation.members);
+      return writer.long(operation.version);
     case "closeSession":
       return;
     default:

@@ -15,6 +15,7 @@ export const opCode = {
   getChildren2: 12,
   check: 13,
   multi: 14,
+  reconfig: 16,
   auth: 100,
   setWatches: 101,
   sasl: 102,

@@ -27,6 +27,8 @@ export type Operation =
   | { readonly kind: "setAcl"; readonly path: string; readonly acl: readonly Acl[]; readonly version: number }
   | { readonly kind: "sync"; readonly path: string }
   | { readonly kind: "multi"; readonly changes: readonly Change[] }
+  /** `members` lists all servers of the new configuration, separated by commas. A `version` of -1 matches any version. */
+  | { readonly kind: "reconfig"; readonly members: string; readonly version: bigint }
   | { readonly kind: "closeSession" };
 
 /** The result of one change in a successful multi. */
@@ -51,6 +53,8 @@ export interface Answers {
   readonly setAcl: Stat;
   readonly sync: undefined;
   readonly multi: readonly ChangeResult[];
+  /** The new content of /zookeeper/config. */
+  readonly reconfig: Answers["getData"];
   readonly closeSession: undefined;
 }
 

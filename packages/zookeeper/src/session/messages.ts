@@ -52,6 +52,8 @@ export type SessionEvent =
   | { readonly kind: "authAdded"; readonly id: number; readonly scheme: string; readonly auth: Uint8Array }
   /** With `endSession`, the server closes the session now. Otherwise it remains until it expires or another client resumes it. */
   | { readonly kind: "closeAsked"; readonly endSession: boolean }
+  /** The servers for future connections. The list is not empty. */
+  | { readonly kind: "serversChanged"; readonly servers: readonly ServerAddress[] }
   /** The time `wakeAtMs` has been reached. */
   | { readonly kind: "woke" };
 

@@ -21,7 +21,7 @@ const slowAttemptMs = 5000;
  * 100% of its value.
  */
 export class ServerList {
-  readonly #servers: readonly ServerAddress[];
+  #servers: readonly ServerAddress[];
   readonly #random: Random;
   #next = 0;
   #failures = 0;
@@ -30,6 +30,13 @@ export class ServerList {
   constructor(servers: readonly ServerAddress[], seed: number) {
     this.#random = new Random(seed);
     this.#servers = this.#random.shuffle([...servers]);
+  }
+
+  /** Starts a new round with other servers. */
+  replace(servers: readonly ServerAddress[]): void {
+    this.#servers = this.#random.shuffle([...servers]);
+    this.#next = 0;
+    this.worked();
   }
 
   next(): ServerAddress {

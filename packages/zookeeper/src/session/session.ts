@@ -144,6 +144,8 @@ export class Session {
         return this.#addAuth(event.id, event.scheme, event.auth);
       case "closeAsked":
         return this.#close(event.endSession);
+      case "serversChanged":
+        return this.#servers.replace(event.servers);
       case "woke":
         return this.#wake(nowMs);
       default:

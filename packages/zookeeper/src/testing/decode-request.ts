@@ -63,6 +63,10 @@ function decodeOperation(type: number, reader: JuteReader): Operation {
       return { kind: "sync", path: reader.text() };
     case opCode.multi:
       return { kind: "multi", changes: decodeChanges(reader) };
+    case opCode.reconfig:
+      reader.buffer();
+      reader.buffer();
+      return { kind: "reconfig", members: reader.text(), version: reader.long() };
     case opCode.closeSession:
       return { kind: "closeSession" };
     default: {

@@ -73,6 +73,7 @@ function writeAnswer(writer: JuteWriter, reply: Reply): void {
     case "exists":
       return reply.answer && writeStat(writer, reply.answer);
     case "getData":
+    case "reconfig":
       writer.buffer(reply.answer.data);
       return writeStat(writer, reply.answer.stat);
     case "getChildren":

@@ -197,6 +197,8 @@ export class FakeZooKeeper {
       }
       case "sync":
         return void peer.socket.write(encodeReply(xid, this.tree.zxid, { kind: "sync", answer: undefined }));
+      case "reconfig":
+        return refuse(-123); // ReconfigDisabled
       case "closeSession":
         this.#endSession(peer.session);
         return void peer.socket.end(encodeReply(xid, this.tree.zxid, { kind: "closeSession", answer: undefined }));
