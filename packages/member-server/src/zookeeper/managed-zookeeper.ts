@@ -1,0 +1,234 @@
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import type { Log } from "@mesolite/runtime";
+import { type EnsembleConfig, type EnsembleServer, isZooKeeperError, type ServerAddress, ZooKeeper } from "@mesolite/zookeeper";
+import type { ProcessSpec } from "../components/process-spec.ts";
+import type { Layout } from "../machine/layout.ts";
+import type { ClusterKeys, MachineConfig } from "../machine/machine-config.ts";
+import {
+  firstZxidOf,
+  freshEpoch,
+  joiningConfig,
+  type Master,
+  type Membership,
+  nextServers,
+  serversOf,
+  votersOf,
+} from "./ensemble-plan.ts";
+import { findZooKeeper, type ZooKeeperInstallation } from "./find-zookeeper.ts";
+import { rootAcl, superuserLogin } from "./logins.ts";
+import { ensureCertificates } from "./server-certificates.ts";
+import { ServerFiles, type Settings } from "./server-files.ts";
+import { isServing, readServerMode, type ServerMode } from "./server-mode.ts";
+import { serverProcess, serverSettings } from "./server-settings.ts";
+import { parseZooKeeperFlags, type ZooKeeperFlags } from "./zookeeper-flags.ts";
+
+export interface ManagedZooKeeperOptions {
+  readonly layout: Layout;
+  readonly config: Pick<MachineConfig, "name" | "ip" | "ports" | "zookeeperId" | "flags">;
+  readonly keys: ClusterKeys;
+  readonly log: Log;
+}
+
+export interface ZooKeeperStatus {
+  /** "observer" is a server that has the data but no vote. "down" includes a running server without a quorum. */
+  readonly state: Exclude<ServerMode, "stopped">;
+  /** The IDs of the voting servers, as far as this server knows. Empty if it has never reached the ensemble. */
+  readonly voters: readonly number[];
+}
+
+const requestTimeoutMs = 5000;
+/** One removal and one promotion, and retries after concurrent changes by other servers. */
+const maxReconfigsPerCall = 5;
+
+/** Configures the ZooKeeper server of a master machine, and keeps the ensemble's voters in line with the cluster's masters. */
+export class ManagedZooKeeper {
+  readonly #options: ManagedZooKeeperOptions;
+  readonly #files: ServerFiles;
+  readonly #own: EnsembleServer;
+  readonly #flags: ZooKeeperFlags;
+  readonly #settings: Settings;
+  #installation: ZooKeeperInstallation | undefined;
+  #lastProblem: string | undefined;
+
+  /** @throws if the machine has no server ID, or if its ZooKeeper flags or its directory are invalid */
+  constructor(options: ManagedZooKeeperOptions) {
+    const { layout, config, keys } = options;
+    const [own] = serversOf(config);
+    if (!own) throw new Error(`The machine ${config.name} has no ZooKeeper server ID`);
+    const flags = parseZooKeeperFlags(config.flags.zookeeper ?? []);
+    if (!flags.ok) throw new Error(flags.error);
+    const dir = resolve(layout.workDir("zookeeper"));
+    // ZooKeeper does not escape these characters when it rewrites zoo.cfg, and a colon separates the entries of a class path.
+    if (/[^ -~]|[\\:]/.test(dir)) {
+      throw new Error(
+        `ZooKeeper cannot use the directory ${dir}. Choose a --dir with only ASCII characters, and without \\ or :`,
+      );
+    }
+    this.#options = options;
+    this.#own = own;
+    this.#flags = flags.value;
+    this.#files = new ServerFiles(dir);
+    this.#settings = serverSettings(this.#files, config, keys, flags.value);
+  }
+
+  /**
+   * Writes the server's files if they are missing or outdated. Call this regularly, also while the server is running: the result
+   * changes only if the server must restart.
+   * @throws if ZooKeeper is not installed, or if the data is lost and no other master can supply it
+   */
+  async prepare(masters: readonly Master[]): Promise<ProcessSpec> {
+    const { layout, config, keys } = this.#options;
+    const files = this.#files;
+    this.#installation ??= await findZooKeeper(layout.dir);
+    if (!this.#installation) {
+      throw new Error("ZooKeeper or Java is not installed. Run `mesolite init` or `mesolite join` again to install them");
+    }
+    await files.create(this.#own.id);
+    await ensureCertificates(files, config, keys);
+    const hasData = await files.hasData();
+    if (!hasData && existsSync(layout.seed)) await this.#createEnsemble();
+    else await this.#refreshConfig(masters, hasData);
+    return serverProcess(this.#installation, files, this.#flags, await files.revision());
+  }
+
+  /**
+   * Removes the servers of removed machines, and makes this server a voter once its machine is a member. Failures are logged, and
+   * the next call retries.
+   * @param readMembership returns the current state from ZooKeeper, after a `sync`. With an older copy, a removed server could
+   * add itself again.
+   * @returns whether nothing is left for this server to change
+   */
+  async reconcile(readMembership: () => Promise<Membership>): Promise<boolean> {
+    try {
+      const known = await this.#files.readEnsemble();
+      if (!known || known.version === 0n) return false;
+      const isSettled = !nextServers(known, await readMembership(), this.#own.id) || (await this.#reconfigure(readMembership));
+      this.#lastProblem = undefined;
+      return isSettled;
+    } catch (error) {
+      const problem = (error as Error).message;
+      if (problem !== this.#lastProblem) this.#options.log.warn(`Cannot update the ZooKeeper ensemble yet; retrying: ${problem}`);
+      this.#lastProblem = problem;
+      return false;
+    }
+  }
+
+  async status(): Promise<ZooKeeperStatus> {
+    const mode = await this.#mode();
+    const known = await this.#files.readEnsemble();
+    const voters = known && known.version > 0n ? votersOf(known) : [];
+    if (mode === "stopped") return { state: "down", voters };
+    return { state: mode === "follower" && !voters.includes(this.#own.id) ? "observer" : mode, voters };
+  }
+
+  /**
+   * Makes this server the only voter, with the data that it has. The server must be stopped.
+   * @returns the directory with a copy of the server's previous files
+   */
+  async recover(): Promise<string> {
+    const files = this.#files;
+    await files.create(this.#own.id);
+    if (!(await files.hasData())) {
+      const remedy = "Recover on another master, or rebuild the cluster with `mesolite init --restore FILE`";
+      throw new Error(`ZooKeeper has no data in ${files.dataDir}. ${remedy}`);
+    }
+    const copy = await files.copy(`before-recovery-${new Date().toISOString().replace(/[-:]/g, "")}`);
+    const epoch = freshEpoch(Date.now(), await files.readEpoch());
+    await files.writeEpoch(epoch);
+    await this.#replaceEnsemble({ servers: [this.#own], version: firstZxidOf(epoch) });
+    this.#options.log.warn(`This ZooKeeper server is now the only voter. Its previous files are in ${copy}`);
+    return copy;
+  }
+
+  async #createEnsemble(): Promise<void> {
+    const epoch = freshEpoch(Date.now());
+    await this.#replaceEnsemble({ servers: [this.#own], version: firstZxidOf(epoch) });
+    await this.#files.createDatabase(epoch, rootAcl(this.#options.keys));
+    this.#options.log.info("Created a new ZooKeeper ensemble");
+  }
+
+  async #refreshConfig(masters: readonly Master[], hasData: boolean): Promise<void> {
+    const stored = await this.#files.readEnsemble();
+    const joining = joiningConfig(this.#own, masters);
+    if (!joining && !(hasData && stored)) {
+      const problem = hasData
+        ? `The configuration of ZooKeeper in ${this.#files.dir} is missing, and no other master can supply it`
+        : `The data of ZooKeeper in ${this.#files.dataDir} is missing, and no other master can supply it`;
+      const remedy = hasData ? "Run `mesolite cluster recover`" : "Rebuild the cluster with `mesolite init --restore FILE`";
+      throw new Error(`${problem}. ${remedy}`);
+    }
+    const wanted = stored && stored.version > 0n ? await this.#newerEnsemble(stored, masters) : joining;
+    // A server does not start with a configuration that lacks it. It stores such a configuration as long as it has no vote.
+    const startable = (config: EnsembleConfig) =>
+      config.servers.some(({ id }) => id === this.#own.id) ? config : (joining ?? config);
+    if (wanted && !isDeepStrictEqual(wanted, stored)) return this.#replaceEnsemble(startable(wanted));
+    if (!stored) return;
+    if (startable(stored) !== stored && (await this.#mode()) === "stopped") return this.#replaceEnsemble(startable(stored));
+
+    const { dynamicConfigFile: _, ...settings } = await this.#files.readSettings();
+    const expected = Object.fromEntries(Object.entries(this.#settings).map(([key, value]) => [key, String(value)]));
+    if (!isDeepStrictEqual(settings, expected)) await this.#files.writeConfig(this.#settings, startable(stored));
+  }
+
+  /**
+   * A server contacts only the voters in its own configuration. If they were replaced while it was offline, it never finds the
+   * leader. This method then gets the current configuration from the masters that the server does not know.
+   */
+  async #newerEnsemble(stored: EnsembleConfig, masters: readonly Master[]): Promise<EnsembleConfig | undefined> {
+    const known = [this.#own.id, ...votersOf(stored)];
+    const unknown = masters.filter(({ zookeeperId: id, state }) => state === "member" && id !== undefined && !known.includes(id));
+    if (unknown.length === 0 || isServing(await this.#mode())) return undefined;
+    const client = this.#connect(unknown.map(clientAddressOf));
+    const current = await client.getConfig().catch(() => undefined);
+    await client.close();
+    // The running server may have received the configuration in the meantime.
+    const { version } = (await this.#files.readEnsemble()) ?? stored;
+    if (!current || current.version <= version) return undefined;
+    this.#options.log.info(`The ZooKeeper ensemble has changed; its voters are now ${votersOf(current).join(", ")}`);
+    return current;
+  }
+
+  async #replaceEnsemble(ensemble: EnsembleConfig): Promise<void> {
+    await this.#files.discardProposal();
+    await this.#files.writeConfig(this.#settings, ensemble);
+  }
+
+  /** Uses only the local server, which accepts a session only after it has copied the leader's data. */
+  async #reconfigure(readMembership: () => Promise<Membership>): Promise<boolean> {
+    if (!isServing(await this.#mode())) return false;
+    const client = this.#connect([clientAddressOf(this.#options.config)], superuserLogin(this.#options.keys));
+    try {
+      for (let attempt = 0; attempt < maxReconfigsPerCall; attempt++) {
+        await client.sync();
+        // The configuration is read first. If another server acts on a newer state, the version no longer matches.
+        const current = await client.getConfig();
+        const servers = nextServers(current, await readMembership(), this.#own.id);
+        if (!servers) return true;
+        try {
+          const changed = await client.reconfig(servers, current.version);
+          this.#options.log.info(`The voters of the ZooKeeper ensemble are now ${votersOf(changed).join(", ")}`);
+        } catch (error) {
+          if (!isZooKeeperError(error, "BadVersion", "ReconfigInProgress", "OutcomeUnknown")) throw error;
+        }
+      }
+      return false;
+    } finally {
+      await client.close();
+    }
+  }
+
+  #mode(): Promise<ServerMode> {
+    return readServerMode(clientAddressOf(this.#options.config), this.#options.keys.ca.certificate);
+  }
+
+  #connect(servers: readonly ServerAddress[], credentials?: string): ZooKeeper {
+    const ca = this.#options.keys.ca.certificate;
+    return new ZooKeeper({ servers, path: "/", credentials }, { tls: () => ({ ca }), requestTimeoutMs });
+  }
+}
+
+function clientAddressOf({ ip, ports }: Pick<Master, "ip" | "ports">): ServerAddress {
+  return { host: ip, port: ports.zookeeper };
+}

@@ -1,0 +1,132 @@
+import { randomBytes } from "node:crypto";
+import { cp, mkdir, open, readdir, readFile, rename, rm } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import {
+  type Acl,
+  encodeEmptySnapshot,
+  type EnsembleConfig,
+  formatEnsembleServer,
+  parseEnsembleConfig,
+} from "@mesolite/zookeeper";
+import { firstZxidOf } from "./ensemble-plan.ts";
+
+export type Settings = Readonly<Record<string, string | number | boolean>>;
+
+const dynamicPrefix = "zoo.cfg.dynamic.";
+
+/**
+ * The work directory of a ZooKeeper server. On each reconfiguration, the server itself writes the members to
+ * `zoo.cfg.dynamic.VERSION` and rewrites `zoo.cfg` to refer to that file.
+ */
+export class ServerFiles {
+  readonly dir: string;
+  readonly dataDir: string;
+  readonly configFile: string;
+  readonly #database: string;
+
+  constructor(dir: string) {
+    this.dir = dir;
+    this.dataDir = join(dir, "data");
+    this.configFile = join(dir, "zoo.cfg");
+    this.#database = join(this.dataDir, "version-2");
+  }
+
+  path(name: string): string {
+    return join(this.dir, name);
+  }
+
+  async create(serverId: number): Promise<void> {
+    await mkdir(this.#database, { recursive: true, mode: 0o700 });
+    await updateFile(join(this.dataDir, "myid"), `${serverId}\n`);
+  }
+
+  async hasData(): Promise<boolean> {
+    return (await readdir(this.#database)).some((name) => /^(snapshot|log)\.[0-9a-f]+$/.test(name));
+  }
+
+  async readSettings(): Promise<Record<string, string>> {
+    const lines = (await readOptional(this.configFile))?.matchAll(/^([^#=\n]+)=(.*)$/gm) ?? [];
+    return Object.fromEntries([...lines].map(([, key = "", value = ""]) => [key, value]));
+  }
+
+  /** Returns the last configuration that the server knows, or undefined if it has none. */
+  async readEnsemble(): Promise<EnsembleConfig | undefined> {
+    const name = basename((await this.readSettings())["dynamicConfigFile"] ?? "");
+    const text = name.startsWith(dynamicPrefix) ? await readOptional(this.path(name)) : undefined;
+    return text === undefined ? undefined : parseEnsembleConfig(`${text}\nversion=${name.slice(dynamicPrefix.length)}`);
+  }
+
+  /** Writes the configuration and changes the revision. */
+  async writeConfig(settings: Settings, { servers, version }: EnsembleConfig): Promise<void> {
+    await this.changeRevision();
+    const dynamicConfigFile = this.path(dynamicPrefix + version.toString(16));
+    await updateFile(dynamicConfigFile, servers.map((server) => `${formatEnsembleServer(server)}\n`).join(""));
+    const lines = Object.entries({ ...settings, dynamicConfigFile }).map(([key, value]) => `${key}=${value}\n`);
+    await updateFile(this.configFile, lines.join(""));
+  }
+
+  /** Deletes the server's record of a reconfiguration that was proposed but not committed. */
+  async discardProposal(): Promise<void> {
+    await rm(this.path(`${dynamicPrefix}next`), { force: true });
+  }
+
+  /** A value that changes whenever a running server must restart to read its files. */
+  async revision(): Promise<string> {
+    return (await readOptional(this.path("revision"))) ?? "";
+  }
+
+  async changeRevision(): Promise<void> {
+    await updateFile(this.path("revision"), randomBytes(8).toString("hex"));
+  }
+
+  /** Creates the database of a new ensemble. The snapshot comes last, so that an interrupted call can be repeated. */
+  async createDatabase(epoch: number, rootAcl: readonly Acl[]): Promise<void> {
+    await this.writeEpoch(epoch);
+    await updateFile(join(this.#database, `snapshot.${firstZxidOf(epoch).toString(16)}`), encodeEmptySnapshot(rootAcl));
+  }
+
+  async readEpoch(): Promise<number> {
+    return Number(await readOptional(join(this.#database, "acceptedEpoch"))) || 0;
+  }
+
+  /** The server does not start if the accepted epoch is below the current one, so the order matters. */
+  async writeEpoch(epoch: number): Promise<void> {
+    for (const name of ["acceptedEpoch", "currentEpoch"]) await updateFile(join(this.#database, name), String(epoch));
+  }
+
+  /** Copies the whole directory to a new directory next to it, and returns the path of the copy. */
+  async copy(suffix: string): Promise<string> {
+    const [target, partial] = [`${this.dir}.${suffix}`, `${this.dir}.partial`];
+    await rm(partial, { recursive: true, force: true });
+    await mkdir(partial, { mode: 0o700 });
+    await cp(this.dir, partial, { recursive: true });
+    await rename(partial, target);
+    return target;
+  }
+}
+
+export async function readOptional(path: string): Promise<string | undefined> {
+  try {
+    return await readFile(path, "latin1");
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
+    throw error;
+  }
+}
+
+/** Replaces a file atomically and durably, unless it already has this content. Only the owner can read the file. */
+export async function updateFile(path: string, content: string | Uint8Array): Promise<void> {
+  if ((await readOptional(path)) === content) return;
+  // ZooKeeper treats every file whose name starts with "snapshot" as a snapshot.
+  const temporary = join(dirname(path), `.${basename(path)}.new`);
+  const file = await open(temporary, "w", 0o600);
+  try {
+    await file.writeFile(content);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+  await rename(temporary, path);
+  const directory = await open(dirname(path), "r");
+  await directory.sync().finally(() => directory.close());
+}

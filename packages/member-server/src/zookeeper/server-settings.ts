@@ -1,0 +1,87 @@
+import type { ProcessSpec } from "../components/process-spec.ts";
+import type { ClusterKeys, MachineConfig } from "../machine/machine-config.ts";
+import type { ZooKeeperInstallation } from "./find-zookeeper.ts";
+import { superuserDigest } from "./logins.ts";
+import { storesOf } from "./server-certificates.ts";
+import type { ServerFiles, Settings } from "./server-files.ts";
+import type { ZooKeeperFlags } from "./zookeeper-flags.ts";
+
+/** Returns the content of zoo.cfg. ZooKeeper turns each key that it does not know into the system property `zookeeper.KEY`. */
+export function serverSettings(
+  files: ServerFiles,
+  { ip, ports }: Pick<MachineConfig, "ip" | "ports">,
+  keys: ClusterKeys,
+  { plainPort }: ZooKeeperFlags,
+): Settings {
+  const { client, quorum } = storesOf(files);
+  return {
+    dataDir: files.dataDir,
+    tickTime: 1000,
+    initLimit: 30,
+    syncLimit: 5,
+    maxSessionTimeout: 60_000,
+    maxClientCnxns: 300,
+    // The default lets a server that missed an election wait up to a minute before it contacts the others again.
+    "fastleader.maxNotificationInterval": 2000,
+    standaloneEnabled: false,
+    reconfigEnabled: true,
+    // A server without data then neither votes nor creates an empty database. It waits for a leader and copies the leader's data.
+    "db.autocreate": false,
+
+    "autopurge.snapRetainCount": 3,
+    "autopurge.purgeInterval": 1,
+    snapCount: 20_000,
+    snapSizeLimitInKb: 256 * 1024,
+    preAllocSize: 4096,
+
+    "admin.enableServer": false,
+    "4lw.commands.whitelist": "srvr",
+    "DigestAuthenticationProvider.superDigest": superuserDigest(keys),
+    serverCnxnFactory: "org.apache.zookeeper.server.NettyServerCnxnFactory",
+    secureClientPortAddress: ip,
+    secureClientPort: ports.zookeeper,
+    ...(plainPort === undefined ? {} : { clientPortAddress: ip, clientPort: plainPort }),
+    "ssl.clientAuth": "none",
+    "ssl.keyStore.location": client.keyStore,
+    "ssl.trustStore.location": client.trustStore,
+    sslQuorum: true,
+    "ssl.quorum.clientAuth": "need",
+    "ssl.quorum.keyStore.location": quorum.keyStore,
+    "ssl.quorum.trustStore.location": quorum.trustStore,
+    // The check would also apply to the source address of a connection, which can be any address of the machine. The quorum CA
+    // signs only the certificates of these servers.
+    "ssl.quorum.hostnameVerification": false,
+  };
+}
+
+export function serverProcess(
+  { java, classpath }: ZooKeeperInstallation,
+  files: ServerFiles,
+  { heapMiB }: ZooKeeperFlags,
+  revision: string,
+): ProcessSpec {
+  const jvm = ["-Xms16m", `-Xmx${heapMiB}m`, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"];
+  const logging = Object.entries({
+    defaultLogLevel: "warn",
+    showDateTime: true,
+    dateTimeFormat: "yyyy-MM-dd'T'HH:mm:ss.SSSZ",
+    showShortLogName: true,
+    // This class logs a stack trace for every attempt to reach a server that is down.
+    "log.org.apache.zookeeper.server.quorum.QuorumCnxManager": "error",
+  }).map(([key, value]) => `-Dorg.slf4j.simpleLogger.${key}=${value}`);
+  return {
+    command: java,
+    args: [
+      ...jvm,
+      "-XX:+ExitOnOutOfMemoryError",
+      "-Dzookeeper.jmx.log4j.disable=true",
+      ...logging,
+      "-cp",
+      classpath.join(":"),
+      "org.apache.zookeeper.server.quorum.QuorumPeerMain",
+      files.configFile,
+    ],
+    // ZooKeeper ignores this variable. A new value makes the runner restart the server.
+    env: { ZOOKEEPER_CONFIG_REVISION: revision },
+  };
+}
