@@ -5,3 +5,4 @@ export * from "./join-token.ts";
 export * from "./machines.ts";
 export * from "./refusal.ts";
 export * from "./validate.ts";
+export * from "./warnings.ts";

@@ -171,10 +171,10 @@ export function keepOnlyMaster(state: ClusterState, id: string, nowMs: number): 
   return ok({ ...without(state, others), revision: Math.max(state.revision + 1, nowMs) });
 }
 
-/** @param agentIds the agents that the master knows, by host name */
+/** @param agentIds the agents that the master knows, by IP address */
 export function recordAgentIds(state: ClusterState, agentIds: ReadonlyMap<string, string>): ClusterState {
   const machines = state.machines.map((machine) => {
-    const agentId = agentIds.get(machine.name);
+    const agentId = agentIds.get(machine.ip);
     const isNew = agentId !== undefined && agentId !== machine.agentId && !state.goneAgentIds?.includes(agentId);
     return isNew ? { ...machine, agentId } : machine;
   });

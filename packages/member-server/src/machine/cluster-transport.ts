@@ -2,7 +2,7 @@
 import { X509Certificate } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { type Agent, request, type RequestOptions } from "node:https";
-import { checkServerIdentity, type PeerCertificate } from "node:tls";
+import { checkServerIdentity, createSecureContext, type PeerCertificate } from "node:tls";
 import { clusterApiPath, type Transport } from "@mesolite/client";
 import { masterUnit } from "./certificates.ts";
 
@@ -11,27 +11,39 @@ export interface ClusterTransportOptions {
   readonly ca: string;
   /** Whether agent machines are accepted as servers. By default, nothing is sent unless the certificate is a master's. */
   readonly allowsAgents?: boolean;
+  readonly maxResponseBytes?: number;
   /** The source address of the connections. */
   readonly localAddress?: string;
   /** Keeps connections open. It must not be shared with a transport that has other options. */
   readonly agent?: Agent;
 }
 
-export function clusterTransport({ ca, allowsAgents = false, localAddress, agent }: ClusterTransportOptions): Transport {
+export function clusterTransport(options: ClusterTransportOptions): Transport {
+  const { ca, allowsAgents = false, localAddress, agent } = options;
   const check = (host: string, certificate: PeerCertificate): Error | undefined =>
     checkServerIdentity(host, certificate) ??
     (allowsAgents || certificate.subject.OU === masterUnit
       ? undefined
       : Object.assign(new Error("the server's certificate is not that of a master"), { name: "TlsProblem" }));
-  const tls = { ca, localAddress, agent: agent ?? false, rejectUnauthorized: true, checkServerIdentity: check };
+  const secureContext = createSecureContext({ ca });
+  const tls = { secureContext, localAddress, agent: agent ?? false, rejectUnauthorized: true, checkServerIdentity: check };
   return async ({ method, url, headers, body, signal }) => {
     const response = await send(url, { ...tls, method, headers, signal }, body);
     return {
       status: response.statusCode ?? 0,
       headers: Object.fromEntries(Object.entries(response.headers).map(([name, value]) => [name, value?.toString()])),
-      body: response,
+      body: limited(response, options.maxResponseBytes ?? Infinity),
     };
   };
+}
+
+async function* limited(body: AsyncIterable<Uint8Array>, maxBytes: number): AsyncGenerator<Uint8Array> {
+  let bytes = 0;
+  for await (const chunk of body) {
+    bytes += chunk.length;
+    if (bytes > maxBytes) throw new Error(`the response is larger than ${maxBytes} bytes`);
+    yield chunk;
+  }
 }
 
 const maxCaLength = 16 * 1024;

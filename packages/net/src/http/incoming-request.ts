@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { isIP } from "node:net";
 
 /**
  * Rewrites an absolute-form request (`GET http://HOST:PORT/path`, which proxies and some clients send) to origin form. `url`
@@ -49,6 +50,14 @@ export function responseSignal(response: ServerResponse): AbortSignal {
 /**
  * Returns the client's IP address. Strips the prefix that a dual-stack socket adds to IPv4 addresses, as in `::ffff:127.0.0.1`.
  */
-export function clientAddress({ socket }: IncomingMessage): string {
-  return (socket.remoteAddress ?? "").replace(/^::ffff:(?=\d+\.)/i, "");
+export function clientAddress(request: IncomingMessage): string {
+  return forwardedAddresses.get(request) ?? (request.socket.remoteAddress ?? "").replace(/^::ffff:(?=\d+\.)/i, "");
+}
+
+const forwardedAddresses = new WeakMap<IncomingMessage, string>();
+
+/** Makes {@link clientAddress} return the address in X-Forwarded-For. Call it only for requests from a trusted proxy. */
+export function trustForwardedAddress(request: IncomingMessage): void {
+  const address = String(request.headers["x-forwarded-for"]);
+  if (isIP(address) !== 0) forwardedAddresses.set(request, address);
 }

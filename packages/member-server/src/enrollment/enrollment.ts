@@ -1,0 +1,95 @@
+/** The steps that `init` and `join` share. */
+import { existsSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import type { Machine, MachinePorts } from "@mesolite/api";
+import { checkApplicant, type ClusterState, defaultPorts, type MachineView } from "@mesolite/membership";
+import { ClusterError, orThrow } from "../cluster-error.ts";
+import type { Layout } from "../machine/layout.ts";
+import type { ClusterKeys, MachineConfig } from "../machine/machine-config.ts";
+import { readMachineConfig, writeIfChanged, writeJson, writeMachineConfig } from "../machine/machine-files.ts";
+import { checkIp } from "./protocol.ts";
+
+export interface EnrollmentOptions extends Pick<MachineConfig, "name" | "ip" | "supervisor" | "flags" | "hasDocker"> {
+  /** The caller must make sure that no other `init` or `join` runs in this directory. */
+  readonly dir: string;
+  readonly ports?: Partial<MachinePorts> | undefined;
+}
+
+export interface Enrollment {
+  readonly config: MachineConfig;
+  /** False if the machine already had this identity. Its settings are then unchanged. */
+  readonly isNew: boolean;
+}
+
+/** @throws ClusterError `invalidField` */
+export function checkedMachine({ name, ip, ports }: EnrollmentOptions): Pick<Machine, "name" | "ip" | "ports"> {
+  const machine = { name, ip, ports: { ...defaultPorts, ...ports } };
+  checkIp(ip);
+  orThrow(checkApplicant(machine));
+  return machine;
+}
+
+/**
+ * Returns the machine's settings, or undefined if the directory is new or its setup was interrupted. In both cases no daemon has
+ * run there, so all files may be replaced.
+ */
+export async function existingConfig(layout: Layout): Promise<MachineConfig | undefined> {
+  const config = await readMachineConfig(layout);
+  if (config?.isRemoved) throw removedError(config);
+  // Only the member daemon writes the context, so these keys belong to a cluster that has run.
+  if (!config && existsSync(layout.clusterKeys) && existsSync(layout.context))
+    throw new ClusterError(
+      "conflict",
+      `${layout.machine} is missing, but ${layout.dir} has the keys of a cluster. Restore the file, or use another directory`,
+    );
+  return config;
+}
+
+export function removedError({ name }: Pick<MachineConfig, "name">): ClusterError {
+  return new ClusterError(
+    "machineRemoved",
+    `${name} was removed from its cluster. Run \`mesolite leave\` before setting it up again`,
+  );
+}
+
+interface Admission {
+  readonly machine: Machine;
+  readonly secret: string;
+  readonly ca: string;
+  readonly certificate: string;
+  readonly view: MachineView;
+  /** Only for masters. */
+  readonly master: { readonly keys: ClusterKeys; readonly state: ClusterState; readonly isFirst: boolean } | undefined;
+}
+
+/** Writes the machine's files. The settings come last, because their presence means that the setup is complete. */
+export async function saveAdmission(layout: Layout, options: EnrollmentOptions, admission: Admission): Promise<MachineConfig> {
+  const { machine, secret, view, master } = admission;
+  await writeIfChanged(layout.ca, admission.ca, 0o644);
+  await writeIfChanged(layout.certificate, admission.certificate);
+  await writeJson(layout.view, view);
+  // An interrupted run with another role or cluster may have left these files.
+  const masterFiles = [
+    [layout.clusterKeys, master?.keys],
+    [layout.state, master?.state],
+    [layout.seed, master?.isFirst ? master.state : undefined],
+  ] as const;
+  for (const [path, content] of masterFiles) await (content ? writeJson(path, content) : rm(path, { force: true }));
+  const { id, name, role, ip, ports, zookeeperId } = machine;
+  const { supervisor, flags, hasDocker } = options;
+  const settings = { supervisor, flags, hasDocker };
+  const config: MachineConfig = {
+    format: 1,
+    id,
+    name,
+    role,
+    ip,
+    ports,
+    zookeeperId,
+    clusterId: view.clusterId,
+    secret,
+    ...settings,
+  };
+  await writeMachineConfig(layout, config);
+  return config;
+}

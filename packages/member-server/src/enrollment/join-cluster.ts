@@ -1,0 +1,125 @@
+import { type ClusterErrorCode, clusterErrorStatuses, type MachineRole } from "@mesolite/api";
+import type { Result } from "@mesolite/base";
+import { ClientError, clusterApiPath, ClusterClient } from "@mesolite/client";
+import {
+  hostAndPort,
+  type JoinToken,
+  parseJoinToken,
+  validate,
+  validateClusterState,
+  validateMachineView,
+} from "@mesolite/membership";
+import { ClusterError, orThrow } from "../cluster-error.ts";
+import { certificateSha256, loadOrCreateKey } from "../machine/certificates.ts";
+import { clusterTransport, fetchCa } from "../machine/cluster-transport.ts";
+import { machineCredential } from "../machine/identity.ts";
+import { type Layout, layoutOf } from "../machine/layout.ts";
+import type { MachineConfig } from "../machine/machine-config.ts";
+import { makeMachineDirectories, readTextIfExists, required, writeJson } from "../machine/machine-files.ts";
+import {
+  checkedMachine,
+  type Enrollment,
+  type EnrollmentOptions,
+  existingConfig,
+  removedError,
+  saveAdmission,
+} from "./enrollment.ts";
+import { checkClock, joinRequest, joinResponseSchema, type ViewResponse } from "./protocol.ts";
+
+const requestTimeoutMs = 25_000;
+
+export interface JoinClusterOptions extends EnrollmentOptions {
+  readonly token: string;
+  /** The default is the token's role. */
+  readonly role?: MachineRole | undefined;
+}
+
+/**
+ * Asks a master to admit this machine, and writes the machine's files. An interrupted call can be repeated, because the master
+ * recognizes the machine's key. On a machine that the cluster already knows, the token only supplies the masters' addresses.
+ * @throws ClusterError or StartError
+ */
+export async function joinCluster(options: JoinClusterOptions): Promise<Enrollment> {
+  const token = orThrow(parseJoinToken(options.token));
+  const layout = layoutOf(options.dir);
+  const existing = await existingConfig(layout);
+  const role = options.role ?? token.role;
+  if (existing && (await isStillKnown(layout, existing, token, role))) return { config: existing, isNew: false };
+  const machine = { ...checkedMachine(options), role };
+  await makeMachineDirectories(layout);
+  const key = await loadOrCreateKey(layout);
+  const { ca, body } = await askMasters(token, async (url, ca) => {
+    const { connection } = new ClusterClient({ url, transport: clusterTransport({ ca }), timeoutMs: requestTimeoutMs });
+    const request = joinRequest(token, machine, key, Date.now());
+    return { ca, body: (await connection.request<unknown>("POST", `${clusterApiPath}/machines`, { body: request })).body };
+  });
+  const { view, state, keys, ...response } = understood(validate(joinResponseSchema, body));
+  const master = keys && { keys, state: understood(validateClusterState(state)), isFirst: false };
+  const config = await saveAdmission(layout, options, { ...response, ca, view: understood(validateMachineView(view)), master });
+  return { config, isNew: true };
+}
+
+/** A cluster forgets a machine whose join has timed out, or that joined after the backup from which the cluster was restored. */
+async function isStillKnown(layout: Layout, config: MachineConfig, token: JoinToken, role: MachineRole): Promise<boolean> {
+  const advice = "Run `mesolite leave` first";
+  if (certificateSha256(required(layout.ca, await readTextIfExists(layout.ca))) !== token.caSha256)
+    throw new ClusterError("conflict", `This machine belongs to another cluster than the join token. ${advice}`);
+  if (config.role !== role)
+    throw new ClusterError("conflict", `This machine has already joined with the role ${config.role}, not ${role}. ${advice}`);
+  try {
+    const response = await askMasters(token, (url, ca) => {
+      const client = new ClusterClient({
+        url,
+        credential: machineCredential(config),
+        transport: clusterTransport({ ca }),
+        timeoutMs: requestTimeoutMs,
+      });
+      return client.connection.get<ViewResponse>(`${clusterApiPath}/view`, { query: { id: config.id } });
+    });
+    if (role === "agent") await writeJson(layout.view, understood(validateMachineView(response.view)));
+    return true;
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error;
+    if (error.code === "machineRemoved") throw removedError(config);
+    return error.code !== "machineNotFound"; // While no master responds, the machine runs from its copy of the state.
+  }
+}
+
+/** Tries the token's addresses in turn. Nothing secret is sent to a server before its CA has been matched with the token. */
+async function askMasters<T>(token: JoinToken, ask: (url: string, ca: string) => Promise<T>): Promise<T> {
+  const unreachable: string[] = [];
+  let rejection: ClusterError | undefined;
+  for (const { ip, port } of token.addresses) {
+    const url = `https://${hostAndPort(ip, port)}`;
+    const fetched = await fetchCa(url).catch((error: Error) => void unreachable.push(`${url}: ${error.message}`));
+    if (!fetched) continue;
+    if (certificateSha256(fetched.ca) !== token.caSha256) {
+      const causes = "The token is for another cluster, or another host has this address. The token's secret was not sent";
+      rejection ??= new ClusterError("caMismatch", `The CA of ${url} does not match the hash in the join token. ${causes}`);
+      continue;
+    }
+    // With a large skew the TLS handshake would fail, so the master could not report the cause.
+    checkClock(Date.now(), fetched.serverNowMs);
+    try {
+      return await ask(url, fetched.ca);
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error;
+      const code = Object.hasOwn(clusterErrorStatuses, error.code) ? (error.code as ClusterErrorCode) : "unavailable";
+      if (!error.isTransient) throw new ClusterError(code, error.message);
+      if (error.status === 0) unreachable.push(error.message);
+      else rejection = new ClusterError(code, error.message);
+    }
+  }
+  const advice = "Check that a master is running, and that no firewall blocks its port";
+  throw (
+    rejection ?? new ClusterError("unavailable", `No master in the join token responds (${unreachable.join("; ")}). ${advice}`)
+  );
+}
+
+function understood<T>(result: Result<T>): T {
+  if (result.ok) return result.value;
+  throw new ClusterError(
+    "versionTooOld",
+    `Cannot read the master's response: ${result.error}. Install the master's version of Mesolite`,
+  );
+}

@@ -1,0 +1,42 @@
+import { timingSafeEqual } from "node:crypto";
+import type { Secrets } from "@mesolite/http-api";
+import { machinePrincipal, marathonPrincipal } from "@mesolite/membership";
+import { sha256 } from "../machine/certificates.ts";
+import { derivedPassword } from "../machine/derived-secrets.ts";
+import type { Identity } from "../machine/identity.ts";
+import type { Replica } from "../store/replica.ts";
+import type { Caller } from "./route.ts";
+
+const noHash = "-".repeat(64);
+
+/** The principals that the member daemon accepts. They come from the replica, so authentication works without a quorum. */
+export class Callers implements Secrets {
+  readonly #identity: Identity;
+  readonly #replica: Replica;
+
+  constructor(identity: Identity, replica: Replica) {
+    this.#identity = identity;
+    this.#replica = replica;
+  }
+
+  accepts(principal: string, secret: Uint8Array): boolean {
+    return timingSafeEqual(Buffer.from(sha256(secret)), Buffer.from(this.#find(principal)?.hash ?? noHash));
+  }
+
+  callerOf(principal: string): Caller | undefined {
+    const found = this.#find(principal);
+    return found && { principal, role: found.role, groups: found.groups ?? [] };
+  }
+
+  #find(principal: string): (Pick<Caller, "role"> & Partial<Caller> & { readonly hash: string }) | undefined {
+    const { config, keys } = this.#identity;
+    const { users, serviceHashes } = this.#replica.view;
+    const serviceHash = Object.hasOwn(serviceHashes, principal) ? serviceHashes[principal] : undefined;
+    if (serviceHash !== undefined) return { role: principal === marathonPrincipal ? "machine" : "admin", hash: serviceHash };
+    if (principal === machinePrincipal(config.name)) return { role: "machine", hash: sha256(config.secret) };
+    const machine = keys && this.#replica.state.machines.find(({ name }) => machinePrincipal(name) === principal);
+    if (keys && machine) return { role: "machine", hash: sha256(derivedPassword(keys, `machine/${machine.id}`)) };
+    const user = users.find(({ name }) => name === principal);
+    return user && { role: user.role, groups: user.groups, hash: user.passwordSha256 };
+  }
+}

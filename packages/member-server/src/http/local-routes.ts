@@ -1,0 +1,53 @@
+/** The routes that every machine serves. */
+import type { MachineReport } from "@mesolite/api";
+import { hostAndPort, memberMasters } from "@mesolite/membership";
+import { jsonResponse } from "@mesolite/net";
+import { ClusterError } from "../cluster-error.ts";
+import { hintSchema } from "../enrollment/protocol.ts";
+import type { Replica } from "../store/replica.ts";
+import type { MasterLink } from "../sync/master-link.ts";
+import { readJsonBody, type Route } from "./route.ts";
+
+/** Hints need no authentication, so the work that they can cause is limited. */
+const maxConcurrentHints = 8;
+
+export interface LocalContext {
+  readonly replica: Replica;
+  readonly link: MasterLink;
+  /** The senders whose hints are being verified. */
+  readonly hinters: Set<string>;
+  report(): Promise<MachineReport>;
+}
+
+export const localRoutes: readonly Route<LocalContext>[] = [
+  {
+    method: "GET",
+    path: "/machine",
+    access: "principal",
+    handle: async (_request, _caller, context) => jsonResponse(await context.report()),
+  },
+  {
+    method: "POST",
+    path: "/hint",
+    access: "public",
+    async handle(request, _caller, { replica, link, hinters }) {
+      const { ip, port } = await readJsonBody(request, hintSchema, 1_000);
+      // Otherwise any client could make this machine connect to a third host.
+      if (ip !== request.raw.socket.remoteAddress)
+        throw new ClusterError("forbidden", "A hint must come from the address that it names");
+      if (memberMasters(replica.view).some((master) => master.ip === ip && master.ports.cluster === port)) return { status: 204 };
+      if (hinters.has(ip) || hinters.size >= maxConcurrentHints)
+        throw new ClusterError("tooManyRequests", "Other hints are being verified");
+      hinters.add(ip);
+      try {
+        await link.fetchView(`https://${hostAndPort(ip, port)}`, false);
+        await replica.save();
+        return { status: 204 };
+      } catch {
+        throw new ClusterError("badRequest", "No master of this cluster responds at that address");
+      } finally {
+        hinters.delete(ip);
+      }
+    },
+  },
+];

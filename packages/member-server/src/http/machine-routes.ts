@@ -1,0 +1,171 @@
+/** The routes with which machines join, follow the cluster state and renew their certificates. */
+import { randomUUID, verify } from "node:crypto";
+import { unknown } from "@mesolite/api/schema";
+import { assert } from "@mesolite/base";
+import {
+  checkJoinToken,
+  type ClusterState,
+  joinMachine,
+  machinePrincipal,
+  type MachineRecord,
+  markMember,
+  minProtocolVersion,
+  protocolVersion,
+  publicMachine,
+  validate,
+} from "@mesolite/membership";
+import { type HttpRequest, type HttpResponse, jsonResponse, responseSignal, textResponse } from "@mesolite/net";
+import { ClusterError, orThrow } from "../cluster-error.ts";
+import {
+  checkClock,
+  checkIp,
+  type JoinRequest,
+  joinRequestSchema,
+  longPollMs,
+  renewalRequestSchema,
+  signedBytes,
+  versionsSchema,
+  type ViewResponse,
+} from "../enrollment/protocol.ts";
+import { issueCertificate, keySha256, parsePublicKey, sha256 } from "../machine/certificates.ts";
+import { derivedPassword } from "../machine/derived-secrets.ts";
+import { viewOf } from "../machine/machine-view.ts";
+import type { MasterContext } from "../sync/open-master.ts";
+import { booleanParameter, type Caller, readJsonBody, type Route } from "./route.ts";
+
+export interface MachineRoutesContext extends MasterContext {
+  authenticate(request: HttpRequest): Caller;
+  /** Aborted when the daemon stops. */
+  readonly stopping: AbortSignal;
+  /** The waiting long poll of each machine. A new one ends the previous one, which limits their number. */
+  readonly polls: Map<string, AbortController>;
+}
+
+export const machineRoutes: readonly Route<MachineRoutesContext>[] = [
+  {
+    method: "GET",
+    path: "/ca",
+    access: "public",
+    handle: (_request, _caller, { keys }) => textResponse(200, keys.ca.certificate),
+  },
+  { method: "POST", path: "/machines", access: "public", handle: (request, _caller, context) => join(request, context) },
+  // A removed machine has no valid credentials, but must learn of its removal. The handler authenticates all other requests.
+  { method: "GET", path: "/view", access: "public", handle: (request, _caller, context) => view(request, context) },
+  {
+    method: "POST",
+    path: "/machines/:name/ready",
+    access: "principal",
+    async handle({ params }, caller, { store }) {
+      const { id, name, role } = callingMachine(caller, store.current);
+      if (name !== params.name || role !== "agent")
+        throw new ClusterError("forbidden", "Only an agent machine itself can report that it is ready");
+      await store.change((state) => markMember(state, id));
+      return { status: 204 };
+    },
+  },
+  {
+    method: "POST",
+    path: "/certificate",
+    access: "principal",
+    async handle(request, caller, { store, keys }) {
+      const publicKey = parsePublicKey((await readJsonBody(request, renewalRequestSchema)).publicKey);
+      const machine = callingMachine(caller, store.current);
+      if (keySha256(publicKey) !== machine.keySha256)
+        throw new ClusterError("invalidKey", `${machine.name} has joined with another key`);
+      return jsonResponse({ certificate: await issueCertificate(keys, machine, publicKey) });
+    },
+  },
+];
+
+function callingMachine({ principal }: Caller, state: ClusterState): MachineRecord {
+  const machine = state.machines.find(({ name }) => machinePrincipal(name) === principal);
+  if (!machine) throw new ClusterError("forbidden", "Only the member daemon of a machine may use this endpoint");
+  return machine;
+}
+
+async function join(request: HttpRequest, { store, keys, log }: MasterContext): Promise<HttpResponse> {
+  const body = await readJoinRequest(request);
+  const { name, role, ip } = body;
+  const token = { id: body.tokenId, secretSha256: sha256(body.tokenSecret) };
+  // Checking the token first keeps requests without a valid token out of the queue of changes.
+  orThrow(checkJoinToken(await store.read(), token, role, Date.now()));
+  checkClock(body.nowMs, Date.now());
+  checkIp(ip);
+  const publicKey = parsePublicKey(body.publicKey);
+  if (!verify("sha256", signedBytes(body), publicKey, Buffer.from(body.signature, "base64")))
+    throw new ClusterError("invalidKey", "The request is not signed with the machine's key");
+  // Unknown fields must not get into the cluster state.
+  const { cluster, agent, master, marathon, zookeeper, zookeeperQuorum, zookeeperElection } = body.ports;
+  const ports = { cluster, agent, master, marathon, zookeeper, zookeeperQuorum, zookeeperElection };
+  const applicant = { id: randomUUID(), name, role, ip, ports, keySha256: keySha256(publicKey) };
+  const state = await store.change((before) => joinMachine(before, applicant, token, Date.now()));
+  const machine = state.machines.find((one) => one.keySha256 === applicant.keySha256);
+  assert(machine !== undefined, "the machine was admitted");
+  log.info(`Admitted the ${role} machine ${name} at ${ip} with the join token ${token.id}`);
+  return jsonResponse({
+    machine: publicMachine(machine),
+    secret: derivedPassword(keys, `machine/${machine.id}`),
+    certificate: await issueCertificate(keys, machine, publicKey),
+    view: viewOf(state, keys),
+    ...(machine.role === "master" && { state, keys }),
+  });
+}
+
+/** Checks the versions first, because a request of another version may have other fields. */
+async function readJoinRequest(request: HttpRequest): Promise<JoinRequest> {
+  const body = await readJsonBody(request, unknown(), 16 * 1024);
+  const versions = validate(versionsSchema, body);
+  if (versions.ok && versions.value.protocol < minProtocolVersion) {
+    const problem = `it has protocol version ${versions.value.protocol}, and the cluster requires ${minProtocolVersion}`;
+    throw new ClusterError("versionTooOld", `Mesolite on this machine is too old: ${problem}. Upgrade it, and join again`);
+  }
+  if (versions.ok && versions.value.minProtocol > protocolVersion) {
+    const problem = `they have protocol version ${protocolVersion}, and this machine requires ${versions.value.minProtocol}`;
+    throw new ClusterError("versionTooOld", `Mesolite on the masters is too old: ${problem}. Upgrade the masters first`);
+  }
+  const checked = validate(joinRequestSchema, body);
+  if (!checked.ok) throw new ClusterError("invalidField", `The request body is invalid: ${checked.error}`);
+  return checked.value;
+}
+
+async function view(request: HttpRequest, context: MachineRoutesContext): Promise<HttpResponse> {
+  const { replica, store } = context;
+  const id = request.query.get("id") ?? "";
+  const after = Number(request.query.get("after") ?? -1);
+  if (!Number.isSafeInteger(after)) throw new ClusterError("invalidParameter", "after must be a revision");
+  const find = (): MachineRecord => {
+    const machine = store.current.machines.find((one) => one.id === id);
+    if (machine) return machine;
+    if (store.current.removedIds.includes(id))
+      throw new ClusterError("machineRemoved", "This machine was removed from the cluster");
+    throw new ClusterError(
+      "machineNotFound",
+      "The cluster does not know this machine. Run `mesolite join` again, with a new token",
+    );
+  };
+  if (machinePrincipal(find().name) !== context.authenticate(request).principal)
+    throw new ClusterError("forbidden", "Only the member daemon of that machine may use this endpoint");
+  if (booleanParameter(request, "wait") && replica.view.revision <= after) await waitForChange(id, request, context);
+  const machine = find();
+  const news = machine.role === "master" ? { state: store.current } : { view: replica.view };
+  const response: ViewResponse = {
+    isMember: machine.state === "member",
+    hasQuorum: store.hasQuorum && !replica.isRemoved,
+    ...(replica.view.revision > after && news),
+  };
+  return jsonResponse(response);
+}
+
+/** Without a quorum the wait is short, so that the machine soon tries another master. */
+async function waitForChange(id: string, { response }: HttpRequest, context: MachineRoutesContext): Promise<void> {
+  const { polls, replica, store, stopping } = context;
+  const poll = new AbortController();
+  const end = (): void => poll.abort();
+  polls.get(id)?.abort();
+  polls.set(id, poll);
+  responseSignal(response).addEventListener("abort", end);
+  stopping.addEventListener("abort", end);
+  await replica.nextChange(store.hasQuorum && !stopping.aborted ? longPollMs : 1_000, poll.signal);
+  stopping.removeEventListener("abort", end);
+  if (polls.get(id) === poll) polls.delete(id);
+}

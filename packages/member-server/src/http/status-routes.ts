@@ -1,0 +1,76 @@
+import type { ClusterStatus, Machine, MachineReport } from "@mesolite/api";
+import { addressesOf, clusterWarnings, hostAndPort, publicMachine } from "@mesolite/membership";
+import { jsonResponse } from "@mesolite/net";
+import { expiryMs } from "../machine/certificates.ts";
+import type { MasterContext } from "../sync/open-master.ts";
+import type { Route } from "./route.ts";
+
+const timeoutMs = 4_000;
+
+/** A status contacts every machine, so concurrent requests share one. */
+const inProgress = new WeakMap<MasterContext, Promise<ClusterStatus>>();
+
+export const statusRoutes: readonly Route<MasterContext>[] = [
+  { method: "GET", path: "/whoami", access: "principal", handle: (_request, caller) => jsonResponse(caller) },
+  {
+    method: "GET",
+    path: "/addresses",
+    access: "principal",
+    handle: (_request, _caller, { replica }) => jsonResponse(addressesOf(replica.view)),
+  },
+  {
+    method: "GET",
+    path: "/status",
+    access: "principal",
+    async handle(_request, _caller, context) {
+      const status = inProgress.get(context) ?? clusterStatus(context).finally(() => inProgress.delete(context));
+      inProgress.set(context, status);
+      return jsonResponse(await status);
+    },
+  },
+];
+
+export function isInQuorum(report: MachineReport | undefined): boolean {
+  return report?.zookeeper === "leader" || report?.zookeeper === "follower";
+}
+
+async function clusterStatus(context: MasterContext): Promise<ClusterStatus> {
+  const { store, ensemble, keys } = context;
+  const { clusterId, name, machines: records } = store.current;
+  const signal = AbortSignal.timeout(timeoutMs);
+  const [canRead, observations, local, master, marathon] = await Promise.all([
+    store.read(timeoutMs).then(Boolean, () => false),
+    context.machines.survey(records),
+    ensemble?.status(),
+    context
+      .master(timeoutMs / 2)
+      .call({ type: "GET_MASTER" }, { signal })
+      .catch(() => undefined),
+    context
+      .marathon(timeoutMs / 2)
+      .leader({ signal })
+      .catch(() => undefined),
+  ]);
+  const machines = records.map((record) => ({ ...publicMachine(record), report: observations.get(record.id)?.report }));
+  const masters = machines.filter(({ role }) => role === "master");
+  const leaderName = (daemon: "master" | "marathon", address: string | undefined): string | undefined =>
+    masters.find((one) => addressesOfDaemon(one, daemon).includes(address ?? ""))?.name;
+  const info = master?.response.get_master?.master_info;
+  const voters = local?.voters.length || masters.filter(({ state }) => state === "member").length;
+  const available = masters.filter(({ report }) => isInQuorum(report)).length;
+  const status = {
+    clusterId,
+    name,
+    machines,
+    masterLeader: leaderName("master", info && hostAndPort(info.address?.ip ?? info.hostname ?? "", info.port ?? 0)),
+    marathonLeader: leaderName("marathon", marathon?.leader),
+    quorum: { isManaged: ensemble !== undefined, hasQuorum: canRead, ...(ensemble && { voters, available }) },
+    caExpiresAtMs: expiryMs(keys.ca.certificate),
+  };
+  const skewsMs = new Map([...observations].map(([id, { skewMs }]) => [id, skewMs]));
+  return { ...status, warnings: clusterWarnings(status, skewsMs, Date.now()) };
+}
+
+function addressesOfDaemon({ ip, name, ports }: Machine, daemon: "master" | "marathon"): readonly string[] {
+  return [hostAndPort(ip, ports[daemon]), hostAndPort(name, ports[daemon])];
+}

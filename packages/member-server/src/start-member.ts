@@ -1,0 +1,161 @@
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { MachineReport } from "@mesolite/api";
+import { hostAndPort, machineUrl, protocolVersion } from "@mesolite/membership";
+import { type HttpListening, isTlsProblem, listenHttp, tlsFrom } from "@mesolite/net";
+import { type Log, StartError } from "@mesolite/runtime";
+import { AuditLog, buildInfo, Cleanup, type Daemon, type Failure, releasedFile, ThrottledLog } from "@mesolite/service";
+import { openRunner } from "./components/open-runner.ts";
+import type { Runner } from "./components/runner.ts";
+import { Callers } from "./http/callers.ts";
+import { ClusterApi } from "./http/cluster-api.ts";
+import { joinTokenRoutes } from "./http/join-token-routes.ts";
+import { localRoutes } from "./http/local-routes.ts";
+import { machineRoutes } from "./http/machine-routes.ts";
+import { removalRoutes, settleTimeoutMs } from "./http/removal-routes.ts";
+import { statusRoutes } from "./http/status-routes.ts";
+import { type Identity, readIdentity } from "./machine/identity.ts";
+import { type Layout, layoutOf } from "./machine/layout.ts";
+import { lockDirectory, makeMachineDirectories, readMachineConfig, writeMachineConfig } from "./machine/machine-files.ts";
+import { Replica } from "./store/replica.ts";
+import { Daemons } from "./sync/daemons.ts";
+import { MachineCertificate } from "./sync/machine-certificate.ts";
+import { MasterLink } from "./sync/master-link.ts";
+import { openMaster } from "./sync/open-master.ts";
+import { Synchronizer } from "./sync/synchronizer.ts";
+
+const program = "mesolite member";
+
+export interface MemberOptions {
+  readonly dir: string;
+  readonly log: Log;
+  /** The default is the runner for the machine's supervisor. */
+  readonly runner?: Runner;
+}
+
+export interface Member extends Daemon {
+  /** Resolves when the machine is a member and its daemons have been started. They may not accept requests yet. */
+  readonly ready: Promise<void>;
+}
+
+/**
+ * Starts the member daemon of a machine that `createCluster` or `joinCluster` has set up. It needs no running master. If the machine
+ * is removed from the cluster, the daemon stops the other daemons, and `failed` resolves with the exit status 0.
+ * @throws StartError
+ */
+export function startMember(options: MemberOptions): Promise<Member> {
+  const cleanup = new Cleanup();
+  return cleanup.guard(() => open(options, cleanup));
+}
+
+async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): Promise<Member> {
+  const identity = await lockMachine(layoutOf(dir), cleanup);
+  const { layout, config, keys } = identity;
+  const replica = await Replica.load(identity);
+  const link = new MasterLink(identity, replica);
+  cleanup.add(() => link.close());
+  const certificate = await MachineCertificate.load(identity, link);
+  const master = keys && openMaster(identity, keys, replica, log);
+  const runner = options.runner ?? openRunner({ layout, config, log });
+  cleanup.add(() => runner.close());
+  const daemons = new Daemons(identity, replica, runner, master?.ensemble);
+  await daemons.writeFiles();
+  const sync = new Synchronizer({ replica, daemons, link, certificate, master, log });
+
+  const release = releaseInfo();
+  const report = async (): Promise<MachineReport> => ({
+    ...release,
+    machineId: config.id,
+    isReady: sync.isReady,
+    certificateExpiresAtMs: certificate.expiresAtMs,
+    components: daemons.status(),
+    zookeeper: (await master?.ensemble?.status())?.state,
+    warnings: sync.warnings(),
+    nowMs: Date.now(),
+  });
+  const audit = new AuditLog(program, join(layout.logs, "member-audit.log"), (line) => log.error(line));
+  cleanup.add(() => audit.close());
+  const api = new ClusterApi(config.ip, new Callers(identity, replica), audit, log);
+  api.add(localRoutes, { replica, link, report, hinters: new Set<string>() });
+  if (master) {
+    api.add(machineRoutes, {
+      ...master,
+      authenticate: (request) => api.authenticate(request),
+      stopping: sync.signal,
+      polls: new Map(),
+    });
+    api.add(removalRoutes, { ...master, daemons });
+    api.add([...statusRoutes, ...joinTokenRoutes], master);
+  } else api.rejectMasterRoutes(config.name);
+  const server = await listen(identity, api, log);
+  cleanup.add(() => server.close());
+  // Closing the store ends the requests that the loops are waiting for.
+  cleanup.add(async () => void (await Promise.all([sync.stop(), master?.store.close()])));
+
+  const retire = async (): Promise<Failure> => {
+    const stopped = sync.stop();
+    await writeMachineConfig(layout, { ...((await readMachineConfig(layout)) ?? config), isRemoved: true });
+    await daemons.stopAll(() => (config.isRemoved ? Promise.resolve() : sync.leaveEnsemble()));
+    await stopped;
+    await server.close(settleTimeoutMs); // The request that removed this machine may still be in progress.
+    const message = `${config.name} was removed from the cluster. Its daemons are stopped, and its data remains in ${dir}`;
+    return { message, reason: message, exitStatus: 0 };
+  };
+  let stopping: Promise<void> | undefined;
+  const failed = whenRemoved(replica)
+    .then(() => (stopping ? undefined : retire()))
+    .catch(({ message }: Error) => ({
+      message: `Cannot stop the daemons of this removed machine: ${message}`,
+      reason: message,
+      exitStatus: 1,
+    }))
+    .then((failure) => (stopping || !failure ? new Promise<never>(() => {}) : failure));
+  if (!replica.isRemoved) sync.start();
+  return { url: machineUrl(config, "cluster"), ready: sync.ready, failed, stop: () => (stopping ??= cleanup.run()) };
+}
+
+async function lockMachine(layout: Layout, cleanup: Cleanup): Promise<Identity> {
+  const config = await readMachineConfig(layout);
+  if (!config) throw new StartError(`${program}: ${layout.dir} is not set up. Run \`mesolite init\` or \`mesolite join\` first`);
+  const lock = await lockDirectory(dirname(layout.machine), `${program}: another member daemon is running in ${layout.dir}`);
+  cleanup.add(() => lock.release());
+  await makeMachineDirectories(layout);
+  return readIdentity(layout, config);
+}
+
+function whenRemoved(replica: Replica): Promise<void> {
+  return new Promise((resolve) => {
+    const check = (): void => (replica.isRemoved ? resolve() : undefined);
+    replica.onChange(check);
+    check();
+  });
+}
+
+function releaseInfo(): Pick<MachineReport, "version" | "gitSha" | "protocol"> {
+  const { version } = JSON.parse(readFileSync(releasedFile("../package.json"), "utf8")) as { readonly version: string };
+  return { version, gitSha: buildInfo().gitSha, protocol: protocolVersion };
+}
+
+async function listen({ layout, config }: Identity, api: ClusterApi, log: Log): Promise<HttpListening> {
+  const variables = { ENABLED: "true", CERT_FILE: layout.certificate, KEY_FILE: layout.key, CA_FILE: layout.ca };
+  const tls = tlsFrom(
+    Object.fromEntries(Object.entries(variables).map(([name, value]) => [`LIBPROCESS_SSL_${name}`, value])),
+    log,
+  );
+  const notes = new ThrottledLog((line) => log.debug(line));
+  const { ip: host, ports } = config;
+  try {
+    return await listenHttp({
+      host,
+      port: ports.cluster,
+      listener: api.listener,
+      tls,
+      note: (line, peer) => notes.write(peer, line),
+    });
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (isTlsProblem(error)) throw new StartError(`${program}: ${message}`);
+    const problem = `${program}: cannot listen on ${hostAndPort(host, ports.cluster)}: ${message}`;
+    throw new StartError(problem, 1, code === "EADDRINUSE" ? "addressInUse" : "listenFailed");
+  }
+}

@@ -1,0 +1,34 @@
+/**
+ * Connects machines with the master's agents. The master forgets the address of an unreachable agent, so the cluster state records
+ * each machine's agent ID while the agent is alive.
+ */
+import { ok } from "@mesolite/base";
+import { type AgentList, ClientError } from "@mesolite/client";
+import { forgetGoneAgent, recordAgentIds } from "@mesolite/membership";
+import type { MemberContext } from "../member-context.ts";
+
+const timeoutMs = 3_000;
+
+export async function refreshAgentIds(context: MemberContext, signal?: AbortSignal): Promise<void> {
+  const query = { view: "reservations" };
+  const { slaves, recovered_slaves: recovered = [] } = await context
+    .master(timeoutMs)
+    .connection.get<AgentList>("/slaves", { query, signal });
+  // If a machine has had several agents, the active one comes last and wins.
+  const agents = [...recovered, ...slaves.filter(({ active }) => !active), ...slaves.filter(({ active }) => active)];
+  const ids = new Map(agents.map(({ id, pid, hostname }) => [/@\[?(.*?)\]?:\d+$/.exec(pid ?? "")?.[1] ?? hostname, id]));
+  const { store } = context;
+  if (recordAgentIds(store.current, ids) !== store.current) await store.change((state) => ok(recordAgentIds(state, ids)));
+}
+
+/** Marks the agents of removed machines as gone. Every master does so, which is harmless, so that the work survives any crash. */
+export async function markAgentsGone(context: MemberContext, signal: AbortSignal): Promise<void> {
+  for (const value of context.store.current.goneAgentIds ?? []) {
+    try {
+      await context.master(timeoutMs).call({ type: "MARK_AGENT_GONE", mark_agent_gone: { agent_id: { value } } }, { signal });
+    } catch (error) {
+      if (!(error instanceof ClientError && error.status === 404)) throw error;
+    }
+    await context.store.change((state) => ok(forgetGoneAgent(state, value)));
+  }
+}

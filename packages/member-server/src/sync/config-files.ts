@@ -1,0 +1,53 @@
+/** Writes the files that the other daemons and the CLI read. */
+import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import {
+  addressesOf,
+  machinePrincipal,
+  marathonPrincipal,
+  renderAcls,
+  renderHttpCredentials,
+  renderMasterCredentials,
+  zookeeperUrl,
+} from "@mesolite/membership";
+import { sha256 } from "../machine/certificates.ts";
+import { derivedKey, derivedPassword } from "../machine/derived-secrets.ts";
+import { type Identity, machineCredential, rootCredential } from "../machine/identity.ts";
+import { writeIfChanged, writeJson } from "../machine/machine-files.ts";
+import type { Replica } from "../store/replica.ts";
+import { loginOf } from "../store/zookeeper-access.ts";
+
+/** Deriving this many passwords blocks the event loop for about 3 ms. */
+const machinesPerTurn = 200;
+
+export async function writeConfigFiles({ layout, config, ca, keys }: Identity, replica: Replica): Promise<void> {
+  const { view } = replica;
+  const addresses = addressesOf(view);
+  const own = machineCredential(config);
+  if (keys) {
+    const secrets: Record<string, string> = { [marathonPrincipal]: derivedPassword(keys, "marathon") };
+    const hashes: Record<string, string> = {};
+    for (const [index, { id, name }] of replica.state.machines.entries()) {
+      if (index % machinesPerTurn === 0) await nextTurn();
+      const secret = derivedPassword(keys, `machine/${id}`);
+      secrets[machinePrincipal(name)] = secret;
+      hashes[machinePrincipal(name)] = sha256(secret);
+    }
+    await writeIfChanged(layout.masterCredentials, renderMasterCredentials(view, secrets));
+    await writeIfChanged(layout.httpCredentials, renderHttpCredentials(view, hashes));
+    await writeIfChanged(layout.zkOfMaster, zookeeperUrl(view, "mesos", loginOf(keys)));
+    await writeIfChanged(layout.zkOfMarathon, zookeeperUrl(view, "marathon", loginOf(keys)));
+    await writeIfChanged(layout.marathonSecret, derivedPassword(keys, "marathon"));
+    await writeIfChanged(layout.secretKey, derivedKey(keys, "secrets"));
+  } else {
+    await writeIfChanged(layout.httpCredentials, renderHttpCredentials(view, { [own.principal]: sha256(own.secret) }));
+  }
+  await writeIfChanged(layout.acls, renderAcls(view));
+  await writeIfChanged(layout.credential, `${own.principal} ${own.secret}\n`);
+  await writeIfChanged(layout.zk, addresses.zookeeper);
+  await writeIfChanged(layout.marathons, addresses.marathon.join(","));
+  // The key stays the same, because running executors have tokens that it has signed.
+  if (!existsSync(layout.executorKey)) await writeIfChanged(layout.executorKey, randomBytes(32).toString("hex"));
+  await writeJson(layout.context, { ...addresses, ca, ...(keys ? rootCredential(config, keys) : own) });
+}

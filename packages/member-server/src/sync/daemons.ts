@@ -1,0 +1,87 @@
+import { existsSync } from "node:fs";
+import type { ComponentName, ComponentStatus } from "@mesolite/api";
+import { componentSpecs } from "../components/component-specs.ts";
+import { type Runner, serialQueue, stopOrder } from "../components/runner.ts";
+import type { Identity } from "../machine/identity.ts";
+import type { Replica } from "../store/replica.ts";
+import type { ManagedZooKeeper } from "../zookeeper/managed-zookeeper.ts";
+import { writeConfigFiles } from "./config-files.ts";
+
+/** Keeps the configuration files and the daemons of this machine in line with the replica. */
+export class Daemons {
+  readonly #identity: Identity;
+  readonly #replica: Replica;
+  readonly #runner: Runner;
+  readonly #zookeeper: ManagedZooKeeper | undefined;
+  readonly #enqueue = serialQueue();
+  #writtenRevision = -1;
+  #specs: ReturnType<typeof componentSpecs> | undefined;
+
+  constructor(identity: Identity, replica: Replica, runner: Runner, zookeeper: ManagedZooKeeper | undefined) {
+    this.#identity = identity;
+    this.#replica = replica;
+    this.#runner = runner;
+    this.#zookeeper = zookeeper;
+  }
+
+  status(): ComponentStatus[] {
+    return this.#runner.status();
+  }
+
+  /** Whether the daemons that a machine needs to join are running. The DNS server and the proxy are not among them. */
+  get areRunning(): boolean {
+    const needed: ComponentName[] = this.#identity.keys ? ["master", "marathon", "agent"] : ["agent"];
+    const running = this.status().filter(({ isRunning }) => isRunning);
+    return needed.every((name) => running.some((one) => one.name === name));
+  }
+
+  async writeFiles(): Promise<void> {
+    const { revision } = this.#replica.view;
+    if (revision === this.#writtenRevision) return;
+    await this.#replica.save();
+    await writeConfigFiles(this.#identity, this.#replica);
+    this.#writtenRevision = revision;
+  }
+
+  /** Starts the daemons that are not running yet. A daemon that cannot be started does not prevent the others from starting. */
+  ensure(): Promise<void> {
+    return this.#enqueue(async () => {
+      if (this.#replica.isRemoved) return;
+      const { layout, keys } = this.#identity;
+      const failures: unknown[] = [];
+      const fail = (error: unknown): void => void failures.push(error);
+      await this.#ensureZooKeeper().catch(fail);
+      const specs = (this.#specs ??= componentSpecs(this.#identity));
+      const names = [...(keys ? (["master", "marathon"] as const) : []), "dns", "proxy", "agent"] as const;
+      // The master and Marathon must not see ZooKeeper before it has the content of a restored cluster.
+      if (!existsSync(layout.seed)) for (const name of names) await this.#runner.ensure(name, specs[name]).catch(fail);
+      if (failures.length > 0) throw failures[0];
+    });
+  }
+
+  /** Stops ZooKeeper, calls `work`, and starts ZooKeeper again. */
+  withZooKeeperStopped(work: () => Promise<void>): Promise<void> {
+    return this.#enqueue(async () => {
+      await this.#runner.stop("zookeeper");
+      await work();
+      await this.#ensureZooKeeper();
+    });
+  }
+
+  /**
+   * Stops all daemons and tasks of a removed machine.
+   * @param leaveEnsemble resolves when ZooKeeper may be stopped
+   */
+  stopAll(leaveEnsemble: () => Promise<void>): Promise<void> {
+    return this.#enqueue(async () => {
+      for (const name of stopOrder) {
+        if (name === "zookeeper") await leaveEnsemble();
+        await (name === "agent" ? this.#runner.stopAgentAndTasks() : this.#runner.stop(name));
+      }
+    });
+  }
+
+  async #ensureZooKeeper(): Promise<void> {
+    if (this.#zookeeper) await this.#runner.ensure("zookeeper", await this.#zookeeper.prepare(this.#replica.view.masters));
+  }
+}

@@ -1,0 +1,65 @@
+import { createPublicKey, X509Certificate } from "node:crypto";
+import { StartError } from "@mesolite/runtime";
+import { expiryMs, issueCertificate, needsRenewal, publicPem } from "../machine/certificates.ts";
+import type { Identity } from "../machine/identity.ts";
+import { readTextIfExists, writeIfChanged } from "../machine/machine-files.ts";
+import type { MasterLink } from "./master-link.ts";
+
+/** Keeps the machine's certificate valid. A master signs its own certificate, and an agent asks a master. */
+export class MachineCertificate {
+  readonly #identity: Identity;
+  readonly #link: MasterLink;
+  #pem = "";
+
+  private constructor(identity: Identity, link: MasterLink) {
+    this.#identity = identity;
+    this.#link = link;
+  }
+
+  /** @throws StartError if the machine has no usable certificate, and cannot get one */
+  static async load(identity: Identity, link: MasterLink): Promise<MachineCertificate> {
+    const certificate = new MachineCertificate(identity, link);
+    const path = identity.layout.certificate;
+    const stored = (await readTextIfExists(path)) ?? "";
+    // An agent starts with an old certificate, because it must not depend on a master.
+    if (certificate.#isOwn(stored) && !(identity.keys && needsRenewal(stored, Date.now()))) await certificate.#install(stored);
+    else
+      await certificate.#renew().catch((error: Error) => {
+        throw new StartError(`${path} is missing or invalid, and cannot be renewed: ${error.message}`);
+      });
+    return certificate;
+  }
+
+  get expiresAtMs(): number {
+    return expiryMs(this.#pem);
+  }
+
+  /** @returns whether the certificate was renewed */
+  async renewIfDue(): Promise<boolean> {
+    if (!needsRenewal(this.#pem, Date.now())) return false;
+    await this.#renew();
+    return true;
+  }
+
+  async #renew(): Promise<void> {
+    const { keys, config, key } = this.#identity;
+    const pem = keys ? await issueCertificate(keys, config, createPublicKey(key)) : await this.#link.certify(publicPem(key));
+    if (!this.#isOwn(pem)) throw new Error("the master returned a certificate for another key");
+    await this.#install(pem);
+  }
+
+  async #install(pem: string): Promise<void> {
+    const { layout, key } = this.#identity;
+    await writeIfChanged(layout.certificate, pem);
+    await writeIfChanged(layout.keystore, pem + String(key.export({ type: "pkcs8", format: "pem" })));
+    this.#pem = pem;
+  }
+
+  #isOwn(pem: string): boolean {
+    try {
+      return new X509Certificate(pem).checkPrivateKey(this.#identity.key);
+    } catch {
+      return false;
+    }
+  }
+}

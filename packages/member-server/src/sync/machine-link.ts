@@ -1,0 +1,83 @@
+import { type Machine, type MachineReport, machineReportSchema } from "@mesolite/api";
+import { clusterApiPath, ClusterClient, type Transport } from "@mesolite/client";
+import { machinePrincipal, machineUrl, validate } from "@mesolite/membership";
+import { clusterTransport } from "../machine/cluster-transport.ts";
+import { derivedPassword } from "../machine/derived-secrets.ts";
+import type { MemberContext } from "../member-context.ts";
+import { forEachLimited } from "./loops.ts";
+
+const reportTimeoutMs = 3_000;
+const hintTimeoutMs = 8_000;
+/** Machines that could not be asked within this time count as missing. */
+const surveyTimeoutMs = 20_000;
+const maxConcurrentRequests = 32;
+
+export interface Observation {
+  readonly report: MachineReport;
+  /** How far the machine's clock is at least ahead of this one, or behind it if negative. */
+  readonly skewMs: number;
+}
+
+/** A master's requests to the member daemons of all machines. */
+export class MachineLink {
+  readonly #context: MemberContext;
+  readonly #transport: Transport;
+  /** The IDs of the machines that know of this master. */
+  readonly #informed = new Set<string>();
+
+  constructor(context: MemberContext) {
+    const { keys, config } = context;
+    this.#context = context;
+    const options = { ca: keys.ca.certificate, localAddress: config.ip };
+    this.#transport = clusterTransport({ ...options, allowsAgents: true, maxResponseBytes: 64_000 });
+  }
+
+  /** Returns the reports of the machines that respond, by machine ID. */
+  async survey(machines: readonly Machine[]): Promise<ReadonlyMap<string, Observation>> {
+    const observations = new Map<string, Observation>();
+    const deadlineMs = performance.now() + surveyTimeoutMs;
+    await forEachLimited(machines, maxConcurrentRequests, async (machine) => {
+      const observation = performance.now() < deadlineMs ? await this.#observe(machine).catch(() => undefined) : undefined;
+      if (observation) observations.set(machine.id, observation);
+    });
+    return observations;
+  }
+
+  markInformed(id: string): void {
+    this.#informed.add(id);
+  }
+
+  /** Sends this master's address to the machines that may know no running master, such as the agents of a restored cluster. */
+  async sendHints(signal: AbortSignal): Promise<void> {
+    const { config, store } = this.#context;
+    const others = store.current.machines.filter(({ id }) => id !== config.id);
+    const ids = new Set(others.map(({ id }) => id));
+    for (const id of this.#informed) if (!ids.has(id)) this.#informed.delete(id);
+    const body = { ip: config.ip, port: config.ports.cluster };
+    const uninformed = others.filter(({ id, state }) => state === "member" && !this.#informed.has(id));
+    await forEachLimited(uninformed, maxConcurrentRequests, async (machine) => {
+      const client = new ClusterClient({
+        url: machineUrl(machine, "cluster"),
+        transport: this.#transport,
+        timeoutMs: hintTimeoutMs,
+      });
+      // A machine that is down gets the hint in a later round.
+      await client.connection.request("POST", `${clusterApiPath}/hint`, { body, signal }).then(
+        () => this.#informed.add(machine.id),
+        () => {},
+      );
+    });
+  }
+
+  async #observe(machine: Machine): Promise<Observation | undefined> {
+    // The request carries the machine's own credentials, so that a compromised machine learns nothing from it.
+    const secret = derivedPassword(this.#context.keys, `machine/${machine.id}`);
+    const credential = { principal: machinePrincipal(machine.name), secret };
+    const client = new ClusterClient({ url: machineUrl(machine, "cluster"), credential, transport: this.#transport });
+    const sentMs = Date.now();
+    const report = validate(machineReportSchema, await client.machine({ signal: AbortSignal.timeout(reportTimeoutMs) }));
+    if (!report.ok || report.value.machineId !== machine.id) return undefined;
+    const { nowMs } = report.value;
+    return { report: report.value, skewMs: nowMs < sentMs ? nowMs - sentMs : Math.max(0, nowMs - Date.now()) };
+  }
+}

@@ -1,0 +1,152 @@
+/** The loops that keep a machine in line with its cluster. */
+import { existsSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ClusterWarning } from "@mesolite/api";
+import { ok } from "@mesolite/base";
+import { dropStaleJoins, markMember } from "@mesolite/membership";
+import type { Log } from "@mesolite/runtime";
+import type { Replica } from "../store/replica.ts";
+import { markAgentsGone, refreshAgentIds } from "./agent-records.ts";
+import type { Daemons } from "./daemons.ts";
+import { Loops } from "./loops.ts";
+import type { MachineCertificate } from "./machine-certificate.ts";
+import type { MasterLink } from "./master-link.ts";
+import type { MasterContext } from "./open-master.ts";
+
+/** The interval of the loops that `init` and `join` wait for, until the machine is ready. */
+const startingIntervalMs = 250;
+const leaveTimeoutMs = 20_000;
+
+export interface SynchronizerOptions {
+  readonly replica: Replica;
+  readonly daemons: Daemons;
+  readonly link: MasterLink;
+  readonly certificate: MachineCertificate;
+  readonly master: MasterContext | undefined;
+  readonly log: Log;
+}
+
+export class Synchronizer {
+  /** Resolves when the machine is a member, its daemons have been started, and its ZooKeeper server votes. */
+  readonly ready: Promise<void>;
+  readonly #options: SynchronizerOptions;
+  readonly #loops: Loops;
+  #isReady = false;
+  #resolveReady = (): void => {};
+
+  constructor(options: SynchronizerOptions) {
+    this.#options = options;
+    this.#loops = new Loops(options.log);
+    this.ready = new Promise((resolve) => (this.#resolveReady = resolve));
+  }
+
+  get isReady(): boolean {
+    return this.#isReady;
+  }
+
+  /** Aborted when the loops stop. */
+  get signal(): AbortSignal {
+    return this.#loops.signal;
+  }
+
+  warnings(): ClusterWarning[] {
+    return this.#loops.warnings();
+  }
+
+  start(): void {
+    const { replica, daemons, certificate, master, log } = this.#options;
+    const loops = this.#loops;
+    replica.onChange(loops.start("write the configuration files", 2_000, () => daemons.writeFiles()));
+    replica.onChange(loops.start("start the daemons", this.#interval(2_000), () => daemons.ensure()));
+    loops.start("renew the machine's certificate", this.#interval(60_000, 5_000), async () => {
+      if (await certificate.renewIfDue()) log.info("Renewed the machine's certificate");
+    });
+    if (master) this.#startMaster(master);
+    else this.#startAgent();
+  }
+
+  stop(): Promise<void> {
+    return this.#loops.stop();
+  }
+
+  /** Waits until this server no longer votes. If it stopped earlier, an ensemble of two would lose its quorum. */
+  async leaveEnsemble(): Promise<void> {
+    const { ensemble, store } = this.#options.master ?? {};
+    if (!ensemble || !store) return;
+    const deadlineMs = performance.now() + leaveTimeoutMs;
+    while (performance.now() < deadlineMs && !(await ensemble.reconcile(() => store.read(2_000))))
+      await sleep(startingIntervalMs);
+  }
+
+  #startAgent(): void {
+    const { replica, daemons, link } = this.#options;
+    let hasFailed = false;
+    this.#loops.start(
+      "reach a master",
+      () => (hasFailed ? 1_000 : 100),
+      async (signal) => {
+        hasFailed = true;
+        await link.poll(signal);
+        hasFailed = false;
+      },
+    );
+    this.#loops.start("finish joining", this.#interval(60_000), async (signal) => {
+      if (!daemons.areRunning) return;
+      if (!replica.isMember) await link.reportReady(signal);
+      this.#becomeReady();
+    });
+  }
+
+  #startMaster(master: MasterContext): void {
+    const { replica, daemons, link } = this.#options;
+    const { store, ensemble, machines, config } = master;
+    const loops = this.#loops;
+    store.onChange = loops.start("read the cluster state", this.#interval(2_000), async () => {
+      const state = await store.read();
+      if (existsSync(master.layout.seed)) await finishSeeding(master);
+      if (dropStaleJoins(state, Date.now()) !== state) await store.change((latest) => ok(dropStaleJoins(latest, Date.now())));
+    });
+    const updateMembership = loops.start("update this master's membership", this.#interval(3_000), async () => {
+      if (!replica.isMember) {
+        // A server becomes a voter only after it has copied the data and the machine has joined. A join that is interrupted before
+        // that point therefore cannot cost the ensemble its quorum.
+        if (!daemons.areRunning || (await ensemble?.status())?.state === "down") return;
+        await store.change((state) => markMember(state, config.id));
+      }
+      const isReconciled = (await ensemble?.reconcile(() => store.read())) ?? true;
+      if (isReconciled && store.hasQuorum && daemons.areRunning) this.#becomeReady();
+    });
+    replica.onChange(updateMembership);
+    loops.start("check the other masters", 5_000, (signal) => link.checkPeers(signal));
+    loops.start("send this master's address to the other machines", this.#interval(5_000), async (signal) => {
+      if (replica.isMember && store.hasQuorum) await machines.sendHints(signal);
+    });
+    replica.onChange(
+      loops.start("mark the agents of removed machines as gone", 1_000, (signal) => markAgentsGone(master, signal)),
+    );
+    const lacksAgentId = (): boolean => store.current.machines.some(({ agentId }) => agentId === undefined);
+    let refreshedMs = -Infinity;
+    loops.start("record the IDs of the agents", 5_000, async (signal) => {
+      if (!this.#isReady || !store.hasQuorum || (!lacksAgentId() && performance.now() - refreshedMs < 30_000)) return;
+      await refreshAgentIds(master, signal);
+      refreshedMs = performance.now();
+    });
+  }
+
+  #interval(readyMs: number, startingMs = startingIntervalMs): () => number {
+    return () => (this.#isReady ? readyMs : startingMs);
+  }
+
+  #becomeReady(): void {
+    if (this.#isReady) return;
+    this.#isReady = true;
+    this.#options.log.info(`This machine is a member of the cluster ${this.#options.replica.view.name}`);
+    this.#resolveReady();
+  }
+}
+
+/** Completes `init`, once ZooKeeper has the cluster state. */
+async function finishSeeding(master: MasterContext): Promise<void> {
+  await rm(master.layout.seed, { force: true });
+}
