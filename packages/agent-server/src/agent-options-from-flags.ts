@@ -94,6 +94,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
     credential,
     runtimeDir,
     auth: withExecutorAuthentication(flags, operatorAuth, tokens),
+    httpCredentials,
     executorTokens: tokens,
     acls: aclsFlag("agent", flags, log),
     disabledEndpoints: disabledEndpoints("agent", flags.firewall_rules, routes, log),

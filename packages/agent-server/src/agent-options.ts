@@ -1,5 +1,5 @@
 import type { AgentConfig } from "@mesolite/agent";
-import type { Acls, Credential, AuthConfig } from "@mesolite/http-api";
+import type { Acls, Credentials, Credential, AuthConfig } from "@mesolite/http-api";
 import type {
   DiskWatchOptions,
   DnsOptions,
@@ -9,7 +9,7 @@ import type {
   LinkRules,
 } from "@mesolite/containers";
 import type { Logger } from "@mesolite/runtime";
-import type { CoordinationOptions } from "@mesolite/service";
+import type { CoordinationOptions, Reloading } from "@mesolite/service";
 import type { AgentInfo } from "@mesolite/wire";
 import type { ExecutorTokens } from "./executors/executor-tokens.ts";
 import type { AgentServerFlags } from "./flags.ts";
@@ -50,7 +50,9 @@ export interface AgentOptions {
   readonly auditLog?: string | undefined;
   readonly flagTexts: ReadonlyMap<string, string>;
   /** The authorization rules. If absent, every request is allowed. */
-  readonly acls?: Acls | undefined;
+  readonly acls?: Reloading<Acls> | undefined;
+  /** The credentials behind `auth`. */
+  readonly httpCredentials?: Reloading<Credentials> | undefined;
   /** The HTTP authentication settings. If absent, no realm requires authentication. */
   readonly auth?: AuthConfig | undefined;
   /** If absent, executors get no authentication tokens. */

@@ -101,7 +101,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const streams = new EventStreams(executor.Event);
   const listener = agentHttp({
     audit: server.audit,
-    authenticator: server.authenticator(options.auth),
+    authenticator: server.authenticator(options.auth, { credentials: options.httpCredentials, acls: options.acls }),
     options: { ...options, flagTexts },
     core,
     containerizer,

@@ -12,6 +12,7 @@ export {
   authenticatorMessageNames,
   type HmacMd5,
 } from "./auth/cram-md5/messages.ts";
+export * from "./auth/changed-permissions.ts";
 export * from "./auth/credentials.ts";
 export * from "./auth/decide.ts";
 export * from "./auth/executor-token.ts";

@@ -1,4 +1,3 @@
-import { type Acls, limitedGroups } from "@mesolite/http-api";
 import type { Credentials } from "@mesolite/http-api";
 import { defaultConfig, type MarathonConfig, pathOfUri } from "@mesolite/marathon";
 import { masterLocator, ownUser } from "@mesolite/net";
@@ -67,12 +66,10 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
       ? { address: coordinationAddress("marathon", "master", master, invalidFlag), ...session }
       : undefined,
     core: {
-      ...withAcls(
-        coreConfig(flags, master, `${https?.isOnly ? "https" : "http"}://${hostnameOf(flags)}:${first}`, zk),
-        aclsFlag("marathon", flags, log, invalidFlag),
-      ),
+      ...coreConfig(flags, master, `${https?.isOnly ? "https" : "http"}://${hostnameOf(flags)}:${first}`, zk),
       secretKeyId: secrets?.keyId,
     },
+    acls: aclsFlag("marathon", flags, log, invalidFlag),
     secrets,
     acme: acmeOptionsFromFlags(flags, secrets !== undefined),
     proxyTimeouts: {
@@ -99,15 +96,6 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
   };
   if (exposure !== undefined) log.warn(exposure);
   return options;
-}
-
-/**
- * Adds the ACLs to the config. If the ACLs restrict principals to certain app groups, this also sets `acls_limit_groups` in
- * /v2/info. That field tells `mesolite doctor` that the master and agents need ACLs too.
- */
-function withAcls(config: MarathonConfig, acls: Acls | undefined): MarathonConfig {
-  if (!acls || limitedGroups(acls).length === 0) return { ...config, acls };
-  return { ...config, acls, info: { ...config.info, marathon: { ...config.info.marathon, acls_limit_groups: true } } };
 }
 
 function clusterApiOf({ cluster_api: url }: MarathonServerFlags): string | undefined {

@@ -1,4 +1,4 @@
-import type { Credential, Credentials, AuthConfig } from "@mesolite/http-api";
+import type { Acls, Credential, Credentials, AuthConfig } from "@mesolite/http-api";
 import type { MarathonConfig } from "@mesolite/marathon";
 import type { IdentityFiles } from "@mesolite/net";
 import type { Logger } from "@mesolite/runtime";
@@ -27,6 +27,8 @@ export interface MarathonOptions {
   /** Directory of the embedded store; unused with ZooKeeper. */
   readonly dataDir: string;
   readonly core: MarathonConfig;
+  /** The rules of `--acls`. They replace those in `core`. */
+  readonly acls?: Reloading<Acls> | undefined;
   /** The ensemble in which several Marathon instances share their state. Without it, the store in `dataDir` is used. */
   readonly zookeeper?: CoordinationOptions | undefined;
   /** Where to discover the leading master, if the core's `master` is a `zk://` address. */

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { RequestListener } from "node:http";
 import { ok } from "@mesolite/base";
-import { basicAuthorization } from "@mesolite/http-api";
+import { type Acls, basicAuthorization } from "@mesolite/http-api";
 import {
   type AcmeChange,
   Marathon,
@@ -9,6 +9,7 @@ import {
   type MarathonEffect,
   type MarathonEvent,
   type ProbeEffect,
+  withAcls,
   withSecretValues,
 } from "@mesolite/marathon";
 import { createSchedulerClient, groupLocator, masterLocator, type SchedulerClient, staticFiles } from "@mesolite/net";
@@ -28,6 +29,7 @@ import {
   type TermStart,
   ThrottledLog,
   watchMasters,
+  watchSetting,
 } from "@mesolite/service";
 import type { scheduler } from "@mesolite/wire";
 import { CertificateManager } from "./certificates/certificate-manager.ts";
@@ -85,6 +87,7 @@ export class MarathonTerm implements Term {
   readonly #masters: ReturnType<typeof watchMasters> | undefined;
   readonly #outage: OutageLog;
   readonly listener: RequestListener;
+  #stopAclsWatch: (() => void) | undefined;
   #isSubscribing = false;
   #isListing = false;
   /** The last logged failure to list reservations. The same failure is not logged again. */
@@ -160,7 +163,10 @@ export class MarathonTerm implements Term {
     const recovered = await prepareStore(parts.store, { location: core.backupLocation, build, log });
     if (zookeeper && parts.readNodes) await detectOldMarathon(zookeeper.address, parts.readNodes, recovered, log);
     const term = new MarathonTerm(parts);
-    term.#feed({ kind: "started", seed: nodeEnv().randomInt(2 ** 32), recovered, config: parts.config });
+    const { acls: file } = parts.options;
+    term.#stopAclsWatch = file && watchSetting(file, (acls) => term.#feed({ kind: "aclsChanged", acls }));
+    const config = file ? withAcls(parts.config, file.current) : parts.config;
+    term.#feed({ kind: "started", seed: nodeEnv().randomInt(2 ** 32), recovered, config });
     await term.#runner.idleOrFull();
     // Otherwise the first request that needs the claims would index all of them in one step.
     await inSlices(term.#core.indexClaims());
@@ -169,9 +175,15 @@ export class MarathonTerm implements Term {
     return term;
   }
 
+  /** The ACLs that the core enforces. */
+  get acls(): Acls | undefined {
+    return this.#core.state.config.acls;
+  }
+
   /** Discards the core. The framework stays registered until its failover timeout. */
   async end(): Promise<void> {
     clearInterval(this.#clockWatch);
+    this.#stopAclsWatch?.();
     this.#certificates.stop();
     this.#evacuations.stop();
     this.#client.close();

@@ -31,7 +31,6 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
     paths: marathonPaths,
     embedded: { dir: options.dataDir, flag: "data_dir" },
   });
-  const authenticator = server.authenticator(marathonAuthConfig(options.credentials));
   let leader: string | undefined;
   let proxy: LeaderProxy | undefined;
   const leadership: Leadership<MarathonTerm> = server.leadership({
@@ -58,6 +57,14 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
         log.info(leader === undefined ? "no Marathon is the leader" : `the leading Marathon is ${leader}`);
     },
   });
+  // Connections are closed only after the core has the new rules. Otherwise a client could reconnect under the old ones.
+  const acls = options.acls && {
+    get current() {
+      return leadership.term?.acls ?? options.acls?.current;
+    },
+  };
+  const { credentials } = options;
+  const authenticator = server.authenticator(marathonAuthConfig(credentials), { credentials: credentials?.principals, acls });
   const own = (): RequestListener | undefined => leadership.term?.listener;
   const plainOptions = { gzip: false, headers: {}, onBug: (): void => {} };
   const clusterApi = new ClusterApiProxy(options.clusterApi, server.tls);

@@ -1,5 +1,5 @@
 import { coreFlagDefaults, type CoreFlagValues } from "@mesolite/base/flags";
-import type { Acls } from "@mesolite/http-api";
+import { type Acls, limitedGroups } from "@mesolite/http-api";
 import { marathonCoreFlags } from "./core-flags.ts";
 
 /**
@@ -145,3 +145,13 @@ export const defaultConfig: MarathonConfig = {
     http: { http_port: 8080, https_port: 8443 },
   },
 };
+
+/**
+ * Sets the ACLs of a config. If the ACLs restrict principals to certain app groups, this also sets `acls_limit_groups` in
+ * /v2/info. That field tells `mesolite doctor` that the master and agents need ACLs too.
+ */
+export function withAcls(config: MarathonConfig, acls: Acls): MarathonConfig {
+  const { acls_limit_groups: _, ...marathon } = config.info.marathon;
+  const limit = limitedGroups(acls).length > 0 ? { acls_limit_groups: true } : {};
+  return { ...config, acls, info: { ...config.info, marathon: { ...marathon, ...limit } } };
+}

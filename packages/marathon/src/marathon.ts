@@ -1,6 +1,7 @@
 import { must, unreachable, type Core } from "@mesolite/base";
 import { type ChangeState, newChangeState } from "./api/change-state.ts";
 import { continueChange, performWrite, resumeAfterAgentList, rollBackOverdue } from "./api/perform-change.ts";
+import { withAcls } from "./config.ts";
 import { onPauseEnded } from "./deployments/promote.ts";
 import { resumeDeployments } from "./deployments/run-deployments.ts";
 import { onHealthCheckDue, onHealthProbed } from "./health/health-checks.ts";
@@ -86,6 +87,9 @@ function handle(turn: Turn, event: MarathonEvent, changes: ChangeState): void {
       return resumeAfterAgentList(changes, turn);
     case "clockSet":
       return onClockSet(turn, event.aheadMs);
+    case "aclsChanged":
+      turn.state.config = withAcls(turn.state.config, event.acls);
+      return;
     case "acmeRecordChanged":
       storeAcmeChange(turn, event.change);
       return void turn.effects.push({ kind: "reply", requestId: event.requestId, status: 204 });

@@ -1,6 +1,7 @@
 import type { Amounts, Certificate } from "@mesolite/api";
 import type { ServiceWatcher, ServiceWatchEvent, WatchReport } from "@mesolite/api";
 import type { CommonEffect } from "@mesolite/base";
+import type { Acls } from "@mesolite/http-api";
 import type { FrameworkInfo, Resource, scheduler } from "@mesolite/wire";
 import type { MarathonConfig } from "./config.ts";
 import type { PublishedEvent } from "./events/event-types.ts";
@@ -29,6 +30,8 @@ export type MarathonEvent =
    * suspended. Job schedules follow the wall clock.
    */
   | { readonly kind: "clockSet"; readonly aheadMs: number }
+  /** The --acls file has changed. */
+  | { readonly kind: "aclsChanged"; readonly acls: Acls }
   /** Stores an ACME record. The `reply` effect for `requestId` confirms that the record is durable. */
   | { readonly kind: "acmeRecordChanged"; readonly requestId: string; readonly change: AcmeChange }
   /** The server process has checked the certificates that routes use. `removed` lists values of `certificateId`. */

@@ -1,4 +1,4 @@
-import type { Credentials, AuthConfig } from "@mesolite/http-api";
+import type { Acls, Credentials, AuthConfig } from "@mesolite/http-api";
 import type { MasterFlags } from "@mesolite/master";
 import type { Logger } from "@mesolite/runtime";
 import type { CoordinationOptions, Reloading } from "@mesolite/service";
@@ -29,6 +29,8 @@ export interface MasterOptions {
   /** The parsed flags, for settings that need no conversion. Absent if a program builds the options directly. */
   readonly flags?: MasterServerFlags;
   readonly core: MasterFlags;
+  /** The rules of `--acls`. They replace those in `core`. */
+  readonly acls?: Reloading<Acls> | undefined;
   /** The credentials that agents and scheduler drivers may authenticate with. */
   readonly credentials?: Reloading<Credentials> | undefined;
   /**

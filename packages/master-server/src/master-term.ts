@@ -7,7 +7,7 @@ import {
   type MetricSources,
   recordedMaster,
 } from "@mesolite/master";
-import { AuthenticationServer, type Credentials, viewersOf } from "@mesolite/http-api";
+import { type Acls, AuthenticationServer, type Credentials, viewersOf } from "@mesolite/http-api";
 import type { LibprocessMessage, LibprocessNode } from "@mesolite/net";
 import {
   recordingLimits,
@@ -21,6 +21,7 @@ import {
   runCore,
 } from "@mesolite/runtime";
 import {
+  derivedFrom,
   encodeInternal,
   EventStreams,
   hmacMd5,
@@ -31,6 +32,7 @@ import {
   type Term,
   type TermStart,
   type ThrottledLog,
+  watchSetting,
 } from "@mesolite/service";
 import { type MasterInfo, scheduler } from "@mesolite/wire";
 import { encryptSecrets } from "./secrets/encrypt-secrets.ts";
@@ -43,6 +45,8 @@ export interface MasterTermParts extends TermStart {
   readonly node: LibprocessNode;
   readonly masterInfo: MasterInfo;
   readonly flags: MasterFlags;
+  /** The rules of `--acls`. They replace those in `flags`. */
+  readonly acls?: Reloading<Acls> | undefined;
   /** The credentials that agents and scheduler drivers may authenticate with. */
   readonly credentials?: Reloading<Credentials> | undefined;
   /**
@@ -75,6 +79,7 @@ export class MasterTerm implements Term {
   readonly #meters: MasterMeters;
   readonly #parts: MasterTermParts;
   #stopWhitelistWatch: (() => void) | undefined;
+  #stopAclsWatch: (() => void) | undefined;
   readonly #recorded: RecordedCore<MasterEvent, MasterEffect> | undefined;
 
   private constructor(parts: MasterTermParts, meters: MasterMeters) {
@@ -82,11 +87,18 @@ export class MasterTerm implements Term {
     this.#meters = meters;
     const { node } = parts;
     this.#recorded = record(this.core, parts);
+    const { core } = this;
+    const aclsOfCore = {
+      get current() {
+        return core.state.flags.acls;
+      },
+    };
+    const viewers = derivedFrom(aclsOfCore, viewersOf);
     this.subscribers = new OperatorStreams({
       sendToCore: (event) => this.runner.dispatchFact(event),
       state: () => this.core.state,
       nowMs: () => this.runner.nowMs(),
-      viewerOf: viewersOf(parts.flags.acls),
+      viewerOf: (principal) => viewers.current(principal),
       log: parts.log,
     });
     this.#authentication = new AuthenticationServer({
@@ -131,7 +143,9 @@ export class MasterTerm implements Term {
     const recovered = await store.load();
     const term = new MasterTerm({ ...parts, store }, meters);
     const seed = nodeEnv().randomInt(2 ** 32);
-    term.runner.dispatchFact({ kind: "started", seed, recovered, masterInfo: parts.masterInfo, flags: parts.flags });
+    term.#stopAclsWatch = parts.acls && watchSetting(parts.acls, (acls) => term.runner.dispatchFact({ kind: "aclsChanged", acls }));
+    const flags = { ...parts.flags, ...(parts.acls && { acls: parts.acls.current }) };
+    term.runner.dispatchFact({ kind: "started", seed, recovered, masterInfo: parts.masterInfo, flags });
     await term.#watchWhitelist();
     await term.runner.idleOrFull();
     parts.log.info("Elected as the leading master!"); // Scripts match on this exact Mesos wording.
@@ -161,6 +175,7 @@ export class MasterTerm implements Term {
   /** Discards the core and closes its connections, so that clients look for the next leader. */
   async end(): Promise<void> {
     this.#stopWhitelistWatch?.();
+    this.#stopAclsWatch?.();
     this.streams.closeAll();
     this.subscribers.closeAll();
     // Disconnect all peers. If this process is elected again, it must not receive messages that were sent during its previous

@@ -1,4 +1,4 @@
-import { isAuthenticationSession, viewersOf } from "@mesolite/http-api";
+import { isAuthenticationSession, type Viewer, viewersOf } from "@mesolite/http-api";
 import { type ApiContext, Master, type MasterMessage, masterMessageNames, messageReceived, probeSender } from "@mesolite/master";
 import { attachedFiles, clusterUrl, type LibprocessNode, readMasterInfo, staticFiles } from "@mesolite/net";
 import { mesosVersion, nodeEnv } from "@mesolite/runtime";
@@ -8,6 +8,7 @@ import {
   type Candidacy,
   type Coordinator,
   type Daemon,
+  derivedFrom,
   LeaderProxy,
   type Leadership,
   LoggingToggle,
@@ -80,7 +81,14 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
   server.onStop(() => standby?.close());
   const terminals = new Terminals((frameworkId, taskId) => locateTask(core(), frameworkId, taskId));
   server.onStop(() => terminals.closeAll());
-  const viewerOf = viewersOf(options.core.acls);
+  // The leader enforces the rules that its core has, so that both parts of a request are authorized by the same rules.
+  const acls = {
+    get current() {
+      return term()?.core.state.flags.acls ?? options.acls?.current ?? options.core.acls;
+    },
+  };
+  const viewers = derivedFrom(acls, viewersOf);
+  const viewerOf = (principal: string | undefined): Viewer => viewers.current(principal);
   const listener = masterHttp({
     leader: () => (isFollowing() ? proxy().listener : undefined),
     context: (principal) => ({
@@ -107,9 +115,9 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
     setLoggingLevel: (level, durationMs) => logging.set(level, durationMs),
     guardOrigin: options.guardOrigin,
     disabledEndpoints: options.disabledEndpoints ?? [],
-    authenticator: server.authenticator(options.auth),
+    authenticator: server.authenticator(options.auth, { credentials: options.credentials, acls: options.acls && acls }),
     audit: server.audit,
-    acls: options.core.acls,
+    acls: acls.current && acls,
     viewerOf,
     log,
   });
@@ -142,6 +150,7 @@ function candidacy(options: MasterOptions, server: ServerContext, node: Libproce
         node,
         masterInfo,
         flags: options.core,
+        acls: options.acls,
         credentials: options.credentials,
         whitelist: options.whitelist,
         recordDir: options.recordDir,

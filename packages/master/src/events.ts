@@ -1,3 +1,4 @@
+import type { Acls } from "@mesolite/http-api";
 import type { master, MasterInfo, scheduler } from "@mesolite/wire";
 import type { LinkBroken, MessageReceived, SchedulerCalled } from "./protocol/inbound.ts";
 import type { MasterFlags } from "./state/flags.ts";
@@ -67,6 +68,12 @@ export interface OperatorStreamClosed {
   readonly streamId: string;
 }
 
+/** The --acls file has changed. The new rules apply to later calls: frameworks, agents and tasks that were admitted stay. */
+export interface AclsChanged {
+  readonly kind: "aclsChanged";
+  readonly acls: Acls;
+}
+
 /** The --whitelist file was read, at startup or after a change. */
 export interface WhitelistRead {
   readonly kind: "whitelistRead";
@@ -114,6 +121,7 @@ export type MasterEvent =
   | OperatorCalled
   | OperatorSubscribed
   | OperatorStreamClosed
+  | AclsChanged
   | WhitelistRead
   | Stopping
   | MasterTimerEvent;

@@ -109,6 +109,9 @@ function handle(turn: Turn, event: MasterEvent): void {
       return addSubscriber(turn, event);
     case "operatorStreamClosed":
       return void turn.state.subscribers.delete(event.streamId);
+    case "aclsChanged":
+      turn.state.flags = { ...turn.state.flags, acls: event.acls };
+      return;
     case "whitelistRead":
       return applyWhitelist(turn, event.hosts);
     case "allocationDue":

@@ -1,10 +1,10 @@
 /** Converts the cluster's users and roles to the ACL and credentials files of its daemons. */
 import type { User } from "@mesolite/api";
-import { type AclAction, aclActionNames, aclActions, type AppPolicy } from "@mesolite/http-api";
+import { type AclAction, aclActionNames, aclActions, type AclEntity, type AppPolicy } from "@mesolite/http-api";
 import { machinePrincipal, type MachineView, marathonPrincipal, rootPrincipal } from "./cluster-state.ts";
 
 /** The objects on which each action is allowed. */
-type Permissions = { readonly [A in AclAction]?: "ANY" | readonly string[] };
+type Permissions = { readonly [A in AclAction]?: AclEntity };
 
 function onEverything(actions: readonly AclAction[]): Permissions {
   return Object.fromEntries(actions.map((action) => [action, "ANY"]));
@@ -48,10 +48,11 @@ const clusterOverview: Permissions = {
   view_marathon: ["events", "metrics", "leader"],
 };
 
-/** Sandboxes are missing because they contain the secrets that tasks receive as files. */
 const viewerPermissions: Permissions = {
   ...clusterOverview,
   ...onEverything(["view_apps", "view_tasks", "view_executors", "view_containers"]),
+  // A task can write its secrets to its logs and files. Without this rule, Marathon would serve those of every visible app.
+  access_sandboxes: "NONE",
 };
 
 /** Masters and agents know nothing about groups, so they recognize a deployer's tasks by their Unix users. */
@@ -104,7 +105,7 @@ export function renderAcls({ users, masters }: Pick<MachineView, "users" | "mast
   const rulesOf = (action: AclAction): readonly object[] =>
     grants.flatMap(([principals, { [action]: objects }]) => {
       if (objects === undefined || principals.length === 0) return [];
-      const entity = objects === "ANY" ? { type: "ANY" } : { values: objects };
+      const entity = typeof objects === "string" ? { type: objects } : { values: objects };
       return [{ principals: { values: principals }, [aclActions[action].member]: entity }];
     });
   const rules = Object.fromEntries(aclActionNames.map((action) => [action, rulesOf(action)]));

@@ -5,7 +5,7 @@ export { disabledEndpoints, firewall, guards } from "./auth/firewall.ts";
 export { guardedApp, type RowHandler } from "./auth/guarded-app.ts";
 export { HttpAuthenticator } from "./auth/http-authenticator.ts";
 export { operatorTokens } from "./auth/operator-tokens.ts";
-export { derivedFrom, type Reloading } from "./auth/reloading.ts";
+export { derivedFrom, type Reloading, watchSetting } from "./auth/reloading.ts";
 export { reloadingSecrets } from "./auth/reloading-secrets.ts";
 export { missingEncryption, orStartError, requiresTls } from "./auth/tls.ts";
 export { withoutCredentials } from "./coordination/address.ts";

@@ -7,6 +7,7 @@ import { type LibprocessNode, listenFault, listenHttp, type Tls } from "@mesolit
 import type { Log } from "@mesolite/runtime";
 import { type AuditLog, openAuditLog } from "./audit/audit-log.ts";
 import { HttpAuthenticator } from "./auth/http-authenticator.ts";
+import { type AccessSettings, OpenConnections } from "./auth/open-connections.ts";
 import { type DaemonTlsOptions, openTls } from "./auth/tls.ts";
 import { backendFor } from "./coordination/backends.ts";
 import { type CoordinationOptions, type CoordinationPaths, type Coordinator, standalone } from "./coordination/coordinator.ts";
@@ -110,9 +111,14 @@ export class ServerContext {
     this.#fail({ message: `${reason}. ${restartAdvice}`, reason, exitStatus: this.#options.exitStatus?.uncaught ?? 1 });
   };
 
-  /** @param auth the realms that require authentication, or undefined if none does */
-  authenticator(auth: AuthConfig | undefined): HttpAuthenticator {
-    return new HttpAuthenticator(auth, this.#options.log, this.audit);
+  /**
+   * @param auth the realms that require authentication, or undefined if none does
+   * @param access a change to these settings closes the connections of the principals that it affects
+   */
+  authenticator(auth: AuthConfig | undefined, access: AccessSettings = {}): HttpAuthenticator {
+    const connections = new OpenConnections(access);
+    this.onStop(() => connections.stop());
+    return new HttpAuthenticator(auth, this.#options.log, this.audit, undefined, connections);
   }
 
   /** Serves HTTP or HTTPS. @returns the port @throws StartError */

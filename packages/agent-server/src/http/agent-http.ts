@@ -36,6 +36,7 @@ import {
   listFilesResponse,
   type AuditLog,
   buildInfo,
+  derivedFrom,
   endpointRule,
   type EventStreams,
   firewall,
@@ -91,13 +92,13 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
   const logging = new LoggingToggle(log);
   const build = buildInfo();
   const { nested } = parts;
-  const viewerOf = viewersOf(options.acls);
+  const viewers = derivedFrom(options.acls ?? { current: undefined }, viewersOf);
   const containers = { nested, isKnown: (id: string) => isRunning(core, id), heartbeatMs: options.streamHeartbeatMs };
   const guard = guards(guardOrigin && originGuard(guardOrigin), firewall(disabledEndpoints ?? [], routes));
   const onBug = (error: unknown, path: string): void => log.error(`The handler for ${path} failed`, { error });
   const errorPage = (error: HttpError): HttpResponse => textResponse(error.status, error.message);
   const app = guardedApp({ errorPage, guard, onBug }, parts.authenticator, endpointRule(options.acls, routes));
-  const inState = (principal: string | undefined) => ({ state: core.state, called: nested, viewer: viewerOf(principal) });
+  const inState = (principal: string | undefined) => ({ state: core.state, called: nested, viewer: viewers.current(principal) });
   addFilesRoutes(app.within("readonly"), files, (path, principal) => filesRefusal(inState(principal), path));
   const notFound = (): never => {
     throw new HttpError(404, "404 Not Found.");

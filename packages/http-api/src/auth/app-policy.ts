@@ -17,22 +17,38 @@ export function appPolicyOf(
  * could deploy an app that accesses other groups' data on the agents. See `limitedGroups`.
  */
 export function groupsWithoutPolicy(acls: Acls): readonly string[] {
-  const found = cache.get(acls) ?? limitedGroups(acls).filter((pattern) => !appPolicyOf(acls, pattern));
-  cache.set(acls, found);
-  return found;
+  return analysisOf(acls).withoutPolicy;
 }
-
-/**
- * Caches the result of `groupsWithoutPolicy`. Clients poll `/v2/info`, which needs the result, and the time to compute it is
- * quadratic in the number of teams. Marathon fills the cache when it starts.
- */
-const cache = new WeakMap<Acls, readonly string[]>();
 
 /**
  * Returns the IDs and patterns where group-limited principals may deploy. A principal is group-limited if it is not allowed to
  * deploy everywhere.
  */
 export function limitedGroups(acls: Acls): readonly string[] {
+  return analysisOf(acls).limited;
+}
+
+interface Analysis {
+  readonly limited: readonly string[];
+  readonly withoutPolicy: readonly string[];
+}
+
+/**
+ * Caches the analysis of each ACL file. Clients poll `/v2/info`, which needs the result, and the time to compute it is
+ * quadratic in the number of teams. Marathon fills the cache when it reads the file.
+ */
+const cache = new WeakMap<Acls, Analysis>();
+
+function analysisOf(acls: Acls): Analysis {
+  const known = cache.get(acls);
+  if (known) return known;
+  const limited = findLimitedGroups(acls);
+  const analysis = { limited, withoutPolicy: limited.filter((pattern) => !appPolicyOf(acls, pattern)) };
+  cache.set(acls, analysis);
+  return analysis;
+}
+
+function findLimitedGroups(acls: Acls): readonly string[] {
   const { create_apps = [], update_apps = [] } = acls.rules;
   const rules = [...create_apps, ...update_apps];
   const namesIn = (member: "principals" | "objects"): string[] =>
@@ -40,16 +56,26 @@ export function limitedGroups(acls: Acls): readonly string[] {
   // "/%" stands for all IDs that no rule names. In the loop below, undefined stands for all principals that no rule names. The
   // root group "/" is skipped because it has no definition of its own.
   const patterns = [...new Set([...namesIn("objects"), "/%"])].filter((pattern) => pattern !== "/");
+  const patternsByTop = new Map<string, string[]>();
+  for (const pattern of patterns) patternsByTop.set(topLevelOf(pattern), [...(patternsByTop.get(topLevelOf(pattern)) ?? []), pattern]);
   const found = new Set<string>();
   for (const principal of new Set([...namesIn("principals"), undefined])) {
     const own = ({ principals }: AclRule): boolean => coversPrincipal(principals, principal);
     const ownAcls = { ...acls, rules: { create_apps: create_apps.filter(own), update_apps: update_apps.filter(own) } };
-    const allowed = patterns.filter((object) =>
+    // Without a rule for all objects, only patterns that start like one of the principal's own can be allowed.
+    const objects = [...ownAcls.rules.create_apps, ...ownAcls.rules.update_apps].map((rule) => rule.objects);
+    const tops = acls.permissive || objects.includes("ANY") ? undefined : new Set(objects.flat().map(topLevelOf));
+    const candidates = !tops || tops.has("%") ? patterns : [...tops].flatMap((top) => patternsByTop.get(top) ?? []);
+    const allowed = candidates.filter((object) =>
       (["create_apps", "update_apps"] as const).some((action) => decide(ownAcls, { principal, action, object }).isAllowed),
     );
     if (allowed.length < patterns.length) for (const pattern of allowed) found.add(pattern);
   }
   return [...found].sort();
+}
+
+function topLevelOf(pattern: string): string {
+  return pattern.split("/", 2)[1] ?? "";
 }
 
 /** Builds the warning for groups that have no app policy. See `groupsWithoutPolicy`. */

@@ -90,6 +90,12 @@ export function allowsSome({ rules, permissive }: Acls, principal: string | unde
   return permissive && !aclActions[action].needsRule;
 }
 
+/** Whether the first rule for a principal names it, and denies the action on every object. */
+export function deniesExplicitly({ rules }: Acls, principal: string | undefined, action: AclAction): boolean {
+  const first = rules[action]?.find(({ principals }) => coversPrincipal(principals, principal));
+  return first?.objects === "NONE" && first.principals !== "ANY" && first.principals !== "NONE";
+}
+
 /** Returns the error message for the caller if the rules deny the request, otherwise undefined. */
 export function refusalText(acls: Acls, request: AclRequest): string | undefined {
   return decide(acls, request).isAllowed ? undefined : denialMessage(request);
@@ -107,7 +113,7 @@ export function coversApp(apps: readonly string[], id: string): boolean {
 }
 
 /** The only pattern for principals. It lets the ACLs of a cluster from `mesolite init` stay the same when a machine joins. */
-const allMachines = "machine/%";
+export const allMachines = "machine/%";
 
 /** Whether a rule applies to a principal. */
 export function coversPrincipal(principals: AclEntity, principal: string | undefined): boolean {

@@ -2,6 +2,7 @@
  * Authorizes access to files on agents. The agents allow Marathon to read every sandbox, so Marathon must enforce the ACLs
  * itself: a caller may read a sandbox only with permission to view its app.
  */
+import { denialMessage, deniesExplicitly } from "@mesolite/http-api";
 import { appIdOfTask, instanceIdOfImportedExecutor } from "../model/task-id.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -15,6 +16,8 @@ type AclState = Pick<MarathonState, "config" | "frameworkId" | "instances">;
  */
 export function forbiddenFile(state: AclState, caller: Caller, paths: readonly string[]): Forbidden | undefined {
   if (!state.config.acls) return undefined;
+  const denial = forbiddenSandboxes(state, caller);
+  if (denial) return denial;
   // A request with several paths is rejected, because the agent might use a path that was not checked here.
   const [path = "", ...others] = paths;
   const [, frameworkId, executorId = ""] = /^.*?\/frameworks\/([^/]+)\/executors\/([^/]+)(?:\/|$)/.exec(path) ?? [];
@@ -22,6 +25,12 @@ export function forbiddenFile(state: AclState, caller: Caller, paths: readonly s
   return isOwn
     ? forbidden(state, caller, "view_apps", aclIdOf(appIdOfExecutor(state, executorId)))
     : { kind: "forbidden", message: "With --acls, Marathon gives access only to the sandboxes of its own tasks" };
+}
+
+/** Returns an error if a rule for `access_sandboxes` names the caller and denies everything. `view_apps` is then not enough. */
+export function forbiddenSandboxes({ config: { acls } }: Pick<AclState, "config">, { principal }: Caller): Forbidden | undefined {
+  const action = "access_sandboxes";
+  return acls && deniesExplicitly(acls, principal, action) ? { kind: "forbidden", message: denialMessage({ principal, action }) } : undefined;
 }
 
 function appIdOfExecutor({ instances }: AclState, executorId: string): string {

@@ -27,7 +27,8 @@ import type { VolumeState } from "./volume-state.ts";
  * immutable.
  */
 export interface MarathonState {
-  readonly config: MarathonConfig;
+  /** Only the ACLs change after the start. */
+  config: MarathonConfig;
   readonly random: Random;
   root: Root;
   /** The most recent versions of each app, oldest first. */

@@ -40,6 +40,7 @@ import {
   joinSlashes,
   readApiRequest,
   readFile,
+  type Reloading,
   type RowHandler,
   toResponse,
 } from "@mesolite/service";
@@ -65,7 +66,7 @@ export interface MasterHttpParts {
   readonly disabledEndpoints: readonly string[];
   readonly authenticator: HttpAuthenticator;
   readonly audit: AuditLog | undefined;
-  readonly acls?: Acls | undefined;
+  readonly acls?: Reloading<Acls | undefined> | undefined;
   readonly viewerOf: (principal: string | undefined) => Viewer;
   readonly log: Log;
 }

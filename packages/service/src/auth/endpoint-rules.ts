@@ -1,5 +1,6 @@
 import { aclPaths, type Acls, nearestRoute, refusalText, type RouteTable } from "@mesolite/http-api";
 import { type HttpResponse, textResponse } from "@mesolite/net";
+import type { Reloading } from "./reloading.ts";
 
 /**
  * Authorizes an authenticated request, and returns an error response if it is denied.
@@ -10,14 +11,15 @@ export type EndpointRule = (path: string, principal: string | undefined) => Http
 /**
  * Enforces the `get_endpoints` ACLs for every alias of an endpoint. The Prometheus endpoint shares the ACL of /metrics/snapshot.
  */
-export function endpointRule(acls: Acls | undefined, routes: RouteTable<never, unknown>): EndpointRule | undefined {
+export function endpointRule(acls: Reloading<Acls | undefined> | undefined, routes: RouteTable<never, unknown>): EndpointRule | undefined {
   if (acls === undefined) return undefined;
   const named = new Map(aclPaths.map((path) => [routes.get(path), path]));
   named.set(routes.get("/metrics/prometheus"), "/metrics/snapshot");
   named.delete(undefined);
   return (path, principal) => {
     const object = named.get(nearestRoute(routes, path)?.route);
-    const refusal = object && refusalText(acls, { principal, action: "get_endpoints", object });
+    const rules = object === undefined ? undefined : acls.current;
+    const refusal = rules && refusalText(rules, { principal, action: "get_endpoints", object });
     return refusal ? textResponse(403, refusal) : undefined;
   };
 }

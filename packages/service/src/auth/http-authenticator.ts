@@ -6,6 +6,7 @@ import type { Log } from "@mesolite/runtime";
 import type { AuditLog } from "../audit/audit-log.ts";
 import { toResponse } from "../http/table-responses.ts";
 import { ThrottledLog } from "../logging/throttled-log.ts";
+import type { OpenConnections } from "./open-connections.ts";
 
 /** The identity of a client: a principal, an executor, or neither if authentication is not required. */
 export interface Caller {
@@ -28,9 +29,11 @@ export class HttpAuthenticator {
   readonly #log: ThrottledLog;
   readonly #audit: AuditLog | undefined;
   readonly #nowMs: () => number;
+  readonly #connections: OpenConnections | undefined;
 
   /** @param auth the authentication settings. If absent, no realm requires authentication */
-  constructor(auth: AuthConfig | undefined, log: Log, audit?: AuditLog, nowMs = () => performance.now()) {
+  constructor(auth: AuthConfig | undefined, log: Log, audit?: AuditLog, nowMs = () => performance.now(), connections?: OpenConnections) {
+    this.#connections = connections;
     this.#auth = auth;
     this.#audit = audit;
     this.#log = new ThrottledLog((line) => log.warn(line));
@@ -42,6 +45,8 @@ export class HttpAuthenticator {
     const { principal, executor } = entry;
     const name = executor ? `executor ${executor.executorId} of ${executor.frameworkId}` : principal;
     if (name !== undefined) this.#audit?.recordPrincipal(request, name);
+    const isOperator = !entry.refusal && !executor && (realm === "readonly" || realm === "readwrite");
+    if (principal !== undefined || isOperator) this.#connections?.add(request.socket, principal);
     return entry;
   }
 

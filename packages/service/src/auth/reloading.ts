@@ -1,3 +1,4 @@
+import { statSync } from "node:fs";
 import { FromFiles } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 
@@ -14,8 +15,17 @@ const checkIntervalMs = 200;
  * @param read throws an error that names the file if the file is invalid
  */
 export function reloadingFile<T>(path: string, read: () => T, log: Log): Reloading<T> {
+  if (!isRegularFile(path)) return { current: read() }; // Reading a pipe again would block.
   const fileLog = { info: (line: string) => log.info(line), warn: (line: string) => log.error(line) };
   return new FromFiles({ files: [path], make: read, log: fileLog, checkIntervalMs });
+}
+
+export function isRegularFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
 }
 
 /** Returns a setting that is computed from another one, once for each of its values. */

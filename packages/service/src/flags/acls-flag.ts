@@ -1,5 +1,6 @@
 import { type Acls, groupsWithoutPolicy, missingPolicyText, parseAcls } from "@mesolite/http-api";
-import type { Log } from "@mesolite/runtime";
+import { type Flags, type Log, readTextFile } from "@mesolite/runtime";
+import { isRegularFile, type Reloading, reloadingFile } from "../auth/reloading.ts";
 import { StartError } from "../lifecycle/daemon.ts";
 
 type Program = "master" | "agent" | "marathon";
@@ -8,17 +9,33 @@ type AuthenticationSwitch = `authenticate_${"frameworks" | "http_frameworks" | "
 type MarathonCredentialFlag = "http_credentials" | "http_credentials_file" | "http_token_keys";
 
 /** `--acls`, and the authentication flags that the daemon has. */
-type AclFlags = { readonly acls: string | undefined } & Partial<
+type AclFlags = { readonly acls: string | undefined } & Pick<Flags, "effective"> & Partial<
   Readonly<Record<AuthenticationSwitch, boolean> & Record<MarathonCredentialFlag, string>>
 >;
 
 /**
- * Parses `--acls`. One file can serve a whole cluster, and each daemon enforces the rules for its own actions.
+ * Parses `--acls`, and reloads it when it names a file that changes. One file can serve a whole cluster, and each daemon enforces the rules for its own actions.
  * @throws StartError
  */
-export function aclsFlag(program: Program, flags: AclFlags, log: Log, exitStatus?: number): Acls | undefined {
+export function aclsFlag(program: Program, flags: AclFlags, log: Log, exitStatus?: number): Reloading<Acls> | undefined {
   const text = flags.acls;
   if (text === undefined) return undefined;
+  // The flag's value is the content of the file. Its effective text is the path.
+  const given = flags.effective()["acls"] ?? text;
+  const path = given.replace(/^file:\/\//, "");
+  // A pipe, such as /dev/stdin, can be read only once.
+  if (given === text || !isRegularFile(path)) return { current: parseFlag(program, text, flags, log, exitStatus) };
+  const read = (): string => {
+    try {
+      return readTextFile(path).trim();
+    } catch (error) {
+      throw new StartError(`${program}: --acls: cannot read the file ${path}: ${(error as Error).message}`, exitStatus);
+    }
+  };
+  return reloadingFile(path, () => parseFlag(program, read(), flags, log, exitStatus), log);
+}
+
+function parseFlag(program: Program, text: string, flags: AclFlags, log: Log, exitStatus: number | undefined): Acls {
   const flagError = (problem: string): StartError => new StartError(`${program}: --acls${problem}`, exitStatus);
   if (!text.startsWith("{")) throw flagError(`=${text}: expected JSON, or the absolute path of a JSON file`);
   const acls = parseAcls(text);

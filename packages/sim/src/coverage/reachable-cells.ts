@@ -140,6 +140,7 @@ export const machines: Readonly<Record<string, Machine>> = {
     events: masterEvents,
     never: [
       rule("leading", "UnregisterSlave", "no simulated agent unregisters"),
+      rule("leading", "aclsChanged", "the ACLs of a simulated master never change"),
       rule("leading", "stopping", "simulated masters only crash"),
       rule("leading", "throttleDue", "no simulated framework has a rate limit"),
       rule("leading", "authenticationEnded authenticationTimedOut", "randomly drawn clusters do not require authentication"),
@@ -206,8 +207,8 @@ export const machines: Readonly<Record<string, Machine>> = {
       ),
       rule(
         "ScaleApplication|RestartApplication|StopApplication",
-        "acmeRecordChanged certificatesChecked clockSet eventStreamAttached eventStreamDetached readinessCheck",
-        "the simulation has no certificates, clock changes, event streams or readiness checks",
+        "aclsChanged acmeRecordChanged certificatesChecked clockSet eventStreamAttached eventStreamDetached readinessCheck",
+        "the simulation has no ACL changes, certificates, clock changes, event streams or readiness checks",
       ),
     ],
   },
