@@ -85,3 +85,14 @@ test("the instances have no endpoint records, and are published as serving", () 
   cluster.dispatch({ kind: "watchOpened", watcher: { id: "w", kind: "dns", host: "a" } });
   expect([states.length, new Set(states)]).toEqual([cluster.running().length, new Set(["serving"])]);
 });
+
+test("stored versions have no principal, and a new version has one", () => {
+  const cluster = open();
+  const history = (): { principal?: string }[] => cluster.http("GET", "/v2/apps/twice/versions?embed=history").json.history;
+  const stored = history();
+  expect(stored.map(({ principal }) => principal)).toEqual([undefined, undefined]);
+  cluster.principal = "ann";
+  expect(cluster.http("PATCH", "/v2/apps/twice", { instances: 3 }).status).toBe(200);
+  cluster.restart();
+  expect(history().map(({ principal }) => principal)).toEqual(["ann", undefined, undefined]);
+});

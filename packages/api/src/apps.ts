@@ -80,6 +80,8 @@ export const appWildcardSchema = object(
   "All apps in a group and its subgroups. Returned if the requested ID ends with `/*`.",
 ).named("AppWildcardResponse");
 
+const principal = string("The principal that created the version. Absent if it is unknown.").optional();
+
 const versionRecord = object(
   {
     version: timestamp("The version."),
@@ -87,6 +89,7 @@ const versionRecord = object(
     health: enumOf(["healthy", "never", "unknown"], "Whether this configuration has ever been healthy."),
     instances: integer("The number of instances. Absent if the app sets `onEveryAgent`.").optional(),
     lastConfigChangeAt: timestamp("The version that introduced this configuration."),
+    principal,
   },
   "A stored version of an app or pod.",
 ).named("VersionRecord");
@@ -100,6 +103,14 @@ export const versionListSchema = object(
   },
   "The stored versions of an app or pod.",
 ).named("VersionList");
+
+export const groupVersionListSchema = object(
+  {
+    versions: versionsSchema,
+    history: array(object({ version: timestamp("The version."), principal }, "A stored version."), "Details of each version."),
+  },
+  "The stored versions of a group. Mesolite only.",
+).named("GroupVersionList");
 
 export type TaskCounts = Infer<typeof taskCounts>;
 export type TaskGroupStats = Infer<typeof taskGroupStats>;

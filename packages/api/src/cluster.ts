@@ -45,6 +45,12 @@ export const userSchema = object(
 );
 export type User = Infer<typeof userSchema>;
 
+export const userRequestSchema = userSchema.extend({
+  groups: userSchema.fields.groups.optional(),
+  runAs: userSchema.fields.runAs.optional(),
+});
+export type UserRequest = Infer<typeof userRequestSchema>;
+
 export const newUserSchema = userSchema.extend({ password: string("The generated password. It is returned only once.") });
 export type NewUser = Infer<typeof newUserSchema>;
 

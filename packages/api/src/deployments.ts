@@ -81,6 +81,7 @@ const progress = {
   isPaused: boolean("Whether the deployment is paused until its canary instances are promoted.").optional(),
   promotesItself: boolean("Whether the pause ends automatically.").optional(),
   isRollback: boolean("Whether the deployment rolls back an earlier change.").optional(),
+  principal: string("The principal that started the deployment. Absent if it is unknown.").optional(),
   pausedApps: array(string(), "The apps whose canary instances are waiting to be promoted.").optional(),
   waitsFor: array(appWait, "The apps that the current step is waiting for. Only the first 20 are listed.").optional(),
 };
@@ -97,7 +98,7 @@ export const deploymentSchema = object(
     totalSteps: integer("The number of steps."),
     ...progress,
   },
-  "A deployment in progress. The fields `isPaused`, `promotesItself`, `isRollback`, `pausedApps` and `waitsFor` are returned only with `embed=waitsFor`.",
+  "A deployment in progress. The fields `isPaused`, `promotesItself`, `isRollback`, `principal`, `pausedApps` and `waitsFor` are returned only with `embed=waitsFor`.",
 ).named("Deployment");
 
 export type DeploymentResult = Infer<typeof deploymentResultSchema>;

@@ -31,10 +31,14 @@ const dueAt = timestamp("The time at which the run was scheduled to start.");
 const deploymentId = string("The ID of the deployment.");
 const plan = object({ id: deploymentId, steps: deploymentSteps, version }, "The plan of a deployment.").named("DeploymentPlan");
 
-const request = { clientIp, uri: string("The path of the request.") };
-const callback = { clientIp, callbackUrl: string("The callback URL.") };
-const groupChange = { groupId: string("Always `/`."), version: string("The version of the root group.") };
-const step = { plan, currentStep: deploymentStepSchema };
+const principal = string(
+  "The principal whose request caused the event, or started the deployment. Absent without authentication. Mesolite only.",
+).optional();
+
+const request = { clientIp, principal, uri: string("The path of the request.") };
+const callback = { clientIp, principal, callbackUrl: string("The callback URL.") };
+const groupChange = { groupId: string("Always `/`."), version: string("The version of the root group."), principal };
+const step = { plan, currentStep: deploymentStepSchema, principal };
 const run = {
   jobId,
   runId,
@@ -83,11 +87,12 @@ const eventFields = {
     { ...groupChange, reason: string("The error message.") },
     "A change to the apps, pods or groups was rejected.",
   ),
-  deployment_success: object({ id: deploymentId, plan }, "A deployment finished."),
+  deployment_success: object({ id: deploymentId, plan, principal }, "A deployment finished."),
   deployment_failed: object(
     {
       id: deploymentId,
       plan,
+      principal,
       reason: string("A human-readable explanation of why the deployment stopped."),
       reasonCode: enumOf(
         ["cancelled", "deadlineExceeded", "rolledBack", "superseded"],
@@ -145,10 +150,10 @@ const eventFields = {
     { executorId: string("The ID of the executor."), slaveId: agentId, message: string("The message, in Base64.") },
     "An executor sent a message.",
   ),
-  job_created: object({ jobId }, "A job was created."),
-  job_updated: object({ jobId }, "A job was updated."),
-  job_deleted: object({ jobId }, "A job was deleted."),
-  job_run_started: object(run, "A job run was created."),
+  job_created: object({ jobId, principal }, "A job was created."),
+  job_updated: object({ jobId, principal }, "A job was updated."),
+  job_deleted: object({ jobId, principal }, "A job was deleted."),
+  job_run_started: object({ ...run, principal }, "A job run was created."),
   job_run_updated: object(
     { jobId, runId, condition: conditionSchema, host: host.optional() },
     "The task of a job run changed its state.",

@@ -1,6 +1,14 @@
 /** The route table: every route that Marathon serves. The keys are the operation IDs of the OpenAPI document. */
 import { appDefinitionSchema, appFields, appUpdateSchema } from "./app-definition.ts";
-import { appListSchema, appResponseSchema, appSchema, appWildcardSchema, versionListSchema, versionsSchema } from "./apps.ts";
+import {
+  appListSchema,
+  appResponseSchema,
+  appSchema,
+  appWildcardSchema,
+  groupVersionListSchema,
+  versionListSchema,
+  versionsSchema,
+} from "./apps.ts";
 import { certificateKeysSchema, certificateListSchema } from "./certificates.ts";
 import { deploymentResultSchema, deploymentSchema } from "./deployments.ts";
 import type { ErrorCode } from "./errors.ts";
@@ -86,6 +94,10 @@ const rollback = {
   version: optionalText("The stored version to roll back to. The default is the last healthy version."),
   dryRun,
 };
+const groupVersions = returns(
+  union([versionsSchema, groupVersionListSchema]),
+  "The versions, newest first. The response is a list by default, and an object with `embed=history`.",
+);
 const groupEmbed = {
   embed: embed(
     ["group.groups", "group.apps", "group.pods", ...appEmbeds("group.apps.")],
@@ -507,7 +519,8 @@ const core = {
     method: "GET",
     path: "/v2/groups/versions",
     summary: "List the versions of the root group",
-    responses: { 200: returns(versionsSchema) },
+    query: { embed: embed(["history"]) },
+    responses: { 200: groupVersions },
   },
   getRootGroupVersion: {
     method: "GET",
@@ -521,7 +534,8 @@ const core = {
     method: "GET",
     path: "/v2/groups/{groupId}/versions",
     summary: "List the versions of a group",
-    responses: { 200: returns(versionsSchema) },
+    query: { embed: embed(["history"]) },
+    responses: { 200: groupVersions },
     errors: { 404: ["groupNotFound"] },
   },
   getGroupVersion: {

@@ -8,6 +8,7 @@ import type {
   NewUser,
   Removal,
   User,
+  UserRequest,
   Whoami,
 } from "@mesolite/api";
 import { type CallOptions, type ClientOptions, Connection, encodeSegment, type RequestOptions } from "./connection.ts";
@@ -79,7 +80,7 @@ export class ClusterClient {
     return (await this.#send<{ readonly users: readonly User[] }>("GET", "/users", options)).users;
   }
 
-  addUser(body: Pick<User, "name" | "role"> & Partial<User>, options?: CallOptions): Promise<NewUser> {
+  addUser(body: UserRequest, options?: CallOptions): Promise<NewUser> {
     return this.#send("POST", "/users", { ...options, body });
   }
 

@@ -124,7 +124,7 @@ test("--acls with rules for a group warns until the group has a policy", () => {
 test("validates --acls like the master, and warns if authentication is disabled", () => {
   const rules = '{"view_apps":[{"principals":{"values":["ann"]},"apps":{"type":"ANY"}}]}';
   const read = { permissive: true, rules: { view_apps: [{ principals: ["ann"], objects: "ANY" }] } };
-  expect(optionsOf("--acls", rules, "--http_credentials", "a:b").core.acls).toEqual(read);
+  expect(optionsOf("--acls", rules, "--http_credentials", "a:b").acls?.current).toEqual(read);
   expect(lines).not.toContain("--acls");
   optionsOf("--acls", rules);
   expect(lines).toContain("while authentication is disabled: see --http_credentials_file");

@@ -29,6 +29,7 @@ import { newRequestState } from "./state/request-state.ts";
 import { newReviveState } from "./state/revive-state.ts";
 import { newServiceState } from "./state/service-state.ts";
 import { newSpreadState } from "./state/spread-state.ts";
+import { VersionAuthors } from "./state/version-authors.ts";
 import { newVolumeState } from "./state/volume-state.ts";
 import { storeKeys } from "./store-keys.ts";
 
@@ -52,6 +53,10 @@ export function recoverState(
   const instances = new InstanceIndex();
   for (const instance of all<Instance>("instances/").sort((a, b) => a.createdAtMs - b.createdAtMs))
     instances.set(withDerivedHealth(instance));
+  const versions = all<App>("versions/").map(upgradeApp);
+  const rootVersions = all<RootVersion>("root-versions/")
+    .map(upgradeChange)
+    .sort((a, b) => (a.version < b.version ? -1 : 1));
   return {
     config,
     // Mix in the time, so that IDs differ from those of the previous run even if the driver passes the same seed.
@@ -61,12 +66,14 @@ export function recoverState(
       apps: byId(all<App>("apps/").map(upgradeApp)),
       groups: new Map([...emptyRoot(version).groups, ...byId(all<GroupNode>("groups/"))]),
     }),
-    versions: versionsByApp(all<App>("versions/").map(upgradeApp)),
+    versions: versionsByApp(versions),
     healthyVersions: new Map(all<HealthyVersions>("healthy-versions/").map((record) => [record.appId, record])),
     healthRecordedAfter: (read(storeKeys.healthRecordedAfter) as string | undefined) ?? version,
-    rootVersions: all<RootVersion>("root-versions/")
-      .map(upgradeChange)
-      .sort((a, b) => (a.version < b.version ? -1 : 1)),
+    rootVersions,
+    authors: new VersionAuthors(
+      all(storeKeys.author("")),
+      [...versions, ...rootVersions].map((one) => one.version),
+    ),
     instances,
     volumes: newVolumeState(all(storeKeys.retainedVolumes("")), all(storeKeys.volumeDeletion(""))),
     jobs: recoverJobs(all, config),

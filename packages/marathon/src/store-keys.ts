@@ -16,6 +16,7 @@ export const storeKeys = {
   healthRecordedAfter: "health-recorded-after",
   group: (id: string): string => `groups${id}`,
   rootVersion: (version: string): string => `root-versions/${version}`,
+  author: (version: string): string => `authors/${version}`,
   instance: (id: string): string => `instances/${id}`,
   endpoint: (instanceId: string): string => `endpoints/${instanceId}`,
   watcher: (id: string): string => `watchers/${id}`,

@@ -28,6 +28,22 @@ export interface ReadContext {
  */
 const largeApp = 1_000;
 
+/** The events that name the principal if a request causes them. */
+const eventsOfRequests: ReadonlySet<MarathonEventType> = new Set([
+  "api_post_event",
+  "pod_created_event",
+  "pod_updated_event",
+  "pod_deleted_event",
+  "subscribe_event",
+  "unsubscribe_event",
+  "group_change_success",
+  "group_change_failed",
+  "job_created",
+  "job_updated",
+  "job_deleted",
+  "job_run_started",
+]);
+
 interface EventSubject {
   readonly appId?: string;
   readonly runSpecId?: string;
@@ -61,6 +77,7 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
   scheduleBudget = 500;
   /** How many more instances may be retired while this event is handled. The budget has the same size as `scheduleBudget`. */
   killBudget = 500;
+  #principal: string | undefined;
   #timestamp: string | undefined;
   /** The records to store at the end of the step, by key. Bytes are stored as they are, and everything else as JSON. */
   readonly #records = new Map<string, unknown>();
@@ -76,6 +93,19 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
 
   get timestamp(): string {
     return (this.#timestamp ??= timestampOf(this.nowMs));
+  }
+
+  /** The principal of the request that is being applied. It is undefined during the rest of the step. */
+  get principal(): string | undefined {
+    return this.#principal;
+  }
+
+  /** Applies a request, and records its principal in the versions and events that it creates. */
+  onBehalfOf<T>(principal: string | undefined, apply: () => T): T {
+    this.#principal = principal;
+    const result = apply();
+    this.#principal = undefined;
+    return result;
   }
 
   /**
@@ -131,7 +161,8 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
    * @param appId the affected app, if the fields do not name it; an event without an app goes to all subscribers
    */
   publish<T extends MarathonEventType>(eventType: T, fields: EventFields<T> & EventSubject, appId = appIn(fields)): void {
-    const json = JSON.stringify({ ...fields, eventType, timestamp: this.timestamp });
+    const principal = eventsOfRequests.has(eventType) ? this.#principal : undefined;
+    const json = JSON.stringify({ ...fields, principal, eventType, timestamp: this.timestamp });
     this.effects.push({ kind: "publish", eventType, json, about: appId === undefined ? [] : [appId] });
   }
 

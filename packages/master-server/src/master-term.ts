@@ -143,7 +143,8 @@ export class MasterTerm implements Term {
     const recovered = await store.load();
     const term = new MasterTerm({ ...parts, store }, meters);
     const seed = nodeEnv().randomInt(2 ** 32);
-    term.#stopAclsWatch = parts.acls && watchSetting(parts.acls, (acls) => term.runner.dispatchFact({ kind: "aclsChanged", acls }));
+    term.#stopAclsWatch =
+      parts.acls && watchSetting(parts.acls, (acls) => term.runner.dispatchFact({ kind: "aclsChanged", acls }));
     const flags = { ...parts.flags, ...(parts.acls && { acls: parts.acls.current }) };
     term.runner.dispatchFact({ kind: "started", seed, recovered, masterInfo: parts.masterInfo, flags });
     await term.#watchWhitelist();

@@ -4,5 +4,6 @@ export * from "./addresses.ts";
 export * from "./join-token.ts";
 export * from "./machines.ts";
 export * from "./refusal.ts";
+export * from "./users.ts";
 export * from "./validate.ts";
 export * from "./warnings.ts";

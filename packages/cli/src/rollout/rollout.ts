@@ -51,15 +51,17 @@ export async function listVersions(name: string, { marathon, json }: Addresses &
       "This server does not record which versions were healthy. It is Apache Marathon or an older Mesolite.",
     );
   if (json) return print(`${JSON.stringify(history)}\n`);
-  const rows = history.map(({ version, isCurrent, health, instances, lastConfigChangeAt }) => [
+  const hasPrincipals = history.some(({ principal }) => principal !== undefined);
+  const rows = history.map(({ version, isCurrent, health, instances, lastConfigChangeAt, principal = "-" }) => [
     version,
     healthTexts[health],
     String(instances ?? "-"),
+    ...(hasPrincipals ? [principal] : []),
     [isCurrent ? "current" : [], lastConfigChangeAt === version ? [] : `same configuration as ${lastConfigChangeAt}`]
       .flat()
       .join("; "),
   ]);
-  await print(columns([["VERSION", "WAS HEALTHY", "INSTANCES", "NOTE"], ...rows]));
+  await print(columns([["VERSION", "WAS HEALTHY", "INSTANCES", ...(hasPrincipals ? ["CHANGED BY"] : []), "NOTE"], ...rows]));
 }
 
 async function deploymentOf(marathon: string, id: string): Promise<Deployment | undefined> {

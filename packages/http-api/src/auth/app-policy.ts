@@ -57,7 +57,8 @@ function findLimitedGroups(acls: Acls): readonly string[] {
   // root group "/" is skipped because it has no definition of its own.
   const patterns = [...new Set([...namesIn("objects"), "/%"])].filter((pattern) => pattern !== "/");
   const patternsByTop = new Map<string, string[]>();
-  for (const pattern of patterns) patternsByTop.set(topLevelOf(pattern), [...(patternsByTop.get(topLevelOf(pattern)) ?? []), pattern]);
+  for (const pattern of patterns)
+    patternsByTop.set(topLevelOf(pattern), [...(patternsByTop.get(topLevelOf(pattern)) ?? []), pattern]);
   const found = new Set<string>();
   for (const principal of new Set([...namesIn("principals"), undefined])) {
     const own = ({ principals }: AclRule): boolean => coversPrincipal(principals, principal);

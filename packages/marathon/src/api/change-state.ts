@@ -25,7 +25,9 @@ export interface OverdueDeployment {
  */
 export interface ChangeState {
   /** The change in progress. It has no `requestId` if no client waits for a response. */
-  inProgress: { readonly requestId?: string; readonly work: Sliced<PreparedChange> } | undefined;
+  inProgress:
+    | { readonly requestId?: string; readonly principal?: string | undefined; readonly work: Sliced<PreparedChange> }
+    | undefined;
   readonly waiting: (ApiRequestEvent | OverdueDeployment)[];
   /** The requests that wait for the master's agent list. */
   readonly awaitingAgents: ApiRequestEvent[];

@@ -31,6 +31,7 @@ export const listDeployments: Read = (state, _params, request) => {
           isPaused: isPaused(deployment),
           promotesItself: isPaused(deployment) && [...deployment.paused].every((id) => pauseSeconds(state, id) !== undefined),
           isRollback: deployment.plan.isReturn === true,
+          principal: deployment.plan.principal,
           pausedApps: [...deployment.paused].filter(canView),
           waitsFor: waitsFor(state, deployment, canView),
         } satisfies Partial<DeploymentJson>)),

@@ -3,6 +3,7 @@ import { factQueryOf } from "../explain/cluster-facts.ts";
 import { diagnoseJob } from "../explain/diagnose-job.ts";
 import { diagnoseApp, type Diagnosis } from "../explain/diagnose.ts";
 import { explain } from "../explain/explain.ts";
+import { forbiddenSandboxes } from "../permissions/agent-files.ts";
 import { forbidden, viewOf } from "../permissions/permissions.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { json, refusalResponse } from "./responses.ts";
@@ -19,15 +20,16 @@ export const explainApp: Explain = (state, [path = ""], request, nowMs) => {
   if (isApp) return getApp(state, [`${id}/explain`], request, nowMs);
   const app = state.root.apps.get(id);
   if (!app) return refusalResponse({ kind: "appNotFound", id });
-  return pending(diagnoseApp(state, app, nowMs, viewOf(state, request)), nowMs);
+  return pending(diagnoseApp(state, app, nowMs, viewOf(state, request)), nowMs, !forbiddenSandboxes(state, request));
 };
 
 export const explainJob: Explain = (state, [id = ""], request, nowMs) => {
   const job = state.jobs.jobs.get(id);
   if (!job) return refusalResponse(jobNotFound(id));
-  return pending(diagnoseJob(state, job, nowMs, viewOf(state, request)), nowMs);
+  return pending(diagnoseJob(state, job, nowMs, viewOf(state, request)), nowMs, !forbiddenSandboxes(state, request));
 };
 
-function pending(diagnosis: Diagnosis, nowMs: number): PendingExplanation {
-  return { query: factQueryOf(diagnosis), respond: (facts) => json(explain(diagnosis, facts, nowMs)) };
+function pending(diagnosis: Diagnosis, nowMs: number, mayReadLogs: boolean): PendingExplanation {
+  const query = factQueryOf(diagnosis);
+  return { query: mayReadLogs ? query : { ...query, tasks: [] }, respond: (facts) => json(explain(diagnosis, facts, nowMs)) };
 }

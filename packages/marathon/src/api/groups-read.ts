@@ -52,7 +52,9 @@ export const listGroupVersions: Read = (state, [path = "/"], request) => {
   const id = absoluteId(path);
   const visible = visibleRootWith(state, state.root, id, request);
   if (!visible.ok) return refusalResponse(visible.error);
-  return json(versionsOf(state, id).reverse());
+  const versions = versionsOf(state, id).reverse();
+  if (!request.query["embed"]?.includes("history")) return json(versions);
+  return json({ versions, history: versions.map((version) => ({ version, principal: state.authors.of(version) })) });
 };
 
 /** Returns the root versions that changed something inside the group, oldest first. */

@@ -60,11 +60,17 @@ function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | Overdu
   if ("write" in route) {
     if (mayAwaitAgents(changes, turn, event) && route.needsAgentList?.(turn.state, found.params))
       awaitAgents(changes, turn, event);
-    else reply(turn, event.requestId, route.write(turn, found.params, event));
+    else
+      reply(
+        turn,
+        event.requestId,
+        turn.onBehalfOf(event.principal, () => route.write(turn, found.params, event)),
+      );
     return scheduleNextStep(changes, turn);
   }
   changes.inProgress = {
     requestId: event.requestId,
+    principal: event.principal,
     work: withLabelWarnings(turn, event, route.change(turn, found.params, event)),
   };
   advance(changes, turn);
@@ -126,11 +132,11 @@ function* overdueWork(now: ReadContext, { deploymentId }: OverdueDeployment): Sl
 
 function advance(changes: ChangeState, turn: Turn): void {
   if (!changes.inProgress) return;
-  const { requestId, work } = changes.inProgress;
+  const { requestId, principal, work } = changes.inProgress;
   const done = runSlice(work);
   if (done) {
     changes.inProgress = undefined;
-    const response = done.value.make(turn);
+    const response = turn.onBehalfOf(principal, () => done.value.make(turn));
     if (requestId !== undefined) reply(turn, requestId, response);
   }
   scheduleNextStep(changes, turn);

@@ -21,6 +21,7 @@ export function versionHistory(state: MarathonState, id: string): readonly Versi
     health: healthOf(state, app),
     instances: app.onEveryAgent ? undefined : app.instances,
     lastConfigChangeAt: app.versionInfo.lastConfigChangeAt,
+    principal: state.authors.of(app.version),
   }));
 }
 

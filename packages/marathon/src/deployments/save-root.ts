@@ -12,12 +12,13 @@ import type { EncodedUpdate } from "./encode-update.ts";
 export function saveRoot(turn: Turn, after: Root, change: RootChange, encoded: EncodedUpdate): void {
   const { state } = turn;
   state.root = after;
+  if (turn.principal !== undefined) state.authors.add(turn, { version: after.version, principal: turn.principal });
   turn.persist(storeKeys.root, after.version);
   // It is safe to bypass `turn.persist`, because no other code writes these keys while this event is handled.
   for (const put of encoded.apps) turn.puts.push(put);
   for (const [id, { before, after: app }] of Object.entries(change.apps)) {
     if (app) keepVersion(turn, app, encoded.evicted.get(id));
-    else state.versions.delete(id); // The app can still be restored from a root version.
+    else forgetVersions(turn, id);
     publishHealthChecks(turn, id, before, app);
     markServiceChanged(state.services, id);
   }
@@ -42,18 +43,29 @@ function publishHealthChecks(turn: Turn, appId: string, before: App | null, afte
  * Adds a version to the app's history in memory, and removes the evicted versions. The corresponding store writes are part of the
  * `EncodedUpdate`.
  */
-function keepVersion({ state: { versions } }: Turn, app: App, evicted: readonly string[] = []): void {
+function keepVersion(turn: Turn, app: App, evicted: readonly string[] = []): void {
+  const { versions, authors } = turn.state;
   const kept = versions.get(app.id) ?? new Map<string, App>();
+  if (!kept.has(app.version)) authors.retain(app.version);
   kept.set(app.version, app);
   versions.set(app.id, kept);
-  for (const version of evicted) kept.delete(version);
+  for (const version of evicted) if (kept.delete(version)) authors.release(turn, version);
+}
+
+/** The app can still be restored from a root version. */
+function forgetVersions(turn: Turn, appId: string): void {
+  const { versions, authors } = turn.state;
+  for (const version of versions.get(appId)?.keys() ?? []) authors.release(turn, version);
+  versions.delete(appId);
 }
 
 function keepRootVersion(turn: Turn, version: string, change: RootChange, bytes: Uint8Array): void {
-  const { rootVersions, config } = turn.state;
+  const { rootVersions, authors, config } = turn.state;
   rootVersions.push({ version, change });
+  authors.retain(version);
   turn.persist(storeKeys.rootVersion(version), bytes);
   for (const old of rootVersions.splice(0, Math.max(0, rootVersions.length - config.zkMaxVersions))) {
     turn.persist(storeKeys.rootVersion(old.version), undefined);
+    authors.release(turn, old.version);
   }
 }

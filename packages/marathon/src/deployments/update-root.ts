@@ -146,7 +146,11 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   yield unfinished.size / appsPerWorkUnit;
   const change = withApps(diff, unfinished, after);
   yield unfinished.size / appsPerWorkUnit;
-  const forward = planDeployment(state.random.uuid(), after, change, options.toKill ?? {}, unfinished);
+  const principal = options.by === "marathon" ? undefined : options.by.principal;
+  const forward = {
+    ...planDeployment(state.random.uuid(), after, change, options.toKill ?? {}, unfinished),
+    ...(principal !== undefined && { principal }),
+  };
   const plan: DeploymentPlan =
     options.returnsBecause === undefined
       ? { ...forward, ...inheritedRollouts(state, conflicting, change) }

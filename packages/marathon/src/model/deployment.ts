@@ -42,6 +42,8 @@ export interface DeploymentStep {
 export interface DeploymentPlan {
   readonly id: string;
   readonly version: string;
+  /** The principal whose request started the deployment. */
+  readonly principal?: string;
   readonly steps: readonly DeploymentStep[];
   readonly change: RootChange;
   /** The instances that a client asked to kill, by app ID. */

@@ -14,6 +14,11 @@ export function planText(plan: DeploymentPlan): string {
   return cached(plan, () => `{"id":${JSON.stringify(id)},"steps":[${steps.join(",")}],"version":${JSON.stringify(version)}}`);
 }
 
+/** The principal is beside the plan, because strict Marathon clients reject unknown keys in a plan. */
+function planFields(plan: DeploymentPlan): string {
+  return `"plan":${planText(plan)}${plan.principal === undefined ? "" : `,"principal":${JSON.stringify(plan.principal)}`}`;
+}
+
 function cached(key: DeploymentPlan | DeploymentStep, make: () => string): string {
   const known = jsonCache.get(key);
   if (known !== undefined) return known;
@@ -23,17 +28,16 @@ function cached(key: DeploymentPlan | DeploymentStep, make: () => string): strin
 }
 
 export function publishStep(turn: Turn, eventType: "deployment_info" | "deployment_step_success", deployment: Deployment): void {
-  const plan = planText(deployment.plan);
   const step = deployment.plan.steps[deployment.stepIndex] ?? { actions: [] };
   turn.publishText(
     eventType,
-    `"plan":${plan},"currentStep":${jsonCache.get(step) ?? JSON.stringify(stepJson(step))}`,
+    `${planFields(deployment.plan)},"currentStep":${jsonCache.get(step) ?? JSON.stringify(stepJson(step))}`,
     affectedApps(deployment.plan),
   );
 }
 
 export function publishSucceeded(turn: Turn, plan: DeploymentPlan): void {
-  turn.publishText("deployment_success", `"id":${JSON.stringify(plan.id)},"plan":${planText(plan)}`, affectedApps(plan));
+  turn.publishText("deployment_success", `"id":${JSON.stringify(plan.id)},${planFields(plan)}`, affectedApps(plan));
 }
 
 /**
@@ -45,6 +49,6 @@ export interface CancelReason {
 }
 
 export function publishFailed(turn: Turn, plan: DeploymentPlan, { code, message }: CancelReason): void {
-  const text = `"id":${JSON.stringify(plan.id)},"plan":${planText(plan)},"reason":${JSON.stringify(message)},"reasonCode":"${code}"`;
+  const text = `"id":${JSON.stringify(plan.id)},${planFields(plan)},"reason":${JSON.stringify(message)},"reasonCode":"${code}"`;
   turn.publishText("deployment_failed", text, affectedApps(plan));
 }

@@ -30,7 +30,9 @@ export function forbiddenFile(state: AclState, caller: Caller, paths: readonly s
 /** Returns an error if a rule for `access_sandboxes` names the caller and denies everything. `view_apps` is then not enough. */
 export function forbiddenSandboxes({ config: { acls } }: Pick<AclState, "config">, { principal }: Caller): Forbidden | undefined {
   const action = "access_sandboxes";
-  return acls && deniesExplicitly(acls, principal, action) ? { kind: "forbidden", message: denialMessage({ principal, action }) } : undefined;
+  return acls && deniesExplicitly(acls, principal, action)
+    ? { kind: "forbidden", message: denialMessage({ principal, action }) }
+    : undefined;
 }
 
 function appIdOfExecutor({ instances }: AclState, executorId: string): string {

@@ -20,6 +20,7 @@ import type { RequestState } from "./request-state.ts";
 import type { ReviveState } from "./revive-state.ts";
 import type { ServiceState } from "./service-state.ts";
 import type { SpreadState } from "./spread-state.ts";
+import type { VersionAuthors } from "./version-authors.ts";
 import type { VolumeState } from "./volume-state.ts";
 
 /**
@@ -42,6 +43,7 @@ export interface MarathonState {
   readonly healthRecordedAfter: string;
   /** The changes of the most recent root versions, oldest first. */
   readonly rootVersions: RootVersion[];
+  readonly authors: VersionAuthors;
   readonly instances: InstanceIndex;
   readonly volumes: VolumeState;
   readonly jobs: JobState;

@@ -11,7 +11,10 @@ export type EndpointRule = (path: string, principal: string | undefined) => Http
 /**
  * Enforces the `get_endpoints` ACLs for every alias of an endpoint. The Prometheus endpoint shares the ACL of /metrics/snapshot.
  */
-export function endpointRule(acls: Reloading<Acls | undefined> | undefined, routes: RouteTable<never, unknown>): EndpointRule | undefined {
+export function endpointRule(
+  acls: Reloading<Acls | undefined> | undefined,
+  routes: RouteTable<never, unknown>,
+): EndpointRule | undefined {
   if (acls === undefined) return undefined;
   const named = new Map(aclPaths.map((path) => [routes.get(path), path]));
   named.set(routes.get("/metrics/prometheus"), "/metrics/snapshot");

@@ -32,7 +32,13 @@ export class HttpAuthenticator {
   readonly #connections: OpenConnections | undefined;
 
   /** @param auth the authentication settings. If absent, no realm requires authentication */
-  constructor(auth: AuthConfig | undefined, log: Log, audit?: AuditLog, nowMs = () => performance.now(), connections?: OpenConnections) {
+  constructor(
+    auth: AuthConfig | undefined,
+    log: Log,
+    audit?: AuditLog,
+    nowMs = () => performance.now(),
+    connections?: OpenConnections,
+  ) {
     this.#connections = connections;
     this.#auth = auth;
     this.#audit = audit;

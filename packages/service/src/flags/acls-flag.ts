@@ -9,9 +9,8 @@ type AuthenticationSwitch = `authenticate_${"frameworks" | "http_frameworks" | "
 type MarathonCredentialFlag = "http_credentials" | "http_credentials_file" | "http_token_keys";
 
 /** `--acls`, and the authentication flags that the daemon has. */
-type AclFlags = { readonly acls: string | undefined } & Pick<Flags, "effective"> & Partial<
-  Readonly<Record<AuthenticationSwitch, boolean> & Record<MarathonCredentialFlag, string>>
->;
+type AclFlags = { readonly acls: string | undefined } & Pick<Flags, "effective"> &
+  Partial<Readonly<Record<AuthenticationSwitch, boolean> & Record<MarathonCredentialFlag, string>>>;
 
 /**
  * Parses `--acls`, and reloads it when it names a file that changes. One file can serve a whole cluster, and each daemon enforces the rules for its own actions.

@@ -80,7 +80,7 @@ export function pathOf({ id, pod }: Named): string {
 
 /** Whether a version has ever been healthy. */
 export type VersionHealth = StoredVersion["health"];
-export type StoredVersion = Pick<api.VersionRecord, "version" | "health">;
+export type StoredVersion = Pick<api.VersionRecord, "version" | "health" | "principal">;
 
 /** The stored versions, newest first. */
 export async function fetchVersions(app: Named, signal?: AbortSignal): Promise<readonly StoredVersion[]> {

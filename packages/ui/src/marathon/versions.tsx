@@ -29,7 +29,7 @@ export function Versions({ app }: { app: App }): ReactNode {
     <div className="split versions">
       <div className="card">
         <ul className="version-list">
-          {all.map(({ version, health }) => (
+          {all.map(({ version, health, principal }) => (
             <li key={version}>
               <button
                 type="button"
@@ -43,7 +43,10 @@ export function Versions({ app }: { app: App }): ReactNode {
                 ) : (
                   <StateLabel tone={tones[health]}>{rolloutMessages.health[health]}</StateLabel>
                 )}
-                <span className="muted">{version === current ? messages.current : new Date(version).toLocaleString()}</span>
+                <span className="muted">
+                  {version === current ? messages.current : new Date(version).toLocaleString()}
+                  {principal !== undefined && ` · ${rolloutMessages.changedBy(principal)}`}
+                </span>
               </button>
             </li>
           ))}

@@ -33,6 +33,7 @@ export const rolloutMessages = catalogue({
       never: "Never healthy",
       unknown: "Health unknown",
     } satisfies Record<VersionHealth, string>,
+    changedBy: (principal: string) => `by ${principal}`,
     notHealthyYet: "Not yet confirmed healthy",
     healthNotes: {
       never: "This version was never healthy. It is deployed like a new change, with any canaries and deadline that it defines.",
@@ -59,6 +60,7 @@ export const rolloutMessages = catalogue({
       create: "将被重新创建；随它一起删除的卷不会恢复",
     },
     health: { healthy: "曾经健康", never: "从未健康", unknown: "健康状况未知" },
+    changedBy: (principal) => `修改者：${principal}`,
     notHealthyYet: "尚未确认健康",
     healthNotes: {
       never: "此版本从未健康过。它会像新的更改一样部署，并使用其中定义的金丝雀设置和部署期限。",
