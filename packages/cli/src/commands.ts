@@ -27,6 +27,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   undrain: async () => (await import("./drain/drain-command.ts")).addDrainCommands,
   doctor: async () => (await import("./doctor/doctor-command.ts")).addDoctorCommand,
   certs: async () => (await import("./certs/certs-command.ts")).addCertsCommand,
+  user: async () => (await import("./user/user-command.ts")).addUserCommand,
   token: async () => (await import("./token/token-command.ts")).addTokenCommand,
   can: async () => (await import("./can/can-command.ts")).addCanCommand,
   "spark-driver": async () => (await import("./spark-driver/spark-driver-command.ts")).addSparkDriverCommand,
@@ -38,6 +39,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
 export const aliases: Readonly<Record<string, string>> = {
   rm: "remove",
   delete: "remove",
+  users: "user",
   volume: "volumes",
   service: "services",
 };

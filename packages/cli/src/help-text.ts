@@ -54,6 +54,8 @@ Maintenance
   undrain AGENT       reactivate a drained agent
 
 Security
+  user add NAME --role ROLE
+                      add an admin, deployer or viewer; also: user list, user remove, user reset
   doctor              check authentication, ACLs and TLS of a cluster, and show how to enable them
   can PRINCIPAL ACTION OBJECT --acls=FILE
                       check whether an ACL file allows an action, and show the rule that applies

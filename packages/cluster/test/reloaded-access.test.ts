@@ -145,7 +145,7 @@ test("each role can do its own work and nothing else", async () => {
     [marathon, "PUT /v2/apps/bank/new?dryRun=true", app("/bank/new", "root"), "admin"],
     [marathon, "PUT /v2/secrets/shop/db", { value: "x" }, "admin ann"],
     [marathon, "GET /v2/certificates/keys?group=external", undefined, "admin machine/b"],
-    [marathon, `GET /v2/agents/${web.agentId}/${log(web)}`, undefined, "admin ann"],
+    [marathon, `GET /agents/${web.agentId}/${log(web)}`, undefined, "admin ann"],
     [agent, `GET /${log(web)}`, undefined, "admin ann"],
     [agent, `GET /${log(db)}`, undefined, "admin"],
     [master, "GET /metrics/snapshot", undefined, "admin vera ann"],

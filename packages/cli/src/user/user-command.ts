@@ -1,0 +1,59 @@
+import { type Command, Option } from "commander";
+import { addAddresses } from "../cluster/addresses.ts";
+import { report } from "../report.ts";
+import { exitOnBrokenPipe } from "../terminal/print.ts";
+import { addUser, listUsers, removeUser, resetPassword } from "./users.ts";
+
+const rolesHelp = `
+Roles
+  admin     may do everything
+  viewer    may read apps, tasks, events and metrics, but no logs or secrets
+  deployer  may read and change the apps, pods, jobs and secrets of its groups, and use logs and exec on their tasks
+
+The apps in a deployer's groups must set "user" to one of the Unix users in --run-as, and cannot use host paths or privileged
+containers. Give each team its own Unix user: a deployer can use logs and exec on every task that runs as one of its users.
+
+Examples
+  mesolite user add vera --role viewer
+  mesolite user add ann --role deployer --group /shop --run-as shop
+`;
+
+const collect = (value: string, previous: readonly string[] = []): readonly string[] => [
+  ...previous,
+  ...value.split(",").map((item) => item.trim()),
+];
+
+/** Adds `user` with its subcommands. */
+export function addUserCommand(program: Command): void {
+  const user = program
+    .command("user")
+    .usage("[list] | add NAME --role ROLE | remove NAME | reset [NAME]")
+    .description("Manage the user accounts of a cluster from mesolite init. Changes apply without a restart");
+  const subcommand = (
+    name: string,
+    description: string,
+    run: (command: Command) => Promise<void>,
+    isDefault = false,
+  ): Command => {
+    const command = addAddresses(user.command(name, { isDefault }).description(description));
+    return command.option("--json", "print the result as JSON").action(() => {
+      exitOnBrokenPipe();
+      return report(() => run(command));
+    });
+  };
+
+  subcommand("list", "list all users with their roles", listUsers, true);
+  subcommand("add <name>", "add a user, and print its generated password", addUser)
+    .addOption(
+      new Option("--role <role>", "the user's role; with --group, the default is deployer").choices([
+        "admin",
+        "deployer",
+        "viewer",
+      ]),
+    )
+    .option("--group <ids>", "the groups of a deployer, separated by commas", collect)
+    .option("--run-as <users>", "the Unix users of a deployer's tasks, separated by commas (default: nobody)", collect)
+    .addHelpText("after", rolesHelp);
+  subcommand("remove <name>", "remove a user, and close its open streams and terminals", removeUser);
+  subcommand("reset [name]", "replace a user's password with a generated one; without a name, your own", resetPassword);
+}

@@ -1,0 +1,92 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { NewUser, User } from "@mesolite/api";
+import type { Command } from "commander";
+import { targetOf } from "../cluster/addresses.ts";
+import { clusterClientOf } from "../contexts/cluster-client.ts";
+import { updateContextFile, withContext } from "../contexts/context-file.ts";
+import { CommandError } from "../report.ts";
+import { columns } from "../terminal/columns.ts";
+import { print, writeErr } from "../terminal/print.ts";
+
+interface UserOptions {
+  readonly json?: true;
+  readonly role?: User["role"];
+  readonly group?: readonly string[];
+  readonly runAs?: readonly string[];
+}
+
+/** The daemons reload their credentials within this time. The commands wait for it, so that a script can use the change next. */
+const reloadMs = 1_000;
+
+function printResult(command: Command, result: unknown, text: string): Promise<void> {
+  return print(command.opts<UserOptions>().json ? `${JSON.stringify(result)}\n` : text);
+}
+
+export async function listUsers(command: Command): Promise<void> {
+  const users = await clusterClientOf(command).users();
+  const rows = users.map(({ name, role, groups, runAs }) => [name, role, groups.join(",") || "-", runAs.join(",") || "-"]);
+  await printResult(command, users, columns([["NAME", "ROLE", "GROUPS", "RUN AS"], ...rows]));
+}
+
+export async function addUser(command: Command): Promise<void> {
+  const [name = ""] = command.args;
+  const { group: groups, runAs, role = groups && "deployer" } = command.opts<UserOptions>();
+  if (role === undefined)
+    throw new CommandError("The role is missing: add --role admin, --role viewer, or --group ID for a deployer");
+  if (role === "deployer" && !groups) throw new CommandError("A deployer needs a group: add --group ID, as in --group /shop");
+  const client = clusterClientOf(command);
+  const others = role === "deployer" ? await client.users() : [];
+  const user = await client.addUser({ name, role, groups, runAs });
+  const text = `Added the ${role} ${name}.\n${passwordText(user)}${role === "deployer" ? policyText(user, others) : ""}`;
+  await printResult(command, user, text);
+  await sleep(reloadMs);
+}
+
+export async function removeUser(command: Command): Promise<void> {
+  const [name = ""] = command.args;
+  const client = clusterClientOf(command);
+  await client.removeUser(name);
+  await printResult(command, { removed: name }, `Removed the user ${name}. The apps that it deployed keep running.\n`);
+  await sleep(reloadMs);
+}
+
+export async function resetPassword(command: Command): Promise<void> {
+  const client = clusterClientOf(command);
+  const user = await client.resetPassword(command.args[0] ?? (await client.whoami()).principal);
+  await printResult(command, user, `Reset the password of ${user.name}.\n${passwordText(user)}`);
+  storePassword(command, user);
+  await sleep(reloadMs);
+}
+
+/** Keeps the current context working if it belongs to this user. */
+function storePassword(command: Command, { name: principal, password }: NewUser): void {
+  const { selected } = targetOf(command);
+  if (!selected || selected.machineDir !== undefined || selected.context.principal !== principal) return;
+  updateContextFile((file) => {
+    const stored = file.contexts.get(selected.name);
+    return stored && "secret" in stored ? withContext(file, selected.name, { ...stored, secret: password }) : file;
+  });
+  writeErr(`The context ${selected.name} now uses the new password.\n`);
+}
+
+function passwordText({ password }: NewUser): string {
+  return `Password: ${password}\nThe password is shown only once. Use it with "mesolite login" and in the web UI.\n`;
+}
+
+function policyText({ name, groups, runAs }: User, others: readonly User[]): string {
+  const sharing = others.filter((other) => other.runAs.some((unixUser) => runAs.includes(unixUser)));
+  const unrelated = sharing.filter((other) => other.groups.some((group) => !groups.includes(group)));
+  const lines = [
+    "",
+    `Apps, pods and jobs in ${groups.join(", ")} must now set "user", as in "user": "${runAs[0]}", and cannot use host paths or`,
+    "privileged containers. This also applies to changes by administrators. Running tasks are not affected.",
+    `${name} can use logs and exec on every task that runs as ${runAs.join(" or ")}, in any group.`,
+    ...(unrelated.length > 0
+      ? [`These deployers of other groups have the same Unix user: ${unrelated.map((other) => other.name).join(", ")}.`]
+      : []),
+    ...(runAs.includes("nobody") || unrelated.length > 0
+      ? ["To separate teams, give each its own Unix user with --run-as."]
+      : []),
+  ];
+  return `${lines.join("\n")}\n`;
+}
